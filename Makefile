@@ -17,11 +17,11 @@ help: ## Show this list.
 
 .PHONY: fmt
 fmt: ## Format all sources; the fix for a failed format check.
-	$(MVN) -q spotless:apply
+	$(MVN) -q -P client-tests,services spotless:apply
 
 .PHONY: check
 check: ## Run every static gate without tests; Error Prone and NullAway too on JDK 21 or newer.
-	$(MVN) -DskipTests test-compile
+	$(MVN) -P client-tests,services -DskipTests package
 
 .PHONY: test
 test: ## Run unit tests, simulation and layer rules; no processes.
@@ -33,6 +33,7 @@ verify: ## Run gates, unit tests, cluster tests; all but the long ones.
 
 .PHONY: verify-long
 verify-long: ## Run the long tests, and those of the Java client, the integrations and leasectl.
+	./scripts/former-release
 	$(MVN) -P long,client-tests,services verify
 
 .PHONY: sim
@@ -112,7 +113,7 @@ bench-client: ## Print what 100 000 leases kept alive by one Java client take; A
 
 .PHONY: dist
 dist: ## Build the packages of a release in dist/target: archive, Debian package, chart and image; Javadoc and sources.
-	$(MVN) -P dist -pl dist,lease-testkit,leasehold-bom -am package -DskipTests
+	$(MVN) -P dist package -DskipTests
 
 .PHONY: image
 image: ## Build the container image leasehold:local; on base images from Debian packages where no registry is reached.

@@ -22,8 +22,7 @@ final class Contender {
   public static void main(String[] arguments) {
     boolean isForEver = arguments.length > 3;
     Duration ttl = Duration.ofSeconds(Long.parseLong(arguments[2]));
-    try (LeaseClient client =
-        LeaseClient.builder(arguments[0]).discoverMembers(false).build()) {
+    try (LeaseClient client = LeaseClient.builder(arguments[0]).discoverMembers(false).build()) {
       while (true) {
         try (Session session = client.openSession(ttl)) {
           DistributedLock lock = session.lock(arguments[1]);
