@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
@@ -54,22 +53,10 @@ public final class DistributedLock implements Lock {
    *     taken, and stands in nobody's way
    */
   @Override
+  @SuppressWarnings("LockNotBeforeTry") // released by unlock, or by acquireOrFree
   public void lock() {
-    boolean wasInterrupted = false;
-    try {
-      while (true) {
-        try {
-          lockInterruptibly();
-          return;
-        } catch (InterruptedException e) {
-          wasInterrupted = true;
-        }
-      }
-    } finally {
-      if (wasInterrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
+    local.lock();
+    boolean unused = acquireUninterruptibly(true);
   }
 
   /**
@@ -91,14 +78,14 @@ public final class DistributedLock implements Lock {
    */
   @Override
   public boolean tryLock() {
-    if (!local.tryLock()) {
-      return false;
-    }
+    return local.tryLock() && acquireUninterruptibly(false);
+  }
+
+  private boolean acquireUninterruptibly(boolean isToWait) {
     try {
-      return acquireOrFree(WaitTimeout.of(core.clock(), Duration.ZERO), false);
+      return acquireOrFree(WaitTimeout.uninterruptible(core.clock()), isToWait);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
+      throw new AssertionError("an uninterruptible wait was interrupted", e);
     }
   }
 
@@ -111,8 +98,9 @@ public final class DistributedLock implements Lock {
    */
   public boolean tryLock(Duration most) throws InterruptedException {
     WaitTimeout patience = WaitTimeout.of(core.clock(), most);
+    boolean isToWait = !most.isZero() && !most.isNegative();
     return local.tryLock(patience.leftNanos(), TimeUnit.NANOSECONDS)
-        && acquireOrFree(patience, !most.isZero() && !most.isNegative());
+        && acquireOrFree(isToWait ? patience : WaitTimeout.endless(core.clock()), isToWait);
   }
 
   @Override
@@ -162,7 +150,8 @@ public final class DistributedLock implements Lock {
     if (session.isLost()) {
       throw lost(null);
     }
-    if (!awaitRelease(patience)) {
+    boolean isReleased = isToWait ? awaitRelease(patience) : released.isDone();
+    if (!isReleased) {
       return false;
     }
     QueueEntry place = seek(lease, patience, isToWait);
@@ -187,20 +176,15 @@ public final class DistributedLock implements Lock {
               released = withdrawn.done();
               table.keepUntil(released, this);
             });
-    if (!isToWait) {
-      return admission.now();
-    }
-    return patience.isEndless() ? admission.await() : admission.within(patience);
+    return isToWait ? admission.within(patience) : admission.now(patience);
   }
 
   private boolean awaitRelease(WaitTimeout patience) throws InterruptedException {
     try {
-      Void unused = released.get(patience.leftNanos(), TimeUnit.NANOSECONDS);
+      Void unused = patience.await(released);
       return true;
     } catch (TimeoutException e) {
       return false;
-    } catch (ExecutionException e) {
-      throw new IllegalStateException(e.getCause());
     }
   }
 

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +56,9 @@ final class HeldKey {
 
   /** Ends this at its limit. Guarded by this. */
   private @Nullable Future<?> limitTimer;
+
+  /** Until when guarded work may take to stop; null while this is held. */
+  private final AtomicReference<@Nullable Long> stopByNanos = new AtomicReference<>();
 
   private HeldKey(Session session, QueueEntry place) {
     this.session = session;
@@ -143,6 +147,9 @@ final class HeldKey {
   }
 
   private void end(LossReason reason) {
+    // A key that was deleted protects no work any more.
+    Duration toStop = reason == LossReason.REVOKED ? Duration.ZERO : place.lease().remaining();
+    stopByNanos.compareAndSet(null, core.clock().nanoTime() + WaitTimeout.nanos(toStop));
     if (!ended.complete(reason)) {
       return;
     }
@@ -236,7 +243,7 @@ final class HeldKey {
     if (isOverLimit()) {
       LOG.warn("{} was held for as long as it may be, and is given back", place.key());
       end(LossReason.EXPIRED);
-      var unused = works.whenIdle().thenRunAsync(release, core.waiting());
+      var unused = whenStopped().thenRunAsync(release, core.waiting());
     }
   }
 
@@ -335,12 +342,11 @@ final class HeldKey {
    */
   boolean release(boolean isToWarn) {
     boolean isHeldHere = isHeld();
-    Duration most = remaining();
     giveUp();
     if (!isReleased.compareAndSet(false, true)) {
       return false;
     }
-    CompletableFuture<?> stopped = whenStopped(most);
+    CompletableFuture<?> stopped = whenStopped();
     QueueEntryCleanup withdrawal =
         QueueEntryCleanup.start(
             session, place.lease(), () -> stopped.thenCompose(workEnd -> place.leave()));
@@ -354,15 +360,24 @@ final class HeldKey {
     return isHeldHere && !isGoneThere;
   }
 
-  /** Completes when the work of other threads has ended, and after a time at the latest. */
-  private CompletableFuture<?> whenStopped(Duration most) {
-    CompletableFuture<Void> idle = works.whenIdle();
-    if (idle.isDone()) {
-      return idle;
+  /** Returns how long guarded work of other threads may still take to stop; 0 if there is none. */
+  private long leftToStopNanos() {
+    Long stopBy = stopByNanos.get();
+    return stopBy == null || works.whenIdle().isDone()
+        ? 0
+        : Math.max(0, stopBy - core.clock().nanoTime());
+  }
+
+  /** Completes when guarded work of other threads has ended, or its time to stop is over. */
+  private CompletableFuture<?> whenStopped() {
+    long leftNanos = leftToStopNanos();
+    if (leftNanos == 0) {
+      return CompletableFuture.completedFuture(null);
     }
+    CompletableFuture<Void> idle = works.whenIdle();
     CompletableFuture<Void> late = new CompletableFuture<>();
     Future<?> timer =
-        core.owner().executeAt(core.clock().nanoTime() + most.toNanos(), () -> late.complete(null));
+        core.owner().executeAt(core.clock().nanoTime() + leftNanos, () -> late.complete(null));
     var unused = idle.thenRun(() -> timer.cancel(false));
     return CompletableFuture.anyOf(idle, late);
   }
@@ -376,14 +391,15 @@ final class HeldKey {
 
   /**
    * Moves the key to a lease of its own that is not renewed. Other clients wait for the key until
-   * that lease ends, even if this process is gone.
+   * that lease ends, even if this process is gone. The lease also covers the time that guarded work
+   * of other threads has to stop.
    *
    * @return whether the key was there until now
    */
   CompletableFuture<Boolean> stay(Duration rest) {
     Bytes value = LockHolder.value(core.name(), core.wallClock().now());
     return core.leases()
-        .granted(rest)
+        .granted(Duration.ofNanos(Math.max(rest.toNanos(), leftToStopNanos())))
         .thenCompose(
             lease ->
                 core.keys()

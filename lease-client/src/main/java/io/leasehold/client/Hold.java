@@ -88,7 +88,8 @@ public final class Hold implements AutoCloseable {
 
   /**
    * Lets this be held for no longer than a time from now, however long its lease is renewed: then
-   * it is lost, guarded work is interrupted, and it is given back. Call it again to extend that.
+   * it is lost, guarded work is interrupted, and it is given back when that work has ended, at the
+   * latest one TTL later. Call it again to extend the time.
    *
    * @return this
    * @throws LeaseLostException if this is not held any more

@@ -61,7 +61,7 @@ public final class LeaderElection implements AutoCloseable {
   private volatile @Nullable Hold leadership;
 
   /** Its threads are notified when this leads, or stands no more. */
-  private final Object turns = new Object();
+  private final ChangeSignal turns = new ChangeSignal();
 
   /** Whether the key is a leader's, or still the last sign of one whose work is being stopped. */
   private volatile boolean isKeyOfLeader;
@@ -139,9 +139,7 @@ public final class LeaderElection implements AutoCloseable {
   }
 
   private void notifyTurns() {
-    synchronized (turns) {
-      turns.notifyAll();
-    }
+    turns.signal();
   }
 
   private void pause() {
@@ -316,16 +314,14 @@ public final class LeaderElection implements AutoCloseable {
    */
   public boolean awaitLeadership(Duration most) throws InterruptedException {
     WaitTimeout patience = WaitTimeout.of(core.clock(), most);
-    synchronized (turns) {
-      while (!isSafeLeader()) {
-        long leftNanos = patience.leftNanos();
-        if (leftNanos == 0 || standing.isShutdown()) {
-          return false;
-        }
-        TimeUnit.NANOSECONDS.timedWait(turns, Math.min(leftNanos, LOOK_NANOS));
+    for (var change = turns.next(); !isSafeLeader(); change = turns.next()) {
+      long leftNanos = patience.leftNanos();
+      if (leftNanos == 0 || standing.isShutdown()) {
+        return false;
       }
-      return true;
+      boolean unused = change.await(Math.min(leftNanos, LOOK_NANOS), TimeUnit.NANOSECONDS);
     }
+    return true;
   }
 
   private boolean isSafeLeader() {

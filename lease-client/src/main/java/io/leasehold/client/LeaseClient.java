@@ -64,7 +64,8 @@ public final class LeaseClient implements AutoCloseable {
     return fromEnvironment(System.getenv());
   }
 
-  static Builder fromEnvironment(Map<String, String> environment) {
+  /** As {@link #fromEnvironment()}, with these variables instead of those of the process. */
+  public static Builder fromEnvironment(Map<String, String> environment) {
     String endpoints = environment.getOrDefault(ENDPOINTS, "");
     if (endpoints.isBlank()) {
       throw new IllegalArgumentException(ENDPOINTS + " is not set in the environment");

@@ -13,8 +13,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -228,16 +226,9 @@ final class QueueEntry {
                 },
                 Runnable::run);
     try {
-      CompletableFuture<Object> either = CompletableFuture.anyOf(gone, lost);
-      if (patience.isEndless()) {
-        Object unused = either.get();
-      } else {
-        Object unused = either.get(patience.leftNanos(), TimeUnit.NANOSECONDS);
-      }
+      Object unused = patience.await(CompletableFuture.anyOf(gone, lost));
     } catch (TimeoutException e) {
       return false;
-    } catch (ExecutionException e) {
-      throw new IllegalStateException(e.getCause());
     } finally {
       watcher.close();
     }

@@ -68,8 +68,13 @@ final class QueueWaiter {
    * @throws LeaseLostException if the lease is lost
    */
   @Nullable QueueEntry now() throws InterruptedException {
+    return now(WaitTimeout.endless(core.clock()));
+  }
+
+  /** As {@link #now()}, with an endless timeout that says whether an interrupt ends the wait. */
+  @Nullable QueueEntry now(WaitTimeout endless) throws InterruptedException {
     try {
-      return seek(WaitTimeout.endless(core.clock()), false);
+      return seek(endless, false);
     } catch (UnavailableException | OutcomeUnknownException e) {
       return null;
     }

@@ -32,7 +32,7 @@ public final class Session implements AutoCloseable {
   private final OnLoss onLoss;
 
   /** Its threads are notified when there is another lease, or will be none. */
-  private final Object grants = new Object();
+  private final ChangeSignal grants = new ChangeSignal();
 
   private final List<LeaseListener> listeners = new CopyOnWriteArrayList<>();
   private final LockTable locks = new LockTable(this);
@@ -236,9 +236,7 @@ public final class Session implements AutoCloseable {
   }
 
   private void notifyGrants() {
-    synchronized (grants) {
-      grants.notifyAll();
-    }
+    grants.signal();
   }
 
   /**
@@ -260,20 +258,18 @@ public final class Session implements AutoCloseable {
 
   private boolean await(BooleanSupplier hasLease, Duration most) throws InterruptedException {
     WaitTimeout patience = WaitTimeout.of(core.clock(), most);
-    synchronized (grants) {
-      while (!hasLease.getAsBoolean()) {
-        if (isClosed || core.isClosed() || onLoss == OnLoss.STAY_LOST) {
-          LossReason reason = lossReason().orElse(LossReason.CLOSED);
-          throw new LeaseLostException("the session has no lease, and gets none", reason);
-        }
-        long leftNanos = patience.leftNanos();
-        if (leftNanos == 0) {
-          return false;
-        }
-        TimeUnit.NANOSECONDS.timedWait(grants, Math.min(leftNanos, LOOK_NANOS));
+    for (var change = grants.next(); !hasLease.getAsBoolean(); change = grants.next()) {
+      if (isClosed || core.isClosed() || onLoss == OnLoss.STAY_LOST) {
+        LossReason reason = lossReason().orElse(LossReason.CLOSED);
+        throw new LeaseLostException("the session has no lease, and gets none", reason);
       }
-      return true;
+      long leftNanos = patience.leftNanos();
+      if (leftNanos == 0) {
+        return false;
+      }
+      boolean unused = change.await(Math.min(leftNanos, LOOK_NANOS), TimeUnit.NANOSECONDS);
     }
+    return true;
   }
 
   Foundation core() {

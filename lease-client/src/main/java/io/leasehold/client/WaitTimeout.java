@@ -3,31 +3,39 @@ package io.leasehold.client;
 import io.leasehold.client.internal.time.MonotonicClock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** How long somebody is ready to wait, from when this is made. Any thread. */
+/** Limits how long a caller waits, counted from when this is created. Any thread. */
 final class WaitTimeout {
   private static final Duration MAX = Duration.ofDays(36_500);
 
   private final MonotonicClock clock;
   private final long untilNanos;
   private final boolean isEndless;
+  private final boolean isInterruptible;
 
-  private WaitTimeout(MonotonicClock clock, @Nullable Duration most) {
+  private WaitTimeout(MonotonicClock clock, @Nullable Duration most, boolean isInterruptible) {
+    this.isInterruptible = isInterruptible;
     this.clock = clock;
     this.isEndless = most == null;
     this.untilNanos = most == null ? 0 : clock.nanoTime() + nanos(most);
   }
 
   static WaitTimeout endless(MonotonicClock clock) {
-    return new WaitTimeout(clock, null);
+    return new WaitTimeout(clock, null, true);
+  }
+
+  /** Returns an endless wait that goes on after an interrupt, and leaves the thread interrupted. */
+  static WaitTimeout uninterruptible(MonotonicClock clock) {
+    return new WaitTimeout(clock, null, false);
   }
 
   static WaitTimeout of(MonotonicClock clock, Duration most) {
-    return new WaitTimeout(clock, most);
+    return new WaitTimeout(clock, most, true);
   }
 
   /** Returns a duration in nanoseconds, so long at most that instants can be compared. */
@@ -47,8 +55,11 @@ final class WaitTimeout {
    */
   <A> A await(CompletableFuture<A> answer) throws InterruptedException, TimeoutException {
     try {
+      if (!isInterruptible) {
+        return answer.join();
+      }
       return isEndless ? answer.get() : answer.get(leftNanos(), TimeUnit.NANOSECONDS);
-    } catch (ExecutionException e) {
+    } catch (ExecutionException | CompletionException e) {
       if (e.getCause() instanceof LeaseholdException failure) {
         // Shows the caller's line as well as where the request failed.
         failure.addSuppressed(new Throwable("called from"));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.client.MadeUpCluster.Kind;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -468,5 +469,43 @@ final class DistributedLockTest {
     cluster.pass(Duration.ofMinutes(10));
     assertThat(lock.isHeld()).isTrue();
     assertThat(cluster.line("l/")).hasSize(1);
+  }
+
+  @Test
+  void anInterruptedThreadTakesAFreeLock() throws Exception {
+    DistributedLock lock = session(LONG).lock("l");
+    cluster.fallSilent();
+    Call<Boolean> trying =
+        Call.start(
+            () -> {
+              Thread.currentThread().interrupt();
+              return lock.tryLock();
+            });
+    cluster.awaitThat("it has asked", () -> cluster.asked(Kind.COMMIT) == 1);
+    cluster.speak();
+    assertThat(trying.get()).isTrue();
+    assertThat(trying.wasInterrupted()).isTrue();
+  }
+
+  @Test
+  void anInterruptedWaiterKeepsItsPositionInTheQueue() throws Exception {
+    DistributedLock first = session(LONG).lock("l");
+    first.lock();
+    DistributedLock second = session(LONG).lock("l");
+    CompletableFuture<Thread> thread = new CompletableFuture<>();
+    Call<Long> waiting =
+        Call.start(
+            () -> {
+              thread.complete(Thread.currentThread());
+              second.lock();
+              return second.fencingToken();
+            });
+    awaitWaiting();
+    long position = cluster.line("l/").get(1).createRevision();
+    thread.join().interrupt();
+    cluster.awaitThat("it has noticed", () -> !thread.join().isInterrupted());
+    first.unlock();
+    assertThat(waiting.get()).isEqualTo(position);
+    assertThat(waiting.wasInterrupted()).isTrue();
   }
 }

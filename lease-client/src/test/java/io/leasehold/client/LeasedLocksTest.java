@@ -150,4 +150,48 @@ final class LeasedLocksTest {
     held.close();
     awaitFree();
   }
+
+  /** Starts guarded work that ignores interrupts; completing the result ends it. */
+  private static CompletableFuture<Boolean> stubbornWork(Hold hold) {
+    CompletableFuture<Boolean> begun = new CompletableFuture<>();
+    CompletableFuture<Boolean> end = new CompletableFuture<>();
+    var unused = Call.start(() -> hold.runWhileHeld(() -> begun.complete(true) && end.join()));
+    assertThat(begun.join()).isTrue();
+    return end;
+  }
+
+  @Test
+  void aReleaseAfterTheLimitWaitsForGuardedWork() throws Exception {
+    Hold hold = take(NOW).orElseThrow().atMost(Duration.ofSeconds(10));
+    CompletableFuture<Boolean> work = stubbornWork(hold);
+    cluster.pass(Duration.ofSeconds(10));
+    Thread releasing = new Thread(hold::close);
+    releasing.start();
+    cluster.awaitThat("it waits", () -> releasing.getState() == Thread.State.WAITING);
+    cluster.pass(Duration.ofSeconds(5));
+    assertThat(take(NOW)).isEmpty();
+    work.complete(true);
+    awaitFree();
+  }
+
+  @Test
+  void workThatIgnoresItsInterruptKeepsTheLockOneTtlAfterTheLimitAtMost() throws Exception {
+    CompletableFuture<Boolean> work =
+        stubbornWork(take(NOW).orElseThrow().atMost(Duration.ofSeconds(10)));
+    cluster.pass(TTL.plusSeconds(10));
+    awaitFree();
+    work.complete(true);
+  }
+
+  @Test
+  void aLockThatStaysCoversGuardedWorkThatStillStops() throws Exception {
+    Hold hold = take(NOW).orElseThrow().closeNotBefore(Duration.ofSeconds(5));
+    CompletableFuture<Boolean> work = stubbornWork(hold);
+    hold.close();
+    cluster.pass(Duration.ofSeconds(20));
+    assertThat(take(NOW)).isEmpty();
+    work.complete(true);
+    cluster.pass(TTL);
+    assertThat(take(NOW)).isPresent();
+  }
 }
