@@ -2,6 +2,8 @@ package io.leasehold.liquibase;
 
 import io.leasehold.client.LeaseClient;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /** Is a client for one migration: the application's, or one that is closed with this. */
@@ -20,7 +22,14 @@ record MigrationCluster(LeaseClient client, boolean isOwn) implements AutoClosea
     Optional<LeaseClient> ofApplication = ApplicationClients.newest();
     return ofApplication.isPresent()
         ? new MigrationCluster(ofApplication.get(), false)
-        : new MigrationCluster(LeaseClient.builder(endpoints()).name("liquibase").build(), true);
+        : new MigrationCluster(ownClient(), true);
+  }
+
+  private static LeaseClient ownClient() {
+    Map<String, String> settings = new HashMap<>(System.getenv());
+    settings.put("LEASE_CLIENT_ENDPOINTS", endpoints());
+    settings.putIfAbsent("LEASE_CLIENT_NAME", "liquibase");
+    return LeaseClient.fromEnvironment(settings).build();
   }
 
   static Duration ttl() {

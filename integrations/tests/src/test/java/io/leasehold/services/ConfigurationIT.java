@@ -1,6 +1,7 @@
 package io.leasehold.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.client.LeaseClient;
@@ -10,6 +11,8 @@ import io.leasehold.spring.boot.LeaseLocks;
 import io.leasehold.spring.boot.LeaseholdAutoConfiguration;
 import io.leasehold.spring.boot.LeaseholdConnectionDetails;
 import io.leasehold.spring.boot.LeaseholdFrameworksAutoConfiguration;
+import io.leasehold.spring.boot.Locked;
+import io.leasehold.spring.boot.LockedAutoConfiguration;
 import io.leasehold.spring.integration.LeaseLockRegistry;
 import io.leasehold.testkit.LeaseholdCluster;
 import java.io.IOException;
@@ -38,6 +41,7 @@ final class ConfigurationIT {
               AutoConfigurations.of(
                   SslAutoConfiguration.class,
                   LeaseholdAutoConfiguration.class,
+                  LockedAutoConfiguration.class,
                   LeaseholdFrameworksAutoConfiguration.class));
 
   @Test
@@ -162,5 +166,21 @@ final class ConfigurationIT {
             "\"leasehold.ssl.bundle\"",
             "\"leasehold.username\"",
             "\"leasehold.password\"");
+  }
+
+  /** A bean with a method that needs a lock. */
+  public static class Backup {
+    @Locked("nightly")
+    public void run() {}
+  }
+
+  @Test
+  void aLockedMethodDoesNotRunWithoutEndpoints() {
+    application
+        .withBean(Backup.class)
+        .run(
+            context ->
+                assertThatThrownBy(context.getBean(Backup.class)::run)
+                    .hasMessageContaining("leasehold.endpoints is not set"));
   }
 }

@@ -9,7 +9,6 @@ import io.micrometer.observation.ObservationRegistry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -114,13 +113,6 @@ public final class LeaseholdAutoConfiguration {
         properties.locks().prefix(),
         properties.locks().ttl(),
         observations.getIfAvailable(() -> ObservationRegistry.NOOP));
-  }
-
-  @Bean
-  static LockedPostProcessor lockedPostProcessor(ConfigurableListableBeanFactory beans) {
-    return new LockedPostProcessor(
-        new LockedInterceptor(
-            beans.getBeanProvider(LeaseLocks.class), beans::resolveEmbeddedValue));
   }
 
   /** Shows the client's figures where there is Micrometer. */

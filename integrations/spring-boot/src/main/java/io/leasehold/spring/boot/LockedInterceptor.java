@@ -33,6 +33,11 @@ final class LockedInterceptor implements MethodInterceptor {
     Locked locked = requireNonNull(annotationOf(call));
     String name = resolve(locked.value());
     String atMost = resolve(locked.atMost());
+    LeaseLocks available = locks.getIfAvailable();
+    if (available == null) {
+      throw new IllegalStateException(
+          "the lock " + name + " cannot be taken: leasehold.endpoints is not set");
+    }
     AtomicReference<@Nullable Object> result = new AtomicReference<>();
     HeldWork<Boolean> work =
         hold -> {
@@ -40,10 +45,10 @@ final class LockedInterceptor implements MethodInterceptor {
           return true;
         };
     if (atMost.isBlank()) {
-      boolean unused = locks.getObject().run(name, work);
+      boolean unused = available.run(name, work);
     } else {
       Duration wait = DurationStyle.detectAndParse(atMost);
-      boolean hasRun = locks.getObject().tryRun(name, wait, work);
+      boolean hasRun = available.tryRun(name, wait, work);
       if (!hasRun && call.getMethod().getReturnType() != void.class) {
         throw new LockBusyException(name, wait);
       }

@@ -86,11 +86,17 @@ public final class LeaseLock implements Lock {
   /** Takes the lock if it is free now. Asks the cluster, and waits for its answer. */
   @Override
   public boolean tryLock() {
+    // As for any Lock, an earlier interrupt is no reason to fail.
+    boolean wasInterrupted = Thread.interrupted();
     try {
       return tryLock(Duration.ZERO);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      wasInterrupted = true;
       return false;
+    } finally {
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 
