@@ -121,6 +121,8 @@ spec:
             # The issuer signs certificates of clients too, which must not reach the peer port.
             - name: LEASEHOLD_PEER_CERT_ALLOWED_CN
               value: {{ $name }}
+            {{- else if and .Values.tls.clientCertAuth (not .Values.tls.peer.secretName) (not (hasKey .Values.settings "peer-cert-allowed-cn")) }}
+            {{- fail "certificates of clients would open the peer port: set tls.peer.secretName or settings.peer-cert-allowed-cn" }}
             {{- end }}
             - name: LEASECTL_ENDPOINTS
               value: https://$(POD_NAME).{{ $name }}:2379

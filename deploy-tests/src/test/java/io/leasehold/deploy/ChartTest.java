@@ -109,8 +109,21 @@ final class ChartTest {
 
   @Test
   void clientsAreAskedForCertificatesAndLeasectlHasOne() {
+    assertThatThrownBy(
+            () ->
+                Chart.rendered(
+                    "tls.enabled", true, "tls.secretName", "ours", "tls.clientCertAuth", true))
+        .hasMessageContaining("would open the peer port");
     Manifests manifests =
-        Chart.rendered("tls.enabled", true, "tls.secretName", "ours", "tls.clientCertAuth", true);
+        Chart.rendered(
+            "tls.enabled",
+            true,
+            "tls.secretName",
+            "ours",
+            "tls.clientCertAuth",
+            true,
+            "settings.peer-cert-allowed-cn",
+            "leasehold");
     assertThat(manifests.variable("LEASEHOLD_TRUSTED_CA_FILE")).isEqualTo("/tls/client/ca.crt");
     assertThat(manifests.variable("LEASEHOLD_CLIENT_CERT_AUTH")).isEqualTo("true");
     assertThat(manifests.variable("LEASECTL_CERT")).isEqualTo("/tls/client/tls.crt");

@@ -113,6 +113,9 @@ final class InstallIT {
   @Order(2)
   void upgradedAtOnceTheyRestartOneAfterTheOtherAndKeepTheirData() throws Exception {
     machine(1).run("leasectl " + ENDPOINTS + " put kept value");
+    // Valid for systemd, but not for a shell.
+    machine(1).run("echo 'LEASEHOLD_JAVA_OPTS=-Xms64m -Xmx1g' >>/etc/default/leasehold");
+    assertThat(machine(1).run("stat -c %a /etc/default/leasehold").text()).isEqualTo("600");
     Path newer = Packages.newer(directory, "1000.0.1");
     for (Machine machine : machines.all()) {
       machine.put(newer);
@@ -187,7 +190,7 @@ final class InstallIT {
   void removalLeavesTheData() {
     Machine machine = machine(2);
     machine.run("dpkg --purge leasehold");
-    assertThat(machine.run("ls /var/lib/leasehold").text()).contains("cluster.properties");
+    assertThat(machine.run("ls /var/lib/leasehold/member").text()).contains("cluster.properties");
     assertThat(machine.tryToRun("systemctl is-active leasehold").code()).isNotZero();
     assertThat(machine.tryToRun("ls /etc/leasehold /usr/lib/leasehold").code()).isNotZero();
     assertThat(machine(1).run("leasectl " + ENDPOINTS + " get kept").text()).contains("value");
