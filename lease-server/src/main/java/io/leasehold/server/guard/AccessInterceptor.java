@@ -7,6 +7,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.leasehold.api.etcdserverpb.AuthGrpc;
+import io.leasehold.api.etcdserverpb.WatchRequest;
 import io.leasehold.core.auth.AuthMode;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.auth.RequiredPermission;
@@ -144,8 +145,17 @@ public final class AccessInterceptor implements ServerInterceptor {
     @Override
     public @Nullable EtcdError refusal(Caller caller, Object request) {
       AuthState auth = access.auth();
-      if (auth.mode() == AuthMode.OFF || rule.kind() == Kind.STREAM) {
+      if (auth.mode() == AuthMode.OFF) {
         return null;
+      }
+      if (rule.kind() == Kind.STREAM) {
+        // Expiry ends no open stream, but a new password does at the next watch.
+        boolean isTokenVoid =
+            request instanceof WatchRequest watch
+                && watch.hasCreateRequest()
+                && auth.revision() != recognisedAt
+                && callers.find(call.getAttributes(), token(metadata), true) == null;
+        return isTokenVoid ? EtcdError.INVALID_TOKEN : null;
       }
       if (rule.kind() == Kind.RENEWALS) {
         // A message may hold no lease about which the stream could decide.

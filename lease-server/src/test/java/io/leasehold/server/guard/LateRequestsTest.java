@@ -13,6 +13,7 @@ import io.leasehold.api.etcdserverpb.AuthUserRevokeRoleRequest;
 import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.PutRequest;
+import io.leasehold.api.etcdserverpb.WatchRequest;
 import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.KeepAliveClient;
@@ -95,7 +96,8 @@ final class LateRequestsTest {
     users.grant("eve", Users.ROOT);
     users.enable();
     String token = users.token("eve", "n1");
-    try (RawCall early = open("/etcdserverpb.Auth/UserList", "token", token)) {
+    try (RawCall early = open("/etcdserverpb.Auth/UserList", "token", token);
+        RawCall watches = open("/etcdserverpb.Watch/Watch", "token", token)) {
       var unused =
           users
               .admin()
@@ -105,6 +107,10 @@ final class LateRequestsTest {
                       .setPassword("another")
                       .build());
       assertEnd(early, Code.UNAUTHENTICATED);
+      WatchRequest.Builder watch = WatchRequest.newBuilder();
+      watch.getCreateRequestBuilder().setKey(ByteString.copyFromUtf8("a/1"));
+      watches.data(RawCall.message(watch.build().toByteArray()));
+      assertEnd(watches, Code.UNAUTHENTICATED);
     }
   }
 
