@@ -96,6 +96,7 @@ public final class Cluster implements AutoCloseable {
     peers.add(name + "=" + peerUrl(port));
     MemberProcess joiner = member(name, port, peers);
     joiner.add("--initial-cluster-state", "existing");
+    joiner.set("--initial-cluster-token", "unknown-to-joiners");
     members.add(joiner);
     return joiner;
   }

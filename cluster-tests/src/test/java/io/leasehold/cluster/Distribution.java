@@ -32,6 +32,7 @@ final class Distribution {
     List<String> command = new ArrayList<>();
     command.add(Path.of(HOME, "bin", "java").toString());
     command.add("-Xmx" + heap);
+    command.add(System.getProperty("leasehold.member.jit", "-XX:TieredStopAtLevel=4"));
     command.addAll(jvm);
     command.add("io.leasehold.server.Main");
     command.addAll(arguments);

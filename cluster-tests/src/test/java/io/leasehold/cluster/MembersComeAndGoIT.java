@@ -90,7 +90,7 @@ final class MembersComeAndGoIT {
 
   /** The cluster has removed it: it finds out, says so and ends. */
   private static void assertEndsByItself(Cluster cluster, MemberProcess removed) {
-    assertThat(removed.awaitExit()).isNotZero();
+    assertThat(removed.awaitExit()).isEqualTo(4);
     assertThat(removed.logText()).contains("was removed from the cluster for good");
     cluster.forget(removed);
     cluster.awaitReady();

@@ -141,6 +141,7 @@ final class SnapshotTest {
   @Test
   void memberIsMadeOfABackupAndBeginsAnewAsASurvivor() throws Exception {
     Path data = temp.resolve("data");
+    Files.createDirectories(data.resolve("lost+found"));
     String[] restore = {
       "snapshot",
       "restore",

@@ -179,6 +179,11 @@ public final class QuorumLossRecovery implements AutoCloseable {
     }
   }
 
+  /** Returns the token of the cluster, which the new one keeps. */
+  public String token() {
+    return cluster.token();
+  }
+
   /** Returns the folder in which the former data are kept. */
   public Path former() {
     return RestoredFolder.former(directory.root());

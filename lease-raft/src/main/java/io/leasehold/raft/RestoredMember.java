@@ -10,6 +10,7 @@ import io.leasehold.raft.member.ClusterIdentity;
 import io.leasehold.raft.member.DataDirectory;
 import io.leasehold.raft.member.DataDirectoryException;
 import io.leasehold.raft.member.MemberIdentity;
+import io.leasehold.raft.member.RestoredFolder;
 import io.leasehold.raft.state.StateSource;
 import io.leasehold.raft.storage.RestoredStateWriter;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.commons.io.FileUtils;
 
 /**
  * Says which member of which cluster begins with the state of a backup, and makes its data
@@ -105,7 +107,7 @@ public record RestoredMember(
       return;
     }
     try (Stream<Path> files = Files.list(root)) {
-      if (files.findAny().isPresent()) {
+      if (files.anyMatch(RestoredMember::isData)) {
         throw new RaftStartException(
             root + ": is not empty; a backup is restored into a directory of its own");
       }
@@ -115,14 +117,15 @@ public record RestoredMember(
     }
   }
 
+  private static boolean isData(Path file) {
+    return !file.endsWith(RestoredFolder.LOST_AND_FOUND);
+  }
+
   /** Deletes what was made of a directory that was empty. */
   private static void empty(Path root) {
-    try (Stream<Path> files = Files.walk(root)) {
-      for (Path file :
-          (Iterable<Path>)
-              files.filter(file -> !file.equals(root)).sorted(Collections.reverseOrder())
-                  ::iterator) {
-        Files.deleteIfExists(file);
+    try (Stream<Path> files = Files.list(root)) {
+      for (Path file : files.filter(RestoredMember::isData).toList()) {
+        FileUtils.forceDelete(file.toFile());
       }
     } catch (IOException e) {
       // What fails here failed before, and that is reported.

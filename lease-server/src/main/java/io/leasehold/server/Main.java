@@ -1,6 +1,7 @@
 package io.leasehold.server;
 
 import io.leasehold.raft.Environment;
+import io.leasehold.raft.FatalErrorHandler;
 import io.leasehold.server.config.ConfigurationException;
 import io.leasehold.server.config.ServerConfig;
 import io.leasehold.server.config.Usage;
@@ -18,12 +19,14 @@ import org.slf4j.LoggerFactory;
  * Runs a member until it is told to stop.
  *
  * <p>Exit codes: 0 after a graceful stop, 1 when the member could not start or had to stop, 2 when
- * the settings are wrong. Whatever goes wrong is one line on standard error.
+ * the settings are wrong, 4 when the member was removed from its cluster. Whatever goes wrong is
+ * one line on standard error.
  */
 public final class Main {
   static final int EXIT_OK = 0;
   static final int EXIT_FAILED = 1;
   static final int EXIT_USAGE = 2;
+  static final int EXIT_REMOVED = 4;
 
   private static final String CHECK = "--check-config";
 
@@ -78,10 +81,9 @@ public final class Main {
   private static void run(ServerConfig config) throws InterruptedException {
     LeaseholdServer server;
     try {
-      server =
-          LeaseholdServer.start(config, Environment.ofProcess(), why -> exit(EXIT_FAILED, why));
+      server = LeaseholdServer.start(config, Environment.ofProcess(), Main::fail);
     } catch (StartException e) {
-      exit(EXIT_FAILED, e.getMessage());
+      fail(String.valueOf(e.getMessage()));
       return;
     } catch (RuntimeException e) {
       LoggerFactory.getLogger(Main.class).debug("start failed", e);
@@ -95,6 +97,10 @@ public final class Main {
       LoggerFactory.getLogger(Main.class).warn("jars must stay where they are: {}", e.toString());
     }
     new CountDownLatch(1).await();
+  }
+
+  private static void fail(String why) {
+    exit(FatalErrorHandler.isRemoval(why) ? EXIT_REMOVED : EXIT_FAILED, why);
   }
 
   /** On a signal: a graceful stop, or after a while the other kind. */

@@ -194,4 +194,26 @@ final class BackupIT {
       }
     }
   }
+
+  @Test
+  void aMemberThatRefusesTheQuestionIsNotLostAndLostMembersCanBeRemoved() {
+    try (Cluster cluster = Cluster.start(Server.LEASEHOLD, home.resolve("cluster"))) {
+      MemberProcess survivor = cluster.member(0);
+      String endpoint = survivor.endpoint();
+      output(endpoint, "user", "add", "root:secret");
+      output(endpoint, "user", "grant-role", "root", "root");
+      output(endpoint, "auth", "enable");
+      assertThat(survivor.stop()).isZero();
+      String data = "--data-dir=" + survivor.dataDirectory();
+      String user = "--user=root:secret";
+      assertThat(refusal("recover", data, "--dry-run=false")).contains("n2 may be running");
+      assertThat(refusal("recover", data, user)).contains("the cluster has its majority");
+      cluster.member(1).kill();
+      cluster.member(2).kill();
+      output("", "recover", data, "--dry-run=false");
+      survivor.start();
+      assertThat(output(endpoint, user, "--command-timeout=50s", "member", "remove", "n2"))
+          .contains("removed from cluster");
+    }
+  }
 }

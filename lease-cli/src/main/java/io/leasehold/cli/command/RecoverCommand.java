@@ -43,6 +43,10 @@ final class RecoverCommand {
             "Makes a stopped member the first of a new cluster after the majority is lost",
             RecoverCommand::run,
             Flag.text("data-dir", "", "data directory of the stopped member"),
+            Flag.text(
+                "lost",
+                "",
+                "members that are lost though their address accepts connections, separated by commas"),
             new Flag(
                 "dry-run", ' ', Flag.Kind.SWITCH, "true", "only show the plan; false executes it"))
         .withEngine();
@@ -119,9 +123,10 @@ final class RecoverCommand {
 
         Done. Start %s as before; it serves at once. Then stop the others, and start each with an
         empty data directory and --replace-member true, one after the other.
+        All need --initial-cluster-token %s.
         The former data are in %s; delete them when all is well.
         """
-            .formatted(name, survivor.former()));
+            .formatted(name, survivor.token(), survivor.former()));
   }
 
   /** Returns what would be kept, and what lost. */
@@ -162,6 +167,7 @@ final class RecoverCommand {
   }
 
   private @Nullable LogResponse ask(String name) throws InterruptedException {
+    boolean mayRun = false;
     for (MemberRecord member : survivor.members()) {
       for (String url : member.name().equals(name) ? member.clientUrls() : List.<String>of()) {
         try {
@@ -173,8 +179,15 @@ final class RecoverCommand {
           }
         } catch (WireException e) {
           call.terminal().err().println(url + ": " + e.getMessage());
+          mayRun |= !e.isUnreachable();
         }
       }
+    }
+    if (mayRun && !List.of(call.flags().text("lost").split(" *, *", -1)).contains(name)) {
+      throw failed(
+          ("%1$s may be running, and its log is unknown: give --user or --cacert, --cert and --key"
+                  + " if it needs them, or --lost %1$s if it is lost")
+              .formatted(name));
     }
     return null;
   }

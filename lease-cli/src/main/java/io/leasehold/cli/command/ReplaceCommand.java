@@ -4,6 +4,7 @@ import io.leasehold.api.etcdserverpb.Member;
 import io.leasehold.api.v1.MembersGrpc;
 import io.leasehold.api.v1.ReplaceRequest;
 import io.leasehold.api.v1.ReplaceResponse;
+import io.leasehold.cli.wire.WireException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +48,11 @@ final class ReplaceCommand {
     ReplaceRequest request =
         ReplaceRequest.newBuilder().setMemberId(replacedId).setPeerUrl(peerUrl).build();
     ReplaceResponse answer = call.ask(MembersGrpc.getReplaceMethod(), request);
+    List<String> staying =
+        members.stream()
+            .filter(member -> member.getID() != replacedId)
+            .flatMap(member -> member.getClientURLsList().stream())
+            .toList();
     if (answer.getName().isEmpty()) {
       say("Start the new member:\n\n" + commandLine(members, peerUrl) + "\n");
     }
@@ -55,11 +61,28 @@ final class ReplaceCommand {
         say(answer.getName() + " is catching up\n");
       }
       call.clocks().pause(PAUSE);
-      answer = call.ask(MembersGrpc.getReplaceMethod(), request);
+      answer = progress(request, staying);
     }
     say(
         "%s has replaced %s. The process of %s stops by itself\n"
             .formatted(answer.getName(), replaced, replaced));
+  }
+
+  /** Falls back on the members that stay, since the replaced one may be the only endpoint. */
+  private ReplaceResponse progress(ReplaceRequest request, List<String> staying)
+      throws InterruptedException {
+    try {
+      return call.ask(MembersGrpc.getReplaceMethod(), request);
+    } catch (WireException failure) {
+      for (String url : staying) {
+        try {
+          return call.wire().callAt(url, MembersGrpc.getReplaceMethod(), request);
+        } catch (WireException e) {
+          call.terminal().err().println(url + ": " + e.getMessage());
+        }
+      }
+      throw failure;
+    }
   }
 
   /** Names are free again once a member is gone, so that its ID cannot be found by its name. */

@@ -1,7 +1,10 @@
 package io.leasehold.cli.wire;
 
 import io.grpc.Status;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
+import org.jspecify.annotations.Nullable;
 
 /** A request that no member answered well. The message is one line. */
 public final class WireException extends RuntimeException {
@@ -10,12 +13,16 @@ public final class WireException extends RuntimeException {
   private final Status.Code code;
 
   WireException(Status.Code code, String message) {
-    super(message, null, false, false);
+    this(code, message, null);
+  }
+
+  private WireException(Status.Code code, String message, @Nullable Throwable cause) {
+    super(message, cause, false, false);
     this.code = code;
   }
 
   static WireException of(Status status) {
-    return new WireException(status.getCode(), text(status));
+    return new WireException(status.getCode(), text(status), status.getCause());
   }
 
   /** Returns what a status says, in one line. */
@@ -45,5 +52,17 @@ public final class WireException extends RuntimeException {
 
   public Status.Code code() {
     return code;
+  }
+
+  /** Tells whether no connection could be made, as opposed to a member that refused or hangs. */
+  public boolean isUnreachable() {
+    for (Throwable cause = getCause(); cause != null; cause = cause.getCause()) {
+      if (cause instanceof ConnectException
+          || cause instanceof NoRouteToHostException
+          || cause instanceof UnknownHostException) {
+        return true;
+      }
+    }
+    return false;
   }
 }

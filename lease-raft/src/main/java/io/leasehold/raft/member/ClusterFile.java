@@ -30,8 +30,8 @@ public final class ClusterFile {
 
   /**
    * Returns the identity of a member, as its data directory has it. A directory in which Raft never
-   * ran has none: what its first start was told may have been wrong. Then, and where the directory
-   * belongs to a cluster with another token, the member is one of the configured cluster.
+   * ran has none: what its first start was told may have been wrong. Then, and where it is that of
+   * a founder of a cluster with another token, the member is one of the configured cluster.
    */
   public static MemberIdentity read(Path directory, ClusterIdentity configured, String name) {
     MemberIdentity bySettings = MemberIdentity.ofFounder(configured, name);
@@ -42,8 +42,9 @@ public final class ClusterFile {
       }
       String text = Files.readString(directory.resolve(FILE));
       ClusterIdentity formed = parse(text);
-      return id.equals(hex(formed)) && formed.token().equals(configured.token())
-          ? new MemberIdentity(formed, name, addedId(text), List.of())
+      long addedId = addedId(text);
+      return id.equals(hex(formed)) && (addedId != 0 || formed.token().equals(configured.token()))
+          ? new MemberIdentity(formed, name, addedId, List.of())
           : bySettings;
     } catch (IOException | IllegalArgumentException e) {
       // A new directory, one of an earlier version, or damage, which DataDirectory names.

@@ -329,7 +329,10 @@ public final class ClusterJoin {
       return;
     }
     ClusterIdentity formed = ClusterIdentity.of(reply.getCluster());
-    if (formed == null || !formed.token().equals(cluster.token()) || isAdmitted) {
+    // As in etcd, a member that is added needs no token: "member add" prints none.
+    boolean mayBeAdded = config.initialClusterState() == ClusterState.EXISTING;
+    boolean needsToken = !mayBeAdded || (reply.getIsMember() && reply.getMemberId() == 0);
+    if (formed == null || (needsToken && !formed.token().equals(cluster.token())) || isAdmitted) {
       throw new RaftStartException(reply.getDetail());
     }
     // A member of an earlier release does not say who belongs to the cluster.
@@ -338,7 +341,6 @@ public final class ClusterJoin {
       throw new RaftStartException(reply.getDetail());
     }
     // The asked member may not have heard yet that this one was added.
-    boolean mayBeAdded = config.initialClusterState() == ClusterState.EXISTING;
     if (!mayBeAdded || clock.nanoTime() - begunNanos > ADDED_NANOS) {
       throw new RaftStartException(mayBeAdded ? notAdded(formed) : reply.getDetail());
     }

@@ -15,6 +15,7 @@ import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.Replica;
 import io.leasehold.raft.proto.v1.MemberChangeReply;
 import io.leasehold.raft.proto.v1.MemberChangeReply.Result;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -126,7 +127,11 @@ public final class LeaderMemberChanges {
     if (isForced) {
       return null;
     }
-    String why = new QuorumCheck(roster.present(), replica.answeringVoters()).objection(change);
+    // After a recovery, the lost members are on record without a vote in Raft's configuration.
+    List<String> voters = replica.voters();
+    List<Membership> voting =
+        roster.present().stream().filter(member -> voters.contains(member.name())).toList();
+    String why = new QuorumCheck(voting, replica.answeringVoters()).objection(change);
     return why == null ? null : reply(Result.UNHEALTHY, why);
   }
 

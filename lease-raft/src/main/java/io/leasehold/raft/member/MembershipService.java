@@ -9,6 +9,7 @@ import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.member.MemberRefusal;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.MemberRecord;
+import io.leasehold.raft.FatalErrorHandler;
 import io.leasehold.raft.Replica;
 import io.leasehold.raft.proto.v1.HelloReply;
 import io.leasehold.raft.proto.v1.HelloRequest;
@@ -161,8 +162,8 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
   public static String removed(String name) {
     return "member "
         + name
-        + " was removed from the cluster for good; to have it back, add it as a new member with an"
-        + " empty data directory";
+        + FatalErrorHandler.REMOVED
+        + "; to have it back, add it as a new member with an empty data directory";
   }
 
   /** Refuses a caller, and tells it what this cluster is, and whether it belongs to it. */

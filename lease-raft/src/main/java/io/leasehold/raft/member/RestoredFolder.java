@@ -19,8 +19,11 @@ public final class RestoredFolder {
   private static final String RESTORED = "restored";
   private static final String FORMER = "former";
 
+  /** Belongs to the file system, where the data directory is its root. */
+  public static final String LOST_AND_FOUND = "lost+found";
+
   /** What is not moved: the folders themselves, and the file that is locked. */
-  private static final Set<String> STAYING = Set.of(RESTORED, FORMER, "lock");
+  private static final Set<String> STAYING = Set.of(RESTORED, FORMER, "lock", LOST_AND_FOUND);
 
   /** There once all former data are in their folder. */
   private static final String ALL_MOVED = "moved";

@@ -74,11 +74,11 @@ public final class RoutedMemberChanges implements ClusterMembers {
     List<Member> members = new ArrayList<>();
     for (Membership member : roster.present()) {
       MemberRecord record = records.get(member.name());
-      boolean hasRegistered = record != null;
+
       members.add(
           new Member(
               member.id(),
-              hasRegistered ? member.name() : "",
+              member.name(),
               record == null || record.peerUrl().isEmpty() ? member.peerUrl() : record.peerUrl(),
               record == null ? List.of() : record.clientUrls(),
               member.isLearner(),
@@ -193,6 +193,10 @@ public final class RoutedMemberChanges implements ClusterMembers {
     /** Answers once this member lists what was changed. One that is removed may never apply it. */
     private void endWhenApplied(MemberChangeReply reply) {
       Runnable end = () -> end(Answer.DONE, reply.getDetail(), reply.getMemberId());
+      if (change instanceof MemberChange.Remove remove && remove.id() == roster.own().id()) {
+        end.run();
+        return;
+      }
       try {
         var unused = timer.schedule(end, deadlineNanos - clock.nanoTime(), TimeUnit.NANOSECONDS);
       } catch (RejectedExecutionException e) {
