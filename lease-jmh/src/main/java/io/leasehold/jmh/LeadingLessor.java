@@ -50,6 +50,9 @@ final class LeadingLessor implements LeaseChangeListener {
 
   /** Begins to lead anew, with the leases there are. */
   void promote() {
+    if (lessor != null) {
+      lessor.demote();
+    }
     CommandLog log = (command, term, callback) -> proposed.add(new Proposal(command, callback));
     Lessor promoted =
         new Lessor(

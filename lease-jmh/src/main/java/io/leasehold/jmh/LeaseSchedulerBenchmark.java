@@ -41,7 +41,7 @@ public class LeaseSchedulerBenchmark {
     leading.grant(leases, TTL);
   }
 
-  /** A new leader takes over all leases. */
+  /** A leader is demoted, promoted again, and runs its first tick. */
   @Benchmark
   public long promote() {
     leading.promote();

@@ -34,7 +34,12 @@ public class Lease {
   private static final long UNSCHEDULED = 4;
 
   private static final long GONE_WORD = UNSCHEDULED | ENDING;
-  private static final long UNSCHEDULED_WORD = UNSCHEDULED;
+
+  /** The lease is in the table, and the apply thread is about to report its grant. */
+  private static final long GRANTING_WORD = UNSCHEDULED | CHECKPOINTED;
+
+  /** The next lessor computes the deadline. The bits above the flags hold a generation. */
+  private static final long INHERITED_WORD = UNSCHEDULED;
 
   /*
    * The packed field, written by the apply thread alone: the lowest bits hold the end, those above the part
@@ -66,7 +71,7 @@ public class Lease {
   private volatile long packed;
 
   @SuppressWarnings("FieldMayBeFinal") // written through WORD
-  private volatile long word = UNSCHEDULED_WORD;
+  private volatile long word = INHERITED_WORD;
 
   /**
    * @param endMillis see {@link #endMillis()}
@@ -183,9 +188,7 @@ public class Lease {
     return WORD.compareAndSet(this, expected, update);
   }
 
-  /**
-   * Sets the deadline without regard to what was there. Apply thread only, at grant and promotion.
-   */
+  /** Sets the deadline without regard to what was there. Apply thread only. */
   public final void schedule(long deadlineNanos, boolean checkpointed) {
     word = wordOf(deadlineNanos, checkpointed);
   }
@@ -201,9 +204,31 @@ public class Lease {
     word = GONE_WORD;
   }
 
-  /** Forgets the deadline. Apply thread only. */
-  public final void unschedule() {
-    word = UNSCHEDULED_WORD;
+  /** Keeps a lessor from taking this new lease for an inherited one. Apply thread only. */
+  public final void beginGrant() {
+    word = GRANTING_WORD;
+  }
+
+  /** Leaves the deadline to the next lessor, unless one has set it. Apply thread only. */
+  public final void endGrant() {
+    if (word == GRANTING_WORD) {
+      word = INHERITED_WORD;
+    }
+  }
+
+  /**
+   * Leaves the deadline to the next lessor. Apply thread only.
+   *
+   * @param generation a new number each time, so that a delayed compare-and-set of the former
+   *     lessor fails
+   */
+  final void forgetDeadline(long generation) {
+    WORD.setRelease(this, (generation * (FLAGS + 1)) | INHERITED_WORD);
+  }
+
+  /** Tells whether the lease is from before this term, and has no deadline in it yet. */
+  public static boolean isInherited(long word) {
+    return (word & FLAGS) == INHERITED_WORD;
   }
 
   public static long wordOf(long deadlineNanos, boolean checkpointed) {

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaseTable {
   private static final int SEGMENT_BITS = 8;
-  private static final int SEGMENTS = 1 << SEGMENT_BITS;
+
+  /** In how many parts {@link #forEachIn} visits the table. */
+  public static final int SEGMENTS = 1 << SEGMENT_BITS;
+
   private static final int SEGMENT_CAPACITY_MIN = 8;
 
   /** Slots in use, tombstones among them, stay below this share of the capacity. */
@@ -46,6 +49,7 @@ public final class LeaseTable {
   private volatile long size;
   private volatile long timeMillis;
   private volatile long ageing;
+  private long deadlineGeneration;
 
   public LeaseTable() {
     // Segments fill evenly: would they have the same capacities, they would all grow at once.
@@ -145,6 +149,17 @@ public final class LeaseTable {
     for (Segment segment : segments) {
       segment.forEach(visitor);
     }
+  }
+
+  /** As {@link #forEach}, for one of the {@link #SEGMENTS}. A lease never changes its segment. */
+  public void forEachIn(int segment, Consumer<Lease> visitor) {
+    segments[segment].forEach(visitor);
+  }
+
+  /** Removes the deadlines and marks of a lessor that was demoted. Apply thread only. */
+  public void forgetDeadlines() {
+    long generation = ++deadlineGeneration;
+    forEach(lease -> lease.forgetDeadline(generation));
   }
 
   private static int segment(long hash) {

@@ -241,7 +241,7 @@ final class LeaseCheckpoints {
       callback.accept(Lessor.NOT_LEADING);
       return;
     }
-    Lease lease = context.leases.get(leaseId);
+    Lease lease = context.lease(leaseId);
     if (lease == null) {
       callback.accept(Lessor.NOT_FOUND);
       return;
@@ -313,7 +313,7 @@ final class LeaseCheckpoints {
       answer(callbacks, Lessor.NOT_LEADING);
       return;
     }
-    Lease lease = context.leases.get(leaseId);
+    Lease lease = context.lease(leaseId);
     if (lease == null) {
       answer(callbacks, Lessor.NOT_FOUND);
       return;

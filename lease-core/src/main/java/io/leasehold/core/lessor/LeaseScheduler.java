@@ -11,7 +11,7 @@ import java.util.function.LongConsumer;
  * alone: its lease is judged at the old time, and scheduled anew. A lease may be judged too early,
  * never too late.
  *
- * <p>Confined to the owner thread; filled by the apply thread once, before the first tick.
+ * <p>Confined to the owner thread.
  */
 final class LeaseScheduler {
   /**
@@ -38,31 +38,16 @@ final class LeaseScheduler {
     this.checkpoints = checkpoints;
   }
 
-  /** Gives every live lease its first deadline. Apply thread, before the first tick. */
-  void fill() {
-    long now = context.clock.nanoTime();
-    long graceNanos = context.config.electionTimeoutNanos();
-    long timeMillis = context.leases.timeMillis();
-    checkpoints.promoted(now + graceNanos);
-    context.leases.forEach(
-        lease -> {
-          long deadline = now + graceNanos + lease.replicatedRemainingNanos(timeMillis);
-          lease.schedule(deadline, lease.endMillis() != 0);
-          heap.append(judgeAt(lease, Lease.deadlineNanos(lease.word()), now), lease);
-        });
-    heap.restoreOrder();
-  }
-
   /** Returns how many leases are scheduled, ended ones that are still in the heap among them. */
   int size() {
     return heap.size();
   }
 
   /** Schedules a lease that is not in the heap. */
-  void schedule(Lease lease) {
+  void schedule(Lease lease, long nowNanos) {
     long word = lease.word();
     if (Lease.isScheduled(word)) {
-      heap.push(judgeAt(lease, Lease.deadlineNanos(word), context.clock.nanoTime()), lease);
+      heap.push(judgeAt(lease, Lease.deadlineNanos(word), nowNanos), lease);
     }
   }
 

@@ -100,24 +100,29 @@ public final class Lessor implements LeaseChangeListener {
   // ---------------------------------------------------------------- apply thread
 
   /**
-   * Gives every live lease its deadline: what the replicated state says is left of it, and one
-   * election timeout more, since the former leader may have acknowledged renewals up to the moment
-   * it fell silent. Once, before any other thread sees this lessor.
+   * Begins the term, without visiting a lease. Each live lease gets what the replicated state says
+   * is left of it, and one election timeout more, since the former leader may have acknowledged
+   * renewals up to the moment it fell silent. Once, after the former lessor of the table was
+   * demoted and before any other thread sees this one.
    */
   public void promote() {
-    scheduler.fill();
-    expiry.tickPlanned(context.clock.nanoTime() + context.config.tickMaxNanos());
+    long now = context.clock.nanoTime();
+    long graceEnd = now + context.config.electionTimeoutNanos();
+    context.inherited.countFrom(graceEnd);
+    checkpoints.promoted(graceEnd);
+    expiry.tickPlanned(now + context.config.tickMaxNanos());
   }
 
-  /** Ends this lessor: it changes no lease any more, and the next tick fails what waits. */
+  /** Ends this lessor and removes its deadlines. The next tick fails what waits. */
   public void demote() {
     context.demote();
+    context.leases.forgetDeadlines();
   }
 
   @Override
   public void granted(Lease lease) {
     lease.scheduleNew(context.clock.nanoTime() + lease.ttlNanos(), revokes.isPending(lease.id()));
-    context.postForNextTick(() -> scheduler.schedule(lease));
+    context.postForNextTick(() -> scheduler.schedule(lease, context.clock.nanoTime()));
   }
 
   @Override
@@ -163,7 +168,7 @@ public final class Lessor implements LeaseChangeListener {
     if (context.isDemoted()) {
       return NOT_LEADING;
     }
-    Lease lease = context.leases.get(leaseId);
+    Lease lease = context.lease(leaseId);
     if (lease == null) {
       return NOT_FOUND;
     }
@@ -218,7 +223,7 @@ public final class Lessor implements LeaseChangeListener {
     if (context.isDemoted()) {
       return NOT_LEADING;
     }
-    Lease lease = context.leases.get(leaseId);
+    Lease lease = context.lease(leaseId);
     if (lease == null) {
       return NOT_FOUND;
     }
@@ -282,12 +287,13 @@ public final class Lessor implements LeaseChangeListener {
     }
     expiry.tickBegan(nowNanos);
     context.runMessages();
+    context.inherited.scheduleNext(lease -> scheduler.schedule(lease, nowNanos));
     checkpoints.proposeClearings();
     expiry.repeatUnsettled(nowNanos, revokes::isPending);
     scheduler.runDue(nowNanos, revokes::unscheduled);
     waiting = revokes.size() + context.awaitedLeases() + checkpoints.waitingRenewals();
     long next =
-        context.hasMessages()
+        context.hasMessages() || context.inherited.hasUnvisited()
             ? nowNanos
             : scheduler.nextRunAt(
                 nowNanos, context.hasPostponed() ? nowNanos + POSTPONED_NANOS : latest);
@@ -310,7 +316,7 @@ public final class Lessor implements LeaseChangeListener {
   }
 
   private void awaitSettled(long leaseId, Runnable callback) {
-    Lease lease = context.leases.get(leaseId);
+    Lease lease = context.lease(leaseId);
     long word = lease == null ? 0 : lease.word();
     if (context.isDemoted() || lease == null || !Lease.isScheduled(word) || !Lease.isEnding(word)) {
       callback.run();

@@ -1,5 +1,6 @@
 package io.leasehold.core.lessor;
 
+import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.log.CommandLog;
 import io.leasehold.core.time.NanoClock;
@@ -9,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds what the parts of one lessor share: its term, its ports, its inbox, and callbacks that wait
@@ -20,6 +22,7 @@ final class LessorContext {
   final long term;
   final LessorConfig config;
   final LeaseTable leases;
+  final InheritedLeases inherited;
   final NanoClock clock;
   final CommandLog log;
   final LessorObserver observer;
@@ -43,10 +46,16 @@ final class LessorContext {
     this.term = term;
     this.config = config;
     this.leases = leases;
+    this.inherited = new InheritedLeases(leases, this::isDemoted);
     this.clock = clock;
     this.log = log;
     this.observer = observer;
     this.wakeUp = wakeUp;
+  }
+
+  /** Returns the live lease with this ID, with a deadline of this term. Any thread. */
+  @Nullable Lease lease(long leaseId) {
+    return inherited.find(leaseId);
   }
 
   boolean isDemoted() {

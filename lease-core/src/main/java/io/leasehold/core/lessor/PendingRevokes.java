@@ -84,7 +84,7 @@ final class PendingRevokes {
     long leaseId = ((Command.Revoke) command.command()).leaseIds().get(0);
     // Announced before the look-up: the grant of a lease that is not found sees the announcement.
     announced.add(leaseId);
-    Lease lease = context.leases.get(leaseId);
+    Lease lease = context.lease(leaseId);
     if (lease != null && isBeingGranted(lease.word())) {
       context.postpone(() -> propose(command, callback));
       return;
@@ -132,7 +132,7 @@ final class PendingRevokes {
   /** Removes or keeps the mark of a lease, once the log has answered all its revokes. */
   @SuppressWarnings("ReferenceEquality") // another lease may have the same ID
   private void decideMark(long leaseId, Revokes revokes) {
-    Lease lease = context.leases.get(leaseId);
+    Lease lease = context.lease(leaseId);
     if (lease == null || context.isDemoted()) {
       return;
     }
@@ -157,7 +157,7 @@ final class PendingRevokes {
       }
       if (lease.compareAndSetWord(word, Lease.notEnding(word))) {
         if (isUnscheduled) {
-          scheduler.schedule(lease);
+          scheduler.schedule(lease, context.clock.nanoTime());
         }
         context.notifyWaiters(lease.id());
         return;

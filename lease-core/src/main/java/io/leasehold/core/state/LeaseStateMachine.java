@@ -301,9 +301,11 @@ public final class LeaseStateMachine {
     hash += RecordHash.of(lease);
     // In the table first: whoever looks for it there and does not find it can rely on the listener
     // being told later (see PendingRevokes). Until then the lease has no deadline.
+    lease.beginGrant();
     leases.put(lease);
     recorder.granted(lease);
     listener.granted(lease);
+    lease.endGrant();
     return new Outcome.Granted(lease.id(), lease.ttlMillis());
   }
 

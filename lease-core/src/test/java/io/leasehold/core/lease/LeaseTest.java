@@ -83,7 +83,7 @@ class LeaseTest {
     lease.markGone();
     assertThat(Lease.isGone(lease.word())).isTrue();
     assertThat(Lease.isScheduled(lease.word())).isFalse();
-    lease.unschedule();
+    lease.forgetDeadline(1);
     assertThat(Lease.isGone(lease.word())).isFalse();
     assertThat(Lease.isScheduled(lease.word())).isFalse();
     lease.schedule(0, false);

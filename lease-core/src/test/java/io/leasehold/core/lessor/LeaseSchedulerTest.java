@@ -38,14 +38,20 @@ class LeaseSchedulerTest {
           (command, term, callback) -> proposals.add(new Proposal(command, callback)),
           LessorObserver.NONE,
           () -> {});
+  private final LeaseCheckpoints checkpoints = new LeaseCheckpoints(context);
   private final LeaseScheduler scheduler =
-      new LeaseScheduler(context, new LeaseExpiry(context), new LeaseCheckpoints(context));
+      new LeaseScheduler(context, new LeaseExpiry(context), checkpoints);
 
   private void allAreDueForACheckpoint() {
     for (long id = 1; id <= LEASES; id++) {
       leases.put(new Lease(id, TTL.toMillis(), 0));
     }
-    scheduler.fill();
+    long graceEnd = clock.nanoTime() + ELECTION_TIMEOUT.toNanos();
+    checkpoints.promoted(graceEnd);
+    context.inherited.countFrom(graceEnd);
+    while (context.inherited.hasUnvisited()) {
+      context.inherited.scheduleNext(lease -> scheduler.schedule(lease, clock.nanoTime()));
+    }
     clock.advance(INTERVAL.plus(ELECTION_TIMEOUT).plus(STEP));
   }
 

@@ -19,8 +19,8 @@ public final class LeaseOrder {
   }
 
   /**
-   * Returns the IDs of all leases in the table of a leader. Those without a deadline are on their
-   * way out, or have just come, and stand first.
+   * Returns the IDs of all leases in the table of a leader. Leases without a deadline stand first:
+   * they are ending, new, or not yet visited after an election.
    */
   public static long[] byTimeLeft(LeaseTable leases) {
     long[] ids = byId(leases);

@@ -233,7 +233,6 @@ public final class FakeReplica implements Replica {
     if (old != null) {
       old.demote();
       demoted = old;
-      state.leases().forEach(Lease::unschedule);
     }
   }
 
