@@ -129,7 +129,9 @@
 
     <!-- Lint that generated or third-party code would trip, not ours. -->
     <lint.args>-Xlint:all,-processing,-classfile,-options</lint.args>
-    <test.jvm.args>-Xmx1g -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</test.jvm.args>
+    <!-- Tests and their members end before the optimising compiler has paid for its processor time. -->
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <test.jvm.args>-Xmx1g ${test.jit} -Dleasehold.member.jit=${test.jit} -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</test.jvm.args>
     <test.native.args/>
     <unit.skip>false</unit.skip>
     <!-- Test classes that run at once, each in a JVM of its own: they wait more than they compute. -->
@@ -708,6 +710,7 @@
       <id>long</id>
       <properties>
         <unit.skip>true</unit.skip>
+        <test.jit>-XX:TieredStopAtLevel=4</test.jit>
         <it.groups>long</it.groups>
         <it.excludedGroups>containers</it.excludedGroups>
       </properties>
