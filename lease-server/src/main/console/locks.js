@@ -154,7 +154,7 @@ function row(group) {
     h("span", { class: "holder-name" },
       h("i", {}, "held by "), h("b", {}, visible(holder.display_name ?? "")),
       host && host !== holder.display_name && h("small", {}, ` ${host}`),
-      !isQueue(group.kind) && others > 0 && ` and ${count(others, "other")}`),
+      !isQueue(group.kind) && others > 0 && (group.kind === "SERVICE" ? ` and ${count(others, "other")}` : `; ${others} more holding or waiting`)),
     " ",
     h("span", { class: "since" }, Number(holder.since_millis) > 0 && [h("i", {}, "asked for it "), h("span", { "data-since": holder.since_millis }), " ago"]),
     " ",

@@ -20,8 +20,8 @@ function reason(end) {
   const cause = CAUSES[end.hold?.last_renewal?.connection];
   const words = {
     EXPIRED: `did not renew its lease in time${cause ? `; ${cause}` : ""}`,
-    REVOKED: end.by_holder ? "ended its lease" : `lease revoked by ${by}`,
-    DELETED: end.by_holder ? "gave it back" : `taken from it by ${by}`,
+    REVOKED: end.by_holder ? `ended its lease (${by})` : `lease revoked by ${by}`,
+    DELETED: end.by_holder ? `gave it back (${by})` : `taken from it by ${by}`,
     OVERWRITTEN: `key overwritten by ${by}`,
     RESTORED: "The cluster was restored from a backup. Leases granted after it are gone.",
   };
@@ -40,14 +40,17 @@ export function open(root, name, options, app) {
     const holds = why.holds ?? [];
     const ends = why.ends ?? [];
     const isOne = isQueue(why.kind);
-    const holders = isOne ? holds.slice(0, 1) : holds;
-    const waiting = isOne ? holds.slice(1) : [];
+    const holderCount = (why.count ?? 0) - (why.waiting ?? 0);
+    const holders = holds.slice(0, holderCount);
+    const waiting = holds.slice(holderCount);
+    // Only its clients know how many permits a semaphore has.
+    const label = (i) => (why.kind === "SEMAPHORE" && i > 0 ? "Held or awaited by" : "Held by");
     show(answer,
       why.kind && h("p", { class: "kind" }, KINDS[why.kind]),
       why.is_stale && h("p", { class: "warning" }, "The member has no leader, and tells what it knew last."),
       holds.length === 0 && h("p", { class: "nobody" }, "Nobody holds it."),
-      holders.map((hold, i) => holderCard(hold, i === 0 ? why : null, heldSince(hold, ends, isOne), waiting[0])),
-      waiting.length > 0 && [h("h2", {}, `Waiting: ${waiting.length}`), h("ol", { class: "queue" }, waiting.map(waiter))],
+      holders.map((hold, i) => holderCard(hold, i === 0 ? why : null, label(i), isOne ? waiting[0] : null)),
+      why.waiting > 0 && [h("h2", {}, `Waiting: ${why.waiting}`), h("ol", { class: "queue" }, waiting.map(waiter))],
       h("h2", {}, "What happened"),
       h("p", { class: "summary" }, visible(why.summary ?? "")),
       why.silent_members && h("p", { class: "warning" }, `Without what ${why.silent_members.join(" and ")} remembers: no answer.`),
@@ -74,10 +77,11 @@ export function open(root, name, options, app) {
     });
   }
 
-  function holderCard(hold, why, since, next) {
+  function holderCard(hold, why, label, next) {
+    const since = Number(hold.acquired_millis ?? hold.since_millis ?? 0);
     const canRelease = app.overview()?.checks_rights && hold.key && hold.fencing_token;
     return h("section", { class: "holder", "aria-label": "Holder" },
-      h("p", { class: "label" }, "Held by"),
+      h("p", { class: "label" }, label),
       h("p", { class: "who" }, visible(hold.display_name)),
       why && state(hold, why),
       h("dl", {}, facts(hold, why, since).filter(([, value]) => value).map(([term, value]) => h("div", {}, h("dt", {}, term), h("dd", {}, value)))),
@@ -123,12 +127,6 @@ function facts(hold, why, since) {
     ["Fencing token", hold.fencing_token && h("code", {}, hold.fencing_token)],
     ["Key", hold.key && h("code", {}, readable(hold.key))],
   ];
-}
-
-/** Who waited holds it since the one before ended. */
-function heldSince(hold, ends, isOne) {
-  const since = Number(hold.since_millis ?? 0);
-  return isOne && since > 0 && ends.length > 0 ? Math.max(since, Number(ends[0].millis)) : since;
 }
 
 function waiter(hold) {

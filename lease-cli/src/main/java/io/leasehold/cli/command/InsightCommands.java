@@ -1,5 +1,7 @@
 package io.leasehold.cli.command;
 
+import io.leasehold.api.v1.EndingSoonRequest;
+import io.leasehold.api.v1.EndingSoonResponse;
 import io.leasehold.api.v1.EventPosition;
 import io.leasehold.api.v1.EventsRequest;
 import io.leasehold.api.v1.EventsResponse;
@@ -96,6 +98,7 @@ final class InsightCommands {
               .setKind(kind)
               .setContains(call.flags().text("contains"))
               .setLimit(PAGE)
+              .setWithAcquired(true)
               .build();
       HoldsResponse page = call.ask(InsightGrpc.getHoldsMethod(), request);
       groups.addAll(page.getGroupsList());
@@ -116,6 +119,15 @@ final class InsightCommands {
               ? printer(call).services(groups)
               : printer(call).holds(groups));
     }
+  }
+
+  /** Prints the leases that end soonest, with their holders. */
+  static void leases(Invocation call) throws InterruptedException {
+    EndingSoonResponse answer =
+        call.ask(
+            InsightGrpc.getEndingSoonMethod(),
+            EndingSoonRequest.newBuilder().setLimit(PAGE).build());
+    call.print(isJson(call) ? InsightPrinter.json(answer) : InsightPrinter.leases(answer));
   }
 
   private static void events(Invocation call) throws InterruptedException {

@@ -37,8 +37,13 @@ final class LeaseCommands {
             "<leaseID>",
             "Shows the remaining time of a lease",
             LeaseCommands::timeToLive,
-            Flag.toggle("keys", "list the keys that hang on it")),
-        CliCommand.of("lease list", "", "Lists all leases", LeaseCommands::list),
+            Flag.toggle("keys", "list the attached keys")),
+        CliCommand.of(
+            "lease list",
+            "",
+            "Lists all leases",
+            LeaseCommands::list,
+            Flag.toggle("holders", "list the 1,000 leases that end soonest, with their holders")),
         CliCommand.ending(
             "lease keep-alive",
             "<leaseID>",
@@ -100,6 +105,10 @@ final class LeaseCommands {
 
   private static void list(Invocation call) throws InterruptedException {
     call.arguments(0, 0, "lease list command takes no arguments");
+    if (call.flags().isSet("holders")) {
+      InsightCommands.leases(call);
+      return;
+    }
     call.print(
         call.printer()
             .leases(

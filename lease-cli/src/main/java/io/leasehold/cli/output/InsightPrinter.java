@@ -3,6 +3,7 @@ package io.leasehold.cli.output;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.leasehold.api.v1.End;
+import io.leasehold.api.v1.EndingSoonResponse;
 import io.leasehold.api.v1.Event;
 import io.leasehold.api.v1.EventsResponse;
 import io.leasehold.api.v1.ExamineResponse;
@@ -47,17 +48,22 @@ public final class InsightPrinter {
       out.append("The cluster has no leader: this is what the member knew last.\n");
     }
     if (answer.getHoldsCount() > 0) {
-      TextTable table = new TextTable("holder", "since", "token", "lease", "left", "last renewal");
+      TextTable table =
+          new TextTable(
+              answer.getKind() == HoldKind.SEMAPHORE ? "holds or waits" : "holder",
+              "since",
+              "token",
+              "lease",
+              "left",
+              "last renewal");
       for (int i = 0; i < answer.getHoldsCount(); i++) {
         Hold hold = answer.getHolds(i);
         boolean isFirst = i == 0;
-        boolean isWaiting =
-            !isFirst
-                && (answer.getKind() == HoldKind.LOCK || answer.getKind() == HoldKind.ELECTION);
+        boolean isWaiting = i >= answer.getCount() - answer.getWaiting();
         table.row(
             List.of(
                 (isWaiting ? "waits: " : "") + holder(hold),
-                age(hold.getSinceMillis()),
+                since(hold),
                 number(hold.getFencingToken()),
                 GoText.leaseId(hold.getLeaseId()),
                 isFirst && answer.getRemainingMillis() >= 0
@@ -97,9 +103,23 @@ public final class InsightPrinter {
           List.of(
               plain(group.getName().toStringUtf8()),
               holder(first),
-              age(first.getSinceMillis()),
+              since(first),
               number(first.getFencingToken()),
               number(group.getCount() - 1L)));
+    }
+    return Text.of(table.text());
+  }
+
+  /** Returns a table of leases with their holders. */
+  public static ByteString leases(EndingSoonResponse answer) {
+    TextTable table = new TextTable("lease", "holder", "ttl", "left");
+    for (EndingSoonResponse.EndingLease lease : answer.getLeasesList()) {
+      table.row(
+          List.of(
+              GoText.leaseId(lease.getLeaseId()),
+              holder(lease.getHolder(), ""),
+              duration(lease.getTtlMillis()),
+              duration(lease.getRemainingMillis())));
     }
     return Text.of(table.text());
   }
@@ -195,6 +215,10 @@ public final class InsightPrinter {
     String host = holder.getLabelsOrDefault("host", holder.getHost());
     String process = holder.getLabelsOrDefault("process", "");
     String place = host + (process.isEmpty() ? "" : ":" + process);
+    String service = holder.getLabelsOrDefault("service", "");
+    if (!service.isEmpty()) {
+      place = place.isEmpty() ? service : service + " on " + place;
+    }
     String name = holder.getName().isEmpty() ? holder.getUser() : holder.getName();
     if (name.isEmpty()) {
       name = value;
@@ -216,6 +240,10 @@ public final class InsightPrinter {
 
   private String time(long millis) {
     return TIME.format(Instant.ofEpochMilli(millis).atZone(zone));
+  }
+
+  private String since(Hold hold) {
+    return age(Math.max(hold.getSinceMillis(), hold.getAcquiredMillis()));
   }
 
   private String age(long millis) {

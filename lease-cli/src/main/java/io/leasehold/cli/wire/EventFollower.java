@@ -36,10 +36,10 @@ public final class EventFollower implements AutoCloseable {
    * Waits for the next events.
    *
    * @return null when there will be none, since only those up to now were wanted
-   * @throws WireException if the request was refused, or nobody could be asked for the first time
+   * @throws WireException if the request was refused, or no endpoint answered at the start
    */
   public @Nullable EventsResponse next() throws InterruptedException {
-    while (true) {
+    for (int attempts = 1; ; attempts++) {
       Incoming from = incoming;
       if (from == null) {
         from = new Incoming(wire.currentEndpoint());
@@ -65,7 +65,7 @@ public final class EventFollower implements AutoCloseable {
       boolean isRefused =
           switch (told.status.getCode()) {
             case UNIMPLEMENTED, PERMISSION_DENIED, INVALID_ARGUMENT, UNAUTHENTICATED -> true;
-            default -> isFirst;
+            default -> isFirst && attempts >= wire.settings().endpoints().size();
           };
       if (isRefused) {
         throw new WireException(

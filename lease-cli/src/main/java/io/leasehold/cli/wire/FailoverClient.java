@@ -184,7 +184,9 @@ public final class FailoverClient implements AutoCloseable {
       String endpoint, MethodDescriptor<Q, A> method, ClientCall.Listener<A> listener)
       throws InterruptedException {
     Metadata headers = new Metadata();
-    // Who cannot log in is told so by the stream.
+    // A stream is reopened after hours, when the last token has expired.
+    token = null;
+    // If the login fails, the stream reports why.
     Status unused = logIn(endpoint, settings.commandTimeout(), headers);
     ClientCall<Q, A> call = channels.to(endpoint).newCall(method, CallOptions.DEFAULT);
     headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");

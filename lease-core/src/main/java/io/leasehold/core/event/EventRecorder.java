@@ -32,6 +32,7 @@ public final class EventRecorder implements AttachmentListener {
   private ClientIdentity client = ClientIdentity.NONE;
   private int keysDeleted;
   private int keysOverwritten;
+  private boolean isRestore;
 
   public EventRecorder(LeaseTable leases) {
     this.leases = leases;
@@ -50,17 +51,25 @@ public final class EventRecorder implements AttachmentListener {
     ordinal = 0;
     keysDeleted = 0;
     keysOverwritten = 0;
+    isRestore = false;
     kept.clear();
     passing.clear();
     ended.clear();
   }
 
   /** Returns what happened in the entry; null when that was nothing. */
-  public @Nullable EntryEvents entryEnds() {
+  public @Nullable EntryEvents entryEnds(long revision) {
     return ordinal == 0
         ? null
         : new EntryEvents(
-            index, kept.toBytes(), passing.toBytes(), ended, keysDeleted, keysOverwritten);
+            index,
+            revision,
+            kept.toBytes(),
+            passing.toBytes(),
+            ended,
+            keysDeleted,
+            keysOverwritten,
+            isRestore);
   }
 
   /** Begins with a command that this client has asked for. */
@@ -191,6 +200,7 @@ public final class EventRecorder implements AttachmentListener {
   /** Records that the cluster goes on with the state of a backup. */
   public void restored() {
     if (isRecording) {
+      isRestore = true;
       begin(kept, EventFormat.STATE_RESTORED);
     }
   }

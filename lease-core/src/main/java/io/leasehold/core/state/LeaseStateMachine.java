@@ -158,7 +158,7 @@ public final class LeaseStateMachine {
       KeyRefusal why = access.refusal(command);
       outcomes.add(why == null ? applyNext(entryTerm, command) : refused(why));
     }
-    events = recorder.entryEnds();
+    events = recorder.entryEnds(revision());
     if (events != null && !events.kept().isEmpty()) {
       hash -= eventLog.hash();
       eventLog.add(index, events.kept());

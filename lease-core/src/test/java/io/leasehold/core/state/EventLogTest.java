@@ -57,7 +57,7 @@ class EventLogTest {
   }
 
   private Bytes add() {
-    Bytes record = Objects.requireNonNull(recorder.entryEnds()).kept();
+    Bytes record = Objects.requireNonNull(recorder.entryEnds(0)).kept();
     log.add(index, record);
     return record;
   }

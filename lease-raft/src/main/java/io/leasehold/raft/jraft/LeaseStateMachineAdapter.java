@@ -213,6 +213,7 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
         if (!entries.isEmpty()) {
           long term = entries.get(entries.size() - 1).term();
           long madeNanos = clock.nanoTime();
+          entries.forEach(this::publishEvents);
           commit(index, term);
           long writtenNanos = clock.nanoTime();
           tellIfSlow(index, madeNanos - begunNanos, writtenNanos - madeNanos);
@@ -238,8 +239,13 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
     }
     notifyListener(
         told -> told.applied(entry.term(), entry.commands(), entry.outcomes()), entry.index());
+  }
+
+  /** Runs before the keys are committed: a reader who sees them finds all their events. */
+  private void publishEvents(Entry entry) {
     EntryEvents events = entry.events();
     if (events != null) {
+      horizon.reaches(entry.index());
       notifyListener(told -> eventListener.accept(events), entry.index());
     }
   }

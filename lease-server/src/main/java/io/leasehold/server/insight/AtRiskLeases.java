@@ -45,9 +45,8 @@ final class AtRiskLeases {
 
   /** Looks for leases that have come to be at risk since the last call. */
   void check(Consumer<Function<Visibility, List<Event.Builder>>> found) {
-    find(
-        LEASES_MAX,
-        true,
+    ask(
+        MemberEndingSoonRequest.newBuilder().setLimit(LEASES_MAX).setAtRisk(true).build(),
         response -> {
           List<Long> added = added(response.getLeaseIdsList());
           if (!added.isEmpty()) {
@@ -61,11 +60,6 @@ final class AtRiskLeases {
    *
    * @param done called once, on any thread; with nothing when there is no leader
    */
-  void find(int limit, boolean isAtRisk, Consumer<MemberEndingSoonResponse> done) {
-    ask(MemberEndingSoonRequest.newBuilder().setLimit(limit).setAtRisk(isAtRisk).build(), done);
-  }
-
-  /** Asks the leader; calls back like {@link #find}. */
   void ask(MemberEndingSoonRequest request, Consumer<MemberEndingSoonResponse> done) {
     String leader = replica.leadership().leader();
     if (replica.lessor() != null) {

@@ -45,20 +45,17 @@ final class EventFeed {
 
   /** Returns all that a user may learn of what happened behind a position. */
   Batch behind(EventPosition position, Visibility visibility) {
-    EventJournal.Behind behind = journal.behind(position);
-    if (behind.events().isEmpty()) {
-      return new Batch(List.of(), position, behind.isMissing());
-    }
-    List<Event> events = new ArrayList<>();
-    // Opened after the events were taken, so that it is not older than they are.
     try (KeyReading view = replica.openKeys()) {
+      EventJournal.Behind behind = journal.behind(position, view.revision());
       QueueEvents queues = new QueueEvents(view, present, behind.events());
+      List<Event> events = new ArrayList<>();
+      EventPosition last = position;
       for (TimedEvent timed : behind.events()) {
         add(timed, queues.redo(timed.event()), visibility, events);
+        last = timed.position();
       }
+      return new Batch(events, last, behind.isMissing());
     }
-    EventPosition last = behind.events().get(behind.events().size() - 1).position();
-    return new Batch(events, last, behind.isMissing());
   }
 
   private void add(

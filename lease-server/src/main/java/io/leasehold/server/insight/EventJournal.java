@@ -7,6 +7,7 @@ import io.leasehold.core.event.TimedEvent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -72,15 +73,19 @@ final class EventJournal {
     return lastIndex;
   }
 
-  /** Returns all events behind a position, in order. */
-  Behind behind(EventPosition position) {
-    List<EntryEvents> wanted = new ArrayList<>();
+  /** Returns the events behind a position and up to a revision of the keys, in order. */
+  Behind behind(EventPosition position, long revision) {
+    ArrayDeque<EntryEvents> wanted = new ArrayDeque<>();
     boolean isMissing;
     synchronized (this) {
       isMissing = position.index() < forgottenIndex;
-      for (EntryEvents entry : entries) {
-        if (entry.index() >= position.index()) {
-          wanted.add(entry);
+      for (Iterator<EntryEvents> newest = entries.descendingIterator(); newest.hasNext(); ) {
+        EntryEvents entry = newest.next();
+        if (entry.index() < position.index()) {
+          break;
+        }
+        if (entry.revision() <= revision) {
+          wanted.addFirst(entry);
         }
       }
     }

@@ -80,7 +80,7 @@ record Examination(
               "bring back members until a majority runs"));
     }
     for (String alarm : alarms) {
-      found.add(finding(Severity.PROBLEM, "", "alarm " + alarm, "leasectl alarm list"));
+      found.add(finding(Severity.PROBLEM, "", "alarm " + alarm, remedyOf(alarm)));
     }
     clocks(found);
     facts.forEach((member, told) -> ofMember(member, told, found));
@@ -99,6 +99,12 @@ record Examination(
     }
     found.sort(Comparator.comparing(Finding::getSeverity).reversed());
     return found;
+  }
+
+  private static String remedyOf(String alarm) {
+    return alarm.equals("CORRUPT")
+        ? "leasectl alarm list names the member; leasectl member replace NAME PEER-URL, then leasectl alarm disarm"
+        : "leasectl del for keys that are not needed, or raise --quota-backend-bytes; the alarm ends by itself";
   }
 
   private void clocks(List<Finding> found) {
@@ -152,7 +158,9 @@ record Examination(
               Severity.WARNING,
               member,
               "it is " + (committed - told.getAppliedIndex()) + " log entries behind",
-              "look at its processor and disk; it catches up by itself"));
+              "check its processor and disk; if it does not catch up, leasectl member replace "
+                  + member
+                  + " PEER-URL"));
     }
     if (told.getQuotaBytes() > 0 && told.getStateBytes() > told.getQuotaBytes() * QUOTA_SHARE_MAX) {
       found.add(
@@ -210,7 +218,7 @@ record Examination(
               Severity.WARNING,
               "",
               "members run different releases: " + String.join(", ", versions),
-              "bring the upgrade to its end, one member after the other"));
+              "leasectl endpoint status --cluster --versions; upgrade each older member, then run leasehold-restart there"));
     }
     if (timeouts.size() > 1) {
       found.add(
@@ -227,7 +235,7 @@ record Examination(
               Severity.NOTE,
               "",
               members + " members with a vote bear no more failures than " + (members - 1),
-              "run an odd number of members"));
+              "leasectl member add, or leasectl member remove, for an odd number"));
     }
   }
 

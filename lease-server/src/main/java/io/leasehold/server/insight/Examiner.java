@@ -16,8 +16,8 @@ import java.util.function.Consumer;
  * Asks all members for facts, twice, so that the rates of their clocks can be compared. Any thread.
  */
 final class Examiner {
-  /** Long enough to see a difference of a thousandth through the time that answers take. */
-  private static final long BETWEEN_MILLIS = 2000;
+  /** From start to start, so that all is over within 3 s even if a member is silent. */
+  private static final long BETWEEN_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
 
   private static final int ELECTIONS_PER_LEASE = 3;
 
@@ -33,8 +33,17 @@ final class Examiner {
     this.timer = timer;
   }
 
-  /** What a member told, with when that came by this member's clocks. */
-  private record Told(FactsResponse facts, long nanos, long millis) {}
+  /** A member's answer, with when it was requested and received by this member's clocks. */
+  record Told(FactsResponse facts, long sentNanos, long nanos, long millis) {
+    /** Returns by what share its clock ran faster than this one, beyond what delays can explain. */
+    double driftSince(Told earlier) {
+      long there = facts.getClockNanos() - earlier.facts.getClockNanos();
+      long shortest = sentNanos - earlier.nanos;
+      long longest = nanos - earlier.sentNanos;
+      long here = Math.max(shortest, Math.min(there, longest));
+      return (double) (there - here) / here;
+    }
+  }
 
   /**
    * Examines the cluster.
@@ -42,13 +51,14 @@ final class Examiner {
    * @param done called once, on any thread
    */
   void examine(Consumer<Examination> done) {
+    long secondAt = own.leaseClock().nanoTime() + BETWEEN_NANOS;
     ask(
         first -> {
           var unused =
               timer.schedule(
                   () -> ask(second -> done.accept(compare(first, second))),
-                  BETWEEN_MILLIS,
-                  TimeUnit.MILLISECONDS);
+                  secondAt - own.leaseClock().nanoTime(),
+                  TimeUnit.NANOSECONDS);
         });
   }
 
@@ -58,10 +68,12 @@ final class Examiner {
   }
 
   private StreamObserver<FactsResponse> noting(StreamObserver<Told> observer) {
+    long sentNanos = own.leaseClock().nanoTime();
     return new StreamObserver<>() {
       @Override
       public void onNext(FactsResponse facts) {
-        observer.onNext(new Told(facts, own.leaseClock().nanoTime(), own.wallClock().millis()));
+        observer.onNext(
+            new Told(facts, sentNanos, own.leaseClock().nanoTime(), own.wallClock().millis()));
       }
 
       @Override
@@ -90,9 +102,7 @@ final class Examiner {
               offsets.put(member, told.facts().getWallMillis() - told.millis());
               Told earlier = before.get(member);
               if (earlier != null) {
-                long there = told.facts().getClockNanos() - earlier.facts().getClockNanos();
-                long here = told.nanos() - earlier.nanos();
-                rates.put(member, (double) (there - here) / here);
+                rates.put(member, told.driftSince(earlier));
               }
             });
     Replica replica = own.replica();

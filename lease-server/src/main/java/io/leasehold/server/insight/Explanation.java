@@ -1,5 +1,6 @@
 package io.leasehold.server.insight;
 
+import io.leasehold.api.v1.HoldKind;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -11,14 +12,13 @@ import org.jspecify.annotations.Nullable;
  * Says in words who holds something, and what most likely ended the one before. Immutable.
  *
  * @param subject as it was asked for
- * @param isQueue whether the first holds it and the others wait
  * @param holds what is held now, in the order of the queue
  * @param ends the last holders, the newest first
  * @param remainingMillis how much time the lease of the first has left; -1 when that is not known
  */
 record Explanation(
     String subject,
-    boolean isQueue,
+    HoldKind kind,
     List<Held> holds,
     List<Held.End> ends,
     Seen seen,
@@ -31,6 +31,10 @@ record Explanation(
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
 
   private static final long SECOND = 1000;
+
+  boolean isQueue() {
+    return KeyRole.isQueue(kind);
+  }
 
   String text() {
     StringBuilder text = new StringBuilder();
@@ -51,7 +55,7 @@ record Explanation(
   private String now() {
     Held first = holds.get(0);
     StringBuilder text = new StringBuilder();
-    long since = heldSince(first);
+    long since = heldSince();
     text.append(first.name()).append(" holds it");
     if (since > 0) {
       text.append(" since ").append(time(since));
@@ -71,9 +75,15 @@ record Explanation(
           .append(duration(remainingMillis))
           .append(" unless it is renewed.");
     }
-    int others = holds.size() - 1;
+    int waiting = QueueOrder.waiting(kind, holds);
+    int others = holds.size() - 1 - waiting;
     if (others > 0) {
-      text.append(isQueue ? " Waiting: " : " So do others: ").append(others).append('.');
+      text.append(kind == HoldKind.SEMAPHORE ? " Others that hold or wait: " : " So do others: ")
+          .append(others)
+          .append('.');
+    }
+    if (waiting > 0) {
+      text.append(" Waiting: ").append(waiting).append('.');
     }
     return text.toString();
   }
@@ -84,9 +94,11 @@ record Explanation(
   }
 
   /** Returns since when the first of a queue holds it: it may have waited before. */
-  private long heldSince(Held first) {
-    long since = first.key().sinceMillis();
-    return isQueue && !ends.isEmpty() && since > 0 ? Math.max(since, ends.get(0).millis()) : since;
+  long heldSince() {
+    long since = holds.get(0).key().sinceMillis();
+    return isQueue() && !ends.isEmpty() && since > 0
+        ? Math.max(since, ends.get(0).millis())
+        : since;
   }
 
   private String end(Held.End end) {
@@ -94,16 +106,19 @@ record Explanation(
     Seen.Contact contact = seen.latest().get(end.held().leaseId());
     String at = time(end.millis());
     String by = by(end);
+    // Without a renewal to compare with, only the host and the user are known to be the holder's.
+    String doubt =
+        contact == null ? " (or another process on its host did: requested" + by + ")" : "";
     return switch (end.cause()) {
       case EXPIRED -> expiry(name, contact, at) + successor(end);
       case REVOKED ->
           (end.isByHolder(contact)
-                  ? name + " ended its lease at " + at
+                  ? name + " ended its lease at " + at + doubt
                   : "The lease of " + name + " was revoked at " + at + by)
               + successor(end);
       case DELETED ->
           (end.isByHolder(contact)
-                  ? name + " gave it back at " + at
+                  ? name + " gave it back at " + at + doubt
                   : "It was taken from " + name + " at " + at + by)
               + successor(end);
       case OVERWRITTEN ->
@@ -159,7 +174,7 @@ record Explanation(
 
   /** Returns who came next, and how soon. */
   private String successor(Held.End end) {
-    if (!isQueue || holds.isEmpty()) {
+    if (!isQueue() || holds.isEmpty()) {
       return ".";
     }
     Held next = holds.get(0);

@@ -1,5 +1,6 @@
 package io.leasehold.server.insight;
 
+import io.leasehold.api.v1.Hold;
 import io.leasehold.api.v1.HoldKind;
 import io.leasehold.api.v1.HoldsRequest;
 import io.leasehold.api.v1.HoldsResponse;
@@ -37,9 +38,11 @@ final class HoldTable {
   private static final Seen NOTHING_SEEN = new Seen(Map.of(), List.of());
 
   private final PresentHolds present;
+  private final PastHolds past;
   private final InsightMessages messages;
 
-  HoldTable(PresentHolds present, InsightMessages messages) {
+  HoldTable(PresentHolds present, PastHolds past, InsightMessages messages) {
+    this.past = past;
     this.present = present;
     this.messages = messages;
   }
@@ -84,9 +87,35 @@ final class HoldTable {
 
   HoldsResponse.Builder list(KeyReading view, Visibility visibility, HoldsRequest request) {
     int limit = request.getLimit() <= 0 ? LIMIT : Math.min(request.getLimit(), LIMIT_MAX);
-    return NameChoice.isNeeded(request)
-        ? listChosen(view, visibility, request, limit)
-        : listInOrder(view, visibility, request, limit);
+    HoldsResponse.Builder page =
+        NameChoice.isNeeded(request)
+            ? listChosen(view, visibility, request, limit)
+            : listInOrder(view, visibility, request, limit);
+    if (request.getWithAcquired()) {
+      addAcquired(page);
+    }
+    return page;
+  }
+
+  /** Sets when each holder got its lock: a holder that waited, when its predecessor ended. */
+  private void addAcquired(HoldsResponse.Builder page) {
+    Map<Bytes, Hold.Builder> holders = new HashMap<>();
+    Map<Bytes, Long> tokens = new HashMap<>();
+    long earliest = Long.MAX_VALUE;
+    for (HoldsResponse.Group.Builder group : page.getGroupsBuilderList()) {
+      Hold.Builder holder = group.getHoldsBuilder(0);
+      if (KeyRole.isQueue(group.getKind()) && holder.getSinceMillis() > 0) {
+        Bytes name = KeyMessages.bytes(group.getName());
+        holders.put(name, holder);
+        tokens.put(name, holder.getFencingToken());
+        earliest = Math.min(earliest, holder.getSinceMillis());
+      }
+    }
+    Map<Bytes, Long> handOvers = past.handOvers(tokens, earliest);
+    holders.forEach(
+        (name, holder) ->
+            holder.setAcquiredMillis(
+                Math.max(holder.getSinceMillis(), handOvers.getOrDefault(name, 0L))));
   }
 
   private HoldsResponse.Builder listInOrder(

@@ -22,8 +22,10 @@ import io.leasehold.server.contact.LastRenewals;
 import io.leasehold.server.keys.KeyReads;
 import io.leasehold.server.route.RequestRouter;
 import java.time.ZoneId;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -40,6 +42,9 @@ public final class Insight {
 
   private static final int LEASES = 100;
   private static final int LEASES_MAX = 1000;
+
+  /** How long {@link #why} waits for a leader: without one the question is all the more urgent. */
+  private static final long BARRIER_MILLIS = 1000;
 
   private final Replica replica;
   private final AccessChecker access;
@@ -86,7 +91,10 @@ public final class Insight {
     this.why = new Why(replica, new Contacts(name, renewals, peers), router, facts.wallClock());
     this.sharing = new ContactSharing(name, renewals, peers, thread);
     this.table =
-        new HoldTable(new PresentHolds(replica.leases()), new InsightMessages(replica.leases()));
+        new HoldTable(
+            new PresentHolds(replica.leases()),
+            new PastHolds(replica),
+            new InsightMessages(replica.leases()));
     this.soonest = new AtRiskLeases(replica, facts.leaseClock(), facts.wallClock(), peers);
     this.examiner = new Examiner(name, facts, peers, thread);
     this.journal = new EventJournal(replica.status().appliedIndex());
@@ -137,22 +145,17 @@ public final class Insight {
       Consumer<WhyResponse.Builder> answer,
       Consumer<EtcdError> failed) {
     Visibility visibility = new Visibility(access, caller);
-    router.readBarrier(
-        () ->
-            keyReads.read(
-                false, view -> why.answer(view, visibility, subject, zone, answer), failed),
-        // Without a leader the question is all the more urgent.
-        failure ->
-            keyReads.read(
-                false,
-                view ->
-                    why.answer(
-                        view,
-                        visibility,
-                        subject,
-                        zone,
-                        response -> answer.accept(response.setIsStale(true))),
-                failed));
+    CompletableFuture<Boolean> stale = new CompletableFuture<>();
+    var unused =
+        stale
+            .completeOnTimeout(true, BARRIER_MILLIS, TimeUnit.MILLISECONDS)
+            .thenAccept(
+                isStale ->
+                    keyReads.read(
+                        false,
+                        view -> why.answer(view, visibility, subject, zone, isStale, answer),
+                        failed));
+    router.readBarrier(() -> stale.complete(false), failure -> stale.complete(true));
   }
 
   /** Lists what is held, a page at a time. */
@@ -169,8 +172,13 @@ public final class Insight {
   public void endingSoon(Caller caller, int limit, Consumer<EndingSoonResponse.Builder> answer) {
     Visibility visibility = new Visibility(access, caller);
     int most = limit <= 0 ? LEASES : Math.min(limit, LEASES_MAX);
+    MemberEndingSoonRequest question =
+        MemberEndingSoonRequest.newBuilder()
+            .setLimit(most)
+            .setOwner(visibility.onlyOwner())
+            .build();
     keyReads.execute(
-        () -> soonest.find(most, false, found -> answer.accept(ending(found, visibility))));
+        () -> soonest.ask(question, found -> answer.accept(ending(found, visibility))));
   }
 
   private EndingSoonResponse.Builder ending(MemberEndingSoonResponse found, Visibility visibility) {

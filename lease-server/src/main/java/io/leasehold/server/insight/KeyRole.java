@@ -54,7 +54,16 @@ record KeyRole(HoldKind kind, Bytes name) {
 
   /** Tells whether one holds it and the others wait. */
   boolean isQueue() {
+    return isQueue(kind);
+  }
+
+  static boolean isQueue(HoldKind kind) {
     return kind == HoldKind.LOCK || kind == HoldKind.ELECTION;
+  }
+
+  /** Tells whether a key of a read-write lock is a writer's. */
+  static boolean isOfWriter(Bytes key) {
+    return endsWith(cut(key, Math.max(0, lastSlash(key))), WRITE);
   }
 
   private static int lastSlash(Bytes key) {

@@ -7,10 +7,14 @@ import io.leasehold.core.event.EventReader;
 import io.leasehold.core.event.StoredEvents;
 import io.leasehold.core.event.TimedEvent;
 import io.leasehold.core.key.Attachment;
+import io.leasehold.core.key.Bytes;
 import io.leasehold.raft.Replica;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -33,27 +37,56 @@ final class PastHolds {
   List<Held.End> find(Predicate<Held> isWanted, int most) {
     // Events move to an earlier record when the log is reduced, and may then be read twice.
     Set<Held.End> found = new LinkedHashSet<>();
-    long before = Long.MAX_VALUE;
-    while (true) {
-      List<StoredEvents> chunk = replica.eventsBefore(before, READ_BYTES);
+    newestFirst(
+        event -> {
+          addEnds(event, isWanted, found);
+          return found.size() < most;
+        });
+    return List.copyOf(found);
+  }
+
+  /**
+   * Returns when the predecessor of each holder ended, where that is on record.
+   *
+   * @param tokens the fencing token of the holder of each name
+   * @param sinceMillis earlier ends are not read
+   */
+  Map<Bytes, Long> handOvers(Map<Bytes, Long> tokens, long sinceMillis) {
+    Map<Bytes, Long> times = new HashMap<>();
+    newestFirst(
+        event -> {
+          List<Held.End> ends = new ArrayList<>();
+          addEnds(event, held -> true, ends);
+          for (Held.End end : ends) {
+            Bytes name = PresentHolds.roleOf(end.held()).name();
+            if (end.held().token() < tokens.getOrDefault(name, 0L)) {
+              times.putIfAbsent(name, end.millis());
+            }
+          }
+          return times.size() < tokens.size() && event.timeMillis() >= sinceMillis;
+        });
+    return times;
+  }
+
+  /** Visits the recorded events until the visitor returns false. */
+  private void newestFirst(Predicate<TimedEvent> visitor) {
+    List<StoredEvents> chunk = replica.eventsBefore(Long.MAX_VALUE, READ_BYTES);
+    while (!chunk.isEmpty()) {
       for (StoredEvents entry : chunk) {
         List<TimedEvent> events = new ArrayList<>();
         EventReader.read(entry.index(), entry.record(), events::add);
         for (int i = events.size() - 1; i >= 0; i--) {
-          addEnds(events.get(i), isWanted, found);
-          if (found.size() >= most) {
-            return List.copyOf(found);
+          if (!visitor.test(events.get(i))) {
+            return;
           }
         }
       }
-      if (chunk.isEmpty()) {
-        return List.copyOf(found);
-      }
-      before = chunk.get(chunk.size() - 1).index();
+      chunk = replica.eventsBefore(chunk.get(chunk.size() - 1).index(), READ_BYTES);
     }
   }
 
-  private static void addEnds(TimedEvent timed, Predicate<Held> isWanted, Set<Held.End> found) {
+  private static void addEnds(
+      TimedEvent timed, Predicate<Held> isWanted, Collection<Held.End> found) {
     if (timed.event() instanceof ClusterEvent.LeaseEnded end) {
       List<Attachment> keys = end.keys().isEmpty() ? List.of(Held.NO_KEY) : end.keys();
       for (Attachment key : keys) {

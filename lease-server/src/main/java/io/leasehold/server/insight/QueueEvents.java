@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  * first, and then done again while the head of each queue is watched.
  */
 final class QueueEvents {
-  /** Queues that are read for one batch of events; what happens to others is not told. */
-  private static final int QUEUES_MAX = 1000;
 
   /** What a change did to the head of a queue: both null when nothing. */
   record Change(Bytes name, @Nullable Held former, @Nullable Held now) {}
@@ -31,8 +29,8 @@ final class QueueEvents {
   private final Map<Bytes, NavigableMap<Long, Held>> queues = new HashMap<>();
 
   /**
-   * @param view at least as new as the last of the events
-   * @param events a batch, in order
+   * @param view the keys after the last of the events
+   * @param events a batch, in order; the size of the {@link EventJournal} limits it
    */
   QueueEvents(KeyReading view, PresentHolds present, List<TimedEvent> events) {
     this.view = view;
@@ -53,14 +51,14 @@ final class QueueEvents {
     }
   }
 
-  /** Returns the queue that a key stands in; null when it stands in none, or there are too many. */
+  /** Returns the queue that a key stands in; null when it stands in none. */
   private @Nullable NavigableMap<Long, Held> queueOf(Held held) {
     KeyRole role = PresentHolds.roleOf(held);
     if (!role.isQueue() || held.token() == 0) {
       return null;
     }
     NavigableMap<Long, Held> known = queues.get(role.name());
-    if (known == null && queues.size() < QUEUES_MAX) {
+    if (known == null) {
       NavigableMap<Long, Held> read = new TreeMap<>();
       present.ofName(view, role.name(), any -> true).forEach(one -> read.put(one.token(), one));
       queues.put(role.name(), read);

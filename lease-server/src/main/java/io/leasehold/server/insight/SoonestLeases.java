@@ -1,5 +1,6 @@
 package io.leasehold.server.insight;
 
+import io.leasehold.core.auth.User;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.raft.proto.v1.MemberEndingSoonRequest;
@@ -30,7 +31,7 @@ final class SoonestLeases {
       LeaseTable leases, long nowNanos, MemberEndingSoonRequest request) {
     MemberEndingSoonResponse.Builder response = MemberEndingSoonResponse.newBuilder();
     if (request.getLimit() > 0) {
-      find(leases, nowNanos, request.getLimit(), request.getAtRisk())
+      find(leases, nowNanos, request)
           .forEach(
               ending ->
                   response
@@ -63,18 +64,20 @@ final class SoonestLeases {
    * Finds so many leases.
    *
    * @param nowNanos by the clock by which leases last
-   * @param isAtRisk only those that were not renewed in time
    */
-  static List<Ending> find(LeaseTable leases, long nowNanos, int limit, boolean isAtRisk) {
+  private static List<Ending> find(
+      LeaseTable leases, long nowNanos, MemberEndingSoonRequest request) {
+    int limit = request.getLimit();
+    long owner = request.getOwner();
     PriorityQueue<Ending> soonest = new PriorityQueue<>(SOONEST.reversed());
     leases.forEach(
         lease -> {
           long word = lease.word();
-          if (!Lease.isScheduled(word)) {
+          if (!Lease.isScheduled(word) || (owner != User.NO_ID && lease.owner() != owner)) {
             return;
           }
           long left = Math.max(0, Lease.deadlineNanos(word) - nowNanos) / 1_000_000;
-          boolean isWanted = !isAtRisk || left * AT_RISK_PART < lease.ttlMillis();
+          boolean isWanted = !request.getAtRisk() || left * AT_RISK_PART < lease.ttlMillis();
           if (isWanted && (soonest.size() < limit || left < soonest.element().remainingMillis())) {
             soonest.add(new Ending(lease.id(), left));
             if (soonest.size() > limit) {

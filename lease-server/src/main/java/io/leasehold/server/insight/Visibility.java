@@ -19,6 +19,12 @@ record Visibility(AccessChecker access, Caller caller) {
         : access.readRefusal(caller, KeyRange.single(held.key().key())) == null;
   }
 
+  /** Returns the user whose leases alone are visible; {@link User#NO_ID} if all are, or none. */
+  long onlyOwner() {
+    User user = caller.userIn(access.auth());
+    return user == null || !access.isOn() || isAdmin() ? User.NO_ID : user.id();
+  }
+
   boolean isAdmin() {
     return access.refusal(caller, List.of(RequiredPermission.Standing.ADMIN)) == null;
   }

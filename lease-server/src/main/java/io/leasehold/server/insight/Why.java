@@ -52,11 +52,17 @@ final class Why {
   }
 
   /** What was found on this member. */
-  private record Found(HoldKind kind, boolean isQueue, List<Held> holds, List<Held.End> ends) {}
+  private record Found(HoldKind kind, List<Held> queue, List<Held.End> ends) {
+    /** Returns the part of the queue that is sent. */
+    List<Held> holds() {
+      return queue.subList(0, Math.min(queue.size(), HOLDS_MAX));
+    }
+  }
 
   /**
    * Finds the answer, and asks the other members what they remember.
    *
+   * @param isStale whether no leader has confirmed the view, so that none is asked
    * @param done called once, on any thread
    */
   void answer(
@@ -64,6 +70,7 @@ final class Why {
       Visibility visibility,
       String subject,
       ZoneId zone,
+      boolean isStale,
       Consumer<WhyResponse.Builder> done) {
     Found found = find(view, visibility, subject);
     Set<Long> leaseIds = new LinkedHashSet<>();
@@ -73,13 +80,13 @@ final class Why {
         leaseIds,
         seen ->
             remaining(
-                found.holds(),
+                isStale ? List.of() : found.holds(),
                 left -> {
                   Explanation explanation =
                       new Explanation(
                           subject,
-                          found.isQueue(),
-                          found.holds(),
+                          found.kind(),
+                          found.queue(),
                           found.ends(),
                           seen,
                           left,
@@ -90,9 +97,15 @@ final class Why {
                           .setKind(found.kind())
                           .setSummary(explanation.text())
                           .setRemainingMillis(left)
+                          .setIsStale(isStale)
+                          .setCount(found.queue().size())
+                          .setWaiting(QueueOrder.waiting(found.kind(), found.queue()))
                           .addAllSilentMembers(seen.silentMembers());
                   found.holds().forEach(held -> response.addHolds(messages.hold(held, seen)));
                   found.ends().forEach(end -> response.addEnds(messages.end(end, seen)));
+                  if (explanation.isQueue() && !found.queue().isEmpty()) {
+                    response.getHoldsBuilder(0).setAcquiredMillis(explanation.heldSince());
+                  }
                   done.accept(response);
                 }));
   }
@@ -129,11 +142,13 @@ final class Why {
     }
     HoldKind kind =
         example == null ? HoldKind.HOLD_KIND_UNSPECIFIED : PresentHolds.roleOf(example).kind();
-    boolean isQueue = kind == HoldKind.LOCK || kind == HoldKind.ELECTION;
-    List<Held> timed =
-        holds.stream().limit(HOLDS_MAX).map(held -> PresentHolds.withTime(view, held)).toList();
-    List<Held.End> told = withoutHarmlessRestores(timed, ends);
-    return new Found(kind, isQueue, timed, isQueue ? holders(holds, told) : first(told));
+    List<Held> queue = new ArrayList<>(holds);
+    queue
+        .subList(0, Math.min(queue.size(), HOLDS_MAX))
+        .replaceAll(held -> PresentHolds.withTime(view, held));
+    List<Held.End> former =
+        QueueOrder.formerHolders(kind, queue, withoutHarmlessRestores(queue, ends));
+    return new Found(kind, queue, former.stream().limit(ENDS_MAX).toList());
   }
 
   /** Leaves out the restores that the next holder has lived through. */
@@ -147,28 +162,6 @@ final class Why {
       }
     }
     return told;
-  }
-
-  /**
-   * Leaves out those who only waited: who ended while somebody was before it, who is there still or
-   * ended later.
-   */
-  private static List<Held.End> holders(List<Held> holds, List<Held.End> ends) {
-    long first = holds.isEmpty() ? Long.MAX_VALUE : holds.get(0).token();
-    List<Held.End> holders = new ArrayList<>();
-    for (Held.End end : ends) {
-      long token = end.held().token();
-      boolean isKnown = token != 0;
-      if ((!isKnown || token < first) && holders.size() < ENDS_MAX) {
-        holders.add(end);
-      }
-      first = isKnown ? Math.min(first, token) : first;
-    }
-    return holders;
-  }
-
-  private static List<Held.End> first(List<Held.End> ends) {
-    return ends.stream().limit(ENDS_MAX).toList();
   }
 
   private Found findLease(KeyReading view, Visibility visibility, long leaseId) {
@@ -185,10 +178,7 @@ final class Why {
     // It may have been granted after the backup, from which the cluster was restored later.
     boolean mayBeLost = lease == null && own.isEmpty();
     return new Found(
-        HoldKind.HOLD_KIND_UNSPECIFIED,
-        false,
-        holds,
-        mayBeLost ? ends.stream().limit(1).toList() : own);
+        HoldKind.HOLD_KIND_UNSPECIFIED, holds, mayBeLost ? ends.stream().limit(1).toList() : own);
   }
 
   /** Returns the ID that a text stands for; null for none. */

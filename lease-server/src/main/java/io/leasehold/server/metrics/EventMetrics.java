@@ -14,12 +14,14 @@ public final class EventMetrics implements Consumer<EntryEvents> {
   private final Counter revoked;
   private final Counter deleted;
   private final Counter overwritten;
+  private final Counter restored;
 
   public EventMetrics(MeterRegistry registry) {
     this.expired = counter(registry, EndCause.EXPIRED);
     this.revoked = counter(registry, EndCause.REVOKED);
     this.deleted = counter(registry, EndCause.DELETED);
     this.overwritten = counter(registry, EndCause.OVERWRITTEN);
+    this.restored = counter(registry, EndCause.RESTORED);
   }
 
   private static Counter counter(MeterRegistry registry, EndCause reason) {
@@ -33,6 +35,9 @@ public final class EventMetrics implements Consumer<EntryEvents> {
   public void accept(EntryEvents events) {
     for (EndedLeases ended : events.ended()) {
       (ended.cause() == EndCause.EXPIRED ? expired : revoked).increment(ended.leases().size());
+    }
+    if (events.isRestore()) {
+      restored.increment();
     }
     if (events.keysDeleted() > 0) {
       deleted.increment(events.keysDeleted());

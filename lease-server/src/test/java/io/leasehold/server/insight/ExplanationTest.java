@@ -2,6 +2,7 @@ package io.leasehold.server.insight;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.api.v1.HoldKind;
 import io.leasehold.core.auth.User;
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.Description;
@@ -45,7 +46,14 @@ final class ExplanationTest {
 
   private static String text(List<Held> holds, Held.End end, Seen seen) {
     return new Explanation(
-            "nightly", true, holds, List.of(end), seen, 9000, NIGHT + 60_000, ZoneOffset.UTC)
+            "nightly",
+            HoldKind.LOCK,
+            holds,
+            List.of(end),
+            seen,
+            9000,
+            NIGHT + 60_000,
+            ZoneOffset.UTC)
         .text();
   }
 
@@ -105,5 +113,12 @@ final class ExplanationTest {
                 ended(EndCause.EXPIRED, ""),
                 seen(ConnectionRecord.CONNECTION_UNKNOWN)))
         .contains(", and web-1 took it 3 ms later.");
+  }
+
+  @Test
+  void aRevokeFromTheHoldersHostIsNotCertainlyItsOwn() {
+    assertThat(
+            text(List.of(), ended(EndCause.REVOKED, "10.0.0.3:99"), new Seen(Map.of(), List.of())))
+        .contains("or another process on its host did: requested by 10.0.0.3:99");
   }
 }

@@ -453,4 +453,55 @@ final class InsightServiceTest {
               assertThat(finding.getRemedy()).isNotEmpty();
             });
   }
+
+  @Test
+  void readersBehindAWriterWait() {
+    grant("n1", 0xa, "web-1");
+    grant("n1", 0xb, "web-2");
+    for (String key : List.of("read/a-1", "read/a-2", "write/a-3", "read/a-4")) {
+      take("n1", "doc/" + key, 0xa);
+    }
+    take("n1", "doc/read/b-1", 0xb);
+    revoke("n1", 0xb);
+    WhyResponse answer = why("n1", "doc");
+    assertThat(answer.getWaiting()).isEqualTo(2);
+    assertThat(answer.getSummary()).endsWith("So do others: 1. Waiting: 2.");
+    assertThat(answer.getEndsList()).isEmpty();
+  }
+
+  @Test
+  void allWaitersOfALongQueueAreCounted() {
+    for (long id = 1; id <= 120; id++) {
+      grant("n1", id, "web");
+      take("n1", "nightly/" + Long.toHexString(id), id);
+    }
+    assertThat(why("n1", "nightly").getSummary()).endsWith("Waiting: 119.");
+  }
+
+  @Test
+  void aWaiterAcquiresWhenItsPredecessorEnds() {
+    grant("n1", 0xa, "web-1", 2);
+    grant("n1", 0xb, "web-2");
+    take("n1", "nightly/a", 0xa);
+    take("n1", "nightly/b", 0xb);
+    Await.until(() -> why("n1", "nightly").getEndsCount() == 1);
+    WhyResponse answer = why("n1", "nightly");
+    HoldsResponse page =
+        insight("n1").holds(HoldsRequest.newBuilder().setWithAcquired(true).build());
+    assertThat(answer.getEnds(0).getMillis())
+        .isGreaterThan(answer.getHolds(0).getSinceMillis())
+        .isEqualTo(answer.getHolds(0).getAcquiredMillis())
+        .isEqualTo(page.getGroups(0).getHolds(0).getAcquiredMillis());
+  }
+
+  @Test
+  void aResumedStreamHasTheEventsOfAllLocks() {
+    grant("n1", 0xa, "web-1");
+    for (int i = 0; i < 1100; i++) {
+      take("n1", "lock-" + i + "/a", 0xa);
+    }
+    assertThat(eventsBehind("n1", EventPosition.getDefaultInstance()))
+        .filteredOn(event -> event.getType() == Event.Type.ACQUIRED)
+        .hasSize(1100);
+  }
 }

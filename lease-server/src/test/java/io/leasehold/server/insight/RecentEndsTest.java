@@ -25,7 +25,14 @@ final class RecentEndsTest {
     List<Lease> ended = Collections.nCopies(leases, new Lease(1, 1000, 0));
     ends.add(
         new EntryEvents(
-            1, Bytes.wrap(record), Bytes.EMPTY, List.of(new EndedLeases(cause, ended)), 0, 0));
+            1,
+            0,
+            Bytes.wrap(record),
+            Bytes.EMPTY,
+            List.of(new EndedLeases(cause, ended)),
+            0,
+            0,
+            false));
   }
 
   /** Returns a count of so many intervals ago. */
