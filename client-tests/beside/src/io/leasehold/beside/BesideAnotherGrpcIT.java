@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One process that calls a service of its own, and takes leases with the client meanwhile. */
+/** Tests a process that calls its own gRPC service while it takes leases with the client. */
 @Timeout(240)
 final class BesideAnotherGrpcIT {
   private static final Duration TTL = Duration.ofSeconds(5);
@@ -75,7 +75,7 @@ final class BesideAnotherGrpcIT {
     }
   }
 
-  /** What this project has of gRPC, protobuf and Netty, by the names of the jars. */
+  /** This project's gRPC, protobuf and Netty dependencies, by jar name. */
   private static List<String> neighbours() {
     return Stream.<Class<?>>of(ManagedChannel.class, Message.class, Channel.class)
         .map(type -> type.getProtectionDomain().getCodeSource().getLocation().getPath())
@@ -94,8 +94,7 @@ final class BesideAnotherGrpcIT {
                       answers.onCompleted();
                     }))
             .build();
-    return NettyServerBuilder.forAddress(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+    return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
         .addService(service)
         .build()
         .start();

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A cluster of one, started as a person does: no class of the server's is needed here. */
+/** Starts a single-member cluster the way a user would, without depending on server classes. */
 final class OneMember implements AutoCloseable {
   private static final Path LEASEHOLD =
       Path.of(System.getProperty("leasehold.root", "../../..")).resolve("leasehold");
@@ -34,19 +34,15 @@ final class OneMember implements AutoCloseable {
     return "127.0.0.1:" + port;
   }
 
-  private void leasehold(String command, String... arguments)
-      throws IOException {
+  private void leasehold(String command, String... arguments) throws IOException {
     List<String> all = new ArrayList<>(List.of("sh", LEASEHOLD.toString(), command));
     all.addAll(List.of("--data-dir", data.toString()));
     all.addAll(List.of(arguments));
     Path output = Files.createTempFile("leasehold", ".out");
     try {
-      // A file: the member inherits it, and would keep a pipe open.
+      // Uses a file, because the member would inherit a pipe and keep it open.
       Process process =
-          new ProcessBuilder(all)
-              .redirectErrorStream(true)
-              .redirectOutput(output.toFile())
-              .start();
+          new ProcessBuilder(all).redirectErrorStream(true).redirectOutput(output.toFile()).start();
       if (!process.waitFor(150, TimeUnit.SECONDS) || process.exitValue() != 0) {
         process.destroyForcibly();
         throw new AssertionError(all + "\n" + Files.readString(output));
@@ -59,7 +55,7 @@ final class OneMember implements AutoCloseable {
     }
   }
 
-  /** Returns the first of three free ports below those that systems lend to clients. */
+  /** Returns the first of three free ports below the ephemeral range. */
   private static int freePort() {
     int begin = (int) (ProcessHandle.current().pid() * 7 % PORTS);
     for (int tried = 0; tried < PORTS; tried += 3) {

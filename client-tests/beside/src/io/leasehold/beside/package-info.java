@@ -1,4 +1,4 @@
-/** The client in projects that have a gRPC of their own; see the modules beside. */
+/** Tests the client in projects that have their own gRPC version; see the sibling modules. */
 @NullMarked
 package io.leasehold.beside;
 

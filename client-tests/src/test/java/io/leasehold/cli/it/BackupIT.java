@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Saves and restores whole clusters, and recovers one from the loss of its majority. */
+/** Tests backup and restore of whole clusters, and recovery from the loss of a majority. */
 @Timeout(400)
 final class BackupIT {
   private static final Duration SOON = Duration.ofSeconds(60);
@@ -107,7 +107,7 @@ final class BackupIT {
   }
 
   @Test
-  void survivorOfALostMajorityBeginsAnewAndTheOthersJoinIt() {
+  void survivorOfALostMajorityStartsANewClusterAndTheOthersJoinIt() {
     try (Cluster cluster = Cluster.start(Server.LEASEHOLD, home.resolve("cluster"));
         LeaseClient client = LeaseClient.connect(cluster.endpoints())) {
       client.keys().put(Bytes.of("kept"), Bytes.of("value"));
@@ -156,7 +156,7 @@ final class BackupIT {
   }
 
   @Test
-  void stateOfAnEtcdIsTakenOverAndGivenBack() {
+  void etcdStateIsImportedAndExported() {
     Programs.assume(
         Programs.isInstalled("etcd", "--version") && Programs.isInstalled("etcdutl", "version"),
         "etcd 3.5 or newer is not installed");

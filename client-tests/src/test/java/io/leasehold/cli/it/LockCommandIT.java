@@ -21,9 +21,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** {@code leasectl lock} and {@code elect} as processes. */
+/** Tests {@code leasectl lock} and {@code elect} as separate processes. */
 final class LockCommandIT extends OnEachServer {
-  /** Appends the time to a file again and again, and does not hear TERM. */
+  /** Appends the time to a file in a loop, and ignores TERM. */
   private static final String DEAF =
       "trap '' TERM; while :; do date +%s%3N >>FILE; sleep 0.05; done";
 
@@ -99,7 +99,7 @@ final class LockCommandIT extends OnEachServer {
   }
 
   @Test
-  void whoDoesNotGetTheLockInTimeRunsNothing() {
+  void commandDoesNotRunIfWaitingForTheLockTimesOut() {
     try (Session session = client.openSession(Duration.ofSeconds(10))) {
       assertThat(session.lock("busy").tryLock()).isTrue();
       for (String wait : List.of("0", "1s")) {
@@ -120,7 +120,7 @@ final class LockCommandIT extends OnEachServer {
   }
 
   @Test
-  void signalsArePassedOnAndTheLockIsGivenBack() {
+  void signalsAreForwardedAndTheLockIsReleased() {
     Program program =
         run(
             "lock",
@@ -140,7 +140,7 @@ final class LockCommandIT extends OnEachServer {
   }
 
   @Test
-  void whoIsStoppedPastTheTtlHasNoCommandThatOutlivesTheLock() throws Exception {
+  void commandDoesNotOutliveTheLockIfTheHolderIsPausedPastTheTtl() throws Exception {
     Program program = runDeaf("stopped");
     try (Session heir = client.openSession(Duration.ofSeconds(10))) {
       program.signal("STOP");
@@ -158,7 +158,7 @@ final class LockCommandIT extends OnEachServer {
   }
 
   @Test
-  void whoIsStoppedForAShortWhileGoesOn() {
+  void brieflyPausedHolderContinues() {
     Program program = runDeaf("blinked");
     KeyEntry before = holder("blinked");
     program.signal("STOP");
@@ -171,7 +171,7 @@ final class LockCommandIT extends OnEachServer {
   }
 
   @Test
-  void whoIsKilledLeavesNoCommandBehind() throws Exception {
+  void killedHolderLeavesNoCommandRunning() throws Exception {
     Program program = runDeaf("killed");
     try (Session heir = client.openSession(Duration.ofSeconds(10))) {
       program.signal("KILL");
@@ -218,7 +218,7 @@ final class LockCommandIT extends OnEachServer {
   }
 
   @Test
-  void candidatesLeadOneAfterTheOtherAndListenersHearOfIt() {
+  void candidatesLeadInTurnAndListenersAreNotified() {
     Program listener = run("elect", "-l", "race");
     Program first = run("elect", "race", "one");
     first.awaitOutput("one", SOON);

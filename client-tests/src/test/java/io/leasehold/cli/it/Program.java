@@ -11,16 +11,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** leasectl as a process of its own, from its distribution. Closing it kills it. */
+/** Runs leasectl from its distribution as a separate process, and kills it on close. */
 final class Program implements AutoCloseable {
   private static final Path LIBRARIES =
       Path.of(System.getProperty("leasehold.root", ".."), "lease-cli", "target", "dist", "lib")
           .toAbsolutePath();
 
   /**
-   * What is put before a command so that it can hear INT. A process inherits what is ignored, and
-   * who runs the tests in the background, as under nohup, has INT ignored. Nothing where the
-   * system's {@code env} cannot do that.
+   * Command prefix that lets the command receive INT. A process inherits ignored signals, and
+   * background test runs, as under nohup, ignore INT. Empty if the system's {@code env} does not
+   * support this.
    */
   private static final List<String> HEARS_INTERRUPTS = hearingInterrupts();
 

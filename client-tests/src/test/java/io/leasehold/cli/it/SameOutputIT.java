@@ -12,8 +12,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The same script through the real etcdctl and through leasectl: the same output, the same exit
- * codes, the same last line of what went wrong. Revisions, IDs and times are left out.
+ * Tests that etcdctl and leasectl give the same output, exit codes and last error line for one
+ * script. Ignores revisions, IDs and times.
  */
 final class SameOutputIT extends OnEachServer {
   private static final Pattern GRANTED = Pattern.compile("lease ([0-9a-f]{16}) granted");

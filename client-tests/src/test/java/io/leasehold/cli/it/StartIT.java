@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code ./leasectl} itself: what it does where nothing can be written. */
+/** Tests the {@code ./leasectl} launcher when it has no writable directory. */
 @Timeout(180)
 final class StartIT {
   private static final Path ROOT =
@@ -41,7 +41,7 @@ final class StartIT {
   @Test
   void whereNoArchiveCanBeWrittenItStartsAllTheSame() throws Exception {
     Path script = checkout();
-    // Nobody, not even root, makes a directory where a file is.
+    // Not even root can create a directory at the path of a file.
     Path start = Files.writeString(home.resolve("lease-cli/target/start"), "in the way");
     Result version = run(script, "version");
     assertThat(version.out()).startsWith("leasectl version: ");

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** A command line tool: etcd's own, or ours. */
+/** Runs a command-line tool, either etcd's or Leasehold's. */
 enum Tool {
   /** Debian's {@code etcd-client}, version 3.4. */
   ETCDCTL {
@@ -32,7 +32,7 @@ enum Tool {
         try (OutputStream in = process.getOutputStream()) {
           in.write(input.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
-          // It ended without reading; what it printed tells why.
+          // The tool exited without reading; its output shows why.
         }
         byte[] out = read(process.getInputStream());
         return new Result(process.waitFor(), text(out), text(errors.join()));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** {@code leasectl watch}, {@code lease keep-alive} and {@code top} as processes. */
+/** Tests {@code leasectl watch}, {@code lease keep-alive} and {@code top} as separate processes. */
 final class WatchCommandIT extends OnEachServer {
   private final List<Program> started = new ArrayList<>();
   private LeaseClient client;
@@ -42,7 +42,7 @@ final class WatchCommandIT extends OnEachServer {
   }
 
   @Test
-  void changesAreToldInEtcdctlsWordsAndRunACommand() {
+  void changesArePrintedInEtcdctlFormatAndRunACommand() {
     long first = put("w/1", "a");
     put("w/1", "b");
     client.keys().delete(KeyRange.of(Bytes.of("w/1")));

@@ -1,4 +1,4 @@
-/** leasectl beside the real etcdctl, and as a process among processes. */
+/** Tests leasectl as a process, and compares it with the real etcdctl. */
 @NullMarked
 package io.leasehold.cli.it;
 

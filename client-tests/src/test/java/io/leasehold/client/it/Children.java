@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A client in a process of its own, which can be stopped as a whole. */
+/** Runs a client in a child process, so that a test can pause all of it. */
 final class Children implements AutoCloseable {
   private final Process process;
   private final List<String> lines = new CopyOnWriteArrayList<>();

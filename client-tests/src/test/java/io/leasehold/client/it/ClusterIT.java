@@ -9,7 +9,7 @@ import io.leasehold.client.MemberStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What the cluster says of itself through the client. */
+/** Tests the client's queries for cluster status. */
 final class ClusterIT extends OnEachServer {
   @Test
   void membersAgreeOnWhoTheyAreAndWhoLeads() {
@@ -27,8 +27,8 @@ final class ClusterIT extends OnEachServer {
   }
 
   @Test
-  void anEndpointWhereNobodyIsDoesNotHideTheOthers() {
-    // Nobody listens on port 1.
+  void anUnreachableEndpointDoesNotHideTheOthers() {
+    // Nothing listens on port 1.
     try (LeaseClient some = LeaseClient.connect("127.0.0.1:1", cluster.endpoints())) {
       List<EndpointReport> reports = some.cluster().reports();
       EndpointReport nobody = reports.get(0);

@@ -7,7 +7,7 @@ import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.cluster.MemberProcess;
 import java.util.concurrent.TimeUnit;
 
-/** What the client has no call for, over another gRPC than its own. */
+/** Compacts key history through a separate gRPC library, because the client has no call for it. */
 final class Compaction {
   private static final long CALL_SECONDS_MAX = 10;
 

@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Takes a lock again and again, and prints from when until when it believed to hold it: {@code held
- * TOKEN FROM UNTIL}, both on the monotonic clock that all processes of a machine share. Prints
- * {@code lost TOKEN} when it finds the lock lost.
+ * Acquires a lock repeatedly and prints each interval in which it considered the lock held: {@code
+ * held TOKEN FROM UNTIL}. Both times use the monotonic clock that all processes of a machine share.
+ * Prints {@code lost TOKEN} when it finds the lock lost.
  */
 final class Contender {
   private static final long HOLD_NANOS = Duration.ofMillis(300).toNanos();

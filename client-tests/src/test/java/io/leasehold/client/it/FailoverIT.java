@@ -30,7 +30,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** What a client's leases and locks go through when members do. */
+/** Tests a client's leases and locks during member failures. */
 final class FailoverIT extends OnEachServer {
   private static final int LEASES = 10_000;
   private static final int GRANTS_AT_ONCE = 250;
@@ -166,7 +166,7 @@ final class FailoverIT extends OnEachServer {
     cluster.awaitReady();
   }
 
-  // Held across the death of a member, and given back in the middle of it.
+  // Held across a member failure, and released during one.
   @SuppressWarnings("LockNotBeforeTry")
   @Test
   void aLockPassesOnWhileMembersDie() throws Exception {

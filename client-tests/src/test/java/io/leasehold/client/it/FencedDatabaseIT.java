@@ -17,7 +17,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The example of docs/client.md: a database that refuses whoever had the lock before. */
+/**
+ * Tests the example in docs/client.md: a database that rejects writes from earlier lock holders.
+ */
 final class FencedDatabaseIT extends OnEachServer {
   private static final Duration TTL = Duration.ofSeconds(5);
   private static final String LOCK = "fenced/account";
@@ -63,7 +65,7 @@ final class FencedDatabaseIT extends OnEachServer {
     }
   }
 
-  /** Returns whether it was written: not if somebody with a later token was there. */
+  /** Returns whether the write succeeded; false if the database has seen a later token. */
   private boolean setBalance(int balance, long token) throws SQLException {
     try (PreparedStatement update =
         database.prepareStatement(

@@ -23,8 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 
 /**
- * Keeps many leases alive from one client for two TTLs and prints what that takes: {@code bench
- * [leases] [ttl in seconds] [kill]}. With {@code kill} every member is killed once meanwhile.
+ * Keeps many leases alive from one client for two TTLs and prints the cost: {@code bench [leases]
+ * [ttl in seconds] [kill]}. With {@code kill} every member is killed once meanwhile.
  */
 final class KeptLeasesBench {
   private static final int GRANTS_AT_ONCE = 256;

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** Keys, transactions and watches through the client. */
+/** Tests keys, transactions and watches through the client. */
 final class KeysIT extends OnEachServer {
   private static Bytes key(String text) {
     return Bytes.of(text);

@@ -25,7 +25,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Grants, renewals and ends of leases through the client. */
+/** Tests granting, renewing and ending leases through the client. */
 final class LeasesIT extends OnEachServer {
   private static final Duration TTL = Duration.ofMinutes(1);
 
@@ -59,7 +59,7 @@ final class LeasesIT extends OnEachServer {
   }
 
   @Test
-  void refusalsAreToldApart() {
+  void rejectionsAreDistinguished() {
     assertThatThrownBy(() -> client.leases().revoke(4711))
         .isInstanceOf(LeaseNotFoundException.class);
     assertThatThrownBy(() -> client.leases().keepAliveOnce(4711))
@@ -116,7 +116,7 @@ final class LeasesIT extends OnEachServer {
   }
 
   @Test
-  void aLeaseThatSomebodyRevokesIsLostAsRevoked() {
+  void anExternallyRevokedLeaseIsLostAsRevoked() {
     KeptLease kept =
         client.leases().keepAlive(client.leases().grant(Duration.ofSeconds(6)), event -> {});
     KeptLease own =

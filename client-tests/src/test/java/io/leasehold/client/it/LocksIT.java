@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Locks through the client. */
+/** Tests locks through the client. */
 @SuppressWarnings("LockNotBeforeTry") // the sessions end with the test, and their locks with them
 final class LocksIT extends OnEachServer {
   private static final Duration TTL = Duration.ofSeconds(5);
@@ -106,7 +106,7 @@ final class LocksIT extends OnEachServer {
   }
 
   @Test
-  void whoGivesUpWaitingLeavesTheLine() throws Exception {
+  void aWaiterThatGivesUpLeavesTheQueue() throws Exception {
     try (Session one = client.openSession(TTL);
         Session impatient = client.openSession(TTL);
         Session last = client.openSession(TTL)) {
@@ -171,7 +171,7 @@ final class LocksIT extends OnEachServer {
   }
 
   @Test
-  void workUnderALockReturnsItsResultAndGivesTheLockBack() throws Exception {
+  void workUnderALockReturnsItsResultAndReleasesTheLock() throws Exception {
     try (Session session = client.openSession(TTL)) {
       DistributedLock lock = session.lock("l/result");
       assertThat(lock.<String>runWhileHeld(() -> "done")).isEqualTo("done");

@@ -24,9 +24,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Stands between a client and one member, and can be cut like a cable: packets vanish, and nothing
- * confirms them. A relay that only stops reading would not do, since its machine goes on
- * confirming. Linux only.
+ * Connects a client to one member through a link that can drop all packets unacknowledged. A relay
+ * that only stops reading is not enough, because its kernel keeps acknowledging packets. Linux
+ * only.
  */
 final class NetworkLink implements AutoCloseable {
   /** Linux's {@code SOL_SOCKET} and {@code SO_ATTACH_FILTER}, with the size of its argument. */

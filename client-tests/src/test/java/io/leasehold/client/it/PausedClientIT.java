@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Holders of locks that are stopped as whole processes. */
+/** Tests lock holders whose whole process is paused. */
 @Timeout(400)
 final class PausedClientIT {
   private static final Duration SOON = Duration.ofSeconds(30);

@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** Sessions, elections and the registry through the client. */
+/** Tests sessions, elections and the service registry through the client. */
 final class RecipesIT extends OnEachServer {
   private static final Duration TTL = Duration.ofSeconds(5);
 

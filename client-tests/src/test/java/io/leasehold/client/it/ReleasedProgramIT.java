@@ -13,7 +13,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A program that was compiled against the last release, with the jar of this one. */
+/** Tests that a program compiled against the last release runs with the current jar. */
 final class ReleasedProgramIT extends OnEachServer {
   private static final String PROGRAM = "ReleasedProgram";
 

@@ -21,7 +21,7 @@ import java.util.jar.JarFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The one jar that users depend on. */
+/** Tests the shaded jar that users depend on. */
 final class ShadedJarIT {
   private static final String OURS = "io/leasehold/client/";
   private static Path jar;
@@ -92,7 +92,7 @@ final class ShadedJarIT {
               name.substring(0, name.length() - ".class".length()).replace('/', '.'),
               false,
               LeaseClient.class.getClassLoader());
-      // The binder is for those who have Micrometer, and names it.
+      // The binder is only for Micrometer users, and references Micrometer.
       if (!java.lang.reflect.Modifier.isPublic(type.getModifiers())
           || type.getSimpleName().equals("LeaseClientMetrics")) {
         continue;

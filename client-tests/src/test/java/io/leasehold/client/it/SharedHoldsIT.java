@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Read-write locks and semaphores through the client. */
+/** Tests read-write locks and semaphores through the client. */
 final class SharedHoldsIT extends OnEachServer {
   private static final Duration TTL = Duration.ofSeconds(5);
   private static final Duration NOW = Duration.ZERO;
@@ -71,7 +71,7 @@ final class SharedHoldsIT extends OnEachServer {
   }
 
   @Test
-  void writersNeverMeetAnybody() throws Exception {
+  void writersExcludeAllOtherHolders() throws Exception {
     AtomicInteger readers = new AtomicInteger();
     AtomicInteger writers = new AtomicInteger();
     AtomicInteger meetings = new AtomicInteger();

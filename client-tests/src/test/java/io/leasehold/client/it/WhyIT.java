@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code leasectl why} and the console name what became of real processes that held locks. */
+/**
+ * Tests that {@code leasectl why} and the console report what happened to real processes that held
+ * locks.
+ */
 @Timeout(240)
 final class WhyIT {
   private static final Duration SOON = Duration.ofSeconds(40);
@@ -142,7 +145,7 @@ final class WhyIT {
         assertThat(heir.lock(lock).tryLock(SOON)).isTrue();
       }
       awaitCauses();
-      // Within this time the members tell each other what they have found out.
+      // The members exchange their findings within this time.
       Conditions.letPass(Duration.ofSeconds(3));
 
       changeLeader();

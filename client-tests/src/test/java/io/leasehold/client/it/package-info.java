@@ -1,4 +1,4 @@
-/** The client against real members: ours, and etcd where it is installed. */
+/** Tests the client against real Leasehold members and, if installed, etcd. */
 @NullMarked
 package io.leasehold.client.it;
 
