@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members at IPv6 addresses, at all addresses, and at addresses that change. */
+/** Tests members on IPv6 addresses, wildcard addresses and addresses that change. */
 @Timeout(300)
 final class AddressesIT {
   private static final Duration MAX = Duration.ofSeconds(60);
@@ -78,7 +78,8 @@ final class AddressesIT {
             () -> members(member).stream().anyMatch(m -> m.getPeerURLs(0).equals(url)));
       }
 
-      // Without one of the others there is a majority only with it, and requests go to and from it.
+      // With another member down, the majority needs the moved member, so requests go to and from
+      // it.
       MemberProcess killed =
           cluster.members().stream().filter(member -> member != moved).findFirst().orElseThrow();
       killed.kill();

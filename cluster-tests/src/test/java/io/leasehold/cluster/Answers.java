@@ -25,7 +25,7 @@ import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.TxnResponse;
 import java.util.Comparator;
 
-/** Answers as far as two clusters can agree on them. */
+/** Sends requests and normalizes the responses, so that those of two clusters can be compared. */
 final class Answers {
   private Answers() {}
 

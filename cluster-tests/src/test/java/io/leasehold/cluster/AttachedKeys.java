@@ -11,7 +11,7 @@ import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** Very many keys on one lease. */
+/** Attaches a large number of keys to one lease, and counts how many remain. */
 final class AttachedKeys {
   private static final int PUTS_PER_TXN = 100;
   private static final int IN_FLIGHT = 16;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three members without an operator: history makes room, and the alarm NOSPACE ends, by itself. */
+/** Tests that three members compact history and clear the NOSPACE alarm without an operator. */
 @Tag("long")
 @Timeout(600)
 final class AutoCompactionIT {

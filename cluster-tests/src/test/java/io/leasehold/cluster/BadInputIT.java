@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a cluster answers to requests it must refuse, and that it loses nothing over them. */
+/** Tests the responses to invalid requests, and that the cluster loses nothing because of them. */
 @Timeout(120)
 final class BadInputIT {
   @TempDir static Path home;

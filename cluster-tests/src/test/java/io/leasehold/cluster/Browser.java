@@ -28,8 +28,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives a Chromium without a window over its DevTools protocol, which needs no other program. It
- * presses keys as a person does, and evaluates expressions on the page. Test thread only.
+ * Drives headless Chromium over its DevTools protocol, which needs no other program. It presses
+ * keys as a person does, and evaluates expressions on the page. Test thread only.
  */
 final class Browser implements AutoCloseable {
   private static final Duration START_MAX = Duration.ofSeconds(60);

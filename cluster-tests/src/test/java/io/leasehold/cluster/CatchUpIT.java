@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that have to be brought up to date by a snapshot. */
+/** Tests members that must catch up from a snapshot. */
 @Tag("long")
 @Timeout(180)
 final class CatchUpIT {

@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** etcdctl's own check of a cluster's speed; it takes a minute, so it runs on ours alone. */
+/**
+ * Tests the cluster with etcdctl's performance check. It takes a minute, so it runs only against
+ * Leasehold.
+ */
 @Tag("long")
 @Timeout(180)
 final class CheckPerfIT {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Leases that nobody renews, while leaders change: they end in time all the same. */
+/** Tests that leases which are not renewed expire on time despite leader changes. */
 @Tag("long")
 @Timeout(240)
 final class CheckpointIT {

@@ -19,15 +19,15 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
 /**
- * A cluster of real members on free loopback ports, in a directory of its own. Closing it kills
- * what still runs. Test thread only.
+ * Runs a cluster of real members on free loopback ports, in a directory of its own. Closing it
+ * kills what still runs. Test thread only.
  */
 public final class Cluster implements AutoCloseable {
   private static final Duration READY_MAX = Duration.ofSeconds(60);
   private static final int PORTS_PER_MEMBER = 3;
   private static final String LOOPBACK = "127.0.0.1";
 
-  /** Grows and shrinks while others look through it. */
+  /** Modified while it is being iterated. */
   private final List<MemberProcess> members = new CopyOnWriteArrayList<>();
 
   private final Server server;
@@ -84,10 +84,7 @@ public final class Cluster implements AutoCloseable {
     return new MemberProcess(server, name, host, port, home, heap, arguments);
   }
 
-  /**
-   * Returns another member, which is to be started once the cluster has been told of it. It speaks
-   * plain text.
-   */
+  /** Returns a new member without TLS, to be started once it has been added to the cluster. */
   MemberProcess prepare(String name) {
     int port = FreePorts.run(PORTS_PER_MEMBER);
     List<String> peers = new ArrayList<>();
@@ -106,7 +103,10 @@ public final class Cluster implements AutoCloseable {
     boolean unused = members.remove(removed);
   }
 
-  /** Starts a member that is down, and waits until it has what the others had then. */
+  /**
+   * Starts a stopped member, and waits until it has caught up with the state that the others had at
+   * its start.
+   */
   void startAgain(MemberProcess member) {
     long applied = leader(member).status().getRaftAppliedIndex();
     member.start();
@@ -202,7 +202,7 @@ public final class Cluster implements AutoCloseable {
     return leaders.size() == 1 && !leaders.contains(0L);
   }
 
-  /** A member that ended by itself would be missed by nobody who asks only those that run. */
+  /** Checks that query only running members would miss a member that exited unexpectedly. */
   void assertAllRun() {
     for (MemberProcess member : members) {
       if (!member.isRunning()) {
@@ -211,7 +211,9 @@ public final class Cluster implements AutoCloseable {
     }
   }
 
-  /** Waits for a member that says it leads, other than those not asked, and returns it. */
+  /**
+   * Waits for a member outside {@code notAsked} to report that it is the leader, and returns it.
+   */
   public MemberProcess leader(MemberProcess... notAsked) {
     return Conditions.awaitValue("a leader", READY_MAX, () -> leaderNow(List.of(notAsked)));
   }

@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Bounded waits for something to become true. */
+/** Waits for conditions to become true, with a timeout. */
 public final class Conditions {
   private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
 

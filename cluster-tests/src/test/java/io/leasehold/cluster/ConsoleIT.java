@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The console in a real browser, by the keyboard alone. Skipped where there is no Chromium. */
+/**
+ * Tests the console in a real browser, using only the keyboard. Skipped if Chromium is not
+ * installed.
+ */
 @Timeout(240)
 final class ConsoleIT {
   private static final long ANSWER_SECONDS_MAX = 30;

@@ -23,11 +23,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream of requests to a member, and its answers, taken one at a time. Closing it cancels the
- * call. Test thread only.
+ * Sends requests to a member on one stream and reads the responses one at a time. Closing it
+ * cancels the call. Test thread only.
  *
- * @param <Q> the requests
- * @param <A> the answers
+ * @param <Q> the request type
+ * @param <A> the response type
  */
 final class Conversation<Q, A> implements AutoCloseable {
   private static final Duration ANSWER_MAX = Duration.ofSeconds(10);

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The server as it was built, and the last release: the commands that start a member. */
+/** Provides the commands that start a member of the current build or of the last release. */
 final class Distribution {
   static final Path ROOT = Path.of(System.getProperty("leasehold.root", "..")).toAbsolutePath();
 

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Sends what etcd3gw, OpenStack's client for the JSON gateway, sends to every member. */
+/** Tests every member with the requests of etcd3gw, OpenStack's client for the JSON gateway. */
 final class Etcd3gwIT extends OnEachServer {
   private static final String RECORDING = "/etcd3gw_requests.txt";
   private static final int REQUESTS_MIN = 30;

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The real etcdctl. Test thread only. */
+/** Runs the real etcdctl. Test thread only. */
 final class Etcdctl {
   /** {@code check perf} alone takes a minute. */
   private static final Duration RUN_MAX = Duration.ofSeconds(100);
@@ -53,7 +53,7 @@ final class Etcdctl {
       try (OutputStream in = process.getOutputStream()) {
         in.write(input.getBytes(StandardCharsets.UTF_8));
       } catch (IOException e) {
-        // It ended without reading; what it printed tells why.
+        // It exited without reading its input; its output shows why.
       }
       if (!process.waitFor(RUN_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
         process.destroyForcibly();
@@ -132,7 +132,7 @@ final class Etcdctl {
       }
     }
 
-    /** As {@code kill -9} does: nothing is given back. */
+    /** Like {@code kill -9}: nothing is released. */
     void kill() {
       process.destroyForcibly();
       awaitExit();

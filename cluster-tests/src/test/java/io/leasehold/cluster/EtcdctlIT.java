@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What etcd's own command line prints when it talks to Leasehold. */
+/** Tests the output of etcdctl against Leasehold. */
 @Timeout(180)
 final class EtcdctlIT {
   private static final Pattern GRANTED =

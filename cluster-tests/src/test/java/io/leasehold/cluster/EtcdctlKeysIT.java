@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What etcdctl prints about keys, on every member. */
+/** Tests the output of etcdctl's key commands on every member. */
 final class EtcdctlKeysIT extends OnEachServer {
   private static final Duration PRINTED_MAX = Duration.ofSeconds(10);
   private static final Pattern GRANTED = Pattern.compile("lease ([0-9a-f]{16}) granted.*\\n");
@@ -209,7 +209,7 @@ final class EtcdctlKeysIT extends OnEachServer {
   }
 
   @Test
-  void lockIsHeldByOneAndGivenBackOnInterrupt() {
+  void lockIsExclusiveAndReleasedOnInterrupt() {
     for (MemberProcess member : cluster.members()) {
       String at = member.endpoint();
       String name = "lock-" + member.name();

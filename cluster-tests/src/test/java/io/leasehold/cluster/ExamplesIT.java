@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The examples do what their README shows. */
+/** Tests that the examples behave as their README shows. */
 @Tag("long")
 @Timeout(180)
 final class ExamplesIT {
@@ -74,7 +74,7 @@ final class ExamplesIT {
     first.awaitLine("job-0 has the lock, token 0");
     Example second = start("job");
     second.awaitLine("job-0 is done, 0 steps");
-    // Whoever waited has begun when the other had ended.
+    // The waiter started after the holder had finished.
     first.awaitLine("job-0 is done, 0 steps");
     second.assertPrintedAsInReadme("job");
     assertThat(second.token()).isGreaterThan(first.token());

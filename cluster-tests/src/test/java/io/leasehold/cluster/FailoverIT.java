@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Leases that are being renewed, while leaders die or freeze. */
+/** Tests lease renewal while leaders crash or freeze. */
 @Timeout(180)
 final class FailoverIT {
   private static final Duration TTL = Duration.ofSeconds(5);

@@ -12,7 +12,7 @@ import io.leasehold.api.etcdserverpb.AuthUserAddRequest;
 import io.leasehold.api.etcdserverpb.AuthUserGrantRoleRequest;
 import java.util.concurrent.TimeUnit;
 
-/** Has a cluster check the rights of users that clients' certificates name. etcd does so too. */
+/** Enables authentication for users identified by client certificates. Works with etcd too. */
 public final class FirstUsers {
   /** May do everything. */
   public static final String ROOT = "root";
@@ -23,9 +23,9 @@ public final class FirstUsers {
   private FirstUsers() {}
 
   /**
-   * Adds users, and has rights checked from now on.
+   * Adds users and enables permission checks.
    *
-   * @param others users beside {@link #ROOT}, who may read and write all keys
+   * @param others users besides {@link #ROOT}, who may read and write all keys
    */
   public static void add(MemberProcess member, String... others) {
     for (String user : others) {

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands in {@code docs/gateway.md} run as they stand, and print what the page shows. */
+/**
+ * Tests that the commands in {@code docs/gateway.md} run unchanged and print what the page shows.
+ */
 @Timeout(120)
 final class GatewayExamplesIT {
   private static final Path PAGE = Distribution.ROOT.resolve("docs/gateway.md");
@@ -64,9 +66,9 @@ final class GatewayExamplesIT {
   }
 
   /**
-   * Runs the commands in their order.
+   * Runs the commands in order.
    *
-   * @param options what curl needs beside those on the page
+   * @param options curl options in addition to those on the page
    */
   private static void run(String url, String options) throws Exception {
     List<Example> examples = examples();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the JSON gateway does with clients that go away. */
+/** Tests how the JSON gateway handles clients that disconnect. */
 @Timeout(120)
 final class GatewayIT {
   @TempDir Path home;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Grants many leases with many requests in flight. Their IDs are chosen here, so that a grant with
- * an unknown outcome, such as one during a change of leaders, is safe to ask for again.
+ * an unknown outcome, such as one during a change of leaders, is safe to retry.
  */
 public final class Grants {
   private static final Duration MAX = Duration.ofMinutes(10);
@@ -42,7 +42,7 @@ public final class Grants {
   /**
    * Returns the IDs of {@code count} leases granted through the members in turn.
    *
-   * @param granted hears of each lease as soon as its grant was answered, on any thread
+   * @param granted called for each lease as soon as its grant is acknowledged, on any thread
    */
   public static List<Long> many(
       List<? extends Reachable> through,
@@ -61,8 +61,8 @@ public final class Grants {
   /**
    * Returns the IDs of {@code count} leases granted through the members in turn.
    *
-   * @param ttlSeconds asked for each grant as it is sent
-   * @param granted hears of each lease as soon as its grant was answered, on any thread
+   * @param ttlSeconds evaluated for each grant as it is sent
+   * @param granted called for each lease as soon as its grant is acknowledged, on any thread
    */
   static List<Long> many(
       List<? extends Reachable> through,

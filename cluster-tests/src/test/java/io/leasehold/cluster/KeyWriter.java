@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Writes a key after the other on a thread of its own, each through another member that runs, and
- * remembers which were acknowledged.
+ * Writes keys sequentially on its own thread, each through a different running member, and records
+ * which were acknowledged.
  */
 final class KeyWriter implements AutoCloseable {
   private static final String PREFIX = "written/";

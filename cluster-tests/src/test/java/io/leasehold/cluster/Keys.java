@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes of keys through one member. */
+/** Reads and writes keys through one member. */
 final class Keys {
   private static final long CALL_SECONDS_MAX = 10;
 

@@ -37,8 +37,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Behaviours 52 to 85 of the wire contract, through each member of one cluster. Keys of a test
- * begin with a prefix of its own; nothing else writes while it runs.
+ * Tests keys (behaviours 52 to 85 of the wire contract) through each member of one cluster. Each
+ * test has its own key prefix; nothing else writes while it runs.
  */
 @Timeout(180)
 final class KeysIT {

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Keys, their history and their leases, after everything was killed or came as a snapshot. */
+/**
+ * Tests that keys, their history and their leases survive a crash of all members and a snapshot
+ * transfer.
+ */
 @Timeout(180)
 final class KeysSurviveIT {
   private static final String SERVERS = "io.leasehold.cluster.Server#present";
@@ -91,7 +94,7 @@ final class KeysSurviveIT {
     /**
      * Checks everything on one member.
      *
-     * @param seen what a watcher of everything since the compaction had been told before
+     * @param seen the events since the compaction that a watcher of all keys received earlier
      */
     void mustBeOn(MemberProcess member, List<Event> seen) {
       assertThat(Keys.get(member, "kept/changed")).isEqualTo(changed);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The launcher script, walked through as its user does. */
+/** Tests the launcher script the way a user runs it. */
 @Timeout(240)
 final class LauncherIT {
   private static final int PORTS = 30;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The end of a lease with very many keys. */
+/** Tests the end of a lease with a large number of keys. */
 @Tag("long")
 @Timeout(180)
 final class LeaseEndIT {

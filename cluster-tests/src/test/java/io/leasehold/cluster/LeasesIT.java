@@ -39,11 +39,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Behaviours 1 to 51 of the wire contract: what leases do, through each member. */
+/** Tests leases (behaviours 1 to 51 of the wire contract) through each member. */
 final class LeasesIT extends OnEachMember {
   private static final long TTL_SECONDS = 600;
 
-  /** How much later than its TTL a lease may end, with the time its end takes to be heard of. */
+  /** How long after its TTL a lease may expire, including the notification delay. */
   private static final Duration LATE_MAX = Duration.ofSeconds(1);
 
   private static final Duration SETTLED_MAX = Duration.ofSeconds(10);
@@ -302,7 +302,7 @@ final class LeasesIT extends OnEachMember {
         withPrevious.add(Watching.prefix(each, prefix, before + 1));
       }
       assertThat(revoke(member, lease)).isEqualTo(before + 1);
-      // What comes after tells that nothing else came before.
+      // Receiving the later event proves that no other came before it.
       assertThat(Keys.put(member, key("after"), "1")).isEqualTo(before + 2);
 
       assertThat(deletedAtOnce(plain, before + 1)).noneMatch(Event::hasPrevKv);
@@ -386,7 +386,8 @@ final class LeasesIT extends OnEachMember {
           try (var renewals = Conversation.renewals(leader)) {
             assertThat(renewals.ask(renewal(lease)).getTTL()).isEqualTo(TTL_SECONDS);
             Future<LeaseRevokeResponse> revoked;
-            // With both followers frozen nothing is committed; for so short a time nobody elects.
+            // With both followers frozen nothing is committed; the pause is too short for an
+            // election.
             followers.forEach(MemberProcess::freeze);
             try {
               revoked = revokeLater(leader, lease);
@@ -438,7 +439,7 @@ final class LeasesIT extends OnEachMember {
   void c22And30_aRenewalAnswersTheFullTtlOnEveryMember(int index) {
     through(index);
     long lease = grant();
-    // A TTL is told in whole seconds, rounded down: anything spent shows at once.
+    // The TTL is rounded down to whole seconds, so any elapsed time shows at once.
     Conditions.await(
         "some of the TTL is spent",
         SETTLED_MAX,
@@ -487,7 +488,7 @@ final class LeasesIT extends OnEachMember {
         answered.add(answer.getID());
       }
     }
-    // Answers may overtake each other where one has to wait; those of one lease are all alike.
+    // Responses may be reordered when one has to wait; those for one lease are identical.
     assertThat(answered).containsExactlyInAnyOrderElementsOf(asked);
   }
 
@@ -539,7 +540,7 @@ final class LeasesIT extends OnEachMember {
     }
   }
 
-  /** Who led knows it otherwise than who followed; one follower speaks for both. */
+  /** A leader and a follower detect the loss differently; testing one follower is enough. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void c32_aMemberWithoutLeaderRefusesWhoRequiresOneAndCutsThemAfterAWhile(boolean isLeader) {
@@ -724,7 +725,7 @@ final class LeasesIT extends OnEachMember {
   void c43_tenThousandLeasesThatEndTogetherFailNoPut() {
     int count = 10_000;
     long endNanos = System.nanoTime() + Duration.ofSeconds(4).toNanos();
-    // Those that are granted late still live for the least there is, and end with the others.
+    // Leases granted late still get the minimum TTL, and expire with the others.
     List<Long> leases =
         Grants.many(
             cluster.members(),

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Behaviours 101 to 105 of the wire contract: etcd's services for locks and elections. */
+/** Tests etcd's lock and election services (behaviours 101 to 105 of the wire contract). */
 final class LocksIT extends OnEachMember {
   private static final long TTL_SECONDS = 600;
   private static final Duration SHORT_TTL = Duration.ofSeconds(2);
@@ -51,7 +51,7 @@ final class LocksIT extends OnEachMember {
         .lock(LockRequest.newBuilder().setName(Keys.bytes(name)).setLease(lease).build());
   }
 
-  /** Gives a lock back and returns the revision. */
+  /** Releases a lock and returns the revision. */
   private static long unlock(MemberProcess through, ByteString key) {
     return LockGrpc.newBlockingStub(through.channel())
         .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS)
@@ -117,11 +117,11 @@ final class LocksIT extends OnEachMember {
   }
 
   /**
-   * In one line the lease of who waits ends, in another that of who holds. All lines at once, for
-   * the sake of time.
+   * A waiter's lease ends in one queue, the holder's in another. All queues run at once to save
+   * time.
    */
   @Test
-  void c102And103_aLeaseThatEndsInLineIsToldSoAndTheEndOfTheHoldersLetsTheNextOneIn() {
+  void c102And103_waiterIsNotifiedWhenItsLeaseEndsAndAcquiresWhenTheHoldersLeaseEnds() {
     Map<MemberProcess, Future<LockResponse>> ending = new HashMap<>();
     Map<MemberProcess, ByteString> holders = new HashMap<>();
     Map<MemberProcess, Future<LockResponse>> waiters = new HashMap<>();
@@ -226,7 +226,7 @@ final class LocksIT extends OnEachMember {
         () -> elections(member).proclaim(proclamation(leader, "late")),
         Code.UNKNOWN,
         "election: not leader");
-    // Who resigns from what another holds by now takes nothing away.
+    // Resigning has no effect once another candidate is the leader.
     assertThat(
             elections(member)
                 .resign(

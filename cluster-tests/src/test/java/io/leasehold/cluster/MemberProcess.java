@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One member: its process, its files and a connection to it. Test thread only. */
+/** Manages one member's process, its files and a connection to it. Test thread only. */
 public final class MemberProcess implements Reachable, AutoCloseable {
   private static final Duration EXIT_MAX = Duration.ofSeconds(25);
   private static final long CALL_SECONDS_MAX = 10;
@@ -62,7 +62,7 @@ public final class MemberProcess implements Reachable, AutoCloseable {
         .maxInboundMessageSize(1 << 28);
   }
 
-  /** Connects anew, and speaks TLS from now on. */
+  /** Reconnects, and uses TLS from now on. */
   void speakTls(SslContext tls) {
     ManagedChannel former = channel;
     channel = builder().sslContext(tls).build();

@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a cluster add, replace and remove members, and asks again, another member each time, until
- * that is done: leaders may die meanwhile. Test thread only.
+ * Adds, replaces and removes members, retrying on a different member until it succeeds, since
+ * leaders may crash meanwhile. Test thread only.
  */
 final class MemberRequests {
   private static final Duration DONE_MAX = Duration.ofSeconds(90);
@@ -81,7 +81,7 @@ final class MemberRequests {
         });
   }
 
-  /** Has a member that was prepared take the place of another; answers when that has begun. */
+  /** Replaces a member with a prepared one; returns once the replacement has started. */
   ReplaceRequest beginToReplace(MemberProcess former, MemberProcess joiner) {
     Member known = Conditions.awaitValue("an ID", DONE_MAX, () -> known(former));
     ReplaceRequest request =

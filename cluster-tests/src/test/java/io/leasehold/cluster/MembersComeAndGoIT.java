@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members are added, replaced and removed under load, and the leader dies during each step. */
+/**
+ * Tests adding, replacing and removing members under load, with a leader crash during each step.
+ */
 @Tag("long")
 @Timeout(900)
 final class MembersComeAndGoIT {

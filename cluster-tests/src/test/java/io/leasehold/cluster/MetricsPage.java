@@ -6,7 +6,7 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 
-/** What a member publishes of itself. */
+/** Reads the metrics that a member publishes. */
 public final class MetricsPage {
   private static final int MILLIS_MAX = 2000;
 

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A suite of the wire contract's behaviours, through each member of one cluster. Keys of a test
- * begin with a prefix of its own; nothing else writes while it runs, and it leaves no lease behind.
+ * Runs a suite of wire contract tests through each member of one cluster. Each test has its own key
+ * prefix and leaves no lease behind; nothing else writes while it runs.
  */
 @Timeout(180)
 abstract class OnEachMember {

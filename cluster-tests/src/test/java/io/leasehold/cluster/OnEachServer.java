@@ -10,8 +10,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A suite that runs against a cluster of ours and, where it is installed, against one of etcd. All
- * tests of a suite share the cluster, so each keeps to keys of its own.
+ * Runs a suite against a Leasehold cluster and, if installed, an etcd cluster. All tests of a suite
+ * share the cluster, so each uses its own keys.
  */
 @ParameterizedClass(name = "{0}")
 @MethodSource("io.leasehold.cluster.Server#present")

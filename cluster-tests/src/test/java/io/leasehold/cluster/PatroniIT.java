@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two PostgreSQL servers under Debian's Patroni, started as the example starts them, while our
- * leaders die: there is always one that writes, and never two.
+ * Tests that Debian's Patroni keeps exactly one of two PostgreSQL servers writable while Leasehold
+ * leaders crash. The servers start as in the example.
  */
 @Tag("long")
 @Timeout(600)
@@ -50,7 +50,7 @@ final class PatroniIT {
         Programs.isInstalled("patroni", "--version") && Files.isDirectory(POSTGRESQL),
         "Patroni or PostgreSQL is not installed (Debian packages patroni, python3-etcd,"
             + " postgresql)");
-    // PostgreSQL's user, who is not ours, cannot enter the other directory.
+    // PostgreSQL runs as a different user, which cannot access the other directory.
     Path data = Files.createTempDirectory("leasehold-patroni");
     ScheduledExecutorService watchman = Executors.newSingleThreadScheduledExecutor();
     AtomicInteger looks = new AtomicInteger();

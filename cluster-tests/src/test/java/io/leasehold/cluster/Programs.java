@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Programs that a machine may have or not. */
+/** Finds optional programs on this machine. */
 public final class Programs {
   private Programs() {}
 

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** python-etcd3 on every member. */
+/** Tests python-etcd3 against every member. */
 final class PythonIT extends OnEachServer {
   /** Debian's own, for which Debian's packages are; another may be first on the path. */
   private static final String PYTHON = "/usr/bin/python3";

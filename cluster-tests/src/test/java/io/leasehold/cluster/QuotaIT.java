@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three members whose state outgrows its quota, and whose history is compacted by request only:
- * what is refused, what goes on, the way back.
+ * Tests three members that exceed their quota without auto-compaction: which requests are rejected,
+ * which still work, and how to recover.
  */
 @Tag("long")
 @Timeout(180)
@@ -145,7 +145,7 @@ final class QuotaIT {
     assertThat(Cluster.leaseIds(through)).doesNotContain(12L);
   }
 
-  /** Every member tells the same alarms, and in its status what they and its size are. */
+  /** Every member lists the same alarms, and reports them and its size in its status. */
   private void assertAlarmIsTold() {
     List<AlarmMember> known = alarms(cluster.member(0));
     assertThat(known).isNotEmpty().allMatch(alarm -> alarm.getAlarm() == AlarmType.NOSPACE);

@@ -20,8 +20,8 @@ import io.leasehold.api.etcdserverpb.TxnRequest;
 import java.util.Random;
 
 /**
- * Requests about keys and leases, sound and unsound ones, from a seed. The same seed and the same
- * answers give the same requests.
+ * Generates valid and invalid key and lease requests from a seed. The same seed and responses give
+ * the same requests.
  */
 final class RandomCalls {
   /** So few that etcd sorts them without changing the order of equal ones. */

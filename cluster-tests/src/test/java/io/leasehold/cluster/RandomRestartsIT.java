@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Ten rounds of killing and restarting members, chosen by chance. */
+/** Tests ten rounds of killing and restarting random members. */
 @Tag("long")
 @Timeout(600)
 final class RandomRestartsIT {

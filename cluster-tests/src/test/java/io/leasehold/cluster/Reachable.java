@@ -2,7 +2,7 @@ package io.leasehold.cluster;
 
 import io.grpc.ManagedChannel;
 
-/** A member as its clients know it: a connection, and whether it is worth trying. */
+/** Provides a client's view of a member: a connection, and whether it is worth trying. */
 public interface Reachable {
   boolean isRunning();
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Batches of renewals by {@code leasehold.v1}, through leaders and followers. */
+/** Tests {@code leasehold.v1} batch renewals through leaders and followers. */
 @Timeout(180)
 final class RenewBatchIT {
   private static final long TTL_SECONDS = 600;
@@ -57,7 +57,7 @@ final class RenewBatchIT {
     }
   }
 
-  /** Renews all, and asks again for those for which the log took too long. */
+  /** Renews all leases, and retries those that timed out waiting for the log. */
   private static void assertRenewed(MemberProcess through, List<Long> leases, long ttlSeconds) {
     List<Long> rest = new ArrayList<>(leases);
     Conditions.await(
@@ -122,7 +122,7 @@ final class RenewBatchIT {
   }
 
   @Test
-  void oneLeaseTooManyEndsTheStreamAndNobodyElses() {
+  void oneLeaseTooManyClosesOnlyThatStream() {
     List<Long> tooMany = LongStream.rangeClosed(1, BATCH_MAX + 1).boxed().toList();
     long lease = Cluster.grant(cluster.member(0), TTL_SECONDS);
     for (MemberProcess member : cluster.members()) {
@@ -190,7 +190,7 @@ final class RenewBatchIT {
 
   /** Rule S6. */
   @Test
-  void leaderThatHearsFromNobodyAcknowledgesNoBatch() {
+  void isolatedLeaderAcknowledgesNoBatch() {
     List<Long> leases = Grants.many(cluster.members(), 100, TTL_SECONDS, 16);
     MemberProcess leader = cluster.leader();
     List<MemberProcess> others =

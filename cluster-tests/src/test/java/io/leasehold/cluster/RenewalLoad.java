@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renews leases at a fixed pace over one stream a member, each lease through another member every
- * time, and keeps account of what was answered. Streams that break are opened again.
+ * Renews leases at a fixed rate over one stream per member, and records the responses. Each renewal
+ * of a lease uses a different member. Broken streams are reopened.
  *
  * <p>All state is guarded by this object's lock.
  */

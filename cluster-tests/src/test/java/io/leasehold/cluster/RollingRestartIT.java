@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The recipe of a rolling upgrade, under load. */
+/** Tests the rolling upgrade procedure under load. */
 @Tag("long")
 @Timeout(300)
 final class RollingRestartIT {

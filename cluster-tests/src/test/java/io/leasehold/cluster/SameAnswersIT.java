@@ -23,15 +23,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The same random requests to etcd and to us, one after the other: every answer is the same, and so
- * is what watchers are told of it all. {@code -Dseed} chooses another run.
+ * Tests that etcd and Leasehold give the same responses and watch events for the same sequence of
+ * random requests. {@code -Dseed} selects another run.
  */
 @Tag("long")
 @Timeout(180)
 final class SameAnswersIT {
-  /**
-   * The build asks the same each time; for others see {@code make it TEST=SameAnswersIT SEED=n}.
-   */
+  /** The build uses a fixed seed; for another, run {@code make it TEST=SameAnswersIT SEED=n}. */
   private static final long SEED = 21480342632030L;
 
   private static final int CALLS = Integer.getInteger("calls", 600);
@@ -107,8 +105,8 @@ final class SameAnswersIT {
   }
 
   /**
-   * Returns what may be answered where etcd answers as given. A put that keeps its value can lack
-   * both key and lease; which is told depends in etcd on whether it stands in a transaction.
+   * Returns the acceptable responses, given etcd's. A put that keeps its value can lack both key
+   * and lease; which error etcd reports depends on whether the put is in a transaction.
    */
   private static Set<String> acceptable(Message request, String answer) {
     return request instanceof PutRequest put
@@ -132,7 +130,7 @@ final class SameAnswersIT {
     }
   }
 
-  /** Returns every event since the compaction, as one watcher is told. */
+  /** Returns every event since the compaction, as one watcher receives them. */
   private static List<Event> history(MemberProcess member, long compacted, long newest) {
     ByteString all = ByteString.copyFrom(new byte[1]);
     try (Watching watching =

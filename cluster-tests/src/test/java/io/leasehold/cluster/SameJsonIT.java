@@ -23,13 +23,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The same requests in JSON to etcd and to us, one after the other: the status is the same, and so
- * is each field of the answer. Where an etcd 3.4 is installed, what 3.5 has changed is not
- * compared.
+ * Tests that etcd and Leasehold return the same status and response fields for the same sequence of
+ * JSON requests. With etcd 3.4, behaviour that changed in 3.5 is not compared.
  */
 @Timeout(120)
 final class SameJsonIT {
-  /** What tells members and clusters apart. */
+  /** Fields that differ between members and clusters. */
   private static final List<String> OWN_FIELDS = List.of("cluster_id", "member_id", "raft_term");
 
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A program that serves etcd's interface: ours, or etcd itself, which shows that a suite asks for
- * nothing that etcd does not do. Both take the same flags.
+ * Lists the servers under test: Leasehold, and etcd, which proves that a suite expects only etcd's
+ * behaviour. Both take the same flags.
  */
 public enum Server {
   LEASEHOLD {
@@ -36,13 +36,13 @@ public enum Server {
 
   private static final String ETCD_PROGRAM = "etcd";
 
-  /** Names those to test, separated by commas; all when it is empty. */
+  /** Names the servers to test, separated by commas; empty for all. */
   private static final String CHOICE = System.getProperty("leasehold.servers", "");
 
   /** Returns the command of one member. */
   abstract List<String> command(String heap, List<String> arguments);
 
-  /** Returns those that suites run against; says so when etcd is to be left out. */
+  /** Returns the servers that suites run against, and reports when etcd is skipped. */
   public static List<Server> present() {
     List<Server> servers =
         new ArrayList<>(

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that are told to stop. */
+/** Tests graceful shutdown of members. */
 @Timeout(180)
 final class StoppingIT {
   /** Time enough for a follower to find that its leader is gone. */

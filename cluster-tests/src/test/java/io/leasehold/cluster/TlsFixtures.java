@@ -17,7 +17,7 @@ import java.time.Instant;
 import java.util.List;
 import javax.net.ssl.SSLException;
 
-/** Certificates in a directory, as an operator would keep them for members on loopback. */
+/** Keeps certificates for members on loopback in a directory, as an operator would. */
 public final class TlsFixtures {
   private static final Duration VALIDITY = Duration.ofDays(1);
 
@@ -50,7 +50,7 @@ public final class TlsFixtures {
     return authority;
   }
 
-  /** Trusts the given authorities and nobody else. */
+  /** Trusts only the given CAs. */
   void trust(CertificateAuthority... authorities) {
     StringBuilder text = new StringBuilder();
     for (CertificateAuthority one : authorities) {

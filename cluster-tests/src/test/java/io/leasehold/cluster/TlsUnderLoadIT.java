@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Changes of how a cluster speaks, while its leases are renewed: none of them may be lost. */
+/** Tests that no lease is lost when a cluster's TLS configuration changes under renewal load. */
 @Tag("long")
 @Timeout(900)
 final class TlsUnderLoadIT {
@@ -47,7 +47,7 @@ final class TlsUnderLoadIT {
       cluster.members().forEach(member -> useHttps(member, peers));
       restartInTurn(cluster, load, both);
 
-      // Clients follow now: from here on nobody needs plain text.
+      // Clients switch next; after that, plaintext is no longer needed.
       cluster.members().forEach(member -> member.speakTls(files.client()));
       awaitAnswers(load, LEASES);
       for (MemberProcess member : cluster.members()) {
@@ -126,7 +126,7 @@ final class TlsUnderLoadIT {
       reconnect(cluster, files);
       awaitAnswers(load, MANY_LEASES);
 
-      // Members that come back find the others by the new authority alone.
+      // Restarted members connect to their peers using only the new CA.
       MemberProcess follower = cluster.follower();
       assertThat(follower.stop()).isZero();
       follower.start(files.flags());

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** From the last release to this one and back, one member after the other and under load. */
+/** Tests a rolling upgrade from the last release and a rollback, under load. */
 @Tag("long")
 @Timeout(600)
 final class UpgradeIT {

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What people use leases for, from beginning to end. */
+/** Tests typical uses of leases end to end. */
 final class WalkThroughIT extends OnEachServer {
   private static final Duration TTL = Duration.ofSeconds(3);
 
@@ -76,7 +76,7 @@ final class WalkThroughIT extends OnEachServer {
           server, TTL.toSeconds(), latestNanos / 1_000_000);
       assertThat(Duration.ofNanos(latestNanos)).isLessThan(max);
 
-      // What comes after tells that nothing else came before.
+      // Receiving the later event proves that no other came before it.
       Keys.put(cluster.member(0), prefix + "after", "");
       for (Watching discoverer : discoverers) {
         List<Event> events = discoverer.awaitEvents(5, SETTLED_MAX);

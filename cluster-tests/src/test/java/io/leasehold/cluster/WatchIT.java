@@ -26,11 +26,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Behaviours 86 to 100 of the wire contract: what watchers are told, by each member. */
+/** Tests watches (behaviours 86 to 100 of the wire contract) on each member. */
 final class WatchIT extends OnEachMember {
   private static final long TTL_SECONDS = 600;
 
-  /** How long a watcher that asked for it hears nothing before it is told how far it is. */
+  /** How long a watcher that requested progress notifications is idle before it gets one. */
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
 
   @BeforeAll
@@ -236,8 +236,8 @@ final class WatchIT extends OnEachMember {
       assertThat(canceled.getCompactRevision()).isZero();
       watchers.send(cancel(0));
       long next = put("a", "2");
-      // What the other watcher is told, and then the answer to a later request, show that nothing
-      // else came before.
+      // The other watcher's event and the response to a later request prove that nothing else came
+      // before.
       WatchResponse told = watchers.next();
       assertThat(told.getWatchId()).isEqualTo(1);
       assertThat(texts(told)).containsExactly("PUT a=2 @" + next);
@@ -395,7 +395,7 @@ final class WatchIT extends OnEachMember {
 
   /** All members at once, for the sake of time. */
   @Test
-  void c96_aWatcherIsToldOfProgressWhenItHeardNothingElse() {
+  void c96_anIdleWatcherGetsProgressNotifications() {
     through(0);
     List<Conversation<WatchRequest, WatchResponse>> all = new ArrayList<>();
     try {

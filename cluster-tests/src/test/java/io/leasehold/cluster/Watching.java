@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** One watcher on one member, and everything it was told. Closing it ends its stream. */
+/**
+ * Runs one watcher on one member and records everything it receives. Closing it ends its stream.
+ */
 final class Watching implements AutoCloseable {
   private static final Duration CREATED_MAX = Duration.ofSeconds(10);
 

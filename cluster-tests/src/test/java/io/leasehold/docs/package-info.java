@@ -1,4 +1,4 @@
-/** What the documents say about the code, checked against the code. */
+/** Checks the documentation against the code. */
 @NullMarked
 package io.leasehold.docs;
 

@@ -113,7 +113,7 @@ final class LayersTest {
   }
 
   @Test
-  void contractsDependOnNobody() {
+  void contractsDependOnNoOtherModule() {
     noClasses()
         .that()
         .resideInAnyPackage("io.leasehold.api..", "io.leasehold.raft.proto..")

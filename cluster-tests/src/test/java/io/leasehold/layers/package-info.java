@@ -1,4 +1,4 @@
-/** Which module may know which, checked over the classes of all of them. */
+/** Checks the allowed dependencies between modules, over the classes of all modules. */
 @NullMarked
 package io.leasehold.layers;
 
