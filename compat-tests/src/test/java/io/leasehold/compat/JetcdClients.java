@@ -4,7 +4,7 @@ import io.etcd.jetcd.Client;
 import io.leasehold.cluster.MemberProcess;
 import java.util.List;
 
-/** Makes clients of jetcd. */
+/** Creates jetcd clients. */
 final class JetcdClients {
   private JetcdClients() {}
 

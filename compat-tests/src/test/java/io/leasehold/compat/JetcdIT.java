@@ -60,7 +60,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** jetcd's clients of leases, keys, watches, locks and elections. Tests keep to their own keys. */
+/** Tests jetcd's lease, key, watch, lock and election clients. Each test uses its own keys. */
 @ParameterizedClass(name = "{0}")
 @MethodSource("io.leasehold.cluster.Server#present")
 @Timeout(120)
@@ -283,7 +283,7 @@ final class JetcdIT {
             JetcdClients.of(
                 cluster.members().stream().filter(member -> member != victim).toList());
         Seen seen = new Seen(watching, "gap/", 0)) {
-      // A watch from now on has begun once it tells of something.
+      // A watch without a start revision is known to be active once it delivers an event.
       Conditions.await(
           "the watch has begun",
           MAX,
@@ -394,7 +394,7 @@ final class JetcdIT {
         () -> get(client.getKVClient().get(bytes("lock/"), prefix())).getKvs().size() == size);
   }
 
-  /** Everything one watcher is told. */
+  /** Records everything that one watcher receives. */
   private static final class Seen implements AutoCloseable {
     private final List<WatchEvent> events = new CopyOnWriteArrayList<>();
     private final Watch.Watcher watcher;

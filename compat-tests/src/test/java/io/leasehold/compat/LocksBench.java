@@ -23,8 +23,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * Takes locks and gives them back through jetcd and through our client, on the same members, and
- * prints how long that takes: {@code bench [seconds] [LEASEHOLD|ETCD]}. The two take turns, twice.
+ * Measures acquiring and releasing locks through jetcd and through Leasehold's client, on the same
+ * members: {@code bench [seconds] [LEASEHOLD|ETCD]}. The two alternate, twice.
  */
 final class LocksBench {
   private static final Duration TTL = Duration.ofSeconds(60);
@@ -86,7 +86,7 @@ final class LocksBench {
     }
   }
 
-  /** Takes the lock, and gives it back. */
+  /** Acquires and releases the lock. */
   private interface Holder {
     void takeAndGiveBack() throws Exception;
 

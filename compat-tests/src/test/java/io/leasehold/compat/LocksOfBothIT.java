@@ -31,7 +31,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A lock of jetcd's and one of our client's by the same name are one lock. */
+/** Tests that jetcd and Leasehold's client exclude each other on locks of the same name. */
 @ParameterizedClass(name = "{0}")
 @MethodSource("io.leasehold.cluster.Server#present")
 @Timeout(120)

@@ -1,5 +1,5 @@
 /**
- * Clients that others wrote, on clusters of real members. They bring their own gRPC classes and
+ * Tests third-party clients against clusters of real members. They bring their own gRPC classes and
  * generated messages, which no other module has on its class path.
  */
 @NullMarked
