@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The archive, unpacked outside of the checkout. */
+/** Tests the release archive, unpacked outside the checkout. */
 @Tag("long")
 @Timeout(300)
 final class ArchiveIT {

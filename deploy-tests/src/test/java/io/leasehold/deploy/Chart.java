@@ -5,7 +5,7 @@ import com.marcnuri.helm.LintResult;
 import com.marcnuri.helm.TemplateCommand;
 import java.nio.file.Path;
 
-/** The Helm chart, rendered and judged by Helm without a cluster. */
+/** Renders and validates the Helm chart with Helm, without a cluster. */
 final class Chart {
   static final Path DIRECTORY = Repository.path("deploy/helm/leasehold");
 

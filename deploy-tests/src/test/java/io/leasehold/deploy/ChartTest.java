@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the values of the chart bring about; {@link ManifestsTest} has what it is without any. */
+/** Tests the effect of the Helm chart's values; {@link ManifestsTest} covers the defaults. */
 final class ChartTest {
   @Test
   void helmFindsNothingWrong() {

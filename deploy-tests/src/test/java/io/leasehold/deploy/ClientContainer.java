@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A container beside the members, on their network and of their image, that runs clients of ours.
- * It knows the members by name only. Closing it removes it. Test thread only.
+ * Runs Leasehold clients in a container that uses the members' network and image. It knows the
+ * members by name only. Closing it removes it. Test thread only.
  */
 final class ClientContainer implements AutoCloseable {
   private static final long LOG_SECONDS_MAX = 10;

@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What closes a cluster in containers: certificates, and users who are added before clients. */
+/**
+ * Tests the files that secure a cluster in containers: certificates, and users that are added
+ * before clients connect.
+ */
 final class ClosedClusterFilesTest {
   private static final YAMLMapper YAML = new YAMLMapper();
 

@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import org.testcontainers.DockerClientFactory;
 
 /**
- * A compose cluster under a project name and on a loopback address of its own, beside whatever else
- * runs on this machine. Closing it removes the containers and their volumes. Test thread only.
+ * Runs a Compose cluster under its own project name and loopback address, to avoid conflicts on
+ * this machine. Closing it removes the containers and their volumes. Test thread only.
  */
 final class Compose implements AutoCloseable {
   static final String IMAGE = System.getProperty("leasehold.image", "leasehold:local");

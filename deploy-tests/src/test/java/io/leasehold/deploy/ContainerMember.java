@@ -21,7 +21,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.testcontainers.DockerClientFactory;
 
-/** One member in its container. Faults from the test's thread, the connection from any. */
+/**
+ * Controls one member in its container. Only the test thread injects faults; any thread may use the
+ * connection.
+ */
 final class ContainerMember implements Reachable, AutoCloseable {
   /** Longer than a member allows itself for handing its leadership over. */
   private static final int STOP_SECONDS = 20;
@@ -94,7 +97,7 @@ final class ContainerMember implements Reachable, AutoCloseable {
     return LeaseGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS);
   }
 
-  /** As a crash would; the engine does not start again what it was told to kill. */
+  /** Simulates a crash; the engine does not restart a container that was killed on request. */
   void kill() {
     isRunning = false;
     docker().killContainerCmd(id()).exec();
@@ -106,7 +109,7 @@ final class ContainerMember implements Reachable, AutoCloseable {
     isRunning = false;
   }
 
-  /** Returns how often the engine has started it again after an end that nobody asked for. */
+  /** Returns how often the engine has restarted the container after an unexpected exit. */
   int restarts() {
     Integer restarts = docker().inspectContainerCmd(id()).exec().getRestartCount();
     return restarts == null ? 0 : restarts;

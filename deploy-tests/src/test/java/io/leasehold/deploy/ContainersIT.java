@@ -23,8 +23,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The compose cluster, and what can happen to containers. Leases are renewed from the host, unless
- * a test says otherwise.
+ * Tests the Compose cluster under container faults. Leases are renewed from the host, unless a test
+ * says otherwise.
  */
 @Tag("containers")
 @Timeout(300)
@@ -85,7 +85,7 @@ final class ContainersIT {
               + " renewals %d ms, leases ended: %d; one that was not renewed lived %.1f s%n",
           LEASES, TTL.toSeconds(), load.longestPauseMillis(), load.ended().size(), lived);
       assertThat(load.ended()).isEmpty();
-      // Its time begins anew under the next leader, as it was too young for a checkpoint.
+      // Its TTL restarts under the next leader, as it was too young for a checkpoint.
       assertThat(lived)
           .isGreaterThanOrEqualTo(TTL.toSeconds() - (grantAnsweredNanos - grantedNanos) / 1e9);
     }
@@ -181,7 +181,7 @@ final class ContainersIT {
       String before = moved.address();
       moved.stop();
       moved.remove();
-      // The engine hands out the address that is free; so somebody else takes it first.
+      // The engine would reuse the free address, so another container takes it first.
       CreateContainerResponse squatter =
           ContainerMember.docker()
               .createContainerCmd(Compose.IMAGE)
@@ -260,7 +260,7 @@ final class ContainersIT {
           (name, fault) -> {
             fault.accept(cluster.leader());
             cluster.awaitReady();
-            // Whoever lost its lease would know by now.
+            // A client that lost its lease would have noticed by now.
             Conditions.letPass(TTL);
             ContainerMember leader = cluster.leader();
             assertThat(leader.keys("container/")).as("leader %s", name).isEqualTo(held);

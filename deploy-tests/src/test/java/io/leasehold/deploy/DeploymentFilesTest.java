@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compose files, alerts and the systemd unit, judged by the programs that will read them. */
+/** Tests the Compose files, alerts and systemd unit with the programs that will read them. */
 @Timeout(120)
 final class DeploymentFilesTest {
   private static final YAMLMapper YAML = new YAMLMapper();

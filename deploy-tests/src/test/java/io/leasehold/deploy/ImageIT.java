@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The image of a release, of which a member is run without a container engine. */
+/** Tests the release image by running a member from it without a container engine. */
 @Tag("long")
 @Timeout(300)
 final class ImageIT {

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The Debian package on three machines: installed as docs/deployment.md says, upgraded on all of
- * them at once, and while a member is down. Each test goes on where the one before ended.
+ * Tests the Debian package on three machines: installation as in docs/deployment.md, a simultaneous
+ * upgrade, and an upgrade while a member is down. Each test continues from the previous one.
  */
 @Tag("long")
 @Timeout(900)
@@ -145,7 +145,7 @@ final class InstallIT {
   void aMemberWhoseJavaIsUpgradedRestarts() {
     Machine machine = machine(2);
     String former = machine.run(MAIN_PID).text();
-    // What an upgrade of the JRE does: another file in the place of the one that runs.
+    // Simulates a JRE upgrade, which replaces the running file.
     assertThat(
             machine
                 .run(

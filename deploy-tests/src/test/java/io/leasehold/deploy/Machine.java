@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** One of {@link Machines}. */
+/** Controls one of the {@link Machines}. */
 final class Machine implements AutoCloseable {
   private static final Duration BOOT_MAX = Duration.ofMinutes(2);
   private static final long HALT_SECONDS_MAX = 60;

@@ -10,9 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Machines with a bare Debian and a JRE, which boot systemd, on a network that leads nowhere else:
- * containers of systemd-nspawn in network namespaces. Closing them removes all of it. Test thread
- * only.
+ * Boots minimal Debian machines with systemd and a JRE on an isolated network, as systemd-nspawn
+ * containers in network namespaces. Closing removes everything. Test thread only.
  */
 final class Machines implements AutoCloseable {
   private static final String PACKAGES =

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The manifests against Kubernetes' own types, and against each other. */
+/** Tests the manifests against Kubernetes' own types, and against each other. */
 final class ManifestsTest {
   private static final String FILE = "deploy/kubernetes/leasehold.yaml";
 
@@ -84,7 +84,7 @@ final class ManifestsTest {
                 .collect(Collectors.joining(",")));
     assertThat(manifests.variable("LEASEHOLD_INITIAL_ADVERTISE_PEER_URLS"))
         .isEqualTo("http://$(POD_NAME)." + service + ":2380");
-    // A variable of another's is seen only by those below it.
+    // An environment variable can refer only to those defined before it.
     assertThat(manifests.member().getEnv().get(0).getName()).isEqualTo("POD_NAME");
   }
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Members of the compose cluster under a load that fills what their memory limit lets them have.
+ * Tests members of the Compose cluster under a load that uses all the memory their limit allows.
  */
 @Tag("containers")
 @Tag("long")

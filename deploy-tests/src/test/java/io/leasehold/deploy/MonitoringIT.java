@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Dashboard and alerts may ask only for what members publish. */
+/** Tests that the dashboard and alerts query only metrics that members publish. */
 @Timeout(120)
 final class MonitoringIT {
   /** Prometheus' own, about its scraping. */
   private static final Set<String> OF_PROMETHEUS = Set.of("up");
 
-  /** Appears with the first collection of garbage, which nobody can be asked for. */
+  /** Appears after the first garbage collection, which the test cannot trigger. */
   private static final Pattern WHEN_IT_HAPPENED = Pattern.compile("jvm_gc_pause_seconds_\\w+");
 
   private static final Pattern METRIC =

@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What {@code make dist} has built, and the page that says how to install it. */
+/** Provides the packages built by {@code make dist}, and their installation page. */
 final class Packages {
   static final String VERSION = version();
 

@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The files of this repository. */
+/** Locates files in this repository. */
 final class Repository {
   static final Path ROOT = Path.of(System.getProperty("leasehold.root", "..")).toAbsolutePath();
 

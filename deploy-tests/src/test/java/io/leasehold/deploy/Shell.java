@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Runs programs to their end, and keeps when they printed what. */
+/** Runs programs to completion, and records their output with timestamps. */
 final class Shell {
   /** A line that a program printed, and when by this JVM's clock. */
   record Line(long nanos, String text) {}

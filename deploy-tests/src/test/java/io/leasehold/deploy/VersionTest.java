@@ -18,7 +18,10 @@ import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.Test;
 import org.w3c.dom.Document;
 
-/** One version everywhere, and what a public repository asks of the artifacts that go there. */
+/**
+ * Tests that the version is the same everywhere, and that published artifacts meet a public
+ * repository's requirements.
+ */
 final class VersionTest {
   private static final String FIX = "fix it with scripts/set-version " + Packages.VERSION;
   private static final Pattern NAMED =
