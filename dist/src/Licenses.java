@@ -17,20 +17,20 @@ import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
 /**
- * Collects the licences of the libraries that a package contains, and refuses a library that the
- * bill of materials does not have or whose licence text is nowhere. Run from source.
+ * Collects the licences of the libraries in a package. Fails if a library is missing from the bill
+ * of materials or has no licence text. Run from source.
  *
  * <p>Arguments: the directory with the libraries, the bill of materials (CycloneDX, XML), the
  * directory with texts that are not in the jars, the directory to write to.
  */
 public final class Licenses {
-  /** Texts and notices as projects name them; not classes that are about licences. */
+  /** Matches the usual names of licence and notice files, but not classes about licences. */
   private static final Pattern TEXT =
       Pattern.compile(
           "(META-INF/(license/)?)?[^/]*(licen[cs]e|notice|al2|lgpl)[^/]*",
           Pattern.CASE_INSENSITIVE);
 
-  /** Their text is the project's own, or there is none to pass on. */
+  /** Licences whose text is the same as this project's, or that have no text to redistribute. */
   private static final Pattern KNOWN =
       Pattern.compile("(?s).*(Apache|CC0|Public Domain|public domain).*");
 
@@ -132,7 +132,7 @@ public final class Licenses {
     return copied;
   }
 
-  /** Copies the text that is named as the library begins, such as protobuf.txt. */
+  /** Copies the licence text whose name is a prefix of the library's, such as protobuf.txt. */
   private static int copyFrom(Path texts, String name, Path target) throws IOException {
     try (Stream<Path> files = Files.list(texts)) {
       return files
