@@ -14,9 +14,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Of all processes that run this, one works.
+ * Shows leader election: of all processes that run this, only one works.
  *
- * <p>It stops by itself before another can begin, even if nobody can tell it that it leads no more.
+ * <p>The worker stops before another can start, even if it cannot be notified that it lost
+ * leadership.
  */
 public final class ElectedWorker {
   private static final Duration TTL = Duration.ofSeconds(5);
@@ -65,7 +66,7 @@ public final class ElectedWorker {
 
   /** The thread of work. */
   private void work(LeaderElection election) {
-    // Asked before each step: this process may have stood still since it was told anything.
+    // Checked before each step: this process may have been paused since its last event.
     if (mayWork && election.isLeader()) {
       pieces++;
       Example.say(name + " does piece " + pieces);

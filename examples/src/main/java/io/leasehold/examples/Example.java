@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
-/** What the programs have in common. */
+/** Provides helpers that the example programs share. */
 final class Example {
   private static final String ENDPOINTS = "LEASEHOLD_ENDPOINTS";
   private static final String ON_THIS_MACHINE = "127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379";
@@ -14,14 +14,14 @@ final class Example {
 
   private Example() {}
 
-  /** Connects to the cluster that the environment names, else to the one on this machine. */
+  /** Connects to the cluster set in the environment, or else to the local one. */
   static LeaseClient connect() {
     return LeaseClient.connect(System.getenv().getOrDefault(ENDPOINTS, ON_THIS_MACHINE));
   }
 
   /**
-   * Returns a name that no other process of this example has on this machine, in containers or
-   * outside: the first process of a container has the same number in each, but another host's name.
+   * Returns a name that is unique among this example's processes on this machine, including
+   * containers. The first processes of all containers have the same PID, but different host names.
    */
   static String name(String kind) {
     long pid = ProcessHandle.current().pid();
@@ -41,7 +41,7 @@ final class Example {
     System.out.println(line);
   }
 
-  /** Has something done when somebody stops this process, as with Ctrl-C. */
+  /** Runs an action when this process is stopped, as with Ctrl-C. */
   static void onStop(Runnable last) {
     Runtime.getRuntime().addShutdownHook(new Thread(last, "stop"));
   }

@@ -11,10 +11,10 @@ import io.leasehold.client.Txn;
 import java.time.Duration;
 
 /**
- * A job that never runs twice at the same time.
+ * Shows a job that never runs twice at the same time.
  *
- * <p>Each step is written under the condition that the lock is still held, so that a step of a
- * process that stood still for too long is refused, whatever that process believes.
+ * <p>Each write is conditional on the lock still being held, so the cluster rejects a step from a
+ * process that was paused for too long.
  */
 public final class LockedJob {
   private static final Duration TTL = Duration.ofSeconds(5);
@@ -45,9 +45,8 @@ public final class LockedJob {
     Bytes lockKey = lock.key().orElseThrow();
     Example.say(name + " has the lock, token " + token);
     for (int step = 1; step <= STEPS; step++) {
-      // Stands for the work of a step, which an interrupt has to end, too: that is how the lock
-      // says
-      // that it is at risk.
+      // Simulates one step. It must be interruptible, because an interrupt signals that the lock is
+      // at risk.
       Thread.sleep(STEP.toMillis());
       boolean isWritten =
           client
@@ -57,7 +56,7 @@ public final class LockedJob {
                       .then(new Put(PROGRESS, Bytes.of(name + " step " + step), 0)))
               .succeeded();
       if (!isWritten) {
-        throw new IllegalStateException("somebody else has the lock");
+        throw new IllegalStateException("another client holds the lock");
       }
       Example.say(name + " wrote step " + step + " of " + STEPS);
     }

@@ -23,9 +23,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * A service that registers itself, finds the others of its kind, and calls them.
+ * Shows a service that registers itself, discovers its other instances, and calls them.
  *
- * <p>Stopped, it takes its registration back; killed, it is gone for all when its lease ends.
+ * <p>It deregisters when stopped. If it is killed, its registration disappears when its lease
+ * expires.
  */
 public final class RegisteredService {
   private static final String SERVICE = "greeter";
@@ -95,7 +96,7 @@ public final class RegisteredService {
     try {
       return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString()).body();
     } catch (IOException e) {
-      // It may have been killed: its registration outlives it by the rest of its lease.
+      // The instance may have been killed: its registration remains until its lease expires.
       return "no answer";
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

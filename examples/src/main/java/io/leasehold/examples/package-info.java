@@ -1,4 +1,4 @@
-/** What services do with a cluster, each in a program of its own. */
+/** Shows how services use a cluster, with one program per use case. */
 @NullMarked
 package io.leasehold.examples;
 
