@@ -6,7 +6,9 @@ import io.micronaut.context.annotation.Factory;
 import io.micronaut.context.annotation.Value;
 import jakarta.inject.Singleton;
 
-/** Makes the client for whoever injects it, and closes it with the application. */
+/**
+ * Creates the client for injection, and closes it with the application.
+ */
 @Factory
 class Cluster {
   @Bean(preDestroy = "close")

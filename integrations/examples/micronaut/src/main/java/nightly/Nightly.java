@@ -6,7 +6,9 @@ import io.micronaut.context.ApplicationContext;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 
-/** A job that runs once at a time in the whole cluster, on Micronaut. */
+/**
+ * Runs a Micronaut job on one instance at a time across the cluster.
+ */
 @Singleton
 class Nightly {
   private final LeaseClient client;

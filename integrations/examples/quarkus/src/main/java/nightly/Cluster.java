@@ -6,7 +6,9 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
-/** Makes the client for whoever injects it, and closes it with the application. */
+/**
+ * Creates the client for injection, and closes it with the application.
+ */
 public class Cluster {
   @Produces
   @Singleton

@@ -6,7 +6,9 @@ import io.quarkus.runtime.QuarkusApplication;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import java.time.Duration;
 
-/** A job that runs once at a time in the whole cluster, on Quarkus. */
+/**
+ * Runs a Quarkus job on one instance at a time across the cluster.
+ */
 @QuarkusMain
 public class Nightly implements QuarkusApplication {
   private final LeaseClient client;

@@ -25,7 +25,9 @@ public class Billing {
     this.database = database;
   }
 
-  /** The table refuses what a holder writes that has lost its lock to a later one. */
+  /**
+ * The table rejects writes from a holder that has lost its lock to a later one.
+ */
   @Scheduled(fixedDelay = 1000)
   @SchedulerLock(name = "billing")
   public void bill() {

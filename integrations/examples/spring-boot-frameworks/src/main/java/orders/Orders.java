@@ -9,7 +9,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.scheduling.annotation.EnableScheduling;
 
-/** A service whose frameworks lock through one cluster. */
+/**
+ * Runs a service whose frameworks all take their locks from one cluster.
+ */
 @SpringBootApplication
 @EnableScheduling
 @EnableSchedulerLock(defaultLockAtMostFor = "10m")

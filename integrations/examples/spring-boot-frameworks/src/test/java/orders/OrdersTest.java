@@ -11,7 +11,9 @@ import org.springframework.boot.testcontainers.service.connection.ServiceConnect
 import org.testcontainers.junit.jupiter.Container;
 import org.testcontainers.junit.jupiter.Testcontainers;
 
-/** Starts the service with a member of its own, in a container. */
+/**
+ * Tests the service against its own member in a container.
+ */
 @SpringBootTest
 @Testcontainers(disabledWithoutDocker = true)
 class OrdersTest {

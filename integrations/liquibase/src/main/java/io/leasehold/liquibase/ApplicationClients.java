@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
 /**
- * Hands Liquibase a client that the application has, with its TLS and its name, in place of one
- * made from {@link LeaseholdConfiguration#ENDPOINTS}. Any thread.
+ * Gives Liquibase the application's client, with its TLS settings and name, instead of one created
+ * from {@link LeaseholdConfiguration#ENDPOINTS}. Any thread.
  */
 public final class ApplicationClients {
   /**
@@ -18,13 +18,16 @@ public final class ApplicationClients {
 
   private ApplicationClients() {}
 
-  /** Is a client that Liquibase uses until this is closed. */
+  /** Keeps a client registered with Liquibase until closed. */
   public interface Registration extends AutoCloseable {
     @Override
     void close();
   }
 
-  /** Has Liquibase lock through a client, which stays the caller's to close. */
+  /**
+   * Registers a client for Liquibase's locks. The caller remains responsible for closing the
+   * client.
+   */
   public static Registration register(LeaseClient client) {
     CLIENTS.push(client);
     return () -> CLIENTS.remove(client);

@@ -10,13 +10,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Names the session that a connection has in its database, and tells whether another has ended.
+ * Identifies a connection's database session, and checks whether another session has ended.
  *
- * <p>A name is {@code ID-START@SCOPE}. The start tells sessions of one ID apart, where the database
- * tells it; the scope is what one must share with a session to see it.
+ * <p>A session name is {@code ID-START@SCOPE}. The start time distinguishes sessions with the same
+ * ID, if the database reports it. A session is visible only from the same scope.
  */
 enum DatabaseSessions {
-  /** Shows all sessions to all users, but the start only of their own. */
+  /** Shows all sessions to all users, but start times only for the user's own. */
   POSTGRESQL(
       "postgresql",
       "SELECT pid || '-' || extract(epoch FROM backend_start) || '@' FROM pg_stat_activity"
@@ -24,7 +24,7 @@ enum DatabaseSessions {
       "SELECT pid || '-' || coalesce(extract(epoch FROM backend_start)::text, '')"
           + " FROM pg_stat_activity"),
 
-  /** Shows a user the sessions of that user, on the server that is asked. */
+  /** Shows users only their own sessions, on the queried server. */
   MYSQL(
       "mysql",
       "SELECT CONCAT(CONNECTION_ID(), '-@', @@hostname, '/', CURRENT_USER())",
@@ -55,7 +55,7 @@ enum DatabaseSessions {
     this.liveNames = liveNames;
   }
 
-  /** Finds how to ask a database; nothing if it shows its sessions to few users, or to none. */
+  /** Returns the session queries for a database; empty if few or no users can see its sessions. */
   static Optional<DatabaseSessions> of(String shortName) {
     return Arrays.stream(values()).filter(known -> known.database.equals(shortName)).findFirst();
   }
@@ -65,7 +65,7 @@ enum DatabaseSessions {
     return query(connection, ownName).stream().findFirst().orElse("");
   }
 
-  /** Returns whether a session has certainly ended; false if that cannot be told. */
+  /** Returns whether a session has certainly ended; false if that cannot be determined. */
   boolean hasEnded(Connection connection, String name) throws SQLException {
     int scope = name.indexOf('@');
     String own = own(connection);

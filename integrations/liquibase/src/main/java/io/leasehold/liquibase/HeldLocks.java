@@ -6,10 +6,10 @@ import java.util.Map;
 import liquibase.database.Database;
 import org.jspecify.annotations.Nullable;
 
-/** Knows the locks that migrations of this process hold. Any thread. */
+/** Tracks the locks held by this process's migrations. Any thread. */
 final class HeldLocks {
   /**
-   * Static, since Liquibase may make another lock service between taking a lock and giving it back.
+   * Static, since Liquibase may create another lock service between acquiring and releasing a lock.
    */
   private static final Map<Database, MigrationLock> LOCKS =
       Collections.synchronizedMap(new IdentityHashMap<>());

@@ -19,15 +19,17 @@ import liquibase.lockservice.StandardLockService;
 import liquibase.logging.Logger;
 
 /**
- * Holds Liquibase's changelog lock by a lease, and by the row of Liquibase's own lock table, which
- * is all that services without this class look at.
+ * Holds Liquibase's changelog lock with both a lease and the row in Liquibase's lock table.
+ * Services without this class check only the row.
  *
- * <p>A row that a dead process left is freed once its lease and its session in the database have
- * ended. While the lease of a migration is at risk its connection is ended, so that it stops before
- * another begins.
+ * <p>A row left by a dead process is unlocked once its lease and its database session have ended.
+ * When a migration's lease is at risk, its connection is aborted, so that it stops before another
+ * begins.
  */
 public final class LeaseLockService extends StandardLockService {
-  /** Above Liquibase's own for databases, and below that for none. */
+  /**
+   * Above Liquibase's own lock services for databases, and below the one used without a database.
+   */
   private static final int PRIORITY = 1000;
 
   private static final Duration NOW = Duration.ZERO;
@@ -37,7 +39,7 @@ public final class LeaseLockService extends StandardLockService {
     return PRIORITY;
   }
 
-  /** Returns whether there are endpoints, and the database is no mere file of statements. */
+  /** Returns whether endpoints are set and the database is not just an SQL output file. */
   @Override
   public boolean supports(Database candidate) {
     return candidate.getConnection() instanceof JdbcConnection && MigrationCluster.isConfigured();
@@ -70,7 +72,7 @@ public final class LeaseLockService extends StandardLockService {
     return HeldLocks.get(database) != null;
   }
 
-  /** Returns whether statements are written down for later: then no lease stands behind them. */
+  /** Returns whether statements are written to a script for later, where no lease protects them. */
   private boolean isScript() {
     return Scope.getCurrentScope().getSingleton(ExecutorService.class).getExecutor("jdbc", database)
         instanceof LoggingExecutor;
@@ -140,7 +142,7 @@ public final class LeaseLockService extends StandardLockService {
   }
 
   private boolean isRowLocked(MigrationLock lock) throws LockException, SQLException {
-    // Another lock service of this process may have given back what this one has taken.
+    // Another lock service in this process may have released the lock that this one acquired.
     hasChangeLogLock = false;
     return lock.mark().apply(super::acquireLock)
         || (isAbandonedRowFreed(lock) && lock.mark().apply(super::acquireLock));
@@ -175,7 +177,7 @@ public final class LeaseLockService extends StandardLockService {
     return hasEnded;
   }
 
-  /** Frees the row under the mark of now; false if another was faster. */
+  /** Unlocks the row under the current mark; false if another service did so first. */
   private boolean isRowFreed() {
     try {
       super.releaseLock();
@@ -207,8 +209,8 @@ public final class LeaseLockService extends StandardLockService {
   }
 
   /**
-   * Gives back what this process holds: the row first, if it is still its own, and then the lease.
-   * Does nothing if it holds nothing, so no other's lock is released.
+   * Releases this process's lock: first the row, if it still owns it, then the lease. Does nothing
+   * if it holds no lock, so another holder's lock is never released.
    */
   @Override
   public void releaseLock() throws LockException {
@@ -227,7 +229,7 @@ public final class LeaseLockService extends StandardLockService {
     }
   }
 
-  /** Takes the lock from whoever has it. A migration under a lease is stopped by that. */
+  /** Releases the lock regardless of its holder. This stops a migration that runs under a lease. */
   @Override
   public void forceReleaseLock() throws LockException, DatabaseException {
     MigrationLock own = HeldLocks.remove(database);

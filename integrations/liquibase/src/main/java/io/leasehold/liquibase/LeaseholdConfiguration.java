@@ -8,7 +8,7 @@ import liquibase.configuration.ConfigurationDefinition;
  * {@code LEASEHOLD_ENDPOINTS}, or lines of {@code liquibase.properties}.
  */
 public final class LeaseholdConfiguration implements AutoloadedConfigurations {
-  /** Where the members are; Leasehold takes no part in migrations while this is not set. */
+  /** The members' endpoints; Leasehold takes no part in migrations while this is not set. */
   public static final ConfigurationDefinition<String> ENDPOINTS;
 
   /** The name of the lock in the cluster; made from the database's address if not set. */

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import liquibase.database.Database;
 
-/** Names the lock of a database in the cluster. Stateless. */
+/** Derives the name of a database's lock in the cluster. Stateless. */
 final class LockName {
   private static final Pattern PARAMETERS = Pattern.compile("[?;].*");
 

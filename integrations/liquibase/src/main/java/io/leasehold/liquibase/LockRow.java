@@ -16,7 +16,7 @@ final class LockRow {
 
   private LockRow() {}
 
-  /** Locks the row if it is free, and says by whom. */
+  /** Locks the row if it is free, and records the holder. */
   static Sql[] lock(Database database, String lockedBy) {
     return inLegacyQuotes(
         database,
@@ -30,7 +30,7 @@ final class LockRow {
                 .addWhereParameter(false));
   }
 
-  /** Frees the row if it is locked by the given. */
+  /** Unlocks the row if the given holder has locked it. */
   static Sql[] unlock(Database database, String lockedBy) {
     return inLegacyQuotes(
         database,
@@ -62,7 +62,7 @@ final class LockRow {
         name);
   }
 
-  /** Makes a statement while names are quoted as those of Liquibase's own tables are. */
+  /** Builds a statement with the quoting that Liquibase uses for its own tables. */
   private static Sql[] inLegacyQuotes(Database database, Supplier<UpdateStatement> statement) {
     ObjectQuotingStrategy strategy = database.getObjectQuotingStrategy();
     database.setObjectQuotingStrategy(ObjectQuotingStrategy.LEGACY);

@@ -11,7 +11,7 @@ import liquibase.statement.core.LockDatabaseChangeLogStatement;
 /** Locks Liquibase's row with a {@link RowMark} where there is one, and else as Liquibase does. */
 public final class MarkedLockGenerator
     extends AbstractSqlGenerator<LockDatabaseChangeLogStatement> {
-  /** Before those of databases. */
+  /** Takes precedence over the database-specific generators. */
   static final int PRIORITY = 100;
 
   @Override

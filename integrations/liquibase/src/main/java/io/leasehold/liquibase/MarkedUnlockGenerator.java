@@ -9,8 +9,8 @@ import liquibase.sqlgenerator.core.AbstractSqlGenerator;
 import liquibase.statement.core.UnlockDatabaseChangeLogStatement;
 
 /**
- * Frees Liquibase's row only where it has the {@link RowMark} under which it is freed, so that no
- * other's lock is. Without a mark it is freed as Liquibase does.
+ * Unlocks Liquibase's row only if it has the current {@link RowMark}, so another holder's lock is
+ * never released. Without a mark, behaves as Liquibase does.
  */
 public final class MarkedUnlockGenerator
     extends AbstractSqlGenerator<UnlockDatabaseChangeLogStatement> {

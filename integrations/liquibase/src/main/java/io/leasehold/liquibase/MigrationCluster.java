@@ -6,9 +6,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Is a client for one migration: the application's, or one that is closed with this. */
+/**
+ * Provides the client for one migration: the application's, or a new one that is closed with this
+ * object.
+ */
 record MigrationCluster(LeaseClient client, boolean isOwn) implements AutoCloseable {
-  /** Returns whether there is a cluster to ask. Connects to nothing. */
+  /** Returns whether a cluster is configured, without connecting. */
   static boolean isConfigured() {
     return ApplicationClients.newest().isPresent() || !endpoints().isBlank();
   }

@@ -19,10 +19,10 @@ final class MigrationLock implements AutoCloseable {
   private volatile boolean isClosed;
 
   /**
-   * Takes over a lock.
+   * Takes ownership of a lock.
    *
-   * @param cluster is closed with this
-   * @param session the migration's session in the database, or an empty text
+   * @param cluster is closed with this object
+   * @param session the migration's database session, or an empty string
    */
   MigrationLock(MigrationCluster cluster, Hold hold, String session) {
     this.cluster = cluster;
@@ -35,7 +35,7 @@ final class MigrationLock implements AutoCloseable {
     return cluster.client();
   }
 
-  /** Returns what the row of Liquibase's lock table says while this holds it. */
+  /** Returns the mark stored in Liquibase's lock row while this lock is held. */
   RowMark mark() {
     return mark;
   }
@@ -57,8 +57,8 @@ final class MigrationLock implements AutoCloseable {
   }
 
   /**
-   * Ends a connection when this is at risk, so that the migration on it stops, and its session in
-   * the database ends.
+   * Aborts a connection when the lock is at risk, which stops its migration and ends its database
+   * session.
    */
   void guard(Connection connection) {
     var unused =

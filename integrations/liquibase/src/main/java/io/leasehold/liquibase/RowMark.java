@@ -8,11 +8,11 @@ import liquibase.util.NetUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says in the column LOCKEDBY which lease and which session of the database stand behind the lock.
+ * Records in the LOCKEDBY column which lease and database session hold the lock.
  *
  * @param text the whole value of the column
- * @param leaseId the lease's ID, as hexadecimal digits
- * @param session as {@link DatabaseSessions} has it; empty if that cannot tell
+ * @param leaseId the lease ID in hexadecimal
+ * @param session the name from {@link DatabaseSessions}; empty if unknown
  */
 record RowMark(String text, String leaseId, String session) {
   private static final Pattern MARK = Pattern.compile("lease=([0-9a-f]+) session=(.*)");
@@ -23,7 +23,7 @@ record RowMark(String text, String leaseId, String session) {
   /** The text of the mark under which this thread changes the row now. */
   private static final ThreadLocal<@Nullable String> CURRENT = new ThreadLocal<>();
 
-  /** Makes the mark of this process. The host comes first, as Liquibase has it. */
+  /** Creates the mark of this process. The host comes first, as in Liquibase's format. */
   static RowMark of(String leaseId, String session) {
     String mark = "lease=" + leaseId + " session=" + session;
     if (mark.length() > LENGTH_MAX) {
@@ -35,7 +35,7 @@ record RowMark(String text, String leaseId, String session) {
     return new RowMark(text, leaseId, session);
   }
 
-  /** Reads a mark; nothing if another service has written the column. */
+  /** Parses a mark; empty if another lock service wrote the column. */
   static Optional<RowMark> parse(String lockedBy) {
     Matcher matcher = MARK.matcher(lockedBy);
     return matcher.find()
@@ -43,13 +43,13 @@ record RowMark(String text, String leaseId, String session) {
         : Optional.empty();
   }
 
-  /** What Liquibase does with the row, as its own lock service does it. */
+  /** Changes the row as Liquibase's own lock service does. */
   @FunctionalInterface
   interface RowChange {
     boolean run() throws LockException;
   }
 
-  /** Changes the row under this mark: it is written with a lock, and must be there to unlock. */
+  /** Changes the row under this mark: locking writes the mark, and unlocking requires it. */
   boolean apply(RowChange change) throws LockException {
     CURRENT.set(text);
     try {

@@ -1,6 +1,6 @@
 /**
- * Liquibase's changelog lock on leases. Liquibase finds it by itself; it acts where {@link
- * io.leasehold.liquibase.LeaseholdConfiguration#ENDPOINTS} are set.
+ * Implements Liquibase's changelog lock with leases. Liquibase discovers it automatically; it is
+ * active when {@link io.leasehold.liquibase.LeaseholdConfiguration#ENDPOINTS} is set.
  */
 @NullMarked
 package io.leasehold.liquibase;

@@ -26,7 +26,7 @@ final class HeldJob {
 
   private static final Duration LONGEST = Duration.ofDays(36_500);
 
-  /** By how much the client's own reckoning of {@code lockAtLeastFor} may be later at most. */
+  /** How much later, at most, the client's own {@code lockAtLeastFor} deadline may be. */
   private static final long SLACK_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final LeaseClient client;
@@ -56,7 +56,7 @@ final class HeldJob {
     this.ended = ended;
   }
 
-  /** Begins both times, and to look after the job; false if the lock is lost. */
+  /** Sets both time limits and starts monitoring the lock; false if the lock is lost. */
   boolean begin(LockConfiguration configuration) {
     boolean isHeld = bound(configuration);
     if (isHeld) {
@@ -65,7 +65,7 @@ final class HeldJob {
     return isHeld;
   }
 
-  /** Sets both times anew, from now on; false if the lock is lost. */
+  /** Resets both time limits, counted from now; false if the lock is lost. */
   boolean bound(LockConfiguration configuration) {
     Duration atMost = configuration.getLockAtMostFor();
     Duration atLeast = configuration.getLockAtLeastFor();
@@ -81,12 +81,12 @@ final class HeldJob {
     }
   }
 
-  /** Returns a duration in nanoseconds, so long at most that instants can be compared. */
+  /** Returns a duration in nanoseconds, capped so that instants remain comparable. */
   private static long nanos(Duration duration) {
     return (duration.compareTo(LONGEST) < 0 ? duration : LONGEST).toNanos();
   }
 
-  /** Runs when the lock is at risk, lost, or given back. */
+  /** Runs when the lock is at risk, lost, or released. */
   private void interrupt() {
     boolean isOverdue = LeaseClock.nanoTime() - atMostNanos >= 0;
     if ((!isOverdue || isInterruptedWhenOverdue) && interrupter.interrupt()) {
@@ -99,7 +99,7 @@ final class HeldJob {
     return hold.requireHeld();
   }
 
-  /** Gives the lock back, or has it stay until its time has come. Never fails. */
+  /** Releases the lock, or keeps it until {@code lockAtLeastFor}. Never fails. */
   void end() {
     interrupter.stop();
     ended.accept(this);
@@ -107,8 +107,8 @@ final class HeldJob {
     boolean mayStay = atLeast != null && atLeast - LeaseClock.nanoTime() > -SLACK_NANOS;
     boolean wasHeld = hold.release();
     if (wasHeld && mayStay && atLeast != null) {
-      // The lock hangs on a lease that is not renewed now, so it outlives this process, but ends up
-      // to some seconds late. As long as the process lives, it ends the lock in time.
+      // The lock's lease is no longer renewed. It outlives this process, but may expire a few
+      // seconds late, so a live process releases the lock on time.
       long restNanos = Math.max(0, atLeast - LeaseClock.nanoTime());
       CompletableFuture.delayedExecutor(restNanos, TimeUnit.NANOSECONDS).execute(this::free);
     }

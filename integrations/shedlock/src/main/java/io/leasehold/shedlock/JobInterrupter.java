@@ -6,7 +6,7 @@ final class JobInterrupter {
   private boolean isStopped;
   private boolean hasInterrupted;
 
-  /** Whether the thread was marked as interrupted by another before this interrupted it. */
+  /** Whether the thread's interrupt flag was already set when this object interrupted it. */
   private boolean wasMarked;
 
   JobInterrupter(Thread job) {
@@ -24,7 +24,10 @@ final class JobInterrupter {
     return true;
   }
 
-  /** Ends this. Takes back an interrupt that the job has not noticed, and leaves another's. */
+  /**
+   * Prevents further interrupts. Clears its own interrupt if the job has not noticed it, but keeps
+   * one from another source.
+   */
   synchronized void stop() {
     isStopped = true;
     if (hasInterrupted && !wasMarked && Thread.currentThread().equals(job)) {

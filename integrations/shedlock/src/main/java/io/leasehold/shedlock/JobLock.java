@@ -5,7 +5,7 @@ import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 
-/** Is ShedLock's view of a {@link HeldJob}: valid until it is unlocked or extended. */
+/** Exposes a {@link HeldJob} as a ShedLock lock, valid until it is unlocked or extended. */
 final class JobLock extends AbstractSimpleLock {
   private final HeldJob job;
 

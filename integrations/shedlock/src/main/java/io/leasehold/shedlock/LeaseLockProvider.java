@@ -54,13 +54,13 @@ public final class LeaseLockProvider implements ExtensibleLockProvider {
   /**
    * Takes a lock if it is free now. An interrupted thread gets none.
    *
-   * @throws LeaseholdException if the cluster cannot be asked
+   * @throws LeaseholdException if the cluster is unavailable
    */
   @Override
   public Optional<SimpleLock> lock(LockConfiguration configuration) {
     String key = prefix + configuration.getName();
     try {
-      // Of many processes that start a job at once, those that read it is taken write nothing.
+      // When many processes start a job at once, those that find the lock held write nothing.
       if (client.holder(key).isPresent()) {
         return Optional.empty();
       }
@@ -92,7 +92,7 @@ public final class LeaseLockProvider implements ExtensibleLockProvider {
     String name = configuration.getName();
     HeldJob job =
         new HeldJob(client, name, hold, isOverdueJobInterrupted, ended -> jobs.remove(name, ended));
-    // Of one name there is one holder: what was here before has lost its lock.
+    // A name has only one holder, so any previous job has lost its lock.
     jobs.put(name, job);
     if (!job.begin(configuration)) {
       job.end();
@@ -128,16 +128,15 @@ public final class LeaseLockProvider implements ExtensibleLockProvider {
       this.client = client;
     }
 
-    /** Sets what the names of the locks begin with in the cluster; {@code shedlock/} if not set. */
+    /** Sets the prefix of lock names in the cluster; {@code shedlock/} by default. */
     public Builder prefix(String text) {
       prefix = text;
       return this;
     }
 
     /**
-     * Sets for how long a lock outlives its process; 10 s if not set. Locks whose {@code
-     * lockAtMostFor} is shorter end with that, and those with a longer {@code lockAtLeastFor} live
-     * for so long.
+     * Sets how long a lock outlives its process; 10 s by default. A shorter {@code lockAtMostFor}
+     * or a longer {@code lockAtLeastFor} takes precedence.
      */
     public Builder ttl(Duration time) {
       if (time.compareTo(TTL_MIN) < 0) {

@@ -1,4 +1,7 @@
-/** Locks of ShedLock on leases; start at {@link io.leasehold.shedlock.LeaseLockProvider}. */
+/**
+ * Implements ShedLock's locks with leases; start at {@link
+ * io.leasehold.shedlock.LeaseLockProvider}.
+ */
 @NullMarked
 package io.leasehold.shedlock;
 

@@ -5,15 +5,12 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * Finds free ports of this machine, below the range from which the system takes ports for outgoing
- * connections. Any thread.
- */
+/** Finds free local ports below the ephemeral range. Any thread. */
 final class HostPorts {
   private static final int LOWEST = 12_000;
   private static final int COUNT = 20_000;
 
-  /** So that two containers that are not started yet have not the same. */
+  /** Prevents two containers that have not started yet from getting the same port. */
   private static final AtomicInteger GIVEN = new AtomicInteger();
 
   private HostPorts() {}

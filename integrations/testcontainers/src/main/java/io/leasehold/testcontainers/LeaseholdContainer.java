@@ -8,11 +8,11 @@ import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * Runs one member in a container, which is a cluster by itself.
+ * Runs a single-member cluster in a container.
  *
  * <p>The image is {@code leasehold:local}, or what the system property {@code leasehold.image} or a
- * constructor names. Clients dial what members say of themselves, so the port on this machine is
- * chosen first, and the same whenever this is started again.
+ * constructor names. Clients dial the advertised URLs, so the host port is chosen first and stays
+ * the same across restarts.
  */
 public final class LeaseholdContainer extends GenericContainer<LeaseholdContainer> {
   private static final String BUILT_HERE = "leasehold:local";
@@ -41,7 +41,7 @@ public final class LeaseholdContainer extends GenericContainer<LeaseholdContaine
     addExposedPort(METRICS_PORT);
     setWaitStrategy(Wait.forHttp("/readyz").forPort(METRICS_PORT).withStartupTimeout(START_MAX));
     if (isOfNoRegistry()) {
-      // A registry may have an image of this name that is somebody else's.
+      // A registry may have an unrelated image with this name.
       LeaseholdContainer unused = withImagePullPolicy(name -> false);
     }
   }
@@ -54,7 +54,7 @@ public final class LeaseholdContainer extends GenericContainer<LeaseholdContaine
     return image.indexOf('/') < 0;
   }
 
-  /** Tells the member by what address clients reach it. */
+  /** Sets the member's advertised client address. */
   @Override
   protected void configure() {
     super.configure();

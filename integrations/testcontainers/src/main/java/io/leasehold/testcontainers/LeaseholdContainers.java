@@ -111,9 +111,7 @@ public final class LeaseholdContainers
     return members.stream().map(LeaseholdContainer::endpoint).toList();
   }
 
-  /**
-   * Returns the endpoints in one text, separated by commas, as clients and properties take them.
-   */
+  /** Returns the endpoints as a comma-separated string, as clients and properties take them. */
   public String connectString() {
     return String.join(",", endpoints());
   }

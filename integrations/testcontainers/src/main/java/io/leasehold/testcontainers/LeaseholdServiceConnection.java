@@ -7,7 +7,7 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.testcontainers.service.connection.ContainerConnectionDetailsFactory;
 import org.springframework.boot.testcontainers.service.connection.ContainerConnectionSource;
 
-/** Has Spring Boot connect to a {@link LeaseholdContainer} that is a {@code ServiceConnection}. */
+/** Connects Spring Boot to a {@link LeaseholdContainer} that is a {@code ServiceConnection}. */
 final class LeaseholdServiceConnection
     extends ContainerConnectionDetailsFactory<LeaseholdContainer, LeaseholdConnectionDetails> {
   @Override

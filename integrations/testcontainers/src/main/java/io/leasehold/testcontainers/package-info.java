@@ -1,6 +1,6 @@
 /**
- * Members in containers, for tests: {@link io.leasehold.testcontainers.LeaseholdContainer} for one,
- * {@link io.leasehold.testcontainers.LeaseholdContainers} for a cluster of one or three.
+ * Runs members in containers, for tests: {@link io.leasehold.testcontainers.LeaseholdContainer} for
+ * one, {@link io.leasehold.testcontainers.LeaseholdContainers} for a cluster of one or three.
  */
 @NullMarked
 package io.leasehold.testcontainers;

@@ -31,7 +31,7 @@ import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** An application of Spring Boot with all that the starter gives it. */
+/** Tests a Spring Boot application with everything that the starter provides. */
 @Timeout(120)
 final class ApplicationIT {
   @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(1);
@@ -159,7 +159,9 @@ final class ApplicationIT {
         .until(() -> get("/actuator/health/leasehold").statusCode() == 200);
   }
 
-  /** The client brings its own gRPC, Netty and protobuf; the application has those of its Boot. */
+  /**
+   * The client brings its own gRPC, Netty and protobuf; the application has Spring Boot's versions.
+   */
   @Test
   void theApplicationsGrpcAndNettyWorkBesideTheClient() throws Exception {
     String netty = Channel.class.getProtectionDomain().getCodeSource().getLocation().getPath();

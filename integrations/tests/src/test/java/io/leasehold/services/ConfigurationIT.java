@@ -30,7 +30,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** When the client is made, and of what. */
+/** Tests when the client is created, and from which settings. */
 @Timeout(60)
 final class ConfigurationIT {
   @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(1);
@@ -142,7 +142,7 @@ final class ConfigurationIT {
                             .tryRun("l", Duration.ofSeconds(10), hold -> true))
                     .isTrue());
     try (LeaseClient client = LeaseClient.connect(cluster.connectString())) {
-      // Sooner than leases end that nobody revokes.
+      // Sooner than the leases would expire without a revoke.
       await().atMost(Duration.ofSeconds(5)).until(() -> client.leases().list().isEmpty());
     }
   }

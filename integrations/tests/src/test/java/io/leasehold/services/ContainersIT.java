@@ -24,7 +24,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.testcontainers.DockerClientFactory;
 
-/** Members in containers, of the image that is there. */
+/** Tests members in containers, using the locally available image. */
 @Tag("containers")
 @Timeout(300)
 final class ContainersIT {

@@ -17,7 +17,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 
-/** A gRPC service of the application's own, and its client, on the application's own Netty. */
+/** Provides the application's own gRPC service and client, on the application's own Netty. */
 final class Greeter implements AutoCloseable {
   private static final MethodDescriptor<StringValue, StringValue> GREET =
       MethodDescriptor.<StringValue, StringValue>newBuilder()

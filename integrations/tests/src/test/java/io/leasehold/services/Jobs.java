@@ -10,7 +10,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Methods that run under locks. */
+/** Provides methods that run under locks. */
 class Jobs {
   private static final String ORDERS = "orders";
 

@@ -23,7 +23,7 @@ import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.leader.event.OnRevokedEvent;
 
-/** Candidates of two processes that stand for one role. */
+/** Tests candidates of two processes that campaign for one role. */
 @Timeout(120)
 final class LeaderInitiatorIT {
   @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(1);
@@ -88,14 +88,14 @@ final class LeaderInitiatorIT {
   }
 
   @Test
-  void leadershipIsRevokedWhileNobodyElseCanLead() {
+  void leadershipIsRevokedBeforeAnotherCandidateCanLead() {
     LeaseLeaderInitiator initiator = start(new DefaultCandidate("only", role), events);
     awaitEvents(events, OnGrantedEvent.class);
     cluster.members().forEach(cluster::pause);
     awaitEvents(events, OnGrantedEvent.class, OnRevokedEvent.class);
     assertThat(initiator.getContext().isLeader()).isFalse();
     cluster.restore();
-    // It has given up what was at risk, and leads anew.
+    // It resigned the leadership that was at risk, and leads again.
     awaitEvents(events, OnGrantedEvent.class, OnRevokedEvent.class, OnGrantedEvent.class);
     initiator.stop();
   }

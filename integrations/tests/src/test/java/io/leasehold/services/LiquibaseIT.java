@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Migrations of one database by services with a lease, and by one that knows of none. */
+/** Tests migrations of one database by services that use a lease, and by one that does not. */
 @Timeout(120)
 final class LiquibaseIT {
   @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(1);
@@ -100,7 +100,7 @@ final class LiquibaseIT {
   }
 
   @Test
-  void aMigrationRunsUnderALeaseAndGivesTheLockBack() throws Exception {
+  void aMigrationRunsUnderALeaseAndReleasesTheLock() throws Exception {
     try (Connection connection = open();
         Liquibase liquibase =
             new Liquibase(
@@ -139,7 +139,7 @@ final class LiquibaseIT {
 
   @Test
   void aWaitingMigrationIsNext() throws Exception {
-    // Liquibase keeps state in threads, which others inherit, though it bears but one at a time.
+    // Child threads inherit Liquibase's thread-local state, although it is not thread-safe.
     ExecutorService threads =
         Executors.newSingleThreadExecutor(task -> new Thread(null, task, "waiting", 0, false));
     try (Connection one = open();
@@ -181,7 +181,7 @@ final class LiquibaseIT {
   }
 
   @Test
-  void whatADeadProcessLeftIsFreedWhenItsSessionHasEnded() throws Exception {
+  void lockOfADeadProcessIsReleasedWhenItsSessionHasEnded() throws Exception {
     Connection dead = open();
     assertThat(locksOf(database(dead)).acquireLock()).isTrue();
     String left = lockedBy();

@@ -31,7 +31,7 @@ import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.util.CheckedRunnable;
 
-/** Spring Integration's locks, of two processes that are clients of their own. */
+/** Tests Spring Integration's locks, with separate clients acting as two processes. */
 @Timeout(120)
 @SuppressWarnings("LockNotBeforeTry") // what is locked here ends with its registry
 final class LockRegistryIT {
@@ -111,7 +111,7 @@ final class LockRegistryIT {
   }
 
   @Test
-  void whoDoesNotHaveTheLockCannotUnlockIt() throws Exception {
+  void onlyTheHolderCanUnlock() throws Exception {
     LeaseLock lock = registry.obtain(key);
     lock.lock();
     Future<Boolean> taking =
@@ -186,7 +186,7 @@ final class LockRegistryIT {
   }
 
   @Test
-  void whatAnotherHoldsMeanwhileIsNotReleased() {
+  void lockAcquiredByAnotherHolderIsNotReleased() {
     LeaseLock lock = registry.obtain(key);
     lock.lock(Duration.ofMillis(10));
     awaitFree();
@@ -295,7 +295,7 @@ final class LockRegistryIT {
   }
 
   @Test
-  void aClosedRegistryGivesItsLocksBackAndNoMore() {
+  void aClosedRegistryReleasesItsLocksAndGrantsNoMore() {
     LeaseLock lock = registry.obtain(key);
     lock.lock();
     registry.close();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Migrations of a PostgreSQL of this machine, where sessions outlive what they are aborted by. */
+/** Tests migrations on a local PostgreSQL, where a session outlives its aborted connection. */
 @Timeout(120)
 final class PostgresIT {
   @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(1);

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A PostgreSQL of its own on loopback, of Debian's package {@code postgresql}. The test is skipped
- * where that is not installed. Test thread only.
+ * Runs a private PostgreSQL server on loopback, from Debian's package {@code postgresql}. The test
+ * is skipped where that is not installed. Test thread only.
  */
 final class PostgresServer implements AutoCloseable {
   private static final Path INSTALLED = Path.of("/usr/lib/postgresql");

@@ -20,7 +20,7 @@ import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
-/** An application in a cluster with mutual TLS and users. */
+/** Tests an application against a cluster with mutual TLS and users. */
 @Timeout(60)
 final class SecuredClusterIT {
   private static final String USER = "billing";
@@ -77,8 +77,7 @@ final class SecuredClusterIT {
                     .getEnvironment()
                     .getPropertySources()
                     .addFirst(
-                        new SystemEnvironmentPropertySource(
-                            "test-systemEnvironment", environment)))
+                        new SystemEnvironmentPropertySource("test-systemEnvironment", environment)))
         .run(context -> context.getBean(LeaseClient.class).keys().put(KEY, VALUE));
   }
 

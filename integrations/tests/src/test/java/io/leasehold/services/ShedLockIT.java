@@ -33,7 +33,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** ShedLock's locks, of two processes that are clients of their own. */
+/** Tests ShedLock's locks, with separate clients acting as two processes. */
 @Timeout(120)
 final class ShedLockIT {
   @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(1);
@@ -90,7 +90,7 @@ final class ShedLockIT {
   }
 
   @Test
-  void aJobHasItsLockUntilItGivesItBack() {
+  void aJobHoldsItsLockUntilItReleasesIt() {
     for (int i = 0; i < 10; i++) {
       SimpleLock lock = take(LONG, NONE);
       assertThat(isFree()).isFalse();

@@ -1,4 +1,4 @@
-/** The integrations against real members, run with each line of Spring Boot. */
+/** Tests the integrations against real members, with each supported Spring Boot version. */
 @NullMarked
 package io.leasehold.services;
 

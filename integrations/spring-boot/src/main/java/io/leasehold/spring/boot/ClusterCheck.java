@@ -11,11 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Asks the cluster whether it serves this application, for the health indicators of both lines of
- * Spring Boot. Any thread.
+ * Checks whether the cluster is available to this application, for the health indicators of both
+ * Spring Boot versions. Any thread.
  */
 public final class ClusterCheck {
-  /** Longer than an election, and shorter than those who ask for health wait. */
+  /** Longer than an election, and shorter than the timeout of health probes. */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
   private static final Bytes KEY = Bytes.of("health");

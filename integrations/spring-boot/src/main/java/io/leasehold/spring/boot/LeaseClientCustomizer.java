@@ -2,7 +2,10 @@ package io.leasehold.spring.boot;
 
 import io.leasehold.client.LeaseClient;
 
-/** Changes the client of the application before it is made: a bean of this type is found. */
+/**
+ * Customizes the application's client before it is built. Beans of this type are detected
+ * automatically.
+ */
 @FunctionalInterface
 public interface LeaseClientCustomizer {
   /** Changes settings, which the properties have set before. */

@@ -10,16 +10,16 @@ import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 
 /**
- * Runs work under locks of the cluster. The thread is interrupted when its lock is at risk, a third
- * of the TTL before another can have it.
+ * Runs work under distributed locks. The thread is interrupted when its lock is at risk, a third of
+ * the TTL before another client can acquire it.
  *
- * <p>All locks hang on one lease, which is renewed until this is closed. They are reentrant for
- * each thread. Each run is observed as {@code lease.lock}. Any thread.
+ * <p>All locks are attached to one lease, which is renewed until this is closed. They are reentrant
+ * per thread. Each run is observed as {@code lease.lock}. Any thread.
  */
 public final class LeaseLocks implements AutoCloseable {
   private static final Duration ENDLESS = Duration.ofDays(36_500);
 
-  /** Says of each run whether its lock was had. */
+  /** Records for each run whether its lock was acquired. */
   private static final String TAKEN = "lease.lock.taken";
 
   private final Session session;
@@ -27,10 +27,10 @@ public final class LeaseLocks implements AutoCloseable {
   private final ObservationRegistry observations;
 
   /**
-   * Begins to run work under locks. Does not wait for the cluster.
+   * Creates an instance without waiting for the cluster.
    *
-   * @param prefix what the names of the locks begin with in the cluster
-   * @param ttl for how long a lock outlives this process
+   * @param prefix the prefix of lock names in the cluster
+   * @param ttl how long a lock outlives this process
    */
   public LeaseLocks(
       LeaseClient client, String prefix, Duration ttl, ObservationRegistry observations) {
@@ -40,7 +40,7 @@ public final class LeaseLocks implements AutoCloseable {
   }
 
   /**
-   * Runs work under a lock, however long it takes to have that.
+   * Runs work under a lock, waiting indefinitely to acquire it.
    *
    * @throws LeaseLostException if the lock was lost or at risk before the work was done
    */
@@ -57,10 +57,10 @@ public final class LeaseLocks implements AutoCloseable {
   }
 
   /**
-   * Runs work under a lock, if that can be had within a time.
+   * Runs work under a lock, if it is acquired within a timeout.
    *
-   * @param wait zero: if it is free now
-   * @return whether it could, and the work is done
+   * @param wait the timeout; zero to run only if the lock is free now
+   * @return whether the lock was acquired and the work is done
    * @throws LeaseLostException if the lock was lost or at risk before the work was done
    */
   public boolean tryRun(String name, Duration wait, HeldWork<?> work) throws Exception {
@@ -94,7 +94,7 @@ public final class LeaseLocks implements AutoCloseable {
     try {
       return lock.runWhileHeld(work);
     } finally {
-      // A loss that matters to the work was thrown.
+      // If losing the lock affected the work, an exception was already thrown.
       boolean unused = lock.release();
     }
   }
@@ -109,7 +109,7 @@ public final class LeaseLocks implements AutoCloseable {
     return session.lock(prefix + name).fencingToken();
   }
 
-  /** Gives all locks back when the work under them has ended on its interrupt. */
+  /** Interrupts running work, and releases all locks once it has ended. */
   @Override
   public void close() {
     session.close();

@@ -21,10 +21,10 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
 /**
- * Makes a {@link LeaseClient} and {@link LeaseLocks} where endpoints are set.
+ * Creates a {@link LeaseClient} and {@link LeaseLocks} when endpoints are set.
  *
- * <p>Beans that are given the client are closed before it, so leaderships and registrations are
- * given up in order.
+ * <p>Beans that depend on the client are closed before it, so leaderships and registrations are
+ * released in order.
  */
 @AutoConfiguration
 @Conditional(OnCluster.class)

@@ -5,9 +5,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.service.connection.ConnectionDetails;
 import org.springframework.boot.ssl.SslBundle;
 
-/**
- * Says how the cluster is reached: as the properties say, or a container that a test has started.
- */
+/** Provides the cluster's connection details, from properties or from a test container. */
 public interface LeaseholdConnectionDetails extends ConnectionDetails {
   /** Returns the members of the cluster, as {@code host:port} or URL. */
   List<String> getEndpoints();
@@ -22,7 +20,7 @@ public interface LeaseholdConnectionDetails extends ConnectionDetails {
     return null;
   }
 
-  /** Returns the client's keys and trust, or null for none of its own. */
+  /** Returns the client's key and trust material, or null if it has none of its own. */
   default @Nullable SslBundle getSslBundle() {
     return null;
   }

@@ -15,7 +15,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** Gives the client to frameworks whose artifact of Leasehold the application has. */
+/** Provides the client to each framework whose Leasehold integration is on the class path. */
 @AutoConfiguration(after = LeaseholdAutoConfiguration.class)
 @ConditionalOnBean(LeaseClient.class)
 public final class LeaseholdFrameworksAutoConfiguration {

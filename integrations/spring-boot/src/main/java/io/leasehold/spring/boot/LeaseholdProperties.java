@@ -8,16 +8,16 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.core.style.ToStringCreator;
 
 /**
- * Settings of the client.
+ * Holds the client's settings.
  *
  * @param endpoints Members of the cluster, as host:port or URL.
  * @param name Name of this client, which other clients see where it holds a lock. The application's
  *     name if not set.
  * @param namespace Prefix of all keys, such as team-a/, which the client does not see.
  * @param username User of the cluster as which the client logs in, together with the password.
- *     Without one, members know the client by the certificate in its SSL bundle.
+ *     Without one, members identify the client by the certificate in its SSL bundle.
  * @param password Password of the user.
- * @param requestTimeout How long a request may take in all, over all members.
+ * @param requestTimeout How long a request may take in total, across all members.
  * @param connectTimeout How long connecting to one member may take.
  * @param ssl TLS.
  * @param locks Locks that methods run under.
@@ -55,15 +55,15 @@ public record LeaseholdProperties(
   /**
    * TLS.
    *
-   * @param bundle Name of the SSL bundle with the client's keys and trust. Without one, https URLs
-   *     are checked against the authorities that the JVM trusts.
+   * @param bundle Name of the SSL bundle with the client's key and trust material. Without one,
+   *     https URLs are checked against the authorities that the JVM trusts.
    */
   public record Ssl(@Nullable String bundle) {}
 
   /**
    * Locks that methods run under.
    *
-   * @param prefix What the names of the locks begin with in the cluster.
+   * @param prefix Prefix of lock names in the cluster.
    * @param ttl For how long a lock outlives an application that has died.
    */
   public record Locks(@DefaultValue("") String prefix, @DefaultValue("10s") Duration ttl) {}

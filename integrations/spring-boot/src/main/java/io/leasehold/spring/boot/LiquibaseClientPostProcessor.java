@@ -8,7 +8,7 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
-/** Hands the application's client to Liquibase before that migrates the first database. */
+/** Registers the application's client with Liquibase before the first migration. */
 final class LiquibaseClientPostProcessor implements BeanPostProcessor, DisposableBean {
   private final ObjectProvider<LeaseClient> client;
 

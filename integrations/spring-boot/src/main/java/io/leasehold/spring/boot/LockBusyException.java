@@ -2,7 +2,7 @@ package io.leasehold.spring.boot;
 
 import java.time.Duration;
 
-/** A method has not run, because its lock could not be had in time. */
+/** Reports that a method did not run because its lock was not acquired in time. */
 public final class LockBusyException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -23,9 +23,9 @@ public @interface Locked {
   String value();
 
   /**
-   * Returns how long to wait for the lock at most, such as {@code 0s} or {@code 5m}; if empty, for
-   * however long it takes. A method without a result is left out when the lock cannot be had in
-   * time, and for others a {@link LockBusyException} is thrown.
+   * Returns the timeout for acquiring the lock, such as {@code 0s} or {@code 5m}; empty to wait
+   * indefinitely. On timeout, a void method is skipped, and any other throws {@link
+   * LockBusyException}.
    */
   String atMost() default "";
 }

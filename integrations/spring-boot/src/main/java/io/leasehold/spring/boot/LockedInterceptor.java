@@ -18,7 +18,7 @@ import org.springframework.util.StringValueResolver;
 
 /** Runs methods that are {@link Locked} under their locks. Any thread. */
 final class LockedInterceptor implements MethodInterceptor {
-  /** Looked for when a method is called, since a post-processor is made before other beans. */
+  /** Resolved when a method is called, since a post-processor is created before other beans. */
   private final ObjectProvider<LeaseLocks> locks;
 
   private final StringValueResolver placeholders;
@@ -56,7 +56,7 @@ final class LockedInterceptor implements MethodInterceptor {
     return result.get();
   }
 
-  /** Finds the annotation of the bean's own method, also if it was called by an interface. */
+  /** Finds the annotation of the bean's own method, even if it was called through an interface. */
   private static @Nullable Locked annotationOf(MethodInvocation call) {
     Object bean = call.getThis();
     Method method =

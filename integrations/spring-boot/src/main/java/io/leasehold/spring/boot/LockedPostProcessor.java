@@ -7,13 +7,16 @@ import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.core.Ordered;
 
 /**
- * Puts a {@link LockedInterceptor} before beans with methods that are {@link Locked}: around their
- * transactions, and within what runs them asynchronously.
+ * Applies a {@link LockedInterceptor} to beans with {@link Locked} methods: outside their
+ * transactions, and inside their asynchronous execution.
  */
 final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor {
   @Serial private static final long serialVersionUID = 1;
 
-  /** Before that of Async, which wraps what it finds; behind the proxies of transactions. */
+  /**
+   * After the transaction proxies, and before the Async post-processor, which wraps existing
+   * advice.
+   */
   private static final int ORDER = Ordered.LOWEST_PRECEDENCE - 1;
 
   LockedPostProcessor(LockedInterceptor interceptor) {

@@ -7,7 +7,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.OnPropertyListCondition;
 import org.springframework.context.annotation.Conditional;
 
-/** Holds where the application says how to reach a cluster. */
+/** Matches when the application configures a connection to a cluster. */
 final class OnCluster extends AnyNestedCondition {
   OnCluster() {
     super(ConfigurationPhase.REGISTER_BEAN);
@@ -17,7 +17,7 @@ final class OnCluster extends AnyNestedCondition {
   @Conditional(OnEndpoints.class)
   static final class ByEndpoints {}
 
-  /** By a container of a test, or by a bean of its own. */
+  /** Matches connection details from a test container or an application bean. */
   @ConditionalOnBean(LeaseholdConnectionDetails.class)
   static final class ByConnectionDetails {}
 
@@ -25,7 +25,7 @@ final class OnCluster extends AnyNestedCondition {
   @ConditionalOnBean(LeaseClient.class)
   static final class ByClient {}
 
-  /** Holds where the list of endpoints is set, in one line or in several. */
+  /** Matches when the list of endpoints is set, in one line or in several. */
   static final class OnEndpoints extends OnPropertyListCondition {
     OnEndpoints() {
       super("leasehold.endpoints", () -> ConditionMessage.forCondition("Leasehold endpoints"));

@@ -1,6 +1,6 @@
 /**
- * The client in Spring Boot applications: {@code leasehold.endpoints} is enough for a {@link
- * io.leasehold.client.LeaseClient} and {@link io.leasehold.spring.boot.LeaseLocks} to be there.
+ * Configures the client in Spring Boot applications: setting {@code leasehold.endpoints} provides a
+ * {@link io.leasehold.client.LeaseClient} and {@link io.leasehold.spring.boot.LeaseLocks}.
  */
 @NullMarked
 package io.leasehold.spring.boot;

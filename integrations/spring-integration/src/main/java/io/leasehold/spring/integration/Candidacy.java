@@ -17,9 +17,10 @@ import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.event.LeaderEventPublisher;
 
 /**
- * Stands for one election, from start to stop, and tells a candidate of each of its terms.
+ * Campaigns in one election, from start to stop, and notifies a candidate when it gains or loses
+ * leadership.
  *
- * <p>The election's listener thread begins and ends terms. Each term has a thread of its own for
+ * <p>The election's listener thread begins and ends each leadership. Each has its own thread for
  * {@link Candidate#onGranted}, which may do the leader's work.
  */
 final class Candidacy implements AutoCloseable {
@@ -65,7 +66,7 @@ final class Candidacy implements AutoCloseable {
       LOG.trace("{} tells nothing to one who does not lead", event);
     } else if (event instanceof AtRisk) {
       current.revoke();
-      // What was revoked here is for another to lead, also if the lease recovers.
+      // Once revoked here, leadership passes to another candidate, even if the lease recovers.
       election.join().resign();
     } else if (event instanceof Deposed) {
       current.revoke();
@@ -77,7 +78,7 @@ final class Candidacy implements AutoCloseable {
     }
   }
 
-  /** Gives leadership up. The candidate itself may call this, and does not wait for itself then. */
+  /** Resigns leadership. The candidate itself may call this, and then does not wait for itself. */
   @Override
   public void close() {
     closer = Thread.currentThread();
@@ -116,7 +117,7 @@ final class Candidacy implements AutoCloseable {
       }
     }
 
-    /** Ends the term, once. Runs on the election's listener thread. */
+    /** Ends the leadership, once. Runs on the election's listener thread. */
     void revoke() {
       if (isOver) {
         return;
@@ -125,7 +126,7 @@ final class Candidacy implements AutoCloseable {
       if (!worker.equals(closer)) {
         worker.interrupt();
       }
-      // So that no event of the beginning is published after that of the end.
+      // Ensures that the granted event is never published after the revoked event.
       boolean unused = hasEndedWithin(REACTION);
       try {
         candidate.onRevoked(this);
@@ -135,7 +136,7 @@ final class Candidacy implements AutoCloseable {
       publish(to -> to.publishOnRevoked(initiator, this, getRole()));
     }
 
-    /** Waits for the worker; true also if it waits for this itself. */
+    /** Waits for the worker; also true if the worker is itself waiting for this call. */
     boolean hasEndedWithin(Duration most) {
       if (worker.equals(closer)) {
         return true;

@@ -15,14 +15,14 @@ import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.leader.event.OnRevokedEvent;
 
 /**
- * Has a candidate stand for election while the application runs, and publishes {@link
- * OnGrantedEvent} and {@link OnRevokedEvent}.
+ * Campaigns for a candidate while the application runs, and publishes {@link OnGrantedEvent} and
+ * {@link OnRevokedEvent}.
  *
  * <p>Leadership is revoked as soon as its lease is at risk, a third of the TTL before another can
  * lead. A thread that is still in {@link Candidate#onGranted} is interrupted then.
  *
- * <p>Candidates of one role, in all processes with the same prefix, stand for one election. Waiting
- * for leadership causes no events. Serves Spring Integration 6.5 and 7. Any thread.
+ * <p>Candidates of one role, in all processes with the same prefix, share one election. Waiting for
+ * leadership causes no events. Supports Spring Integration 6.5 and 7. Any thread.
  */
 public final class LeaseLeaderInitiator
     implements SmartLifecycle, DisposableBean, ApplicationEventPublisherAware {
@@ -52,8 +52,8 @@ public final class LeaseLeaderInitiator
   /**
    * Prepares a candidate.
    *
-   * @param prefix what the election's name begins with in the cluster, before the role
-   * @param ttl how long it takes at most until another leads when this process is gone
+   * @param prefix precedes the role in the election's name in the cluster
+   * @param ttl the maximum time until another candidate leads after this process dies
    */
   public LeaseLeaderInitiator(
       LeaseClient client, Candidate candidate, String prefix, Duration ttl) {
@@ -63,7 +63,7 @@ public final class LeaseLeaderInitiator
     this.ttl = ttl;
   }
 
-  /** Sets what publishes the events; the application context if not set. */
+  /** Sets the event publisher; the application context by default. */
   public void setLeaderEventPublisher(LeaderEventPublisher eventPublisher) {
     publisher = eventPublisher;
   }
@@ -75,7 +75,9 @@ public final class LeaseLeaderInitiator
     }
   }
 
-  /** Sets whether the candidate stands as soon as the application has started; true if not set. */
+  /**
+   * Sets whether the candidate campaigns as soon as the application has started; true if not set.
+   */
   public void setAutoStartup(boolean isAutomatic) {
     isAutoStartup = isAutomatic;
   }
@@ -95,7 +97,7 @@ public final class LeaseLeaderInitiator
     return phase;
   }
 
-  /** Begins to stand for election. Does not wait for the cluster. */
+  /** Starts campaigning. Does not wait for the cluster. */
   @Override
   public void start() {
     synchronized (lifecycle) {
@@ -108,8 +110,8 @@ public final class LeaseLeaderInitiator
   }
 
   /**
-   * Stands no more, and gives leadership up. Returns when the events of that are published and
-   * another can lead, and after 15 s at the latest.
+   * Stops campaigning and resigns leadership. Returns once the resulting events are published and
+   * another candidate can lead, or after 15 s at most.
    */
   @Override
   public void stop() {
@@ -133,7 +135,10 @@ public final class LeaseLeaderInitiator
     return candidacy != null;
   }
 
-  /** Returns the leadership of now: it tells whether the candidate leads, and can be yielded. */
+  /**
+   * Returns the current leadership context, which reports whether the candidate leads and lets it
+   * yield.
+   */
   public Context getContext() {
     Candidacy running = candidacy;
     return running == null ? new NoLeadership(candidate.getRole()) : running.context();

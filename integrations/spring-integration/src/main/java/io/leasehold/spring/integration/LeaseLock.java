@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.integration.util.CheckedCallable;
 
 /**
- * A lock of a {@link LeaseLockRegistry}: fair, reentrant for each thread, and held until it is
- * unlocked or the registry's lease is lost.
+ * Implements a lock of a {@link LeaseLockRegistry}: fair, reentrant per thread, and held until it
+ * is unlocked or the registry's lease is lost.
  *
- * <p>Waits through outages of the cluster for as long as the caller is ready to. Has the methods of
- * Spring Integration 7's {@code DistributedLock}.
+ * <p>Waits through cluster outages, up to the caller's timeout. Has the methods of Spring
+ * Integration 7's {@code DistributedLock}.
  */
 public final class LeaseLock implements Lock {
   private static final Duration ENDLESS = Duration.ofDays(36_500);
@@ -27,7 +27,7 @@ public final class LeaseLock implements Lock {
   private volatile long takenNanos = LeaseClock.nanoTime();
   private volatile @Nullable TimeToLive timeToLive;
 
-  /** For how long the holder with a token may have the lock. */
+  /** How long the holder with a given fencing token may hold the lock. */
   private record TimeToLive(long fencingToken, Duration ttl) {}
 
   LeaseLock(String name, DistributedLock lock) {
@@ -45,7 +45,7 @@ public final class LeaseLock implements Lock {
   }
 
   /**
-   * Takes the lock, however long that takes; an interrupt does not end the wait.
+   * Acquires the lock, waiting indefinitely; an interrupt does not end the wait.
    *
    * @throws LeaseLostException if this thread has the lock already, and has lost it, or the
    *     registry is closed
@@ -69,8 +69,8 @@ public final class LeaseLock implements Lock {
     }
   }
 
-  /** Takes the lock as above, for a time at most: then others can have it. */
-  @SuppressWarnings("LockNotBeforeTry") // the next line gives it back if it fails
+  /** Acquires the lock as above, with a TTL after which other clients can acquire it. */
+  @SuppressWarnings("LockNotBeforeTry") // the next line releases it if it fails
   public void lock(Duration ttl) {
     lock();
     boundOrUnlock(ttl);
@@ -83,7 +83,7 @@ public final class LeaseLock implements Lock {
     }
   }
 
-  /** Takes the lock if it is free now. Asks the cluster, and waits for its answer. */
+  /** Acquires the lock if it is free now. Waits for the cluster's response. */
   @Override
   public boolean tryLock() {
     // As for any Lock, an earlier interrupt is no reason to fail.
@@ -101,7 +101,7 @@ public final class LeaseLock implements Lock {
   }
 
   /**
-   * Takes the lock if it can be had within a time.
+   * Tries to acquire the lock within a timeout.
    *
    * @throws LeaseLostException if this thread has the lock already, and has lost it, or the
    *     registry is closed
@@ -111,7 +111,7 @@ public final class LeaseLock implements Lock {
     return tryLock(Duration.ofNanos(unit.toNanos(time)));
   }
 
-  /** Takes the lock if it can be had within a time, and for another time at most. */
+  /** Tries to acquire the lock within a timeout, and holds it for at most the given TTL. */
   public boolean tryLock(Duration waitTime, Duration ttl) throws InterruptedException {
     boolean isTaken = tryLock(waitTime);
     if (isTaken) {
@@ -140,14 +140,14 @@ public final class LeaseLock implements Lock {
     }
   }
 
-  /** Lets this thread have the lock for a time from now on. */
+  /** Sets the TTL of this thread's lock, counted from now. */
   void renew(Duration ttl) {
     long token = lock.fencingToken();
     lock.atMost(ttl);
     timeToLive = new TimeToLive(token, ttl);
   }
 
-  /** Extends the time for which this thread may have the lock, if there is such. */
+  /** Renews the TTL of this thread's lock, if it has one. */
   void renew() {
     long token = lock.fencingToken();
     TimeToLive known = timeToLive;
@@ -163,10 +163,10 @@ public final class LeaseLock implements Lock {
   }
 
   /**
-   * Gives the lock back.
+   * Releases the lock.
    *
-   * @throws ConcurrentModificationException if the lock was lost before, so that another may have
-   *     had it while this thread still worked
+   * @throws ConcurrentModificationException if the lock was lost before, so that another client may
+   *     have held it while this thread still worked
    * @throws IllegalMonitorStateException if this thread does not have the lock
    */
   @Override
@@ -189,7 +189,7 @@ public final class LeaseLock implements Lock {
     return lock.fencingToken();
   }
 
-  /** Runs work under the lock that this thread has, and gives the lock back. */
+  /** Runs work under the lock that this thread holds, then releases the lock. */
   <T, E extends Throwable> T runAndUnlock(CheckedCallable<T, E> work)
       throws E, InterruptedException {
     try {
@@ -197,7 +197,7 @@ public final class LeaseLock implements Lock {
     } catch (Exception e) {
       throw Rethrown.<E>as(e);
     } finally {
-      // A loss that matters to the work was thrown.
+      // If losing the lock affected the work, an exception was already thrown.
       boolean unused = lock.release();
     }
   }

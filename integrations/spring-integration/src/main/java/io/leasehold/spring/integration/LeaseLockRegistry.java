@@ -16,11 +16,11 @@ import org.springframework.integration.util.CheckedRunnable;
 /**
  * Provides Spring Integration's locks on one lease, which is renewed until this is closed.
  *
- * <p>A lock needs no renewal by its holder. One that was taken with a time to live ends with that,
- * unless {@link #renewLock} extends it. Work that the {@code executeLocked} methods run is
- * interrupted when its lock is at risk.
+ * <p>A lock needs no renewal by its holder. One that was taken with a time to live expires after
+ * that time, unless {@link #renewLock} extends it. Work that the {@code executeLocked} methods run
+ * is interrupted when its lock is at risk.
  *
- * <p>Serves Spring Integration 6.5 and 7. Any thread.
+ * <p>Supports Spring Integration 6.5 and 7. Any thread.
  */
 public final class LeaseLockRegistry
     implements ExpirableLockRegistry, RenewableLockRegistry, AutoCloseable {
@@ -30,12 +30,12 @@ public final class LeaseLockRegistry
   private final Session session;
   private final String prefix;
 
-  /** The locks by their keys, the one that was not used for longest first. Guarded by itself. */
+  /** The locks by key, least recently used first. Guarded by itself. */
   private final Map<String, LeaseLock> locks = new RecentLocks();
 
   /**
-   * Keeps the locks that were used last, and all that are held. A lock that was forgotten still
-   * excludes others: what is held is known to the session.
+   * Keeps the most recently used locks and all held ones. An evicted lock remains exclusive,
+   * because the session tracks which locks are held.
    */
   private static final class RecentLocks extends LinkedHashMap<String, LeaseLock> {
     @Serial private static final long serialVersionUID = 1;
@@ -60,7 +60,7 @@ public final class LeaseLockRegistry
   /**
    * Provides locks. Does not wait for the cluster.
    *
-   * @param prefix what the names of the locks begin with in the cluster
+   * @param prefix the prefix of lock names in the cluster
    * @param ttl for how long the locks outlive this process
    */
   public LeaseLockRegistry(LeaseClient client, String prefix, Duration ttl) {
@@ -71,7 +71,7 @@ public final class LeaseLockRegistry
   /**
    * Returns the lock of a key.
    *
-   * @param lockKey a text
+   * @param lockKey a string
    */
   @Override
   public LeaseLock obtain(Object lockKey) {
@@ -84,7 +84,7 @@ public final class LeaseLockRegistry
     }
   }
 
-  /** Forgets locks that are not held and were not taken for some milliseconds. */
+  /** Evicts locks that are not held and were not acquired for the given number of milliseconds. */
   @Override
   public void expireUnusedOlderThan(long age) {
     synchronized (locks) {
@@ -106,7 +106,7 @@ public final class LeaseLockRegistry
   }
 
   /**
-   * Gives a lock that this thread has a time to live from now on, however it was taken.
+   * Sets a TTL, counted from now, on a lock that this thread holds, however it was acquired.
    *
    * @throws IllegalMonitorStateException if this thread does not have the lock
    * @throws IllegalStateException if the lock was lost
@@ -165,10 +165,9 @@ public final class LeaseLockRegistry
   }
 
   /**
-   * Takes a lock if it can be had within a time, and runs some work, which is interrupted when the
-   * lock is at risk.
+   * Acquires a lock within a timeout and runs work, which is interrupted when the lock is at risk.
    *
-   * @throws TimeoutException if the lock cannot be had in time
+   * @throws TimeoutException if the lock is not acquired in time
    * @throws LeaseLostException if the lock was lost or at risk before the work was done
    */
   @Override
@@ -183,7 +182,7 @@ public final class LeaseLockRegistry
     return lock.runAndUnlock(callable);
   }
 
-  /** Gives all locks back, and ends what waits for one. */
+  /** Releases all locks, and aborts all waits for a lock. */
   @Override
   public void close() {
     session.close();

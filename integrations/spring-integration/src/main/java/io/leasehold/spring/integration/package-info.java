@@ -1,4 +1,4 @@
-/** Locks and leadership for Spring Integration, on leases. */
+/** Implements Spring Integration's locks and leader election with leases. */
 @NullMarked
 package io.leasehold.spring.integration;
 

@@ -4,7 +4,7 @@ import io.leasehold.spring.boot.ClusterCheck;
 import org.springframework.boot.actuate.health.AbstractHealthIndicator;
 import org.springframework.boot.actuate.health.Health;
 
-/** Tells whether the cluster serves the application. */
+/** Reports whether the cluster is available to the application. */
 final class LeaseholdHealthIndicator extends AbstractHealthIndicator {
   private final ClusterCheck check;
 

@@ -1,4 +1,4 @@
-/** Shows the health of the cluster to Spring Boot 3.5. */
+/** Reports cluster health to Spring Boot 3.5. */
 @NullMarked
 package io.leasehold.spring.boot.health3;
 
