@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A mistake that somebody could make in the product, and the run that must catch it.
+ * Describes a plausible product bug and the run that must catch it.
  *
- * @param what is wrong, in a sentence
- * @param breaks what was promised
- * @param seconds for which clients act and faults come
- * @param checkpointSeconds how long leases go unrenewed before their remaining time is recorded
- * @param snapshotEntries of the log, after which members take a snapshot
- * @param members of the cluster
- * @param caughtBy the properties of which one must be violated
+ * @param what the defect, in one sentence
+ * @param breaks the guarantee that it violates
+ * @param seconds duration of the workload and faults
+ * @param checkpointSeconds how long a lease goes unrenewed before it is checkpointed
+ * @param snapshotEntries log entries between snapshots
+ * @param members cluster size
+ * @param caughtBy properties of which at least one must be violated
  */
 public record Bug(
     String name,
@@ -40,7 +40,7 @@ public record Bug(
     caughtBy = List.copyOf(caughtBy);
   }
 
-  /** Reads a bug: lines of a word and what it says, an empty line, and a diff. */
+  /** Parses a bug: key-value lines, an empty line, and a diff. */
   static Bug read(Path file) throws IOException {
     String name = file.getFileName().toString();
     List<String> lines = Files.readAllLines(file);

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The bugs there are: a file for each. */
+/** Loads the injectable bugs, one per file. */
 public final class BugBank {
   private static final String DIRECTORY = "jepsen-style-tests/src/main/bugs";
 
@@ -29,9 +29,9 @@ public final class BugBank {
   }
 
   /**
-   * Returns the bug of a name.
+   * Returns the named bug.
    *
-   * @throws IllegalArgumentException with the names that there are, if there is none
+   * @throws IllegalArgumentException if the name is unknown; lists the valid names
    */
   public static Bug of(String name) throws IOException {
     List<Bug> all = all();

@@ -20,8 +20,8 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
 /**
- * Makes classes of the product with a bug in them. The product's own sources and classes stay as
- * they are.
+ * Compiles product classes with a bug patched in. The product's own sources and classes stay
+ * unchanged.
  */
 public final class BuggyClasses {
   private static final String SOURCES = "src/main/java/";
@@ -30,11 +30,11 @@ public final class BuggyClasses {
   private BuggyClasses() {}
 
   /**
-   * Compiles what a bug changes, against the server's distribution.
+   * Compiles the patched sources against the server distribution.
    *
-   * @param directory gets the changed sources and the classes; made when it does not exist
-   * @return the directory of the classes, to be put in front of the distribution's
-   * @throws StaleBugException if the bug does not fit the sources any more
+   * @param directory receives the patched sources and classes; created if missing
+   * @return the class directory, which must precede the distribution on the class path
+   * @throws StaleBugException if the patch no longer applies
    */
   public static Path compile(Bug bug, Path directory) throws IOException {
     List<Path> sources = new ArrayList<>();
@@ -49,7 +49,7 @@ public final class BuggyClasses {
     return classes;
   }
 
-  /** Returns the changed sources by the names of their files. */
+  /** Returns the patched sources by file name. */
   static Map<String, String> changedSources(Bug bug) throws IOException {
     Map<String, String> changed = new TreeMap<>();
     for (Patch.FileChange change : bug.patch().files()) {

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A unified diff. Places are found by their text alone, which must be there exactly once, so that
- * lines that come and go elsewhere in a file do no harm.
+ * Parses and applies a unified diff. Hunks are located by their text, which must occur exactly
+ * once, so shifted line numbers do not matter.
  */
 record Patch(List<FileChange> files) {
   private static final String OLD_FILE = "--- ";
@@ -16,7 +16,7 @@ record Patch(List<FileChange> files) {
     files = List.copyOf(files);
   }
 
-  /** The changes of one file, which is named from the repository's root. */
+  /** The hunks of one file, whose path is relative to the repository root. */
   record FileChange(String file, List<Hunk> hunks) {
     FileChange {
       hunks = List.copyOf(hunks);
@@ -25,7 +25,7 @@ record Patch(List<FileChange> files) {
     /**
      * Returns the changed source.
      *
-     * @throws StaleBugException if there is no one place for a change
+     * @throws StaleBugException if a hunk does not match exactly once
      */
     String applyTo(String source) {
       String changed = source;
@@ -50,9 +50,9 @@ record Patch(List<FileChange> files) {
   record Hunk(String before, String after) {}
 
   /**
-   * Reads a diff.
+   * Parses a diff.
    *
-   * @throws IllegalArgumentException with the line that has no place in one
+   * @throws IllegalArgumentException naming the invalid line
    */
   static Patch parse(List<String> lines) {
     List<FileChange> files = new ArrayList<>();
@@ -84,7 +84,7 @@ record Patch(List<FileChange> files) {
         addTo(hunks, before, after);
         continue;
       }
-      // Editors take the blank away that stands for an empty line.
+      // Editors strip the space that marks an empty context line.
       char kind = line.isEmpty() ? ' ' : line.charAt(0);
       String text = line.isEmpty() ? "\n" : line.substring(1) + "\n";
       switch (kind) {

@@ -1,6 +1,8 @@
 package io.leasehold.jepsen.bugs;
 
-/** A bug does not fit the product's sources any more: its patch has to be made anew. */
+/**
+ * Signals that a bug's patch no longer applies to the product's sources and must be regenerated.
+ */
 public final class StaleBugException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

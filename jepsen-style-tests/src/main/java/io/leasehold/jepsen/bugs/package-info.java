@@ -1,7 +1,7 @@
 /**
- * The bug bank: mistakes that somebody could make in the product, each with the run that must catch
- * it. Nothing of them is in the product; they are patches of its sources, and members run what was
- * compiled of those. Entry class: {@link io.leasehold.jepsen.bugs.BugBank}.
+ * Provides the bug bank: plausible product bugs, each with the run that must catch it. Bugs are
+ * source patches, never part of the product; members run the patched classes. Entry class: {@link
+ * io.leasehold.jepsen.bugs.BugBank}.
  */
 @NullMarked
 package io.leasehold.jepsen.bugs;

@@ -11,9 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * P4: a lease ends together with all keys that are attached to it then, at one revision of its own,
- * and takes no other key with it. None of them is read at that revision or later, and none is
- * attached again.
+ * Checks P4: a lease ends atomically with exactly the keys attached to it then, in a revision of
+ * its own. None of these keys is read at that revision or later, and none is attached again.
  */
 final class AtomicEnds implements Checker {
   private static final String PROPERTY = "P4";
@@ -26,7 +25,7 @@ final class AtomicEnds implements Checker {
     }
     Findings findings = new Findings(PROPERTY);
     if (!log.incompleteness().isEmpty()) {
-      // Who knows not what was attached cannot say what had to go.
+      // If the attached keys are unknown, so are the expected deletions.
       return Verdict.unknown(PROPERTY, log.incompleteness());
     }
     Map<Long, Long> deaths = evidence.causes().deathRevisions();
@@ -108,8 +107,8 @@ final class AtomicEnds implements Checker {
   }
 
   /**
-   * Keys that are there in the end, of leases that were seen gone. What the log's last request was
-   * sent after, the log shows.
+   * Checks for keys that remain at the end although their lease was seen gone. The log covers
+   * everything that happened before its last request was sent.
    */
   private static void judgeRemains(Evidence evidence, KeyModel model, Findings findings) {
     Op latest = null;

@@ -14,8 +14,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * What happened to all keys, revision by revision, put together from the canonical watches of all
- * members. Each change of a key takes the next revision, so a hole shows.
+ * Merges all members' canonical watches into one log of key changes by revision. Revisions are
+ * consecutive, so gaps are detectable.
  */
 public final class CanonicalLog {
   /** The revision of the first change that an empty cluster makes. */
@@ -31,9 +31,9 @@ public final class CanonicalLog {
   }
 
   /**
-   * All that happened at one revision.
+   * All events of one revision.
    *
-   * @param told who told it first
+   * @param told the first report of it
    */
   record Change(long revision, List<Event> events, WatchAnswer told) {}
 
@@ -111,7 +111,7 @@ public final class CanonicalLog {
     }
   }
 
-  /** Whether anybody recorded one. */
+  /** Whether a canonical watch was recorded. */
   public boolean isRecorded() {
     return recorded;
   }
@@ -130,12 +130,12 @@ public final class CanonicalLog {
     return changes.isEmpty() ? FIRST_REVISION - 1 : changes.lastKey();
   }
 
-  /** Where members told different things, or left something out. */
+  /** Where members reported different events or omitted some. */
   List<Violation> conflicts() {
     return conflicts;
   }
 
-  /** Why this log is no witness for the whole run; empty if it is. */
+  /** Why this log does not cover the whole run; empty if it does. */
   String incompleteness() {
     if (!recorded) {
       return "no canonical watch was recorded";
@@ -151,8 +151,8 @@ public final class CanonicalLog {
   }
 
   /**
-   * When anybody is first known to have seen this revision or a later one; so all that it did was
-   * done by then. The largest number if nobody did.
+   * When this revision or a later one was first observed, so it had taken effect by then. The
+   * maximum value if never observed.
    */
   long firstSeenNanos(long revision) {
     Map.Entry<Long, Long> seen = seenNanos.ceilingEntry(revision);

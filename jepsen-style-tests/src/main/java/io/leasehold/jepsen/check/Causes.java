@@ -20,7 +20,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** For each revision of the canonical log, who caused it: a request, or the end of a lease. */
+/** Attributes each revision of the canonical log to its cause: a request or the end of a lease. */
 final class Causes {
   private final Map<Long, Cause> byRevision = new TreeMap<>();
   private final Map<Long, Long> deathRevisions = new HashMap<>();
@@ -39,9 +39,9 @@ final class Causes {
   record Ambiguous(long leaseId) implements Cause {}
 
   /**
-   * Nothing that was recorded can have done it.
+   * No recorded operation explains the revision.
    *
-   * @param leaseIds of the keys that were deleted
+   * @param leaseIds leases of the deleted keys
    */
   record Unexplained(String why, Set<Long> leaseIds, List<Entry> proof) implements Cause {}
 
@@ -85,7 +85,7 @@ final class Causes {
       noteFloors(history);
     }
 
-    /** A request cannot have made a revision that anybody saw before it was sent. */
+    /** A request cannot have created a revision that was observed before it was sent. */
     private void noteFloors(History history) {
       List<Op> seen =
           history.ops().stream().sorted(Comparator.comparingLong(Op::returnedNanos)).toList();
@@ -114,7 +114,7 @@ final class Causes {
         }
       } else if (op.request() instanceof Request.Release release) {
         if (op.isOk()) {
-          // One that found its key gone already tells of a revision that others made.
+          // A request that found its key already deleted reports a revision that it did not create.
           locks.computeIfAbsent(op.revision(), revision -> new ArrayList<>()).add(op);
         } else {
           deletesOfOneKey.computeIfAbsent(release.lockKey(), key -> new ArrayList<>()).add(op);
@@ -153,7 +153,7 @@ final class Causes {
       return explainDelete(change, model);
     }
 
-    /** The revision of a lock's answer may also be one at which something else happened. */
+    /** The revision in a lock response may belong to an unrelated change. */
     private static boolean isItsDoing(Op lock, CanonicalLog.Change change) {
       if (change.events().size() != 1) {
         return false;
@@ -233,7 +233,7 @@ final class Causes {
     }
 
     private @Nullable Op deleter(Set<String> deleted, CanonicalLog.Change change, KeyModel model) {
-      // A request for the one key can have done nothing else, so it is spent first.
+      // A single-key request can explain nothing else, so it is matched first.
       List<Op> possible =
           new ArrayList<>(deletesOfOneKey.getOrDefault(deleted.iterator().next(), List.of()));
       possible.addAll(deletesOfRanges);
@@ -247,7 +247,7 @@ final class Causes {
       return abandonedWait(deleted);
     }
 
-    /** A lock service takes the key of a client that stopped waiting away again. */
+    /** The lock service deletes the key of a client that stopped waiting. */
     private @Nullable Op abandonedWait(Set<String> deleted) {
       String key = deleted.iterator().next();
       for (List<Op> ofLease : deleted.size() == 1 ? acquires.values() : List.<List<Op>>of()) {

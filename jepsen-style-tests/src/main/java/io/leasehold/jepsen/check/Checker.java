@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.check;
 
-/** Judges one property. */
+/** Checks one property against a history. */
 interface Checker {
   Verdict check(Evidence evidence, RunParameters parameters);
 }

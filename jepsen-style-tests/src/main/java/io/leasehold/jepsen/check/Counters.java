@@ -12,14 +12,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What happened in a run, and how often. A run in which too little happened proves nothing.
+ * Counts the operations, faults and other events of a run. A run in which too little happened
+ * proves nothing.
  *
  * <p>Names: {@code ops}, {@code ops ok}, {@code ops fail}, {@code ops info}, {@code ops ok per
  * second}, {@code leases}, {@code leases ended}, {@code grants at stake}, {@code puts at stake} and
  * {@code transactions at stake}, which were acknowledged before the last fault began, {@code
  * renewals acknowledged}, {@code leader changes}, {@code faults}, {@code fault <kind>}, {@code
- * watch events}, {@code locks taken}, {@code stalled share}, and {@code counter <name>} for what
- * members counted, over all of them.
+ * watch events}, {@code locks taken}, {@code stalled share}, and {@code counter <name>} for a
+ * member counter, totalled over all members.
  */
 public final class Counters {
   private Counters() {}

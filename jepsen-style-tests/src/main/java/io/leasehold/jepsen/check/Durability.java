@@ -20,9 +20,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * P5: what was acknowledged is there in the end, on every member. Judged by what is read in the
- * final phase: the last acknowledged write of each key or a later one, every lease that is still
- * owed time, no lease that was seen gone, and equal states of all members.
+ * Checks P5: every acknowledged change is present on every member at the end. The final reads must
+ * show each key's last acknowledged write or a later one, every lease with TTL left, no lease that
+ * was seen gone, and equal member states.
  */
 final class Durability implements Checker {
   private static final String PROPERTY = "P5";
@@ -101,14 +101,17 @@ final class Durability implements Checker {
     }
   }
 
-  /** The last state of each member; those at the same index, and the last of all, are equal. */
+  /**
+   * Checks each member's last state: states at the same index must be equal, and so must the final
+   * ones.
+   */
   private static long judgeStates(History history, long beginNanos, Findings findings) {
     Map<String, MemberState> last = new HashMap<>();
     Map<String, MemberState> counted = new HashMap<>();
     for (MemberState state : history.memberStates()) {
       if (state.atNanos() >= beginNanos && !state.digest().isEmpty()) {
         last.put(state.node(), state);
-        // Most looks at a member do not ask how many leases it has.
+        // Most polls do not request the lease count.
         if (state.leases() >= 0) {
           counted.put(state.node(), state);
         }
@@ -140,7 +143,10 @@ final class Durability implements Checker {
     }
   }
 
-  /** The last acknowledged change of each key, and whether an unknown one may have undone it. */
+  /**
+   * The last acknowledged change of each key, and whether a change of unknown outcome may have
+   * undone it.
+   */
   private static final class Keys {
     private final Map<String, RecordedKeyValue> last = new HashMap<>();
     private final Map<String, Op> writers = new HashMap<>();
@@ -194,7 +200,7 @@ final class Durability implements Checker {
           mayBeDeletedRanges.add(delete.range());
         }
       } else if (part instanceof Request.Put put && put.leaseId() != 0) {
-        // It may hang on that lease now, and have gone with it.
+        // The key may now be attached to that lease and have been deleted with it.
         mayBeDeleted.add(put.key());
       }
     }

@@ -2,7 +2,7 @@ package io.leasehold.jepsen.check;
 
 import io.leasehold.jepsen.history.History;
 
-/** A history, and what several checkers need of it, worked out once. Immutable. */
+/** Holds a history and the data that several checkers derive from it, computed once. Immutable. */
 public final class Evidence {
   private final History history;
   private final CanonicalLog log;

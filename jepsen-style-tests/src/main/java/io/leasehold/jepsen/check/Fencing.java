@@ -18,11 +18,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * P3a: fencing. A token is the create revision of its lock's key, and nobody else's; that key hangs
- * on the lease that was named, so that it goes when the lease ends. Who is told that it holds the
- * lock is first in line at that revision, with its key still there. A transaction that is guarded
- * by a token takes effect only while that key is there. A store that refuses tokens smaller than
- * one it has seen never has to accept one.
+ * Checks P3a: fencing tokens protect against stale lock holders. A token is unique and equals the
+ * create revision of its lock key. That key is attached to the requested lease, so it is deleted
+ * when the lease ends. A client that is granted the lock is first in the queue at that revision,
+ * and its key still exists. A transaction guarded by a token takes effect only while that key
+ * exists. A store that rejects tokens smaller than one it has seen never has to accept one.
  */
 final class Fencing implements Checker {
   private static final String PROPERTY = "P3a";
@@ -41,7 +41,7 @@ final class Fencing implements Checker {
     }
     List<FencedWrite> offered = evidence.history().all(FencedWrite.class);
     if (acquired.isEmpty() && offered.isEmpty()) {
-      return Verdict.notApplicable(PROPERTY, "nobody took a lock");
+      return Verdict.notApplicable(PROPERTY, "no client acquired a lock");
     }
     findings.figure("locks taken", acquired.size());
     judgeUniqueness(acquired, findings);
@@ -102,7 +102,7 @@ final class Fencing implements Checker {
     return Objects.requireNonNull(op.answer());
   }
 
-  /** The keys of one lock in the order of their creation: who waited, who held it. */
+  /** The queue of one lock: the keys of its waiters and holders, in creation order. */
   private static final class Line {
     private final NavigableMap<Long, Hold> holds = new TreeMap<>();
     private final NavigableMap<Long, Long> allGoneBefore = new TreeMap<>();
@@ -133,13 +133,13 @@ final class Fencing implements Checker {
       return hold != null && hold.key().equals(key) ? hold : null;
     }
 
-    /** The revision at which the last of those before it was gone. */
+    /** The revision at which the last preceding queue entry was deleted. */
     long firstAt(Hold hold) {
       return allGoneBefore.getOrDefault(hold.created(), 0L);
     }
   }
 
-  /** A lock's key is the lock itself, or lies under it as in etcd's recipe. */
+  /** A lock's key is the lock name itself, or has it as a prefix as in etcd's recipe. */
   private static Map<String, Line> lines(CanonicalLog log, Set<String> locks) {
     Map<String, Line> lines = new HashMap<>();
     for (CanonicalLog.Change change : log.changes()) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects what one checker finds. Confined to one call of it. */
 final class Findings {
-  /** More proofs of the same are of no use to the reader. */
+  /** Further violations of the same property do not help the reader. */
   private static final int VIOLATIONS_KEPT_MAX = 20;
 
   private final String property;
@@ -43,7 +43,7 @@ final class Findings {
     return violation.proof().stream().mapToLong(History::lastNanos).max().orElse(Long.MAX_VALUE);
   }
 
-  /** It holds as far as it could be told. */
+  /** The property holds as far as it could be checked. */
   void unknown(String reason) {
     if (unknown.isEmpty()) {
       unknown = reason;
@@ -79,7 +79,7 @@ final class Findings {
         property, unknown.isEmpty() ? Ruling.OK : Ruling.UNKNOWN, unknown, List.of(), figures);
   }
 
-  /** For a property about which nothing was recorded, unless something broke it all the same. */
+  /** For a property with no recorded data, unless it was violated anyway. */
   Verdict notApplicableUnlessViolated(String reason) {
     return isClean() ? Verdict.notApplicable(property, reason) : verdict();
   }

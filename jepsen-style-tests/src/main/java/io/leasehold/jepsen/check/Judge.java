@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Judges a history by all properties. */
+/** Runs all property checkers on a history. */
 public final class Judge {
   private static final List<Checker> CHECKERS =
       List.of(

@@ -18,8 +18,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys at one revision, and what each request would do to them. Says what a correct cluster
- * answers; written to be read, not to be fast. Confined to one thread.
+ * Models the keys at one revision and computes a correct cluster's response to each request.
+ * Written for readability, not speed. Confined to one thread.
  */
 final class KeyModel {
   private final NavigableMap<String, RecordedKeyValue> keys = new TreeMap<>();
@@ -36,12 +36,12 @@ final class KeyModel {
     return keys.values();
   }
 
-  /** The keys that hang on a lease. */
+  /** The keys attached to a lease. */
   Set<String> attachedTo(long leaseId) {
     return attached.getOrDefault(leaseId, Set.of());
   }
 
-  /** Makes what was told of one revision true. */
+  /** Applies the events reported for one revision. */
   void apply(List<Event> events) {
     for (Event event : events) {
       if (event.type() == Event.Type.PUT) {
@@ -52,7 +52,7 @@ final class KeyModel {
     }
   }
 
-  /** What this request would do as the one that makes this revision. Changes nothing. */
+  /** Evaluates a request as if it created this revision. Does not change the model. */
   Run run(Request.OnKeys request, long revision) {
     List<Event> events = new ArrayList<>();
     Map<String, @Nullable RecordedKeyValue> undo = new TreeMap<>();

@@ -13,22 +13,22 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * L1: a lease that nobody renews any more ends soon after its TTL. How late it may be depends on
- * what was broken when it was to end; while no majority is up, nothing can end. The harness's own
- * stalls are taken off.
+ * Checks L1: a lease that is no longer renewed ends soon after its TTL. The allowed lateness
+ * depends on the faults active at its deadline; without a quorum no lease can end. Harness stalls
+ * are subtracted.
  *
- * <p>A lease is left out if a renewal of unknown outcome may still have been under way, if somebody
- * may have revoked it, or if nobody looked often enough to say when it ended.
+ * <p>A lease is skipped if a renewal of unknown outcome may have been in flight, if it may have
+ * been revoked, or if it was polled too rarely to time its end.
  */
 final class Lateness implements Checker {
   static final String PROPERTY = "L1";
 
-  /** Faults, by parts of their names, that hold messages between members up and lose none. */
+  /** Name fragments of faults that delay peer messages without losing any. */
   private static final List<String> HOLDING = List.of("LINKS", "PARTITION", "PAUSE");
 
   private static final String CUT = "PARTITION";
 
-  /** After a link is whole again, until the system has sent once more what was lost on it. */
+  /** Time after a link heals until the OS has retransmitted the lost packets. */
   private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
   @Override
@@ -47,7 +47,7 @@ final class Lateness implements Checker {
     return findings.verdict();
   }
 
-  /** Every end that was observed; what is left out or too late goes into the findings. */
+  /** Returns every observed lease end. Skipped and late ones are added to the findings. */
   static List<LeaseEnd> ends(Evidence evidence, RunParameters parameters, Findings findings) {
     List<LeaseEnd> ends = new ArrayList<>();
     List<Long> leaderChanges = LeaderChangeLateness.leaderChanges(evidence);
@@ -68,7 +68,8 @@ final class Lateness implements Checker {
       }
       long provenNanos = alive == null ? 0 : alive.fromNanos();
       boolean observed = dead != null && isObserved(dead, provenNanos, parameters);
-      // The last sign of life proves the least that it was late; the first of its end the most.
+      // The last observation alive is a lower bound on lateness; the first one gone, an upper
+      // bound.
       long endNanos = observed && dead != null ? dead.toNanos() : provenNanos;
       if (!observed && provenNanos <= dueNanos) {
         findings.count(dead == null ? "left out: not due in time" : "left out: not observed");
@@ -91,13 +92,13 @@ final class Lateness implements Checker {
     return ends;
   }
 
-  /** Whether it is known when it ended: a watch told of it, or somebody looked often enough. */
+  /** Whether the end time is known, from a watch event or frequent enough polling. */
   static boolean isObserved(Sighting dead, long aliveNanos, RunParameters parameters) {
     return dead.entry() instanceof WatchAnswer
         || dead.toNanos() - aliveNanos <= parameters.observationNanosMax();
   }
 
-  /** The acknowledged grant or renewal that can have left it alive longest. */
+  /** The acknowledged grant or renewal with the latest possible deadline. */
   static @Nullable Promise lastPromise(LeaseLife life, RunParameters parameters) {
     Promise last = null;
     for (Promise promise : life.promises()) {
@@ -108,15 +109,15 @@ final class Lateness implements Checker {
     return life.grant() == null ? null : last;
   }
 
-  /** When it is over at the latest: the answer is the latest time at which it was renewed. */
+  /** The latest possible deadline: the renewal took effect no later than its response. */
   static long dueNanos(Promise promise, RunParameters parameters) {
     return promise.op().returnedNanos() + parameters.longestNanos(promise.ttlSeconds());
   }
 
   /**
-   * Whether a renewal that nobody answered may have come after all that were. One that was sent and
-   * given up before the last acknowledged one was sent may also still arrive; clients close its
-   * stream, so that it does not, unless a member had passed it on over a link that held it up.
+   * Whether an unanswered renewal may have arrived after all acknowledged ones. Even one abandoned
+   * before the last acknowledged one was sent could arrive later. Clients prevent that by closing
+   * its stream, unless a member had forwarded it over a link that delayed it.
    */
   static boolean mayStillBeRenewed(History history, LeaseLife life, Promise last) {
     for (Op op : life.unknownRenewals()) {
@@ -138,7 +139,7 @@ final class Lateness implements Checker {
     return until;
   }
 
-  /** What is sent over a link that was cut waits until that has come up again. */
+  /** Data sent over a cut link is delayed until the link recovers. */
   private static long holdsOnNanos(FaultWindow fault) {
     return fault.kind().contains(CUT) ? RETRY_NANOS_MAX : 0;
   }
@@ -147,7 +148,7 @@ final class Lateness implements Checker {
       History history, RunParameters parameters, long promisedNanos, long dueNanos, long endNanos) {
     long from = dueNanos;
     for (FaultWindow fault : history.faults()) {
-      // Nobody's time runs while no majority is up: what was left of it is left afterwards.
+      // TTLs do not run without a quorum: each lease keeps its remaining time.
       if (parameters.quorumLossFaults().contains(fault.kind())
           && fault.overlaps(promisedNanos, Math.min(from, endNanos))) {
         from += fault.toNanos() - Math.max(fault.fromNanos(), promisedNanos);
@@ -166,8 +167,8 @@ final class Lateness implements Checker {
       long endNanos) {
     long allowed = parameters.latenessNanosMax();
     for (long change : leaderChanges) {
-      // A new leader gives every lease more time than it may need, also if none was broken. One
-      // that is renewed soon afterwards has that time still.
+      // A new leader extends every lease, even without a fault. A lease renewed soon afterwards
+      // keeps that extension.
       long sinceNanos = Math.max(0, last.op().invokedNanos() - change);
       if (change <= endNanos && sinceNanos < parameters.leaderChangeNanosMax()) {
         allowed =
@@ -179,7 +180,7 @@ final class Lateness implements Checker {
     long byFault = 0;
     int further = -1;
     for (FaultWindow fault : history.faults()) {
-      // Whatever broke since the last renewal may have moved the deadline, and again with the next.
+      // Each fault since the last renewal may have postponed the deadline further.
       long most = parameters.latenessNanosMaxByFault().getOrDefault(fault.kind(), 0L);
       if (most > 0 && fault.overlaps(last.op().invokedNanos(), endNanos)) {
         byFault = Math.max(byFault, most);

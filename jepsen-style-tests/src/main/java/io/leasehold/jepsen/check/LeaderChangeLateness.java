@@ -12,12 +12,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * L2: each leader change adds at most the time in which nothing was acknowledged, and one
- * checkpoint interval and election timeout, to the life of a lease that nobody renews; never a full
- * TTL again.
+ * Checks L2: each leader change extends an unrenewed lease by at most the outage, one checkpoint
+ * interval and one election timeout. It never restores the full TTL. The outage is the time in
+ * which nothing was acknowledged.
  *
- * <p>What was seen alive too late is enough to refuse it: a lease that outlives its bound need not
- * have been seen gone.
+ * <p>A lease seen alive past its bound is a violation, even if its end was never observed.
  */
 final class LeaderChangeLateness implements Checker {
   private static final String PROPERTY = "L2";

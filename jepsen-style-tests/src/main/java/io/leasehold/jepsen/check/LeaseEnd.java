@@ -4,18 +4,18 @@ import io.leasehold.jepsen.history.Op;
 import java.util.List;
 
 /**
- * An end of a lease that property L1 speaks about.
+ * Describes one lease expiry that property L1 checks.
  *
- * @param last the acknowledged grant or renewal after which it lived longest
- * @param dueNanos when it was to end at the latest
- * @param endNanos when it was seen to have ended; or still seen alive, if nobody looked after that
- * @param lateMillis without what is not held against the cluster; negative if it ended before that
- * @param allowedMillis what was allowed of it, given what was broken
+ * @param last the acknowledged grant or renewal with the latest deadline
+ * @param dueNanos the latest possible deadline
+ * @param endNanos when it was seen to have ended, or last seen alive if not observed later
+ * @param lateMillis lateness minus excused time; negative if it ended earlier
+ * @param allowedMillis lateness allowed under the faults that occurred
  */
 public record LeaseEnd(
     long leaseId, Op last, long dueNanos, long endNanos, double lateMillis, double allowedMillis) {
 
-  /** All that were observed, in the order in which the leases were granted. */
+  /** Returns all observed lease ends, in grant order. */
   public static List<LeaseEnd> observed(Evidence evidence, RunParameters parameters) {
     return Lateness.ends(evidence, parameters, new Findings(Lateness.PROPERTY));
   }

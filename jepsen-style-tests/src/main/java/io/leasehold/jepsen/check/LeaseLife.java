@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What was seen of one lease. Filled by {@link LeaseLives}, then only read. */
+/** Holds the observations of one lease. Filled by {@link LeaseLives}, then only read. */
 final class LeaseLife {
   private final long leaseId;
   private final List<Promise> promises = new ArrayList<>();
@@ -24,10 +24,10 @@ final class LeaseLife {
     this.leaseId = leaseId;
   }
 
-  /** An acknowledged grant or renewal: it lives for so long from when that was sent. */
+  /** An acknowledged grant or renewal: the lease lives for this TTL from the send time. */
   record Promise(Op op, long ttlSeconds) {}
 
-  /** At some time of this interval it was seen alive, or gone. */
+  /** An observation that the lease was alive, or gone, at some point in this interval. */
   record Sighting(Entry entry, long fromNanos, long toNanos) {
     static Sighting of(Op op) {
       return new Sighting(op, op.invokedNanos(), op.returnedNanos());
@@ -78,12 +78,12 @@ final class LeaseLife {
     return leaseId;
   }
 
-  /** The acknowledged grant; leases without one have none, such as those whose grant timed out. */
+  /** The acknowledged grant; absent if there was none, as after a timeout. */
   @Nullable Op grant() {
     return grant;
   }
 
-  /** The first that was or may have been executed. */
+  /** The first revoke that was or may have been executed. */
   @Nullable Op revoke() {
     return revoke;
   }
@@ -103,7 +103,7 @@ final class LeaseLife {
     return unknownRenewals;
   }
 
-  /** All renewals, whatever came of them, in the order in which they were sent. */
+  /** All renewals, regardless of outcome, in send order. */
   List<Op> renewalAttempts() {
     return renewalAttempts;
   }
@@ -118,12 +118,12 @@ final class LeaseLife {
     return lastAlive;
   }
 
-  /** The sighting of its absence that was over first. */
+  /** The first completed observation that the lease was gone. */
   @Nullable Sighting dead() {
     return dead;
   }
 
-  /** Whether it ended, or may have, because a client said so. */
+  /** Whether a client revoked the lease, or may have. */
   boolean mayHaveBeenRevokedBy(long nanos) {
     return revoke != null && revoke.invokedNanos() <= nanos;
   }

@@ -23,9 +23,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects for every lease what proves that it was there, and what proves that it was gone. Gone
- * counts only from what was asked after the grant was acknowledged: before that, it is not there
- * yet.
+ * Collects the evidence that each lease was alive or gone. Only requests sent after the grant was
+ * acknowledged can prove it gone: earlier, it may not exist yet.
  */
 final class LeaseLives {
   private final Map<Long, LeaseLife> lives = new LinkedHashMap<>();
@@ -67,7 +66,7 @@ final class LeaseLives {
     if (op.isOk()) {
       Writes.forEachDone(op, (request, answer) -> readKeys(op, request, answer));
     } else if (op.refusedForWantOfItsLease()) {
-      // Of several puts it is not known whose lease was not there.
+      // With several puts, it is unknown which lease was missing.
       Set<Long> named = new HashSet<>();
       Writes.forEachPart(
           op.request(),
@@ -121,7 +120,9 @@ final class LeaseLives {
     }
   }
 
-  /** Lists show what is there and what is not. A lease is looked for until it was missed once. */
+  /**
+   * Lease lists prove both presence and absence. A lease is tracked until a list first omits it.
+   */
   private void readLists(History history) {
     List<Op> lists = new ArrayList<>();
     for (Op op : history.ops()) {
@@ -152,7 +153,9 @@ final class LeaseLives {
     }
   }
 
-  /** Whoever saw the revision at which its keys went, or a later one, saw that it had ended. */
+  /**
+   * Observing the revision that deleted a lease's keys, or a later one, proves that it had ended.
+   */
   private void readDeaths(History history, CanonicalLog log, Causes causes) {
     Map<Long, Entry> witnesses = new HashMap<>();
     for (WatchAnswer answer : history.all(WatchAnswer.class)) {

@@ -13,13 +13,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches an order in which the calls on one register can have taken effect, as Wing and Gong do,
- * with Lowe's memory of what was tried before. It knows nothing of revisions, and so is a witness
- * of its own beside {@link StrictSerializability}.
+ * Searches for a linearization of the calls on one register, using Wing and Gong's algorithm with
+ * Lowe's memoization. It ignores revisions, so it is independent of {@link StrictSerializability}.
  *
- * <p>The search is exponential at worst, so it has a budget of steps; when that ends, nothing is
- * said. Keep to 10 clients and 200 calls a key, and give a client another key after an unknown
- * outcome: a call that may still happen overlaps all that follows.
+ * <p>The search is exponential at worst, so it has a step budget, after which the result is
+ * unknown. Keep to 10 clients and 200 calls per key. Move a client to another key after an unknown
+ * outcome: that call overlaps all later ones.
  */
 public final class Linearizability {
   private final long stepsMax;
@@ -77,25 +76,25 @@ public final class Linearizability {
           Kind.COMPARE_AND_SET, expected, value, succeeded, true, invokedNanos, returnedNanos);
     }
 
-    /** The same call, with an outcome that nobody knows. */
+    /** Returns the same call with an unknown outcome. */
     public Call unanswered() {
       return new Call(kind, expected, value, succeeded, false, invokedNanos, Long.MAX_VALUE);
     }
   }
 
   /**
-   * What the search found.
+   * The search result.
    *
-   * @param prefix the longest order that was found, up to all that was answered
-   * @param stuck what could not be placed after it, if anything
+   * @param prefix the longest linearization found, up to all answered calls
+   * @param stuck what could not be linearized after it, if anything
    */
   public record Search(Ruling ruling, long steps, List<Call> prefix, List<Call> stuck) {}
 
-  /** Searches an order of the calls on one register that nothing was written to before. */
+  /** Searches for a linearization of the calls on an initially unwritten register. */
   public Search search(List<Call> calls) {
     List<Call> relevant = new ArrayList<>();
     for (Call call : calls) {
-      // What nobody was answered shows nothing, and a read changes nothing.
+      // An unanswered read observes nothing and changes nothing.
       if (call.certain() || call.kind() != Kind.READ) {
         relevant.add(call);
       }
@@ -104,7 +103,9 @@ public final class Linearizability {
     return new Attempt(relevant).run();
   }
 
-  /** One search: a list of sendings and answers that calls are lifted from and put back into. */
+  /**
+   * One search: a list of invocations and responses from which calls are removed and reinserted.
+   */
   private final class Attempt {
     private final List<Call> calls;
     private final int[] expected;
@@ -138,7 +139,7 @@ public final class Linearizability {
       return value == null ? 0 : numbered.computeIfAbsent(value, key -> numbered.size() + 1);
     }
 
-    /** Sorted by time; at the same time sendings come first, so that a tie is an overlap. */
+    /** Sorted by time. On a tie invocations come first, so the calls overlap. */
     private void link() {
       List<Entry> entries = new ArrayList<>();
       for (int i = 0; i < calls.size(); i++) {
@@ -171,7 +172,7 @@ public final class Linearizability {
         if (++steps > stepsMax) {
           return new Search(Ruling.UNKNOWN, steps, longest, stuck);
         }
-        // Unanswered calls have their answer at the end of all time, after every certain one.
+        // Unanswered calls return at infinity, after every answered one.
         if (entry != null && entry.isSending) {
           int after = apply(entry.call, state);
           if (after >= 0 && isNew(entry.call, after)) {
@@ -262,7 +263,7 @@ public final class Linearizability {
     return answer;
   }
 
-  /** The sending or the answer of a call, in the list of what is not placed yet. */
+  /** A call's invocation or response, in the list of calls not yet linearized. */
   private static final class Entry {
     private final int call;
     private final boolean isSending;
@@ -294,7 +295,9 @@ public final class Linearizability {
     }
   }
 
-  /** What was placed, and what the register held then. The same again leads nowhere new. */
+  /**
+   * The linearized calls and the resulting register value. Each configuration needs only one visit.
+   */
   private static final class Configuration {
     private final long[] placed;
     private final int state;

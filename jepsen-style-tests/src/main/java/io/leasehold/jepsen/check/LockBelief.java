@@ -12,14 +12,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * P3b: no two clients take themselves for the holder of one lock at the same time, if each stops
- * when its lease's TTL is over that it was last answered, counted on its own clock from when it
- * sent that renewal. A tie of the clock proves nothing.
+ * Checks P3b: no two clients believe that they hold the same lock at once. This assumes that each
+ * stops when its last acknowledged TTL elapses, counted on its own clock from sending that renewal.
+ * Equal timestamps prove nothing.
  */
 final class LockBelief implements Checker {
   private static final String PROPERTY = "P3b";
 
-  /** From the answer that gave the lock until its holder stops believing. */
+  /**
+   * The interval from the lock response until the client no longer believes that it holds the lock.
+   */
   private record Held(String lock, Op acquired, long fromNanos, long toNanos, Entry lastReason) {}
 
   @Override
@@ -35,7 +37,8 @@ final class LockBelief implements Checker {
     List<Held> all = new ArrayList<>();
     for (Op op : evidence.history().ops()) {
       if (op.answer() instanceof Answer.Acquired acquired) {
-        // The first release that belongs to this lock's token ends the belief, whatever came of it.
+        // The first release that belongs to this lock's token ends the belief, regardless of its
+        // outcome.
         Op release = release(op, releases.getOrDefault(acquired.token(), List.of()));
         all.add(
             parameters.belief() == Belief.UNTIL_RELEASE
@@ -44,11 +47,11 @@ final class LockBelief implements Checker {
       }
     }
     if (all.isEmpty()) {
-      return Verdict.notApplicable(PROPERTY, "nobody took a lock");
+      return Verdict.notApplicable(PROPERTY, "no client acquired a lock");
     }
     Findings findings = new Findings(PROPERTY);
     findings.figure("holds", all.size());
-    // Who was answered too late believes nothing.
+    // A client whose response came too late never believes that it holds the lock.
     all.removeIf(held -> held.toNanos() < held.fromNanos());
     if (all.isEmpty()) {
       return findings.verdict();
@@ -96,7 +99,10 @@ final class LockBelief implements Checker {
     return new Held(lock(acquired), acquired, acquired.returnedNanos(), end, acquired);
   }
 
-  /** A renewal prolongs the belief only if its answer comes while there still is one. */
+  /**
+   * A renewal counts only if its response arrives while the client still believes that it holds the
+   * lock.
+   */
   private static Held careful(
       Op acquired, @Nullable Op release, LeaseLives leases, RunParameters parameters) {
     LeaseLife life = leases.get(((Request.Acquire) acquired.request()).leaseId());

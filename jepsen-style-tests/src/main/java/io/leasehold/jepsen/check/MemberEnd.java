@@ -1,4 +1,4 @@
 package io.leasehold.jepsen.check;
 
-/** A member's process that ended though nobody told it to. */
+/** Records an unexpected exit of a member process. */
 public record MemberEnd(String member, int exitCode, long atNanos) {}

@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.util.regex.Pattern;
 
 /**
- * LOG: no member writes what a program that is in order never writes, unless a fault asked for it.
- * One thread.
+ * Checks LOG: no member logs a message that indicates a malfunction, unless an injected fault
+ * explains it. Single-threaded.
  */
 public final class MemberLogs {
   static final String PROPERTY = "LOG";
@@ -22,7 +22,7 @@ public final class MemberLogs {
     PANIC("gave up", "^panic:|^goroutine \\d+ \\[|\"level\":\"(panic|fatal)\""),
     UNCAUGHT("let an exception pass", "^Exception in thread |Uncaught exception"),
     CORRUPTION("found its data damaged", "\\b[Cc]orrupt(ion|ed)?\\b(?! LogStorage)", "FLIP"),
-    // The engine says so of a log that could not be written, whatever the reason.
+    // JRaft logs this for any failed log write, whatever the cause.
     STATE_ERROR(
         "has a log that failed",
         "\\bSTATE_ERROR\\b|\\bCorrupted LogStorage\\b",
@@ -36,7 +36,7 @@ public final class MemberLogs {
     private final String words;
     private final Pattern pattern;
 
-    /** How the kinds of faults begin that explain it. */
+    /** Name prefixes of the fault kinds that explain the message. */
     private final Pattern excuses;
 
     Sign(String words, String pattern, String... excuses) {
@@ -65,7 +65,7 @@ public final class MemberLogs {
     for (String line = log.readLine(); line != null; line = log.readLine()) {
       lines++;
       boolean isTrace = Sign.STACK_TRACE.pattern.matcher(line).find();
-      // Of a stack trace the line before it says what happened.
+      // The line before a stack trace describes the error.
       if (isTrace && !wasTrace) {
         found(member, Sign.STACK_TRACE, previous + " " + line.strip());
       } else if (!isTrace) {

@@ -4,9 +4,9 @@ import io.leasehold.jepsen.check.LeaseLife.Promise;
 import io.leasehold.jepsen.check.LeaseLife.Sighting;
 
 /**
- * P1: a lease that nobody revoked is never gone before the TTL is over that its last acknowledged
- * grant or renewal answered, counted from when that was sent. Leader changes are no excuse: an
- * acknowledged renewal found the lease alive, and from then on it had its TTL.
+ * Checks P1: an unrevoked lease never ends before the TTL of its last acknowledged grant or
+ * renewal, counted from the send time. This holds across leader changes: an acknowledged renewal
+ * found the lease alive and gave it its TTL.
  */
 final class NeverEarly implements Checker {
   private static final String PROPERTY = "P1";

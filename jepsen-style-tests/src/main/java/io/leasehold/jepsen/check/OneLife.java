@@ -4,9 +4,9 @@ import io.leasehold.jepsen.check.LeaseLife.Sighting;
 import io.leasehold.jepsen.history.Op;
 
 /**
- * P2: the life of a lease is one interval. Nobody sees it before its grant, and once anybody saw it
- * gone, nobody sees it alive. A life exists exactly if no sighting of it begins after one of its
- * absence is over, so that two numbers for each lease decide. A tie of the clock proves nothing.
+ * Checks P2: a lease is never seen alive before its grant or after it was seen gone. Its lifetime
+ * is one interval exactly if no observation of it begins after one of its absence completes, so two
+ * timestamps per lease decide. Equal timestamps prove nothing.
  */
 final class OneLife implements Checker {
   private static final String PROPERTY = "P2";

@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * P10: a term has one leader; no member goes back to an earlier term; and members that applied the
- * same entries have the same state.
+ * Checks P10: a term has one leader, no member's term decreases, and members that applied the same
+ * entries have the same state.
  */
 final class RaftConsistency implements Checker {
   private static final String PROPERTY = "P10";

@@ -10,16 +10,16 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * L4: soon after the last fault was healed, every member that is asked serves grants, revokes and
+ * Checks L4: soon after the last fault is healed, every queried member serves grants, revokes and
  * writes again.
  */
 final class Recovery implements Checker {
   private static final String PROPERTY = "L4";
 
-  /** For members that nothing was done to while a majority was whole: they wait for no start. */
+  /** Bound for members that no fault hit while a quorum was intact: they wait for no restart. */
   private static final long UNTOUCHED_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-  /** Who serves so soon when it is asked for the first time may have been able to for long. */
+  /** A member that serves its first request this fast may have been ready long before. */
   private static final long AT_ONCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
   @Override
@@ -60,7 +60,7 @@ final class Recovery implements Checker {
         }
         continue;
       }
-      // While not even the harness ran, no member can have got ready.
+      // No member can have become ready while the harness itself was stalled.
       long tookNanos =
           first.returnedNanos()
               - healedNanos

@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys that were used as plain registers (put, read, deleted, compared by value and set; on no
- * lease) are linearizable without looking at any revision.
+ * Checks, without using revisions, that keys used as plain registers (put, get, delete,
+ * compare-and-set by value; no lease) are linearizable.
  */
 final class Registers implements Checker {
   private static final String PROPERTY = "WGL";
@@ -67,7 +67,7 @@ final class Registers implements Checker {
     return findings.verdict();
   }
 
-  /** What cannot be placed, and what was placed last. */
+  /** The calls that cannot be linearized, and those linearized last. */
   private static @Nullable Entry[] proof(Search search, IdentityHashMap<Call, Op> sources) {
     List<@Nullable Entry> proof = new ArrayList<>();
     int placed = search.prefix().size();

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * L3: who renews every third of the TTL, wherever it is answered, keeps its lease while one member
- * is broken. Leases whose client did not keep that up are not counted, and neither are those that
- * somebody may have revoked.
+ * Checks L3: a client that renews every third of the TTL, through any responding member, keeps its
+ * lease while one member is faulty. Skips leases that were renewed less often or may have been
+ * revoked.
  */
 final class RenewalAvailability implements Checker {
   private static final String PROPERTY = "L3";
@@ -76,7 +76,7 @@ final class RenewalAvailability implements Checker {
     return true;
   }
 
-  /** Whether its end came only after the client had stopped: then nothing was lost. */
+  /** Whether the lease ended only after the client stopped renewing, which is not a loss. */
   private static boolean endedUnrenewed(LeaseLife life, Sighting dead) {
     long gapMax = gapMaxNanos(life);
     List<Op> attempts = life.renewalAttempts();

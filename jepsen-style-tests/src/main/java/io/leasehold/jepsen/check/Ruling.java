@@ -1,15 +1,15 @@
 package io.leasehold.jepsen.check;
 
-/** What a checker says about a history. */
+/** Lists the possible outcomes of checking a history. */
 public enum Ruling {
   /** The property holds in all that was recorded. */
   OK,
   /** Recorded operations prove that it does not. */
   VIOLATED,
-  /** It cannot be told: the history is incomplete, or the search ended at its budget. */
+  /** Inconclusive: the history is incomplete, or the search exhausted its budget. */
   UNKNOWN,
   /** Nothing was recorded that the property speaks about. */
   NOT_APPLICABLE,
-  /** What had to happen in the run did not, so that it proves nothing. */
+  /** Required events did not occur, so the run proves nothing. */
   INVALID
 }

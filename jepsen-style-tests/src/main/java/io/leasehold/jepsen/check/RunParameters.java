@@ -6,12 +6,12 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What was promised for one run.
+ * Holds the bounds and assumptions against which a run is checked.
  *
  * @param rho by how much the rate of a server's clock may differ from the harness's: 0.0005 for 500
  *     parts per million
  * @param latenessNanosMax how late a lease may end while nothing is broken
- * @param latenessNanosMaxByFault the same if it was to end during a fault of this kind; the largest
+ * @param latenessNanosMaxByFault the same if it was due during a fault of this kind; the largest
  *     counts
  * @param quorumLossFaults kinds of faults during which nothing can end; lateness counts from their
  *     end
@@ -19,15 +19,14 @@ import java.util.concurrent.TimeUnit;
  *     for its end to count as observed
  * @param leaderChangeNanosMax what one leader change may add to a lease's life besides the outage
  *     itself: checkpoint interval and election timeout
- * @param outageNanosMin a time without any acknowledged operation is an outage from here on
+ * @param outageNanosMin shortest time without an acknowledged operation that counts as an outage
  * @param renewableTtlSecondsMin the smallest TTL for which no renewing client may lose its lease
  * @param minorityFaultsOnly whether at most one member was broken at any time
- * @param watchLagNanosMax after which a watch on a healthy cluster must have told what happened
- * @param recoveryNanosMax after the last fault was healed, until all works again
- * @param belief the rule by which clients of locks took themselves for holders
+ * @param watchLagNanosMax after which a watch on a healthy cluster must have delivered an event
+ * @param recoveryNanosMax after the last fault was healed, until the cluster serves again
+ * @param belief how long clients believe that they hold a lock
  * @param stalledShareMax of the run, in which the harness may have been stalled
- * @param minimums what must have happened at least so often for the run to count, by the names of
- *     {@link Counters}
+ * @param minimums minimum counts for a valid run, by the names of {@link Counters}
  */
 public record RunParameters(
     double rho,
@@ -53,7 +52,10 @@ public record RunParameters(
     minimums = Map.copyOf(minimums);
   }
 
-  /** One clock for all, a second of lateness (rule S2), no fault of its own budget, no minimum. */
+  /**
+   * Returns the defaults: one shared clock, one second of lateness (rule S2), no per-fault bounds,
+   * no minimums.
+   */
   public static RunParameters defaults() {
     return new RunParameters(
         0,
@@ -73,9 +75,9 @@ public record RunParameters(
   }
 
   /**
-   * What was promised, for a machine on which members take longer to start by a factor. Only that
-   * is longer which waits for a start: how soon all works again, and how late a lease may end of
-   * which all members were down. Those that are up have to be in time on every machine.
+   * Scales the bounds for a machine on which members start more slowly by a factor. Only bounds
+   * that include a start grow: recovery time, and lateness after all members were down. Running
+   * members must be on time on every machine.
    */
   public RunParameters withStartsLongerBy(double factor) {
     long longerNanos = (long) (recoveryNanosMax * (factor - 1));
@@ -85,7 +87,7 @@ public record RunParameters(
         .withRecoveryNanosMax(recoveryNanosMax + longerNanos);
   }
 
-  /** All that were only frozen are allowed less than a start takes. */
+  /** If members were only paused, the allowed lateness is shorter than a start. */
   private boolean includesStart(String faultKind, long latenessNanos) {
     return quorumLossFaults.contains(faultKind) && latenessNanos >= recoveryNanosMax;
   }
@@ -100,7 +102,7 @@ public record RunParameters(
     return (long) Math.ceil(ttlSeconds * 1e9 / (1 - rho));
   }
 
-  /** How long a client believes in a TTL by its own clock, as seen from any other's. */
+  /** How long a client relies on a TTL by its own clock, as measured on any other clock. */
   long believedNanos(long ttlSeconds) {
     return (long) Math.floor(ttlSeconds * 1e9 * (1 - rho) / (1 + rho));
   }

@@ -10,14 +10,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * L5: no member is alive and does nothing. One whose disk refused to keep what it wrote stops
- * itself, and one that says what its state is, has, some time after the last fault, all that the
- * others had.
+ * Checks L5: no member stays alive without making progress. A member whose disk fails to persist
+ * writes must exit. A member that reports its state must catch up with the others some time after
+ * the last fault.
  */
 public final class SilentMembers {
   static final String PROPERTY = "L5";
 
-  /** Faults, by how their names begin, that a member must not outlive. */
+  /** Name prefixes of faults after which a member must exit. */
   private static final String FATAL = "FAILING_DISK";
 
   private SilentMembers() {}
@@ -51,13 +51,13 @@ public final class SilentMembers {
         && end.atNanos() <= fault.toNanos();
   }
 
-  /** Returns how many were late enough after the last fault to tell something. */
+  /** Returns how many states were read late enough after the last fault to be conclusive. */
   private static long judgeStates(History history, RunParameters parameters, Findings findings) {
     List<MemberState> progress = new ArrayList<>();
     Set<String> found = new HashSet<>();
     long judged = 0;
     for (MemberState state : history.memberStates()) {
-      // While the harness stood still, the member may have, too.
+      // While the harness was stalled, the member may have been too.
       long enoughNanos = state.atNanos() - parameters.recoveryNanosMax();
       long sinceNanos = enoughNanos - history.stalledNanos(enoughNanos, state.atNanos());
       boolean wasQuiet =
@@ -85,7 +85,7 @@ public final class SilentMembers {
     return judged;
   }
 
-  /** Returns who was farthest at some time. */
+  /** Returns the most advanced member at a given time. */
   private static @Nullable MemberState lastUntil(List<MemberState> progress, long nanos) {
     int low = 0;
     int high = progress.size();

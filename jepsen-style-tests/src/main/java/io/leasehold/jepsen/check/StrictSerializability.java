@@ -11,11 +11,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * P9: requests on keys take effect one after the other, each at one time between its sending and
- * its answer. Revisions are the witness: the canonical log says what happened at which revision,
- * every answer says at which revision it was made. If the log replays to exactly these answers, and
- * revisions never run against the clock, an order is found, and no search is needed. A header that
- * lies about its revision is itself a violation.
+ * Checks P9: key requests take effect serially, each at one instant between its invocation and
+ * response. The canonical log gives each revision's changes, and every response carries its
+ * revision. If replaying the log yields exactly these responses, and revisions respect real time,
+ * they define the order and no search is needed. A header with a wrong revision is itself a
+ * violation.
  */
 final class StrictSerializability implements Checker {
   private static final String PROPERTY = "P9";
@@ -44,10 +44,10 @@ final class StrictSerializability implements Checker {
     return findings.verdict();
   }
 
-  /** What happened where: an answer at its revision, or a request that the log shows. */
+  /** An operation at its revision, known from its response or from the log. */
   private record Placed(Op op, long revision, boolean isWrite) {}
 
-  /** Nothing goes back behind a revision that was seen before it was sent. */
+  /** No operation may have a revision lower than one observed before it was sent. */
   private static void judgeRealTime(Evidence evidence, Findings findings) {
     List<Placed> placed = new ArrayList<>();
     List<Op> seen = new ArrayList<>();
@@ -98,7 +98,7 @@ final class StrictSerializability implements Checker {
     }
   }
 
-  /** Repeats the log, and compares every answer with what the keys were at its revision. */
+  /** Replays the log and compares every response with the keys at its revision. */
   private static final class Replay {
     private final Evidence evidence;
     private final Findings findings;
@@ -128,7 +128,7 @@ final class StrictSerializability implements Checker {
       }
     }
 
-    /** History that is read within a transaction is not kept here. */
+    /** Historical reads within a transaction are not modelled. */
     private static boolean isReplayable(Request request) {
       if (request instanceof Request.Txn txn) {
         return txn.then().stream().allMatch(Replay::readsTheLatest)

@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * P6: a reported remaining time is neither less than what the renewals that were acknowledged
- * before still leave, nor more than the TTL; and a lease that nobody revoked lives for as long as
- * was reported. Whole seconds are reported, so that a second either way proves nothing.
+ * Checks P6: a reported remaining time is at least what previously acknowledged renewals guarantee,
+ * and at most the TTL. An unrevoked lease lives as long as reported. Reports are in whole seconds,
+ * so one second either way is tolerated.
  */
 final class TtlReports implements Checker {
   private static final String PROPERTY = "P6";
@@ -43,7 +43,7 @@ final class TtlReports implements Checker {
       judge(op, left, life, promises, parameters, findings);
     }
     if (reports == 0) {
-      return Verdict.notApplicable(PROPERTY, "nobody asked for a time to live");
+      return Verdict.notApplicable(PROPERTY, "no client requested a time to live");
     }
     findings.figure("reports", reports);
     return findings.verdict();
@@ -84,7 +84,7 @@ final class TtlReports implements Checker {
     }
   }
 
-  /** Whatever leader ends it goes by a deadline no earlier than the one that was reported. */
+  /** Any leader that expires the lease must use a deadline no earlier than the reported one. */
   private static void judgeEnd(
       Op op, Answer.TimeLeft left, LeaseLife life, RunParameters parameters, Findings findings) {
     Sighting dead = life.dead();

@@ -7,21 +7,18 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * END: no member ends by itself, unless its own disk or data was broken: then it must.
+ * Checks END: a member exits on its own if and only if its disk or data was damaged.
  *
- * <p>What members did is not part of the history, which holds what clients and the nemesis saw.
+ * <p>Exits are not part of the history, which holds what clients and the nemesis observed.
  */
 public final class UnexpectedEnds {
   static final String PROPERTY = "END";
 
-  /**
-   * Kinds of faults, by how their names begin, after which a member may stop itself; a removed one
-   * does.
-   */
+  /** Name prefixes of fault kinds after which a member may exit. A removed member does. */
   private static final List<String> EXCUSES =
       List.of("DISK_FULL", "FAILING_DISK", "POWER_CUT", "FLIP", "REPLACE", "GROW");
 
-  /** From when a fault is healed until what it did to a member has ended that member. */
+  /** How long after being healed a fault may still cause a member to exit. */
   private static final long AFTERMATH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private UnexpectedEnds() {}

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What one checker found.
+ * Holds the result of one checker.
  *
  * @param property as the README lists it: {@code P1}
  * @param reason why, in a sentence; empty if it is OK
@@ -19,7 +19,7 @@ public record Verdict(
     String reason,
     List<Violation> violations,
     Map<String, Double> figures) {
-  /** The figure that tells when the first of the violations was proven, in seconds of the run. */
+  /** The figure for when the first violation was proven, in seconds since the run started. */
   public static final String FIRST_VIOLATION = "first violation, s";
 
   public Verdict {

@@ -7,11 +7,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The verdict on a run.
+ * Combines all checkers' verdicts on a run.
  *
- * @param each one for each property
- * @param counters what happened, by the names of {@link Counters}
- * @param missing what had to happen and did not, a sentence each
+ * @param each one verdict per property
+ * @param counters event counts, by the names of {@link Counters}
+ * @param missing required events that did not occur, a sentence each
  */
 public record Verdicts(List<Verdict> each, Map<String, Double> counters, List<String> missing) {
   public Verdicts {
@@ -21,8 +21,7 @@ public record Verdicts(List<Verdict> each, Map<String, Double> counters, List<St
   }
 
   /**
-   * A violation is one however little happened. Else a run in which too little happened is not
-   * valid; else what could not be told counts.
+   * A violation takes precedence, then an invalid run (too few events), then an inconclusive check.
    */
   public Ruling ruling() {
     if (any(Ruling.VIOLATED)) {
@@ -37,7 +36,7 @@ public record Verdicts(List<Verdict> each, Map<String, Double> counters, List<St
     return any(Ruling.OK) ? Ruling.OK : Ruling.NOT_APPLICABLE;
   }
 
-  /** The same with verdicts on what is not part of the history. */
+  /** Returns a copy with additional verdicts on data outside the history. */
   public Verdicts with(Verdict... others) {
     return new Verdicts(
         Stream.concat(each.stream(), Stream.of(others)).toList(), counters, missing);

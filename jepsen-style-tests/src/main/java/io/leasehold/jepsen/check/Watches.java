@@ -16,9 +16,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * P8: every watch tells of what it asked for, from its start on: all of it, in order, once, one
- * revision in one answer, with the right values before and after; progress is reported only where
- * all was told; a watch is cancelled for compaction only if its start was compacted.
+ * Checks P8: every watch delivers all requested events from its start revision, in order and
+ * exactly once. Each revision comes in one response, with correct previous and new values. Progress
+ * is reported only after all its events were delivered. A watch is cancelled for compaction only if
+ * its start revision was compacted.
  */
 final class Watches implements Checker {
   private static final String PROPERTY = "P8";
@@ -28,7 +29,7 @@ final class Watches implements Checker {
     History history = evidence.history();
     List<WatchOpened> streams = history.all(WatchOpened.class);
     if (streams.isEmpty()) {
-      return Verdict.notApplicable(PROPERTY, "nobody watched");
+      return Verdict.notApplicable(PROPERTY, "no client opened a watch");
     }
     Findings findings = new Findings(PROPERTY);
     evidence.log().conflicts().forEach(findings::violated);
@@ -55,7 +56,7 @@ final class Watches implements Checker {
     return findings.verdict();
   }
 
-  /** What happened, and what of it a watch must have told. */
+  /** The actual events, and which of them a watch must have delivered. */
   private static final class Truth {
     private final List<Event> events = new ArrayList<>();
     private final Map<Long, Integer> firstOfRevision = new HashMap<>();
@@ -95,8 +96,8 @@ final class Watches implements Checker {
     }
 
     /**
-     * Whether a watch that ended then must have told of this revision. A member that comes back has
-     * to find out first what happened, and a watch that just began has to be served like any other.
+     * Whether a watch that ended then must have delivered this revision. Allows time for a
+     * returning member to catch up and for a new watch to be served.
      */
     boolean wasDue(long revision, WatchOpened opened, long closedNanos) {
       long until = closedNanos - parameters.watchLagNanosMax();

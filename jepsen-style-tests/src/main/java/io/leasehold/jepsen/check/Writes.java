@@ -7,11 +7,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What operations say about keys. */
+/** Extracts key accesses from recorded operations. */
 final class Writes {
   private Writes() {}
 
-  /** Whether it was answered that it changed a key. */
+  /** Whether the response reports a changed key. */
   static boolean changedSomething(Op op) {
     return op.request() instanceof Request.OnKeys && changed(op.answer());
   }
@@ -24,7 +24,7 @@ final class Writes {
         || (answer instanceof Answer.Deleted deleted && deleted.count() > 0);
   }
 
-  /** All that a request might do, in whichever branch. */
+  /** Visits every part of a request, in both transaction branches. */
   static void forEachPart(Request request, Consumer<Request.OnKeys> action) {
     if (request instanceof Request.Txn txn) {
       txn.then().forEach(part -> forEachPart(part, action));
@@ -34,7 +34,7 @@ final class Writes {
     }
   }
 
-  /** All that was done by an operation that was answered, with what was answered to it. */
+  /** Visits every executed part of an answered operation, with its response. */
   static void forEachDone(Op op, BiConsumer<Request.OnKeys, Answer> action) {
     if (op.answer() != null && op.request() instanceof Request.OnKeys request) {
       forEachDone(request, op.answer(), action);
@@ -53,7 +53,7 @@ final class Writes {
     }
   }
 
-  /** Whether its answer must show all that was acknowledged before it was sent. */
+  /** Whether the response must reflect everything acknowledged before the request was sent. */
   static boolean isLinearizable(Op op) {
     if (op.request() instanceof Request.Range range) {
       return !range.serializable();

@@ -13,17 +13,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renewals by {@code leasehold.v1}: all that are due together in one message, whatever their TTLs.
+ * Sends all due renewals in one {@code leasehold.v1} batch, regardless of their TTLs.
  *
- * <p>The answer promises each lease its own TTL, and names the shortest. Where it does so, the
- * listener is told what each was promised; where it names another, that.
+ * <p>The response guarantees each lease its own TTL and carries the shortest. If that value is
+ * correct, the listener receives each lease's own TTL; otherwise it receives the response's.
  */
 final class BatchKeeperStream extends KeeperStream {
   private final ClientCall<RenewBatchRequest, RenewBatchResponse> call;
   private final StreamObserver<RenewBatchRequest> requests;
   private final RunClock clock;
 
-  /** Leases of each batch under way, with their TTLs in seconds. */
+  /** Leases of each batch in flight, with their TTLs in seconds. */
   private final Map<Long, Map<Long, Long>> underWay = new ConcurrentHashMap<>();
 
   private Map<Long, Long> gathered = new LinkedHashMap<>();

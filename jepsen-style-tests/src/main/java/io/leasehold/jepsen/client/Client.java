@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A client that does one operation after the other. It never repeats one; after an operation whose
- * outcome it does not know it goes on under another number, as if it had crashed. For one thread.
+ * Runs operations sequentially and never retries. After an unknown outcome it continues under a new
+ * process number, as if it had crashed. Not thread-safe.
  */
 public final class Client {
   private final Connections connections;
@@ -36,17 +36,17 @@ public final class Client {
     this.process = processes.next();
   }
 
-  /** The number under which the next operation is made. */
+  /** The process number of the next operation. */
   public long process() {
     return process;
   }
 
-  /** Makes an operation, waits at most the deadline, and returns what came of it. Never throws. */
+  /** Runs an operation, waits at most until the deadline, and returns the outcome. Never throws. */
   public Op call(Request request) {
     return call(request, deadline);
   }
 
-  /** As above, with a deadline of its own, as for a lock that others hold. */
+  /** As above, with a custom deadline, for example for a contended lock. */
   public Op call(Request request, Duration ownDeadline) {
     String member = choice.next();
     SendWatch sending = new SendWatch();
@@ -94,7 +94,7 @@ public final class Client {
       process = processes.next();
     }
     if (result == Result.INFO || !maybeSent) {
-      // A refusal is an answer; only silence is a reason to ask somebody else.
+      // A rejection is a response; switch members only if there is no response.
       choice.failed();
     }
     return op;

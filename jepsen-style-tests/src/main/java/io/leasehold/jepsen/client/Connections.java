@@ -13,14 +13,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection to each member, and one for streams that are not always read. It retries nothing
- * and fails at once while the member is away: what became of a request must be known exactly. For
- * any number of threads.
+ * Keeps one connection per member, plus one for slowly read streams. Connections never retry and
+ * fail fast while the member is down, so each request's outcome is known exactly. Thread-safe.
  */
 public final class Connections implements AutoCloseable {
   private static final int ANSWER_BYTES_MAX = 1 << 28;
 
-  /** Unread bytes of one stream that the network takes; of others it is a MiB. */
+  /** Flow-control window per stream; on other connections it is 1 MiB. */
   private static final int NARROW_WINDOW_BYTES = 16 << 10;
 
   private final Map<String, ManagedChannel> channels = new LinkedHashMap<>();
@@ -53,14 +52,14 @@ public final class Connections implements AutoCloseable {
     return List.copyOf(channels.keySet());
   }
 
-  /** Returns the connection to a member, which tries at once to come up if it is not. */
+  /** Returns the connection to a member, reconnecting immediately if it is down. */
   public Channel to(String member) {
     return to(member, channels);
   }
 
   /**
-   * Returns another connection to a member, as {@link #to}, on which little is on its way that
-   * nobody has read: what the member cannot send stays with the member.
+   * Like {@link #to}, but returns a connection with a small flow-control window, so unread data
+   * backs up in the member.
    */
   Channel narrowTo(String member) {
     return to(member, narrowChannels);
@@ -71,7 +70,7 @@ public final class Connections implements AutoCloseable {
     if (channel == null) {
       throw new IllegalArgumentException("no member " + member);
     }
-    // A member that was away must not be thought away for as long as a back-off grows to.
+    // Do not wait out the reconnect backoff for a member that was down.
     if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
       channel.resetConnectBackoff();
     }

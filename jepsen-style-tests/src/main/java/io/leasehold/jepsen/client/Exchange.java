@@ -27,7 +27,9 @@ import io.leasehold.jepsen.history.Request;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/** One request to one member and the answer to it. Throws {@link StatusRuntimeException}. */
+/**
+ * Sends one request to one member and returns the response. Throws {@link StatusRuntimeException}.
+ */
 final class Exchange {
   private final Channel channel;
   private final CallOptions options;
@@ -118,7 +120,10 @@ final class Exchange {
     throw new IllegalArgumentException("no way to ask for " + request);
   }
 
-  /** Takes the lock, then reads what fences it; with neither of the two it is not known to hold. */
+  /**
+   * Acquires the lock, then reads its fencing token. The lock is known to be held only if both
+   * succeed.
+   */
   private Answered acquire(Request.Acquire acquire) {
     var held =
         ask(

@@ -11,11 +11,11 @@ import io.leasehold.api.etcdserverpb.ResponseHeader;
 import java.util.function.Consumer;
 
 /**
- * One stream of renewals to one member. Requests are sent by one thread; the listener is called on
- * threads of the network.
+ * Streams renewals to one member. Requests are sent by one thread; the listener is called on
+ * network threads.
  */
 abstract class KeeperStream {
-  /** Who is told. */
+  /** Receives the outcomes of renewals. */
   interface Listener {
     /** A TTL of zero says that the lease is gone. */
     void answered(
@@ -25,7 +25,7 @@ abstract class KeeperStream {
         ResponseHeader header,
         long returnedNanos);
 
-    /** The member cannot tell what became of a renewal. */
+    /** The member does not know the renewal's outcome. */
     void undecided(KeeperStream stream, long leaseId, long returnedNanos);
 
     /** The stream is over. */
@@ -49,13 +49,13 @@ abstract class KeeperStream {
     return sending.maybeSent();
   }
 
-  /** Sends a renewal, or gathers it until {@link #flush}. */
+  /** Sends a renewal, or buffers it until {@link #flush}. */
   abstract void renew(long leaseId, long ttlSeconds);
 
   /** Sends what was gathered. */
   abstract void flush();
 
-  /** Gives up: nothing that was not answered yet will be. */
+  /** Cancels the stream: pending renewals get no response. */
   abstract void cancel(String why);
 
   final <Q, A> ClientCall<Q, A> call(Channel channel, MethodDescriptor<Q, A> method) {

@@ -19,19 +19,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renews leases over one stream, as clients' libraries do: each lease every so often; a renewal
- * that gets no answer in time ends the stream, and all go on over a new one, to another member if
- * the choice says so. A lease that the cluster calls gone is renewed no more.
+ * Renews leases periodically over one stream, as client libraries do. A renewal timeout closes the
+ * stream, and all leases move to a new one, on another member if the member choice says so. A lease
+ * reported gone is no longer renewed.
  *
- * <p>With batches, renewals that fall due within {@link #GATHERED_MILLIS} travel in one message, so
- * that they count from a little before they were sent.
+ * <p>With batching, renewals due within {@link #GATHERED_MILLIS} share one message, so they count
+ * from slightly before they were sent.
  *
- * <p>Each renewal is an operation of its own for the sink. A lease has at most one under way, so
- * that an answer belongs to exactly one request. May be told of leases by any thread; the sink is
- * called by the keeper's own.
+ * <p>The sink receives each renewal as a separate operation. A lease has at most one in flight, so
+ * a response matches exactly one request. Any thread may add or remove leases; the sink is called
+ * on the keeper's thread.
  */
 public final class LeaseKeeper implements AutoCloseable {
-  /** How soon a renewal that came to nothing is made again. */
+  /** Delay before a failed renewal is retried. */
   private static final long AGAIN_MILLIS = 200;
 
   private static final long GATHERED_MILLIS = 20;
@@ -68,7 +68,7 @@ public final class LeaseKeeper implements AutoCloseable {
   private final Consumer<? super Op> sink;
   private final ScheduledThreadPoolExecutor thread;
 
-  /** What others may ask: the leases that are still renewed. */
+  /** The leases still being renewed, for other threads to read. */
   private final Set<Long> keptIds = ConcurrentHashMap.newKeySet();
 
   // The keeper's thread alone:
@@ -135,7 +135,7 @@ public final class LeaseKeeper implements AutoCloseable {
     }
   }
 
-  /** Renews a lease no more. What is under way is still told to the sink. */
+  /** Stops renewing a lease. An in-flight renewal is still reported to the sink. */
   public void forget(long leaseId) {
     if (keptIds.remove(leaseId)) {
       thread.execute(() -> drop(leaseId));
@@ -197,7 +197,7 @@ public final class LeaseKeeper implements AutoCloseable {
     }
   }
 
-  /** Called by the network: only hands on, with the time at which it came. */
+  /** Called on network threads: only forwards each response with its arrival time. */
   private final class Listener implements KeeperStream.Listener {
     @Override
     public void answered(
@@ -219,7 +219,7 @@ public final class LeaseKeeper implements AutoCloseable {
       try {
         thread.execute(task);
       } catch (java.util.concurrent.RejectedExecutionException e) {
-        // Closed meanwhile: all that was under way has been told.
+        // Closed meanwhile: all in-flight renewals have been reported.
       }
     }
   }
@@ -227,7 +227,8 @@ public final class LeaseKeeper implements AutoCloseable {
   private void answered(
       KeeperStream on, long leaseId, long ttlSeconds, ResponseHeader header, long returnedNanos) {
     if (!isCurrent(on)) {
-      // Its stream was given up, and it was told as unknown; it answers nothing that came later.
+      // Its stream was abandoned and the renewal reported as unknown; it must not match a later
+      // request.
       return;
     }
     UnderWay renewal = underWay.remove(leaseId);
@@ -236,7 +237,8 @@ public final class LeaseKeeper implements AutoCloseable {
     }
     renewal.timeout().cancel(false);
     if (ttlSeconds <= 0) {
-      // Before the sink is told: whoever hears of the end must not find the lease kept.
+      // Before notifying the sink: an observer of the lease's end must not find it still being
+      // renewed.
       drop(leaseId);
     }
     sink.accept(
@@ -310,7 +312,7 @@ public final class LeaseKeeper implements AutoCloseable {
     }
   }
 
-  /** Renews nothing more; what is under way is told to the sink as unknown. */
+  /** Stops renewing. In-flight renewals are reported to the sink as unknown. */
   @Override
   public void close() {
     keptIds.clear();

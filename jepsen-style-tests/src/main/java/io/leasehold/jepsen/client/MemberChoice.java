@@ -2,7 +2,7 @@ package io.leasehold.jepsen.client;
 
 import java.util.List;
 
-/** Which member a client asks next. For one thread. */
+/** Chooses the member for a client's next request. Not thread-safe. */
 public final class MemberChoice {
   private final List<String> members;
   private final boolean isMovedByUse;
@@ -27,7 +27,7 @@ public final class MemberChoice {
     return new MemberChoice(members, first, true, false);
   }
 
-  /** Another member after each operation that came to nothing, as most clients do. */
+  /** Switches members after each failed operation, as most clients do. */
   public static MemberChoice movingOn(List<String> members, int first) {
     return new MemberChoice(members, first, false, true);
   }

@@ -9,15 +9,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Asks each member again and again what it is, on a thread for each: one that does not answer holds
- * up no other. Counts how often the leader changed, as the terms tell.
+ * Polls each member's status on its own thread, so an unresponsive member delays no other. Counts
+ * leader changes from the terms.
  *
- * <p>The sink is called by all of these threads.
+ * <p>All these threads call the sink.
  */
 public final class MemberPoll implements AutoCloseable {
   private static final long END_MILLIS_MAX = 5000;
 
-  /** One in so many rounds also asks for what costs the members more. */
+  /** Every Nth round also makes the more expensive requests. */
   private static final int ROUNDS_PER_LEASE_COUNT = 8;
 
   private final MemberReading reading;
@@ -29,7 +29,7 @@ public final class MemberPoll implements AutoCloseable {
   private long lastLedTerm;
   private String lastLeader = "";
 
-  /** Asks for no more than what every server of etcd's interface says in the same way. */
+  /** Requests only what every etcd-compatible server reports in the same way. */
   public MemberPoll(
       TestCluster cluster, Duration interval, RunClock clock, Consumer<? super MemberState> sink) {
     this(cluster, MemberReading.plain(cluster, clock), interval, sink);
@@ -80,14 +80,12 @@ public final class MemberPoll implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns how often another member led than before; what lasted shorter than a round is missed.
-   */
+  /** Returns the number of leader changes. Leaderships shorter than a polling round are missed. */
   public int leaderChanges() {
     return leaderChanges.get();
   }
 
-  /** Returns who led last and in which term, for people; empty before the first. */
+  /** Returns the last leader and its term for display; empty before the first leader. */
   public String leader() {
     synchronized (lock) {
       return lastLeader.isEmpty() ? "" : lastLeader + " (term " + lastLedTerm + ")";

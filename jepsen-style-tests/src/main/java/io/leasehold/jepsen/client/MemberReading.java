@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Asks a member what it is and what it has. For any number of threads. */
+/** Reads a member's status, state digest and lease count. Thread-safe. */
 public final class MemberReading {
   private static final Pattern LEASES =
       Pattern.compile("^leasehold_leases(?:\\{[^}]*})? ([0-9.eE+]+)$", Pattern.MULTILINE);
@@ -24,7 +24,7 @@ public final class MemberReading {
     this.hasDigest = hasDigest;
   }
 
-  /** Neither digests, which other servers make of other things, nor lease counts. */
+  /** Omits digests, which other servers compute differently, and lease counts. */
   public static MemberReading plain(TestCluster cluster, RunClock clock) {
     return new MemberReading(cluster, clock, false);
   }
@@ -35,8 +35,8 @@ public final class MemberReading {
   }
 
   /**
-   * Returns what the member is now; null when it does not say. The digest and the lease count are
-   * there only if nothing was applied while they were read.
+   * Returns the member's current state; null if it does not respond. The digest and the lease count
+   * are there only if nothing was applied while they were read.
    */
   public @Nullable MemberState of(String member, boolean countsLeases) {
     try {

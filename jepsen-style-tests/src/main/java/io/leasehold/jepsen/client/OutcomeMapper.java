@@ -4,9 +4,9 @@ import io.grpc.Status;
 import io.leasehold.jepsen.history.Result;
 
 /**
- * Says what a failed call leaves a client knowing. A refusal counts as one only if the server
- * signed it: the same codes also come from libraries and from whatever lies in between, which know
- * nothing of what was executed. Anything uncertain is {@link Result#INFO}.
+ * Classifies a failed call as definitely rejected or of unknown outcome. A rejection counts only if
+ * it provably came from the server: libraries and intermediaries use the same codes without knowing
+ * what was executed. Anything uncertain is {@link Result#INFO}.
  */
 public final class OutcomeMapper {
   private static final String TOO_MANY_REQUESTS = "etcdserver: too many requests";
@@ -14,7 +14,7 @@ public final class OutcomeMapper {
   private OutcomeMapper() {}
 
   /**
-   * Returns what is known of an operation whose call ended so.
+   * Returns the outcome of an operation whose call failed this way.
    *
    * @param maybeSent whether the request may have left this client
    */
@@ -35,7 +35,7 @@ public final class OutcomeMapper {
           OUT_OF_RANGE,
           RESOURCE_EXHAUSTED ->
           isSigned(status) ? Result.FAIL : Result.INFO;
-      // No handler ever saw it, whoever says so.
+      // No handler received the request, whatever the source of this status.
       case UNIMPLEMENTED -> Result.FAIL;
       // etcd has no code for this one: it is refused before it is proposed.
       case UNKNOWN -> text(status).equals(TOO_MANY_REQUESTS) ? Result.FAIL : Result.INFO;

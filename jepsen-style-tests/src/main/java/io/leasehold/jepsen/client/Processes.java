@@ -2,7 +2,7 @@ package io.leasehold.jepsen.client;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Gives out numbers that no other client of the run has had. For any number of threads. */
+/** Allocates client process numbers that are unique within a run. Thread-safe. */
 public final class Processes {
   private final AtomicLong last = new AtomicLong();
 

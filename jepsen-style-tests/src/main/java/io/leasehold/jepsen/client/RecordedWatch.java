@@ -24,17 +24,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * One watch on one member, told to the sink as it was heard. It does not resume by itself: whoever
- * wants to go on makes another one from {@link #nextRevision}.
+ * Records one watch on one member, passing responses to the sink as received. It does not resume:
+ * to continue, the caller opens another from {@link #nextRevision}.
  *
- * <p>The sink is called by one thread of the network at a time; the methods may be called by any.
+ * <p>One network thread at a time calls the sink; any thread may call the methods.
  */
 public final class RecordedWatch implements AutoCloseable {
   /** When the answers of a watch are read. */
   public enum Reading {
     /** As they come. */
     ALL_THE_TIME,
-    /** From {@link RecordedWatch#read} on; before that only that the member watches. */
+    /** Reads only the creation response until {@link RecordedWatch#read} is called. */
     WHEN_TOLD
   }
 
@@ -101,12 +101,12 @@ public final class RecordedWatch implements AutoCloseable {
     }
   }
 
-  /** Begins to read what a watch that is read {@link Reading#WHEN_TOLD} has to tell. */
+  /** Starts reading a watch opened with {@link Reading#WHEN_TOLD}. */
   public void read() {
     call.request(Integer.MAX_VALUE);
   }
 
-  /** Asks the member to say how far it is. */
+  /** Requests a progress notification. */
   public void askProgress() {
     if (!ended.isDone()) {
       send(
@@ -125,7 +125,9 @@ public final class RecordedWatch implements AutoCloseable {
     return isOpen && !ended.isDone();
   }
 
-  /** The revision from which another watch goes on without a gap; 0 if this one heard nothing. */
+  /**
+   * The revision from which another watch resumes without a gap; 0 if this one received nothing.
+   */
   public long nextRevision() {
     return nextRevision;
   }

@@ -19,7 +19,7 @@ import io.leasehold.jepsen.history.RecordedKeyValue;
 import io.leasehold.jepsen.history.Request;
 import java.util.List;
 
-/** Requests and answers about keys, between the history's words and etcd's messages. */
+/** Converts key requests and responses between history records and etcd messages. */
 final class RequestMessages {
   private RequestMessages() {}
 

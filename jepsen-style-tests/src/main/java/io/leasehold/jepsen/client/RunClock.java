@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.client;
 
-/** The one clock of a run: nanoseconds since it was made. For any number of threads. */
+/** Provides a run's single clock, in nanoseconds since its creation. Thread-safe. */
 public final class RunClock {
   private final long startNanos = System.nanoTime();
 

@@ -6,8 +6,8 @@ import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 
 /**
- * Notices whether a call came as far as a connection: what did not cannot have been executed. Errs
- * on the side of having been sent.
+ * Detects whether a call reached a connection; if not, it cannot have been executed. In doubt, it
+ * counts as sent.
  */
 final class SendWatch extends ClientStreamTracer.Factory {
   private volatile boolean maybeSent;

@@ -7,7 +7,7 @@ import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveResponse;
 
-/** Renewals as etcd has them: a message for each. */
+/** Sends renewals as etcd keepalives, one message each. */
 final class SingleKeeperStream extends KeeperStream {
   private final ClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call;
   private final StreamObserver<LeaseKeepAliveRequest> requests;

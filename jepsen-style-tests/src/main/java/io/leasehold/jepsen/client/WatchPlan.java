@@ -3,11 +3,11 @@ package io.leasehold.jepsen.client;
 import io.leasehold.jepsen.history.KeyRange;
 
 /**
- * What a watch is to tell.
+ * Specifies the watch to open.
  *
  * @param startRevision 0 for what comes after its creation
- * @param previous whether each event tells what the key was before
- * @param canonical whether it is the record of all that happened
+ * @param previous whether each event includes the previous key-value
+ * @param canonical whether it records all changes
  */
 public record WatchPlan(
     KeyRange range,

@@ -4,7 +4,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Ways to run members on one machine. */
+/** Lists the ways to run members on one machine. */
 public enum Backend {
   /** Separate processes on loopback: every machine, no root. */
   PROCESS {
@@ -24,7 +24,9 @@ public enum Backend {
     }
   },
 
-  /** A network namespace for each member on a bridge: Linux and root; every cut is possible. */
+  /**
+   * One network namespace per member on a bridge. Needs Linux and root; supports every partition.
+   */
   NETNS {
     @Override
     public Set<Capability> ruledOut() {
@@ -42,7 +44,7 @@ public enum Backend {
     }
   },
 
-  /** The compose file's containers, on whatever engine is reached. */
+  /** The compose file's containers, on whatever engine is available. */
   CONTAINERS {
     @Override
     public Set<Capability> ruledOut() {
@@ -79,22 +81,24 @@ public enum Backend {
 
   abstract TestCluster make(ClusterPlan plan);
 
-  /** Returns what no cluster of this backend offers, on whatever machine. */
+  /** Returns the capabilities that this backend lacks on every machine. */
   public abstract Set<Capability> ruledOut();
 
-  /** Says in one line what this cannot be on any machine; null when it can. */
+  /**
+   * Returns a one-line reason why this backend cannot run the plan on any machine; null if it can.
+   */
   @Nullable String reasonUnlike(ClusterPlan plan) {
     return null;
   }
 
-  /** Says in one line why this cannot be done here; null when it can. */
+  /** Returns a one-line reason why this is unavailable on this machine; null if it is available. */
   public @Nullable String reasonMissing(ClusterPlan plan) {
     String reason = reasonUnlike(plan);
     if (reason == null) {
       reason = reasonMissing();
     }
     if (this == CONTAINERS) {
-      // Neither what is built nor what is installed here is in the image.
+      // The image contains neither local builds nor locally installed programs.
       return reason;
     }
     if (reason == null) {
@@ -116,7 +120,7 @@ public enum Backend {
     return reason;
   }
 
-  /** Makes a cluster none of whose members runs yet. */
+  /** Creates a cluster without starting its members. */
   public TestCluster open(ClusterPlan plan) {
     String reason = reasonMissing(plan);
     if (reason != null) {

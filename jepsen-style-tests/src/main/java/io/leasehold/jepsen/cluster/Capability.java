@@ -1,6 +1,9 @@
 package io.leasehold.jepsen.cluster;
 
-/** What a cluster lets be done to it. Faults name what they need. */
+/**
+ * Lists the kinds of fault injection that a cluster can support. Each fault declares those it
+ * needs.
+ */
 public enum Capability {
   /** Single members can be killed, paused, stopped and started. */
   PROCESSES,
@@ -11,10 +14,10 @@ public enum Capability {
   /** Single directions between members can be cut. */
   CUTS,
 
-  /** A member that lost its data can take its old place with an empty directory. */
+  /** A member that lost its data can rejoin with an empty directory. */
   REPLACEMENT,
 
-  /** There are members beside the cluster, which it can add and remove. */
+  /** Spare members can be added to the cluster and removed. */
   SPARES,
 
   /** Log and snapshots lie where Leasehold keeps them. */
@@ -26,10 +29,10 @@ public enum Capability {
   /** Wall clocks of single members can be moved while they run. */
   WALL_CLOCKS,
 
-  /** What single members sync can be delayed, or refused. */
+  /** Disk syncs of single members can be delayed or failed. */
   SYNCS,
 
-  /** Packets between members can be lost, or come through slowly. */
+  /** Packets between members can be dropped or throttled. */
   LINKS,
 
   /** Packets between members can be delayed. */

@@ -2,7 +2,7 @@ package io.leasehold.jepsen.cluster;
 
 import org.jspecify.annotations.Nullable;
 
-/** Steps of which each is tried, whatever became of those before it. One thread. */
+/** Runs every cleanup step, even if earlier ones fail. Not thread-safe. */
 public final class Cleanup {
   /** A step that may fail. */
   public interface Step {
@@ -27,12 +27,12 @@ public final class Cleanup {
     }
   }
 
-  /** Says in one line what failed first; empty when nothing did. */
+  /** Describes the first failure in one line; empty if there was none. */
   public String complaint() {
     return first == null ? "" : first.toString().replace('\n', ' ');
   }
 
-  /** Throws when a step failed, with the first failure as the cause and the others beside it. */
+  /** Throws when a step failed, with the first failure as the cause and the others attached. */
   public void finish(String complaint) {
     if (first != null) {
       throw new TestClusterException(complaint + ": " + first.getMessage(), first);

@@ -28,8 +28,8 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
 /**
- * Closes a cluster: members and clients show certificates of one authority, and what a client may
- * do depends on the user that its certificate names. Safe for use by several threads once made.
+ * Secures a cluster with mutual TLS under one CA, and with permissions for the user that each
+ * client certificate names. Thread-safe once constructed.
  */
 final class ClosedAccess {
   /** The harness itself, which asks members for hashes and moves leaders. */
@@ -49,7 +49,7 @@ final class ClosedAccess {
 
   private final Path directory;
 
-  /** Whether rights are checked. Used by the one thread that starts the cluster. */
+  /** Whether auth is enabled. Used by the one thread that starts the cluster. */
   private boolean isClosed;
 
   private ClosedAccess(Path directory) {
@@ -85,7 +85,7 @@ final class ClosedAccess {
     return directory.resolve(name);
   }
 
-  /** Returns what makes a member speak mutual TLS, but for its URLs; etcd takes the same. */
+  /** Returns a member's mutual TLS flags, except its URLs; etcd accepts the same flags. */
   List<String> memberFlags() {
     String certificate = file(MEMBER + ".pem").toString();
     String key = file(MEMBER + ".key").toString();
@@ -109,7 +109,7 @@ final class ClosedAccess {
         MEMBER);
   }
 
-  /** Returns what a client speaks that is this user. */
+  /** Returns the client TLS configuration for this user. */
   SslContext of(String user) {
     try {
       return GrpcSslContexts.forClient()
@@ -121,7 +121,7 @@ final class ClosedAccess {
     }
   }
 
-  /** Adds the users and has rights checked, unless that was done. */
+  /** Adds the users and enables auth, unless already done. */
   void close(Channel member) {
     if (isClosed) {
       return;

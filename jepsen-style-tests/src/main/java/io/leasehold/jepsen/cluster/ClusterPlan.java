@@ -5,18 +5,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What cluster is wanted.
+ * Specifies the cluster to create.
  *
  * @param home directory of this cluster alone; made when it does not exist
  * @param size number of members
- * @param spares number of members beside the cluster, for faults that add members
+ * @param spares number of spare members, for faults that add members
  * @param flags further flags for every member
  * @param jvmOptions further options for the members' JVMs; etcd has none
  * @param environment further variables for every member
- * @param classesFirst directories of classes that count before the program's own; etcd has none
+ * @param classesFirst directories of classes that precede the program's own on the class path; etcd
+ *     has none
  * @param diskMebibytes size of the disk that each member gets for itself; 0 for a directory
- * @param tampering what is put between members and their machine
- * @param isClosed whether members speak mutual TLS and check the rights of users
+ * @param tampering fault injection hooks for clocks, syncs and packets
+ * @param isClosed whether members use mutual TLS and check permissions
  */
 public record ClusterPlan(
     Path home,
@@ -46,7 +47,7 @@ public record ClusterPlan(
     classesFirst = List.copyOf(classesFirst);
   }
 
-  /** Three members with further flags, nothing else out of the ordinary. */
+  /** Returns a default three-member plan with extra flags. */
   public static ClusterPlan of(Path home, ServerProgram target, String... flags) {
     return new ClusterPlan(
         home,
@@ -167,7 +168,7 @@ public record ClusterPlan(
         isClosed);
   }
 
-  /** Returns the same plan for members that speak mutual TLS and check rights, if told so. */
+  /** Returns a copy with mutual TLS and auth enabled, if requested. */
   public ClusterPlan withClosedAccess(boolean closed) {
     return new ClusterPlan(
         home,

@@ -30,8 +30,8 @@ import org.testcontainers.containers.DockerComposeContainer;
 import org.testcontainers.lifecycle.Startable;
 
 /**
- * The compose files' cluster, started by Testcontainers on the engine that it finds; what is done
- * to single containers is asked of the engine itself.
+ * Starts the Compose cluster with Testcontainers on the detected container engine, and controls
+ * single containers directly through that engine.
  */
 final class ComposeEngine implements ContainerEngine {
   static final String IMAGE = System.getenv().getOrDefault("LEASEHOLD_IMAGE", "leasehold:local");
@@ -55,7 +55,7 @@ final class ComposeEngine implements ContainerEngine {
     this.compose = composed(paths.stream().map(Path::toFile).toList(), files.asked());
   }
 
-  /** Says in one line why there can be no containers here; null when there can. */
+  /** Returns a one-line reason why containers are unavailable here; null if they are available. */
   static @Nullable String reasonMissing() {
     if (!isReached()) {
       return "no container engine can be reached";
@@ -71,7 +71,7 @@ final class ComposeEngine implements ContainerEngine {
     return DockerClientFactory.instance().isDockerAvailable();
   }
 
-  /** Whether compose is the newer one, a part of docker itself. */
+  /** Whether Compose is the newer Docker plugin. */
   private static boolean isPlugin() {
     return HostPrograms.works("docker", "compose", "version");
   }
@@ -244,7 +244,9 @@ final class ComposeEngine implements ContainerEngine {
                 .exec());
   }
 
-  /** The kernel counts for each network of its own; what has no way out was held up by us. */
+  /**
+   * The kernel counts per network namespace; packets without a route were blocked by our partition.
+   */
   @Override
   public long packetsWithoutWay(String member) {
     return ask("count packets of " + member, () -> KernelCounters.withoutWay(counters(member)));
@@ -274,7 +276,7 @@ final class ComposeEngine implements ContainerEngine {
         });
   }
 
-  /** What a container writes until it says no more. */
+  /** Collects a container's output until it ends. */
   private static final class Output extends ResultCallback.Adapter<Frame> {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
@@ -357,7 +359,7 @@ final class ComposeEngine implements ContainerEngine {
         });
   }
 
-  /** Removes all that is marked so, in whatever order the engine lets it go. */
+  /** Removes everything with this label, in whatever order the engine allows. */
   private static void removeAll(String owner, String clusterHome) {
     Map<String, String> labels =
         Map.of(ComposeFiles.OWNER_LABEL, owner, ComposeFiles.HOME_LABEL, clusterHome);
@@ -389,7 +391,7 @@ final class ComposeEngine implements ContainerEngine {
         });
   }
 
-  /** What goes wrong in the engine is said in one way. */
+  /** Reports all engine failures uniformly. */
   private static <T> T ask(String what, Supplier<T> question) {
     try {
       return question.get();

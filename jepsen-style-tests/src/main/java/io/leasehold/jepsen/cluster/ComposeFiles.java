@@ -15,9 +15,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The compose files of a cluster: the repository's, and beside it what a run wants of it: flags, a
- * loopback address of its own, published metrics, addresses that are known to be free, no restarts
- * that nobody asked for, and marks by which is found what a run leaves behind.
+ * Combines the repository's Compose file with an override file for one run. The override sets
+ * flags, a dedicated loopback address, published metrics, addresses known to be free, no automatic
+ * restarts, and labels for finding leftovers.
  */
 final class ComposeFiles {
   static final String OWNER_LABEL = "io.leasehold.jepsen.owner";
@@ -45,11 +45,11 @@ final class ComposeFiles {
   ComposeFiles(ClusterPlan plan) {
     this.plan = plan;
     this.host = freeHost(plan.size());
-    // Of 198.18.0.0/15, which is for such tests: its traffic meets no network that there is.
+    // From 198.18.0.0/15, which is reserved for such tests and overlaps no real network.
     this.subnet = "198.18." + ThreadLocalRandom.current().nextInt(SUBNETS) + ".";
   }
 
-  /** Says in one line why there is no file for such a cluster; null when there is. */
+  /** Returns a one-line reason why no Compose file fits this cluster; null if one does. */
   static @Nullable String reasonMissing(ClusterPlan plan) {
     return FILES.containsKey(plan.size())
         ? null
@@ -62,7 +62,7 @@ final class ComposeFiles {
         return "127.0.0." + last;
       }
     }
-    // Not every system has the others.
+    // Not every system has other loopback addresses.
     if (isFree("127.0.0.1", size)) {
       return "127.0.0.1";
     }
@@ -106,7 +106,7 @@ final class ComposeFiles {
     return "n" + (index + 1);
   }
 
-  /** Returns the files, of which each adds to those before it; writes ours. */
+  /** Writes the override file and returns all files, each extending those before it. */
   List<Path> write() {
     Path ours = plan.home().resolve("compose.yml");
     try {
@@ -139,7 +139,7 @@ final class ComposeFiles {
           Map.of(
               "labels",
               labels,
-              // Who ends is to be seen, and is started when the run says so.
+              // A member's exit must stay visible; only the run restarts it.
               "restart",
               "no",
               "environment",
@@ -148,7 +148,7 @@ final class ComposeFiles {
               List.of(host + ":" + metrics + ":" + METRICS_PORT)));
       volumes.put(name(i), Map.of("labels", labels));
     }
-    // Of the addresses the engine gives the lower half, and a run the upper one.
+    // The engine assigns the lower half of the addresses, the run the upper half.
     Map<String, String> addresses = Map.of("subnet", subnet + "0/24", "ip_range", subnet + "0/25");
     Map<String, Object> network =
         Map.of("labels", labels, "ipam", Map.of("config", List.of(addresses)));
@@ -159,10 +159,10 @@ final class ComposeFiles {
     return all;
   }
 
-  /** Returns the n-th address that the engine gives nobody. */
+  /** Returns the n-th address that the engine never assigns. */
   String address(int number) {
     int half = 1 << 7;
-    // The last one means everybody.
+    // The last one is the broadcast address.
     return subnet + (half + number % (half - 1));
   }
 
@@ -174,7 +174,7 @@ final class ComposeFiles {
     return variables;
   }
 
-  /** Returns the variables that say the same as flags do. */
+  /** Returns the environment variables equivalent to the flags. */
   static Map<String, String> variables(List<String> flags) {
     List<String> words = new ArrayList<>();
     for (String flag : flags) {
@@ -193,7 +193,7 @@ final class ComposeFiles {
     return variables;
   }
 
-  /** Returns the variables that the files themselves ask for. */
+  /** Returns the variables that the Compose files require. */
   Map<String, String> asked() {
     return Map.of("LEASEHOLD_BIND", host, "LEASEHOLD_IMAGE", ComposeEngine.IMAGE);
   }

@@ -12,23 +12,23 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Members in containers. A member that is cut off is taken off the network as a whole: clients do
- * not reach it either, and it comes back with another address.
+ * Runs members in containers. A partitioned member is disconnected from the network entirely:
+ * clients cannot reach it either, and it returns with a new address.
  */
 final class ContainerCluster extends ManagedCluster<ContainerMember> {
   private static final Duration READY_MAX = Duration.ofMinutes(2);
 
-  /** Of all flags the only one that a single start can have. */
+  /** The only flag that can be set for a single start. */
   private static final String REPLACE = "--replace-member=true";
 
   private final ContainerEngine engine;
   private final Map<String, Places> places;
   private final AtomicBoolean isUp = new AtomicBoolean();
 
-  /** Members without a network, and what they had failed to send before. Guarded by itself. */
+  /** Disconnected members, with their earlier counts of unsent packets. Guarded by itself. */
   private final Map<String, Long> cutOff = new HashMap<>();
 
-  /** Of cuts that are healed. Guarded by {@link #cutOff}. */
+  /** Packets blocked by partitions that are healed. Guarded by {@link #cutOff}. */
   private long packetsCutBefore;
 
   /** Where one member is reached from outside. */
@@ -40,7 +40,7 @@ final class ContainerCluster extends ManagedCluster<ContainerMember> {
     this.engine = engine;
   }
 
-  /** Makes a cluster of which nothing runs yet, and which closes the engine with itself. */
+  /** Creates a cluster without starting it. Closing the cluster closes the engine. */
   static TestCluster open(ClusterPlan plan, Map<String, Places> places, ContainerEngine engine) {
     return new ContainerCluster(plan, places, engine).open();
   }
@@ -136,7 +136,7 @@ final class ContainerCluster extends ManagedCluster<ContainerMember> {
     cleanup.finish("not cut as asked for");
   }
 
-  /** Returns the members that such cuts leave without anybody. */
+  /** Returns the members that these cuts isolate completely. */
   private Set<String> alone(Set<DirectedPair> pairs) {
     Set<String> alone = new TreeSet<>();
     Set<DirectedPair> cut = new HashSet<>();
@@ -162,7 +162,7 @@ final class ContainerCluster extends ManagedCluster<ContainerMember> {
   }
 
   private void detach(String member) {
-    // Noted first: what is half done must be undone.
+    // Recorded first, so that a partial change is undone too.
     cutOff.put(member, packetsWithoutWay(member));
     engine.detach(member);
   }

@@ -4,27 +4,27 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What runs the containers of one cluster. Members are known by their names. For any number of
- * threads; what changes one member is asked for by one thread at a time.
+ * Runs the containers of one cluster, addressed by member name. Thread-safe, but only one thread at
+ * a time may change a given member.
  *
- * <p>Whatever it cannot do throws {@link TestClusterException}.
+ * <p>Failures throw {@link TestClusterException}.
  */
 interface ContainerEngine extends AutoCloseable {
   /** Makes the containers, volumes and network of all members, and starts them. */
   void up();
 
   /**
-   * Makes a member's container, and its volume if that is gone, and starts it. A container that is
-   * there is replaced, with what it wrote.
+   * Creates and starts a member's container, and its volume if missing. Replaces an existing
+   * container, including its output.
    *
-   * @param replacesLost whether it may take its old place although its data is gone
+   * @param replacesLost whether the member may rejoin although its data is lost
    */
   void makeAnew(String member, boolean replacesLost);
 
-  /** Starts a container that is there and does not run. */
+  /** Starts an existing, stopped container. */
   void start(String member);
 
-  /** Asks a member to end, and kills it when it takes longer. */
+  /** Stops a member gracefully, and kills it after the timeout. */
   void stop(String member, Duration max);
 
   void kill(String member);
@@ -36,8 +36,8 @@ interface ContainerEngine extends AutoCloseable {
   boolean isPaused(String member);
 
   /**
-   * Returns what tells when the container that runs now ends, with its exit code, on a thread of
-   * the engine; it is complete already for one that has ended.
+   * Returns a future of the current container's exit code, completed on an engine thread; already
+   * complete if the container has exited.
    */
   CompletableFuture<Integer> end(String member);
 
@@ -47,16 +47,16 @@ interface ContainerEngine extends AutoCloseable {
   /** Takes a container off the network. */
   void detach(String member);
 
-  /** Puts it back, under the same name and with an address that it did not have before. */
+  /** Reconnects the member under the same name, with a new address. */
   void attach(String member);
 
   /**
-   * Returns how many packets a running container could not send since it started, having no way to
-   * send them.
+   * Returns how many packets a running container could not send since it started, for lack of a
+   * route.
    */
   long packetsWithoutWay(String member);
 
-  /** Returns all that the container wrote since it was made. */
+  /** Returns the container's output since its creation. */
   byte[] written(String member);
 
   /** Removes all containers, volumes and the network, in whatever state they are. */

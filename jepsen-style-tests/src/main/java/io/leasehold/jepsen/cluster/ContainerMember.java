@@ -12,11 +12,11 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member in its container. Safe for use by several threads: what changes the container takes
- * its turn, and may take long; what only asks never waits for that.
+ * Controls one member's container. Thread-safe: changes are serialized and may be slow; queries
+ * never wait for them.
  */
 final class ContainerMember implements ManagedMember {
-  /** As the compose file allows: longer than a member takes for handing its leadership over. */
+  /** The Compose file's grace period: longer than a leadership transfer takes. */
   private static final Duration STOP_MAX = Duration.ofSeconds(20);
 
   private static final Duration EXIT_MAX = Duration.ofSeconds(25);
@@ -29,12 +29,12 @@ final class ContainerMember implements ManagedMember {
   private volatile @Nullable Life life;
   private volatile boolean wasPaused;
 
-  /** Whether its container was made to take the place of one whose data is gone. */
+  /** Whether the container was created to replace a member that lost its data. */
   private boolean replacesLost;
 
   private boolean isMade;
 
-  /** How much of the log is from containers that are no more. */
+  /** Bytes of the log written by earlier containers. */
   private long earlierBytes;
 
   private volatile TestCluster.UnexpectedEnd listener = (member, exitCode) -> {};
@@ -129,7 +129,7 @@ final class ContainerMember implements ManagedMember {
   }
 
   private int exitCode(Life ended) {
-    // To be stopped at the end must work for a thread that was told to end.
+    // The final stop must work on an interrupted thread.
     boolean wasInterrupted = Thread.interrupted();
     long deadlineNanos = System.nanoTime() + EXIT_MAX.toNanos();
     try {
@@ -187,7 +187,7 @@ final class ContainerMember implements ManagedMember {
     return wasPaused && isRunning() && engine.isPaused(name);
   }
 
-  /** Removes what it has on disk, with its container. */
+  /** Removes the member's data and container. */
   synchronized void wipe() {
     if (isRunning()) {
       throw new TestClusterException(name + " runs: stop it before its data is deleted");

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The harness's own connection to a member, apart from those of the clients it plays. */
+/** Connects the harness to a member, separately from the workload's clients. */
 final class ControlChannel implements AutoCloseable {
   private static final long STATUS_MILLIS_MAX = 1000;
   private static final long TRANSFER_SECONDS_MAX = 10;
@@ -98,7 +98,7 @@ final class ControlChannel implements AutoCloseable {
         .getComplete();
   }
 
-  /** A member that was away must not be thought away for the minutes that a back-off grows to. */
+  /** Do not wait out the reconnect backoff, which grows to minutes, for a member that was down. */
   private ManagedChannel awake() {
     if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
       channel.resetConnectBackoff();

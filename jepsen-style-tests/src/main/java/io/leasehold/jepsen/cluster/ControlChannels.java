@@ -14,15 +14,15 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The harness's own connections to all members, and what these say together. All are added before
- * anybody asks; then for any number of threads.
+ * Holds the harness's connections to all members and combines their statuses. Add all members
+ * before the first query; thread-safe afterwards.
  */
 final class ControlChannels implements AutoCloseable {
   private final TestCluster cluster;
   private final Map<String, ControlChannel> channels = new LinkedHashMap<>();
 
   /**
-   * @param cluster knows who runs, and who is frozen
+   * @param cluster knows which members are running or paused
    */
   ControlChannels(TestCluster cluster) {
     this.cluster = cluster;
@@ -52,7 +52,7 @@ final class ControlChannels implements AutoCloseable {
         .map(Map.Entry::getKey);
   }
 
-  /** Asks all that can answer at once; a frozen one would only cost time. */
+  /** Queries members concurrently, skipping paused ones, which would only time out. */
   private Map<String, StatusResponse> statuses() {
     Map<String, ListenableFuture<StatusResponse>> asked = new LinkedHashMap<>();
     for (String member : channels.keySet()) {

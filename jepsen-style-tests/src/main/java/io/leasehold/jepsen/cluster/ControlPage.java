@@ -8,15 +8,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A page of memory that the harness shares with what was compiled to hinder a member: orders one
- * way, counts the other. Safe for use by several threads.
+ * Shares a memory page with the native fault injectors: the harness writes commands and reads
+ * counters. Thread-safe.
  */
 final class ControlPage implements AutoCloseable {
   private static final int BYTES = 4096;
 
   /** Where a number stands. */
   enum Field {
-    // What is preloaded into members, in the order of its source.
+    // Fields of the preloaded library, in the order of its source.
     WALL_OFFSET_SECONDS(0),
     SYNC_DELAY_MICROS(1),
     SYNC_ERROR(2),

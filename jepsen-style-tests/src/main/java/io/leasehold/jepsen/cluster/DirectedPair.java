@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.cluster;
 
-/** One direction between two members: what {@code from} sends to {@code to}. */
+/** Identifies one direction of traffic: what {@code from} sends to {@code to}. */
 public record DirectedPair(String from, String to) {
   public DirectedPair {
     if (from.equals(to)) {

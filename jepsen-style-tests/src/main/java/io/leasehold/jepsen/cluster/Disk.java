@@ -1,13 +1,13 @@
 package io.leasehold.jepsen.cluster;
 
-/** A file system that one member has for itself. */
+/** Injects faults into one member's dedicated file system. */
 public interface Disk {
-  /** Takes all free room but the given number of bytes. */
+  /** Fills all free space except the given number of bytes. */
   void fill(long bytesLeft);
 
   long bytesFree();
 
-  /** Gives the room back. */
+  /** Releases the filled space. */
   void release();
 
   /**

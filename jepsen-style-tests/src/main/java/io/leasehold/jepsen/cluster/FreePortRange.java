@@ -7,8 +7,8 @@ import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Finds runs of free loopback ports below the range from which the system takes ports for outgoing
- * connections: a member that is down for a while must find its ports free again.
+ * Finds consecutive free loopback ports below the ephemeral range, so that a restarted member finds
+ * its ports still free.
  */
 final class FreePortRange {
   private static final int LOWEST = 12_000;

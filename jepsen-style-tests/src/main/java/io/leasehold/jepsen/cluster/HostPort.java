@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.cluster;
 
-/** An address that something listens on. */
+/** Holds the host and port of a listener. */
 public record HostPort(String host, int port) {
   @Override
   public String toString() {

@@ -7,21 +7,21 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Programs of this machine that do one thing and end. */
+/** Runs short-lived commands on this machine. */
 final class HostPrograms {
   private static final long SECONDS_MAX = 30;
 
   private HostPrograms() {}
 
-  /** What a program left. Standard error is part of the output. */
+  /** The result of a finished program. Standard error is part of the output. */
   record Ended(int exitCode, String output) {}
 
-  /** Runs a program that must end well, and returns what it printed. */
+  /** Runs a program that must succeed, and returns its output. */
   static String run(String... command) {
     return run(SECONDS_MAX, command);
   }
 
-  /** As {@link #run(String...)}, with patience for so many seconds. */
+  /** As {@link #run(String...)}, with a timeout in seconds. */
   static String run(long secondsMax, String... command) {
     Ended ended = attempt(secondsMax, "", command);
     if (ended.exitCode() != 0) {
@@ -38,7 +38,7 @@ final class HostPrograms {
 
   private static Ended attempt(long secondsMax, String input, String... command) {
     try {
-      // A file in between: a pipe that nobody empties would hold the program up.
+      // Redirect to a file: an undrained pipe would block the program.
       Path output = Files.createTempFile("leasehold-command", ".out");
       try {
         Process process =
@@ -65,7 +65,7 @@ final class HostPrograms {
     }
   }
 
-  /** Returns whether a program is there and ends well. */
+  /** Returns whether a program exists and succeeds. */
   static boolean works(String... command) {
     try {
       return attempt("", command).exitCode() == 0;

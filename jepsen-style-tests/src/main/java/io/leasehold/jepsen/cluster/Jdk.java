@@ -2,7 +2,7 @@ package io.leasehold.jepsen.cluster;
 
 import java.nio.file.Path;
 
-/** The JDK that members run on: the one that {@code ./leasehold} would take. */
+/** Locates the JDK for members: the one that {@code ./leasehold} would use. */
 final class Jdk {
   private static final String RULE =
       ". \"$1/scripts/jdk.sh\"; home=$(jdk_newest) || { jdk_complaint; exit 1; };"

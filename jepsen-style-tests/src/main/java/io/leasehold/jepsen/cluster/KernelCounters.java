@@ -2,14 +2,14 @@ package io.leasehold.jepsen.cluster;
 
 import java.util.List;
 
-/** What Linux counts of a network, as {@code /proc/net/snmp} says it. */
+/** Parses Linux network counters from {@code /proc/net/snmp}. */
 final class KernelCounters {
   private static final String PROTOCOL = "Ip:";
   private static final String WITHOUT_WAY = "OutNoRoutes";
 
   private KernelCounters() {}
 
-  /** Returns how many packets were not sent since no way led to where they were to go. */
+  /** Returns how many packets were not sent for lack of a route. */
   static long withoutWay(String page) {
     List<List<String>> lines =
         page.lines()

@@ -1,12 +1,12 @@
 package io.leasehold.jepsen.cluster;
 
 /**
- * What a connection between members is like.
+ * Describes the loss, bandwidth and delay of a link between members.
  *
- * @param lossPercent of the packets that are lost
- * @param kilobitsPerSecond that pass, 0 for as many as come
- * @param delayMillis that each packet takes longer, each way
- * @param jitterMillis that each packet takes longer still at most; their order stays
+ * @param lossPercent share of packets dropped
+ * @param kilobitsPerSecond bandwidth; 0 for unlimited
+ * @param delayMillis added to each packet, each way
+ * @param jitterMillis maximum further delay; packet order is preserved
  */
 public record LinkQuality(
     int lossPercent, int kilobitsPerSecond, int delayMillis, int jitterMillis) {

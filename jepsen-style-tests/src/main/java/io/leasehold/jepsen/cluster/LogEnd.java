@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What a member wrote last, for people. */
+/** Reads the tail of a member's log for display. */
 final class LogEnd {
   private static final int LINES_SHOWN = 25;
 

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file system in a file. Its mount carries the number of the run's process in the name of its
- * source, so that what a run that is over left mounted is found. Safe for use by several threads.
+ * Provides a file system on a loop device. The mount source's name contains the run's PID, so
+ * mounts left by finished runs can be found. Thread-safe.
  */
 final class LoopDisk implements Disk, AutoCloseable {
   private static final String BALLAST = "ballast";
@@ -25,7 +25,7 @@ final class LoopDisk implements Disk, AutoCloseable {
     this.directory = directory;
   }
 
-  /** Says in one line why this cannot be done here; null when it can. */
+  /** Returns a one-line reason why this is unavailable on this machine; null if it is available. */
   static @Nullable String reasonMissing() {
     if (!HostPrograms.works("sh", "-c", "[ \"$(id -u)\" = 0 ] && losetup -f")) {
       return "disks of their own for members need root and loop devices";
@@ -73,7 +73,7 @@ final class LoopDisk implements Disk, AutoCloseable {
         out.write(chunk, 0, (int) Math.min(chunk.length, toTake - taken));
       }
     } catch (IOException e) {
-      // Somebody else took the last of it: full is what was wanted.
+      // Another writer used the remaining space: the disk is full, as intended.
     }
   }
 
@@ -118,7 +118,7 @@ final class LoopDisk implements Disk, AutoCloseable {
     }
   }
 
-  /** Unmounts what runs that are over have left mounted; their files stay. */
+  /** Unmounts the disks left by finished runs; keeps their files. */
   static void sweep() {
     if (!Files.exists(MOUNTS)) {
       return;

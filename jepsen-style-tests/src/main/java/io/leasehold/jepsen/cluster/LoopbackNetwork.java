@@ -3,7 +3,7 @@ package io.leasehold.jepsen.cluster;
 import java.util.List;
 import java.util.Set;
 
-/** Members beside each other on loopback: no root needed, nothing can be cut. */
+/** Connects members over loopback. Needs no root and supports no partitions. */
 final class LoopbackNetwork implements Network {
   private static final int PORTS_PER_MEMBER = 3;
 

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clusters have in common, whatever their members run in: to ask members, to start them and
- * wait until they serve, and to end with the run.
+ * Implements what all cluster backends share: querying members, starting them, awaiting readiness,
+ * and shutting down with the run.
  */
 abstract class ManagedCluster<M extends ManagedMember> implements TestCluster {
   final ClusterPlan plan;
@@ -24,7 +24,7 @@ abstract class ManagedCluster<M extends ManagedMember> implements TestCluster {
   final Map<String, M> spares = new LinkedHashMap<>();
   final ControlChannels channels = new ControlChannels(this);
 
-  /** Set when members are laid out; null where they are open to all. */
+  /** Set when members are configured; null without TLS and auth. */
   @Nullable ClosedAccess access;
 
   final MembershipControl membership = new MembershipControl(this, channels);
@@ -40,23 +40,23 @@ abstract class ManagedCluster<M extends ManagedMember> implements TestCluster {
   /** Adds all members and their channels; nothing runs yet. */
   abstract void layOut();
 
-  /** Starts one that does not run, and returns at once. */
+  /** Starts a stopped member without waiting. */
   abstract void launch(M member, List<String> furtherFlags);
 
   abstract HostPort metricsEndpoint(String member);
 
-  /** Undoes what faults may have left of a member, which is started afterwards. */
+  /** Clears leftover faults from a member, which is started afterwards. */
   void mend(String member, Cleanup cleanup) {}
 
-  /** Ends what was started while the cluster was closed, which nobody else would. */
+  /** Stops a member started while the cluster was closing, which would otherwise leak. */
   void abandon(String member) {
     kill(member);
   }
 
-  /** Ends all members and gives back what they had. Called once. */
+  /** Stops all members and releases their resources. Called once. */
   abstract void release(Cleanup cleanup);
 
-  /** From here on whatever ends the run takes the cluster with it. */
+  /** From here on, the cluster is shut down however the run ends. */
   final TestCluster open() {
     Runtime.getRuntime().addShutdownHook(exitHook);
     try {
@@ -111,7 +111,7 @@ abstract class ManagedCluster<M extends ManagedMember> implements TestCluster {
   public final void start() {
     refuseIfClosed();
     startAll();
-    // One that ended by itself will not get ready: no use in waiting for it.
+    // A member that exited will never become ready, so do not wait for it.
     Waits.until(readyMax, () -> isReady() || !members().stream().allMatch(this::isRunning));
     for (String member : members()) {
       if (!isRunning(member)) {
@@ -247,7 +247,7 @@ abstract class ManagedCluster<M extends ManagedMember> implements TestCluster {
 
   @Override
   public final void close() {
-    // To clean up must work for a thread that was told to end.
+    // Cleanup must work on an interrupted thread.
     boolean wasInterrupted = Thread.interrupted();
     try {
       closeAll();
@@ -263,7 +263,7 @@ abstract class ManagedCluster<M extends ManagedMember> implements TestCluster {
     try {
       Runtime.getRuntime().removeShutdownHook(exitHook);
     } catch (IllegalStateException e) {
-      // The harness itself is ending: the hook runs, and finds nothing left to do.
+      // The harness is exiting: the shutdown hook runs and finds nothing to do.
     }
   }
 
@@ -271,7 +271,7 @@ abstract class ManagedCluster<M extends ManagedMember> implements TestCluster {
     try {
       closeAll();
     } catch (TestClusterException e) {
-      // Others clean up at the same time, so that something may be gone already.
+      // A concurrent cleanup may already have removed something.
       System.err.println(e.getMessage());
     }
   }

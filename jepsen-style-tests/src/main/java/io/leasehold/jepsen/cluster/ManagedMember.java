@@ -1,8 +1,8 @@
 package io.leasehold.jepsen.cluster;
 
 /**
- * One member that a cluster starts and ends, whatever it runs in. As {@link TestCluster} has it:
- * what changes a member takes its turn, what only asks never waits.
+ * Controls one member's lifecycle on any backend. As in {@link TestCluster}, changes are serialized
+ * and queries never wait.
  */
 interface ManagedMember {
   int stop();

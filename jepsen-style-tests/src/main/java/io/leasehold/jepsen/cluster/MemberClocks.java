@@ -2,17 +2,17 @@ package io.leasehold.jepsen.cluster;
 
 import java.time.Duration;
 
-/** The clocks of one member, as the member reads them. */
+/** Manipulates the clocks that one member reads. */
 public interface MemberClocks {
-  /** Sets the wall clock so many seconds off the true time, at once; 0 sets it right. */
+  /** Offsets the wall clock from true time by the given seconds, immediately; 0 resets it. */
   void move(long seconds);
 
   /** How often the member has read a wall clock that was off. */
   long readsMoved();
 
   /**
-   * Holds the monotonic clock back by so much more, for good, as a suspension of the machine does.
-   * Only while the member is paused, or its clock would run backwards.
+   * Sets the monotonic clock further back, permanently, as a machine suspend does. Call only while
+   * the member is paused, or its clock would run backwards.
    */
   void holdBack(Duration longer);
 

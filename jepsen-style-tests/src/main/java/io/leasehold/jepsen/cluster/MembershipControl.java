@@ -6,8 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests changes of members from any running member except the affected one. Peer URLs are added
- * before anybody asks; then for any number of threads.
+ * Sends membership changes to any running member except the affected one. Add peer URLs before the
+ * first request; thread-safe afterwards.
  */
 final class MembershipControl {
   private final TestCluster cluster;

@@ -6,7 +6,7 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 
-/** The page of metrics that a member publishes. */
+/** Fetches a member's metrics page. */
 final class MetricsPage {
   private static final int MILLIS_MAX = 2000;
 

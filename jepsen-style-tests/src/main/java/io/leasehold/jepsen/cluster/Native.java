@@ -8,14 +8,14 @@ import java.nio.file.StandardCopyOption;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What must be done beside the JVM is small C, compiled on the machine of the run. */
+/** Compiles the small C helpers for fault injection on the machine of the run. */
 final class Native {
   private static final String SHIM = "faultshim";
   private static final String WIRE = "wire";
 
   private Native() {}
 
-  /** Says in one line why this cannot be done here; null when it can. */
+  /** Returns a one-line reason why this is unavailable on this machine; null if it is available. */
   static @Nullable String reasonMissing() {
     if (!System.getProperty("os.name").toLowerCase(Locale.ROOT).contains("linux")) {
       return "to move wall clocks, and to hinder syncs and packets, needs Linux";
@@ -30,14 +30,14 @@ final class Native {
     }
   }
 
-  /** Returns the library that is preloaded into members, made in a directory. */
+  /** Returns the library that is preloaded into members, built in a directory. */
   static Path shim(Path directory) {
     Path library = directory.resolve(SHIM + ".so");
     compile(SHIM, directory, "-shared", "-fPIC", "-o", library.toString());
     return library;
   }
 
-  /** Returns the program that delays packets, made in a directory. */
+  /** Returns the program that delays packets, built in a directory. */
   static Path wire(Path directory) {
     Path program = directory.resolve(WIRE);
     compile(WIRE, directory, "-o", program.toString());

@@ -16,17 +16,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network namespace for each member on one bridge, and one table of the packet filter with the
- * set of directions that are cut. Clients come from the bridge's own address, which no cut
- * concerns: the filter sits where frames pass from member to member.
+ * Connects members through one network namespace each on a bridge, and partitions them with a
+ * packet filter table of blocked directions. Clients use the bridge's own address and are
+ * unaffected: the filter sees only frames between members.
  *
- * <p>Addresses come from the range that is set aside for benchmarks, so that nothing of this can
- * reach a network of anybody's. All that is made carries the number of the run's process in its
- * name; what runs that are over left behind is removed before something new is made.
+ * <p>Addresses come from the range reserved for benchmarks, so no traffic can reach a real network.
+ * Every resource name contains the run's PID; leftovers of finished runs are removed first.
  *
- * <p>Loss is the filter's; slow links are queues of the kernel, into which the filter puts what
- * goes between members; delays are made by a program of ours, since few kernels have a queue for
- * them.
+ * <p>The filter implements packet loss, and throttles peer traffic by assigning it to kernel
+ * queues. Our own program adds delays, since few kernels have a queue for them.
  */
 final class NetnsNetwork implements Network {
   private static final int CLIENT_PORT = 2379;
@@ -37,13 +35,18 @@ final class NetnsNetwork implements Network {
   private static final int TRIES_MAX = 50;
   private static final String INNER = "eth0";
 
-  /** What the filter puts into this lane of a link passes slowly. */
+  /** The throttled traffic class, to which the filter assigns packets. */
   private static final String LANE = "1:20";
 
-  /** More than these are dropped, as by any router: a few seconds at the slowest. */
+  /**
+   * Queue limit, beyond which packets are dropped as by a router: a few seconds at the lowest rate.
+   */
   private static final String LANE_PACKETS = "100";
 
-  /** Short, since an interface's name has at most 15 characters: the process, and which cluster. */
+  /**
+   * Identifies the process and the cluster. Short, since interface names have at most 15
+   * characters.
+   */
   private static final Pattern TAG = Pattern.compile("\\blj(\\d+)[a-z]");
 
   private static final AtomicInteger MADE = new AtomicInteger();
@@ -66,7 +69,7 @@ final class NetnsNetwork implements Network {
     this.prefix = prefix;
   }
 
-  /** Says in one line why this cannot be done here; null when it can. */
+  /** Returns a one-line reason why this is unavailable on this machine; null if it is available. */
   static @Nullable String reasonMissing() {
     if (!System.getProperty("os.name").toLowerCase(Locale.ROOT).contains("linux")) {
       return "network namespaces need Linux";
@@ -149,7 +152,7 @@ final class NetnsNetwork implements Network {
     letThroughDocker();
   }
 
-  /** Docker has bridged frames pass its own filter, which drops what it does not know. */
+  /** Docker passes bridged frames through its own filter, which drops unknown traffic. */
   private void letThroughDocker() {
     if (HostPrograms.works("iptables", "-n", "-L", "DOCKER-USER")) {
       HostPrograms.run("iptables", "-I", "DOCKER-USER", "-i", tag, "-o", tag, "-j", "ACCEPT");
@@ -183,7 +186,7 @@ final class NetnsNetwork implements Network {
 
   @Override
   public List<String> commandPrefix(int member) {
-    // Becomes the program it is given: the process has the number of the member.
+    // Execs the given program, so the PID is the member's.
     return List.of("ip", "netns", "exec", namespace(member));
   }
 
@@ -203,7 +206,7 @@ final class NetnsNetwork implements Network {
               .collect(Collectors.joining(", "));
       script += "add element bridge " + tag + " cut { " + elements + " }\n";
     }
-    // One script is one transaction: no moment has half of it.
+    // A script is applied atomically.
     filter(script);
   }
 
@@ -237,7 +240,7 @@ final class NetnsNetwork implements Network {
     filter(script);
     for (int i = 0; i < wires.size(); i++) {
       boolean isMeant = members.contains("n" + (i + 1));
-      // What goes from one to another of them passes two wires.
+      // Traffic between two of these members passes two relays.
       int share = members.size() == size ? 2 : 1;
       wires
           .get(i)
@@ -247,7 +250,7 @@ final class NetnsNetwork implements Network {
     }
   }
 
-  /** What goes between these members and others, both ways, as the filter writes it. */
+  /** Matches traffic between these members and the rest, both ways, in the filter's syntax. */
   private String pairsWith(Set<String> members) {
     List<String> pairs = new ArrayList<>();
     for (int from = 0; from < places; from++) {
@@ -261,7 +264,10 @@ final class NetnsNetwork implements Network {
     return String.join(", ", pairs);
   }
 
-  /** Gives each link a lane of this width for what the filter assigns to it; the rest goes by. */
+  /**
+   * Gives each link a traffic class of this bandwidth for the packets that the filter assigns;
+   * other packets bypass it.
+   */
   private void shape(int kilobitsPerSecond) {
     String rate = kilobitsPerSecond + "kbit";
     for (int i = 0; i < places; i++) {
@@ -356,7 +362,7 @@ final class NetnsNetwork implements Network {
     }
   }
 
-  /** Removes all that carries a tag, as far as it is there. */
+  /** Removes any existing resources with this tag. */
   private static void remove(String tag) {
     Cleanup cleanup = new Cleanup();
     for (String line : HostPrograms.run("ip", "netns", "list").lines().toList()) {
@@ -368,7 +374,7 @@ final class NetnsNetwork implements Network {
     for (String line : HostPrograms.run("ip", "-o", "link", "show").lines().toList()) {
       Matcher name = Pattern.compile("\\b(" + tag + "v\\d+)\\b").matcher(line);
       if (name.find()) {
-        // Goes by itself with its namespace, some time later.
+        // Is removed with its namespace, but only after a delay.
         HostPrograms.attempt("", "ip", "link", "delete", name.group(1));
       }
     }

@@ -3,12 +3,12 @@ package io.leasehold.jepsen.cluster;
 import java.util.List;
 import java.util.Set;
 
-/** Where members listen, and what lies between them. */
+/** Assigns addresses to members and controls the links between them. */
 interface Network extends AutoCloseable {
   /** Returns the addresses of a member, counted from 0. */
   Places places(int member);
 
-  /** Returns what stands before a member's command so that it runs in its place. */
+  /** Returns the command prefix that runs a member in its network. */
   List<String> commandPrefix(int member);
 
   boolean canCut();
@@ -25,8 +25,8 @@ interface Network extends AutoCloseable {
   boolean canDelay();
 
   /**
-   * Makes all that goes between these members and others pass as the link says, and what goes
-   * between others as it should.
+   * Applies the link quality to traffic between these members and the rest; other traffic flows
+   * normally.
    */
   void degrade(Set<String> members, LinkQuality link);
 

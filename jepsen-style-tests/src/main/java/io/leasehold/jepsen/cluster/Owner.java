@@ -10,9 +10,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The run that something belongs to. Members carry it in their environment, so that a run whose
- * forerunner was killed before it could clean up finds what is left of it, and never touches what
- * belongs to a run that still goes on.
+ * Identifies the run that owns a resource. Members carry the tag in their environment, so a run can
+ * find the leftovers of a killed run without touching an active one.
  */
 final class Owner {
   static final String VARIABLE = "JEPSEN_OWNER";
@@ -68,7 +67,7 @@ final class Owner {
     return Optional.empty();
   }
 
-  /** Tells whether the run of a mark is over. */
+  /** Returns whether the run with this tag has finished. */
   static boolean isOver(String mark) {
     int at = mark.indexOf('@');
     return at > 0

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The link of one member to the bridge, as a process that carries its packets and can delay them.
- * Both ends of the link go with the process.
+ * Relays packets between one member and the bridge in a process that can delay them. Both ends of
+ * the link disappear with the process.
  */
 final class PacketRelay implements AutoCloseable {
   private static final Duration START_MAX = Duration.ofSeconds(10);
@@ -24,9 +24,9 @@ final class PacketRelay implements AutoCloseable {
   }
 
   /**
-   * Lays a wire and waits until both its ends are there.
+   * Starts a relay and waits until both its interfaces exist.
    *
-   * @param home directory for its page and log
+   * @param home directory for its control page and log
    * @param harness whose packets are never delayed
    */
   static PacketRelay between(

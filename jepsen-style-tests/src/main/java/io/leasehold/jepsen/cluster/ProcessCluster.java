@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Members as processes of this machine, on whatever network lies between them. */
+/** Runs members as local processes on a given network. */
 final class ProcessCluster extends ManagedCluster<ProcessMember> {
   private static final Duration READY_MAX = Duration.ofSeconds(60);
 
@@ -32,9 +32,9 @@ final class ProcessCluster extends ManagedCluster<ProcessMember> {
   }
 
   /**
-   * Makes a cluster of which nothing runs yet.
+   * Creates a cluster without starting it.
    *
-   * @param network makes what lies between members, when all is gone that earlier runs left
+   * @param network creates the network, after leftovers of earlier runs are removed
    */
   static TestCluster open(ClusterPlan plan, Supplier<Network> network) {
     Owner.sweepProcesses();
@@ -99,7 +99,7 @@ final class ProcessCluster extends ManagedCluster<ProcessMember> {
     }
   }
 
-  /** As the kernel names it, whether it exists yet or not. */
+  /** The path as the kernel resolves it, whether or not it exists yet. */
   private Path realDataDirectory(String member) {
     Path home = plan.home();
     try {

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member's process and files. Safe for use by several threads: what changes the process takes
- * its turn, and may take long; what only asks never waits.
+ * Controls one member's process and files. Thread-safe: changes are serialized and may be slow;
+ * queries never wait.
  */
 final class ProcessMember implements ManagedMember {
   private static final Duration EXIT_MAX = Duration.ofSeconds(25);
@@ -29,7 +29,7 @@ final class ProcessMember implements ManagedMember {
   private volatile @Nullable Process process;
   private volatile boolean wasPaused;
 
-  /** The process that was told to end; none other may. */
+  /** The process that was asked to exit; any other exit is unexpected. */
   private volatile long endingPid = -1;
 
   private volatile TestCluster.UnexpectedEnd listener = (member, exitCode) -> {};
@@ -52,7 +52,7 @@ final class ProcessMember implements ManagedMember {
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     Map<String, String> variables = builder.environment();
-    // What whoever runs the harness has set for other clusters is none of these members' business.
+    // Members must not inherit the user's settings for other clusters.
     variables.keySet().removeIf(key -> key.startsWith("LEASEHOLD_") || key.startsWith("ETCD_"));
     variables.putAll(ENVIRONMENT);
     variables.putAll(environment);
@@ -120,7 +120,7 @@ final class ProcessMember implements ManagedMember {
   }
 
   private static boolean awaitExit(Process process) {
-    // To be stopped at the end must work for a thread that was told to end.
+    // The final stop must work on an interrupted thread.
     boolean wasInterrupted = Thread.interrupted();
     long deadlineNanos = System.nanoTime() + EXIT_MAX.toNanos();
     try {

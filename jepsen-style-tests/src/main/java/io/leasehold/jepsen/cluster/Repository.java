@@ -4,13 +4,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Where the sources, and what was built of them, lie. */
+/** Locates the repository's sources and build output. */
 public final class Repository {
   private static final String MARK = "scripts/jdk.sh";
 
   private Repository() {}
 
-  /** Returns the root: as told by the property {@code leasehold.root}, else found from here up. */
+  /**
+   * Returns the root from the property {@code leasehold.root}, or else by searching parent
+   * directories.
+   */
   public static Path root() {
     String told = System.getProperty("leasehold.root");
     if (told != null) {

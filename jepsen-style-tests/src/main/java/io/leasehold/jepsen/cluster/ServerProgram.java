@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A program that serves etcd's interface: ours, or etcd, which shows that checkers can fail. */
+/** Selects the server under test: Leasehold, or etcd, which shows that checkers can fail. */
 public enum ServerProgram {
   LEASEHOLD {
     @Override
@@ -56,10 +56,10 @@ public enum ServerProgram {
 
   private static final long TRAINING_SECONDS_MAX = 180;
 
-  /** Variable of the environment with options of members' JVMs, blanks between them. */
+  /** Environment variable with space-separated JVM options for members. */
   private static final String FURTHER_OPTIONS = "JEPSEN_MEMBER_OPTIONS";
 
-  /** Says in one line why this cannot run here; null when it can. */
+  /** Returns a one-line reason why this is unavailable on this machine; null if it is available. */
   public abstract @Nullable String reasonMissing();
 
   /** Returns the command of a member, to which its flags are added. */
@@ -74,13 +74,13 @@ public enum ServerProgram {
     return Repository.root().resolve("lease-server/target/dist");
   }
 
-  /** What somebody wants to try out, or to make a member say. */
+  /** The user's JVM options for experiments or diagnostics. */
   private static List<String> furtherOptions() {
     String options = System.getenv().getOrDefault(FURTHER_OPTIONS, "").strip();
     return options.isEmpty() ? List.of() : List.of(options.split("\\s+", -1));
   }
 
-  /** A JVM takes what an archive has from there, whatever comes first on its class path. */
+  /** The JVM prefers archived classes, regardless of class path order. */
   static List<String> withoutArchives(List<String> options) {
     return options.stream()
         .filter(
@@ -88,7 +88,9 @@ public enum ServerProgram {
         .toList();
   }
 
-  /** How a JDK runs a member; the class path comes last. The first time it may take seconds. */
+  /**
+   * Returns a member's JVM arguments, with the class path last. The first call may take seconds.
+   */
   private static List<String> memberArguments(Path javaHome) {
     Path script = Repository.root().resolve("scripts/member-jvm");
     return HostPrograms.run(TRAINING_SECONDS_MAX, "sh", script.toString(), javaHome.toString())

@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** What is preloaded into one member. Outlives the member's processes. */
+/**
+ * Controls the fault injection library preloaded into one member. Outlives the member's processes.
+ */
 final class Shim implements MemberClocks, Syncs, AutoCloseable {
   /** EIO, on every system that this runs on. */
   private static final int DEVICE_ERROR = 5;

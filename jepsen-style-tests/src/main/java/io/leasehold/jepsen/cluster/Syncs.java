@@ -2,12 +2,12 @@ package io.leasehold.jepsen.cluster;
 
 import java.time.Duration;
 
-/** What one member hands to its disk to be kept. */
+/** Injects delays and errors into one member's disk syncs. */
 public interface Syncs {
-  /** Has every sync of the member's data take longer by so much. */
+  /** Delays every sync of the member's data by the given time. */
   void delay(Duration length);
 
-  /** Has every sync of the member's data fail with an error of the device. */
+  /** Fails every sync of the member's data with an I/O error. */
   void refuse();
 
   /** Lets all go on as it should. */

@@ -12,19 +12,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is put between members and their machine.
+ * Selects the fault injection hooks between members and the operating system.
  *
- * @param shim their clocks can be moved and held back, and their syncs delayed and refused
- * @param wires packets between them can be delayed; needs network namespaces
- * @param monotonicBases their monotonic clocks begin far apart
- * @param clockRates how fast their clocks run, one member after the other and then from the first
- *     again; empty for true clocks
+ * @param shim whether clocks can be offset and set back, and syncs delayed and failed
+ * @param wires whether peer packets can be delayed; needs network namespaces
+ * @param monotonicBases whether monotonic clocks start far apart
+ * @param clockRates clock rates, assigned to members round-robin; empty for true clocks
  */
 public record Tampering(
     boolean shim, boolean wires, boolean monotonicBases, List<Double> clockRates) {
   public static final Tampering NONE = new Tampering(false, false, false, List.of());
 
-  /** Far more than any machine has been up, and no multiple of anything. */
+  /** Far more than any machine's uptime, and not a round number. */
   private static final long BASE_SECONDS = 1_234_567;
 
   private static final Path LIBRARIES = Path.of("/usr/lib");
@@ -37,7 +36,7 @@ public record Tampering(
     clockRates = List.copyOf(clockRates);
   }
 
-  /** Says in one line why this cannot be done here; null when it can. */
+  /** Returns a one-line reason why this is unavailable on this machine; null if it is available. */
   public @Nullable String reasonMissing() {
     String reason = shim || wires ? Native.reasonMissing() : null;
     if (reason == null && wires) {
@@ -55,9 +54,9 @@ public record Tampering(
     return reason;
   }
 
-  /** Says why monotonic clocks cannot begin elsewhere on this machine; null when they can. */
+  /** Returns why monotonic clocks cannot be offset on this machine; null if they can. */
   public static @Nullable String reasonNoBases() {
-    // Older kernels give the new clock to children alone, whose numbers we would not know.
+    // Older kernels apply the new clock only to child processes, whose PIDs we would not know.
     String differs =
         "[ \"$(unshare --time --monotonic 1000 readlink /proc/self/ns/time)\" !="
             + " \"$(readlink /proc/self/ns/time)\" ]"
@@ -67,7 +66,7 @@ public record Tampering(
         : "monotonic clocks of their own for members need root and time namespaces";
   }
 
-  /** Returns what stands before the command of a member, counted from 0. */
+  /** Returns the command prefix for a member, indexed from 0. */
   List<String> commandPrefix(int member, @Nullable Shim of) {
     List<String> prefix = new ArrayList<>();
     if (monotonicBases) {
@@ -88,7 +87,7 @@ public record Tampering(
       variables.addAll(of.variables());
     }
     if (!libraries.isEmpty()) {
-      // By a program of its own, so that what stands before it runs by true clocks.
+      // Set by a separate program, so that earlier commands in the prefix use true clocks.
       prefix.add("env");
       prefix.add("LD_PRELOAD=" + String.join(":", libraries));
       prefix.addAll(variables);
@@ -96,12 +95,12 @@ public record Tampering(
     return prefix;
   }
 
-  /** The largest part by which a member's clock is faster or slower than it should be. */
+  /** The maximum relative drift of a member's clock. */
   public double rho() {
     return clockRates.stream().mapToDouble(rate -> Math.abs(rate - 1)).max().orElse(0);
   }
 
-  /** Removes what the library of rates leaves in shared memory when its process is killed. */
+  /** Removes what the clock rate library leaves in shared memory when its process is killed. */
   static void sweep() {
     if (!Files.isDirectory(SHARED_MEMORY)) {
       return;

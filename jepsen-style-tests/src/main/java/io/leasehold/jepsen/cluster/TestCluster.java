@@ -11,15 +11,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of real members and what can be done to it. Members are known by their names, {@code
- * n1} and so on, for as long as the cluster lives.
+ * Controls a cluster of real members and injects faults into it. Members keep their names, {@code
+ * n1} and so on, for the cluster's lifetime.
  *
- * <p>Safe for use by several threads: clients ask while a nemesis breaks. What changes one member
- * excludes what else changes that member. Closing stops everything that was started, whatever state
- * it is in, and is safe to repeat.
+ * <p>Thread-safe: clients query while a nemesis injects faults. Changes to one member are mutually
+ * exclusive. Closing stops everything that was started, in any state, and is idempotent.
  *
- * <p>Whatever cannot be done throws {@link TestClusterException}; whatever the capabilities rule
- * out throws {@link UnsupportedOperationException}.
+ * <p>Failures throw {@link TestClusterException}; operations outside the capabilities throw {@link
+ * UnsupportedOperationException}.
  */
 public interface TestCluster extends AutoCloseable {
   /** Returns the names of all members, running or not, in order. */
@@ -27,10 +26,10 @@ public interface TestCluster extends AutoCloseable {
 
   Set<Capability> capabilities();
 
-  /** Returns where clients reach a member, whatever is cut between members. */
+  /** Returns a member's client endpoint, regardless of partitions between members. */
   HostPort clientEndpoint(String member);
 
-  /** Returns what clients speak with members; null for plain text. */
+  /** Returns the clients' TLS configuration; null for plain text. */
   default @Nullable SslContext tlsOfClients() {
     return null;
   }
@@ -41,7 +40,7 @@ public interface TestCluster extends AutoCloseable {
   /** Starts a member with further flags and returns at once; no effect when it runs. */
   void start(String member, String... furtherFlags);
 
-  /** Stops a member in good order and returns its exit code; kills it when it takes too long. */
+  /** Stops a member gracefully and returns its exit code; kills it when it takes too long. */
   int stop(String member);
 
   /** As a crash would: no signal handler, no flush. No effect when it does not run. */
@@ -50,7 +49,7 @@ public interface TestCluster extends AutoCloseable {
   /** Freezes a member. No effect when it does not run. */
   void pause(String member);
 
-  /** Lets a frozen member go on. No effect on one that is not frozen. */
+  /** Resumes a paused member. No effect if it is not paused. */
   void resume(String member);
 
   /** A frozen member runs. */
@@ -59,27 +58,29 @@ public interface TestCluster extends AutoCloseable {
   /** Tells whether the system holds the member's process. */
   boolean isPaused(String member);
 
-  /** Asks a member what it is and whom it follows. Throws gRPC's exception when it does not say. */
+  /** Requests a member's status and leader. Throws gRPC's exception if the call fails. */
   StatusResponse status(String member);
 
   /**
-   * Asks a member for the hash of what it applied. Only members of one kind of program, and at one
-   * index, can be compared. Throws gRPC's exception when it does not say.
+   * Requests the hash of a member's applied state. Hashes are comparable only for the same server
+   * program and index. Throws gRPC's exception if the call fails.
    */
   long hash(String member);
 
   /** Returns the member that says it leads, in the latest term when several do. */
   Optional<String> leader();
 
-  /** Asks the leader to hand over to another member; returns whether it says that it did. */
+  /**
+   * Requests a leadership transfer to another member; returns whether the leader reports success.
+   */
   boolean moveLeader(String leader, String target);
 
   /** Waits until all running members follow one leader that is running; throws when they do not. */
   void awaitReady(Duration max);
 
   /**
-   * Has somebody told of every member whose process ends though it was not told to, on a thread of
-   * the system; not of those that ended before.
+   * Registers a listener for unexpected member exits, called on a system thread. Earlier exits are
+   * not reported.
    */
   void onUnexpectedEnd(UnexpectedEnd listener);
 
@@ -87,23 +88,23 @@ public interface TestCluster extends AutoCloseable {
   boolean isReady();
 
   /**
-   * Returns the names of further members. They run only while they belong to the cluster, and no
+   * Returns the names of spare members. They run only while they belong to the cluster, and no
    * client knows of them.
    */
   List<String> spares();
 
   /**
-   * Has the cluster add a member or a spare, which votes once it was started and has caught up. No
-   * effect if it belongs to the cluster. Throws gRPC's exception when that is refused.
+   * Adds a member or a spare, which votes once it was started and has caught up. No effect if it
+   * belongs to the cluster. Throws gRPC's exception when that is refused.
    */
   void add(String member);
 
-  /** Has the cluster remove a member or a spare, as above. */
+  /** Removes a member or a spare, as above. */
   void remove(String member);
 
   /**
-   * Has the cluster replace a member by another, once that was started and has caught up. Returns
-   * whether that is done.
+   * Replaces a member once its replacement has started and caught up. Returns whether that is
+   * complete.
    */
   boolean replace(String former, String successor);
 
@@ -112,10 +113,10 @@ public interface TestCluster extends AutoCloseable {
 
   Path dataDirectory(String member);
 
-  /** Deletes all that a member that does not run has on disk. */
+  /** Deletes a stopped member's data. */
   void wipe(String member);
 
-  /** Moves what a member that does not run has on disk out of its way, and returns where to. */
+  /** Moves a stopped member's data aside and returns the new location. */
   Path setAside(String member);
 
   Path log(String member);
@@ -123,18 +124,18 @@ public interface TestCluster extends AutoCloseable {
   /** Returns the page of metrics that a member publishes. */
   String metrics(String member) throws IOException;
 
-  /** Cuts exactly these directions from now on, and no others, in one step. */
+  /** Blocks exactly these directions and no others, atomically. */
   void cut(Set<DirectedPair> pairs);
 
   /** Lets everything through again, as it should. */
   void heal();
 
-  /** Returns how many packets between members the cuts have held up so far. */
+  /** Returns how many peer packets partitions have blocked so far. */
   long packetsCut();
 
   /**
-   * Makes all that goes between these members and others pass as the link says, until the next call
-   * or until healed. Clients are not concerned.
+   * Applies the link quality to traffic between these members and the rest, until the next call or
+   * until healed. Clients are unaffected.
    */
   void degrade(Set<String> members, LinkQuality link);
 
@@ -149,15 +150,14 @@ public interface TestCluster extends AutoCloseable {
   Disk disk(String member);
 
   /**
-   * Undoes whatever faults may have left: hindered links, clocks and syncs, frozen members, members
-   * that do not run.
+   * Undoes all remaining faults: impaired links, clocks and syncs, and paused or stopped members.
    */
   void restore();
 
   @Override
   void close();
 
-  /** Told of members that end by themselves. */
+  /** Listens for unexpected member exits. */
   interface UnexpectedEnd {
     void ended(String member, int exitCode);
   }

@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.cluster;
 
-/** The cluster could not be brought to do what was asked: the machine's fault, or the members'. */
+/** Signals that a cluster operation failed because of the machine or the members. */
 public final class TestClusterException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

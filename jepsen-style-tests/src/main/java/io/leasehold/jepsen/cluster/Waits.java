@@ -30,7 +30,7 @@ public final class Waits {
     return false;
   }
 
-  /** Waits, at most so long, for a condition that must come to hold. */
+  /** Waits up to a timeout for a condition that must become true. */
   public static void await(String what, Duration max, Callable<Boolean> condition) {
     if (!until(max, condition)) {
       throw new TestClusterException("not within " + max.toMillis() + " ms: " + what);

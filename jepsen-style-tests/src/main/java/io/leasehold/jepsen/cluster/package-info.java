@@ -1,7 +1,7 @@
 /**
- * Clusters to break: real members, what can be done to them from outside, and what they say of
- * themselves. Entry class: {@link io.leasehold.jepsen.cluster.TestCluster}; {@link
- * io.leasehold.jepsen.cluster.Backend} opens one.
+ * Runs clusters of real members, injects faults from outside, and reads their status. Entry class:
+ * {@link io.leasehold.jepsen.cluster.TestCluster}; {@link io.leasehold.jepsen.cluster.Backend}
+ * opens one.
  */
 @NullMarked
 package io.leasehold.jepsen.cluster;

@@ -4,14 +4,14 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a client was told by an operation that was executed. */
+/** Represents the response to an executed operation. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")
 public sealed interface Answer {
 
   /** A new lease, and the TTL that it has. */
   record Granted(long leaseId, long ttlSeconds) implements Answer {}
 
-  /** What is left of the lease; 0 says that it is gone. */
+  /** The lease's remaining TTL; 0 means that it is gone. */
   record Renewed(long ttlSeconds) implements Answer {
     public boolean isAlive() {
       return ttlSeconds > 0;
@@ -22,7 +22,7 @@ public sealed interface Answer {
   record Revoked() implements Answer {}
 
   /**
-   * How long the lease lives if nobody renews it.
+   * How long the lease lives without renewal.
    *
    * @param remainingSeconds -1 together with a TTL of 0 says that the lease is gone
    * @param keys empty unless they were asked for
@@ -36,7 +36,10 @@ public sealed interface Answer {
       return remainingSeconds > 0;
     }
 
-    /** What is due but not ended yet, some servers show with a negative rest. It is not gone. */
+    /**
+     * Some servers report a negative remaining time for an overdue lease that has not ended yet. It
+     * is not gone.
+     */
     public boolean isGone() {
       return remainingSeconds < 0 && ttlSeconds == 0;
     }
@@ -88,11 +91,10 @@ public sealed interface Answer {
    * The lock is held.
    *
    * @param token the fencing token: the create revision of the lock's key
-   * @param heldRevision a revision at which the client was told that it holds the lock; 0 if
-   *     unknown
+   * @param heldRevision a revision at which the client was confirmed to hold the lock; 0 if unknown
    */
   record Acquired(String lockKey, long token, long heldRevision) implements Answer {}
 
-  /** The lock was given back. */
+  /** The lock was released. */
   record Released() implements Answer {}
 }

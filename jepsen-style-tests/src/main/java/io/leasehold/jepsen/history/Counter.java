@@ -1,7 +1,7 @@
 package io.leasehold.jepsen.history;
 
-/** How often something happened inside a member or the harness, as counted at the end. */
+/** Records the final value of a member's or the harness's counter. */
 public record Counter(String name, String node, long value) implements Entry {
-  /** How long the members took from the start of their processes until they served, at first. */
+  /** Time from process start until the members served, at the initial start. */
   public static final String START_MILLIS = "start milliseconds";
 }

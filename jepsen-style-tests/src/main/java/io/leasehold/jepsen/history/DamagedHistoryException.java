@@ -3,7 +3,7 @@ package io.leasehold.jepsen.history;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
 
-/** A line of a history cannot be read, so that nothing can be said about the run. */
+/** Signals an unreadable history line, which makes the run impossible to check. */
 public final class DamagedHistoryException extends IOException {
   private static final long serialVersionUID = 1L;
 

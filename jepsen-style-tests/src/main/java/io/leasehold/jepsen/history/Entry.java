@@ -2,7 +2,7 @@ package io.leasehold.jepsen.history;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 
-/** One line of a history. */
+/** Represents one line of a history. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")
 public sealed interface Entry
     permits Op,

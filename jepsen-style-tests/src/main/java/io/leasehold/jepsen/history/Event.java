@@ -3,10 +3,10 @@ package io.leasehold.jepsen.history;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of one key, as a watcher is told of it.
+ * Records a watch event for one key.
  *
- * @param now what was put; of a key that was deleted only its name and the revision
- * @param before what it was, if the watcher asked and there was something
+ * @param now the new key-value; for a deletion only the key and revision
+ * @param before the previous key-value, if requested and present
  */
 public record Event(Type type, RecordedKeyValue now, @Nullable RecordedKeyValue before) {
   /** What happened to the key. */

@@ -1,7 +1,7 @@
 package io.leasehold.jepsen.history;
 
 /**
- * A fault that really happened, from its start until it was healed.
+ * Records a fault that took effect, from its start until it was healed.
  *
  * @param kind as the nemesis calls it
  * @param target the members it hit

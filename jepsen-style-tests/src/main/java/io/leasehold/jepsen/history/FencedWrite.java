@@ -1,7 +1,7 @@
 package io.leasehold.jepsen.history;
 
 /**
- * What a store outside of the cluster did with a write that carried a fencing token.
+ * Records how an external store handled a write that carried a fencing token.
  *
  * @param sequence the store's own count of the writes it was offered
  */

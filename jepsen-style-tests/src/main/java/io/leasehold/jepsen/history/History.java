@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-/** What one run recorded. Operations are sorted by the time at which they were sent. */
+/**
+ * Holds everything that one run recorded. Operations are sorted by the time at which they were
+ * sent.
+ */
 public final class History {
   private final List<Entry> entries;
   private final List<Op> ops;
@@ -52,7 +55,7 @@ public final class History {
     return faults;
   }
 
-  /** Sorted by time; one canary notes them, so that they do not overlap. */
+  /** Sorted by time. A single stall detector records them, so they do not overlap. */
   public List<Stall> stalls() {
     return stalls;
   }
@@ -67,7 +70,7 @@ public final class History {
     return endNanos;
   }
 
-  /** When this part of the run began, if it did. */
+  /** When this phase of the run began, if it did. */
   public OptionalLong begin(String phase) {
     return all(Phase.class).stream()
         .filter(begun -> begun.name().equals(phase))
@@ -75,7 +78,7 @@ public final class History {
         .min();
   }
 
-  /** How long the members took to start when nothing was broken; 0 if nobody noted it. */
+  /** How long the members took to start without faults; 0 if not recorded. */
   public long startNanos() {
     return all(Counter.class).stream()
         .filter(counter -> counter.name().equals(Counter.START_MILLIS))
@@ -110,7 +113,7 @@ public final class History {
     return low;
   }
 
-  /** When all that a line tells had come to pass; 0 if it does not say. */
+  /** The latest time that an entry covers; 0 if it has none. */
   public static long lastNanos(Entry entry) {
     if (entry instanceof Op op) {
       return op.returnedNanos();

@@ -19,7 +19,7 @@ public final class HistoryReader {
   private HistoryReader() {}
 
   /**
-   * A last line that was not written to its end is left out: the run was killed.
+   * Skips a truncated last line: the run was killed.
    *
    * @throws DamagedHistoryException if any other line cannot be read
    */

@@ -9,7 +9,7 @@ import java.nio.file.StandardOpenOption;
 
 /**
  * Appends lines to a history. Each line is handed to the operating system before the call returns,
- * so that a killed run loses at most the line that it was writing. For any number of threads.
+ * so that a killed run loses at most the line that it was writing. Thread-safe.
  */
 public final class HistoryWriter implements AutoCloseable {
   private final OutputStream file;
@@ -29,7 +29,7 @@ public final class HistoryWriter implements AutoCloseable {
   /**
    * Writes a line.
    *
-   * @throws IOException if it could not be written; the history is then of no use any more
+   * @throws IOException if it could not be written; the history is then unusable
    */
   public void append(Entry entry) throws IOException {
     byte[] line = (Json.write(entry) + "\n").getBytes(StandardCharsets.UTF_8);

@@ -65,7 +65,7 @@ public final class Json {
     return value;
   }
 
-  /** Tells Jackson what a record's own declaration says. */
+  /** Derives Jackson's configuration from a record's declaration. */
   private static final class Records extends JacksonAnnotationIntrospector {
     private static final long serialVersionUID = 1L;
 

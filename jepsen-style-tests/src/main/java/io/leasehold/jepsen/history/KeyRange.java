@@ -1,8 +1,8 @@
 package io.leasehold.jepsen.history;
 
 /**
- * The keys from one on, up to but without an end, as etcd counts them. Keys are printable ASCII, so
- * that they sort as their bytes do.
+ * Represents a half-open key range, as in etcd. Keys are printable ASCII, so that they sort as
+ * their bytes do.
  *
  * @param end empty for the one key alone; {@link #NO_END} for all that follow
  */

@@ -1,12 +1,12 @@
 package io.leasehold.jepsen.history;
 
 /**
- * What one member said about itself. The numbers belong together: the digest is of the state at the
- * applied index.
+ * Records the status that one member reported. The values are consistent: the digest covers the
+ * state at the applied index.
  *
- * @param leader whether it took itself for the leader of the term
- * @param leases how many it has; -1 if it did not say
- * @param digest empty if it did not say
+ * @param leader whether it considered itself leader of the term
+ * @param leases lease count; -1 if not reported
+ * @param digest empty if not reported
  */
 public record MemberState(
     String node,

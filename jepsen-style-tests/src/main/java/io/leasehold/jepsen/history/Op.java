@@ -3,15 +3,15 @@ package io.leasehold.jepsen.history;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One finished operation: what was asked, when, and what came of it.
+ * Records one completed operation: its request, timing and outcome.
  *
  * @param process the client; one whose operation ended as {@link Result#INFO} never uses its number
  *     again
  * @param node the member that was asked
- * @param answer there exactly if the result is {@link Result#OK}
- * @param revision of the answer's header, 0 without one
+ * @param answer present exactly if the result is {@link Result#OK}
+ * @param revision of the response header, 0 without one
  * @param term the header's Raft term, 0 without one
- * @param error the status and text of what was refused or broke, else empty
+ * @param error the status and text of a rejection or failure, else empty
  */
 public record Op(
     long process,
@@ -72,7 +72,7 @@ public record Op(
     return result != Result.FAIL;
   }
 
-  /** Whether the cluster refused it because the lease is not there. */
+  /** Whether the cluster rejected it because the lease was not found. */
   public boolean refusedForWantOfItsLease() {
     return result == Result.FAIL && error.contains(LEASE_NOT_FOUND);
   }

@@ -1,7 +1,7 @@
 package io.leasehold.jepsen.history;
 
 /**
- * A key as the cluster shows it.
+ * Records a key-value as the cluster returned it.
  *
  * @param leaseId the lease it is attached to, 0 for none
  */

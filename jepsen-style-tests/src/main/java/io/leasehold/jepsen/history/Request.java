@@ -3,14 +3,14 @@ package io.leasehold.jepsen.history;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.List;
 
-/** What a client asked for. */
+/** Represents a client request in the history. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")
 public sealed interface Request {
 
   /** A part of a transaction, or a request of its own. */
   sealed interface OnKeys extends Request {}
 
-  /** What asks about one lease that is known by its ID. */
+  /** A request about one lease, identified by its ID. */
   sealed interface OnLease extends Request {
     long leaseId();
   }
@@ -29,10 +29,10 @@ public sealed interface Request {
   record TimeToLive(long leaseId, boolean keys) implements OnLease {}
 
   /**
-   * All leases.
+   * Lists all leases.
    *
-   * @param linearizable whether this server answers with no less than what was acknowledged before;
-   *     etcd does not
+   * @param linearizable whether this server's response reflects everything acknowledged before;
+   *     etcd's does not
    */
   record ListLeases(boolean linearizable) implements Request {}
 
@@ -81,7 +81,7 @@ public sealed interface Request {
     MOD_DESCENDING
   }
 
-  /** All guards hold: the one branch; else the other. */
+  /** Runs one branch if all guards hold, otherwise the other. */
   record Txn(List<Guard> guards, List<OnKeys> then, List<OnKeys> otherwise) implements OnKeys {
     public Txn {
       guards = List.copyOf(guards);
@@ -95,11 +95,10 @@ public sealed interface Request {
   }
 
   /**
-   * A comparison with what a key is; one that is not there counts as 0, and its value compares to
-   * nothing.
+   * A comparison on a key. A missing key counts as 0, and comparisons of its value fail.
    *
-   * @param number what is compared with, unless it is the value
-   * @param value what the value is compared with
+   * @param number the operand, unless the value is compared
+   * @param value the operand of a value comparison
    */
   record Guard(String key, Target target, Relation relation, long number, String value) {
     public static Guard created(String key, Relation relation, long revision) {
@@ -135,9 +134,9 @@ public sealed interface Request {
   /** Forgets the history of keys before a revision. */
   record Compact(long revision) implements Request {}
 
-  /** Waits for a lock and takes it; the key hangs on the lease. */
+  /** Waits for a lock and acquires it; the key is attached to the lease. */
   record Acquire(String lock, long leaseId) implements OnLease {}
 
-  /** Gives a lock back: deletes its key. */
+  /** Releases a lock by deleting its key. */
   record Release(String lock, String lockKey, long token) implements Request {}
 }

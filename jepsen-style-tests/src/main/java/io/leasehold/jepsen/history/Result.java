@@ -1,11 +1,11 @@
 package io.leasehold.jepsen.history;
 
-/** What the client knows about its operation afterwards. */
+/** Classifies an operation's outcome as the client knows it. */
 public enum Result {
-  /** It was executed, and the answer is at hand. */
+  /** It was executed, and the response was received. */
   OK,
   /** It was certainly not executed. */
   FAIL,
-  /** Nobody knows: it may have been executed, may never be, or may be later. */
+  /** Unknown: it may have been executed, may never be, or may be later. */
   INFO
 }

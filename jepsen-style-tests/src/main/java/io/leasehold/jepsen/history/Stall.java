@@ -1,6 +1,8 @@
 package io.leasehold.jepsen.history;
 
-/** A time in which the harness itself did not run, as its canary noticed. */
+/**
+ * Records an interval in which the harness itself was stalled, as its stall detector measured it.
+ */
 public record Stall(long fromNanos, long toNanos) implements Entry {
   public Stall {
     if (toNanos < fromNanos) {

@@ -3,10 +3,10 @@ package io.leasehold.jepsen.history;
 import java.util.List;
 
 /**
- * One answer of a watch, put together again if it came in fragments.
+ * Records one watch response, reassembled if fragmented.
  *
- * @param revision of its header
- * @param events none: a progress notification, which says that all up to the revision was told
+ * @param revision the header revision
+ * @param events empty for a progress notification, which confirms delivery up to the revision
  */
 public record WatchAnswer(long stream, long revision, List<Event> events, long atNanos)
     implements Entry {

@@ -1,10 +1,10 @@
 package io.leasehold.jepsen.history;
 
 /**
- * A watch ended.
+ * Records the end of a watch.
  *
- * @param compactRevision if the server cancelled it because that history is gone, else 0
- * @param reason what the server or the connection said; empty if the client wanted no more
+ * @param compactRevision set if the server cancelled it because of compaction, else 0
+ * @param reason the server's or connection's message; empty if the client cancelled
  */
 public record WatchClosed(long stream, long compactRevision, String reason, long atNanos)
     implements Entry {}

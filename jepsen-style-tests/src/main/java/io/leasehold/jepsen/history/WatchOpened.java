@@ -1,13 +1,13 @@
 package io.leasehold.jepsen.history;
 
 /**
- * A watch was created.
+ * Records the creation of a watch.
  *
  * @param stream unique in the run; a watch that is resumed is another stream
  * @param startRevision as asked for; 0 for what comes after its creation
- * @param createdRevision of the header of the answer that said so
+ * @param createdRevision header revision of the creation response
  * @param canonical whether it watches all keys, unfiltered, to record what happened
- * @param atNanos when that answer came
+ * @param atNanos when that response arrived
  */
 public record WatchOpened(
     long stream,
@@ -22,7 +22,7 @@ public record WatchOpened(
     long atNanos)
     implements Entry {
 
-  /** The first revision of which this stream tells. */
+  /** The first revision that this stream covers. */
   public long firstRevision() {
     return startRevision > 0 ? startRevision : createdRevision + 1;
   }

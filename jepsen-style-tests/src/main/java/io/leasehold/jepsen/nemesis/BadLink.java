@@ -7,7 +7,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What goes between members gets lost, or comes slowly or late. */
+/** Drops, throttles or delays packets between members. */
 final class BadLink implements Fault {
   /** How it is bad. */
   enum Manner {
@@ -56,7 +56,8 @@ final class BadLink implements Fault {
 
   @Override
   public Set<Capability> requires() {
-    // Whoever can hinder packets can cut; and what is asked for cuts is asked for these as well.
+    // A backend that can degrade links can also cut them, and these faults share the requirements
+    // of cuts.
     return Set.of(Capability.CUTS, manner.capability);
   }
 
@@ -72,7 +73,7 @@ final class BadLink implements Fault {
   @Override
   public void heal(TestCluster cluster) {
     try {
-      // A link on which nothing was hindered was not bad.
+      // The fault counts only if it affected a packet.
       packets = hit.isEmpty() ? 0 : cluster.packetsDegraded() - packetsBefore;
     } finally {
       cluster.heal();

@@ -9,7 +9,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Wall clocks of members jump an hour ahead or back, and later to the true time again. */
+/** Moves members' wall clocks an hour forward or back, then restores the true time. */
 final class ClockJump implements Fault {
   private static final long JUMP_SECONDS = Duration.ofHours(1).toSeconds();
 
@@ -42,7 +42,7 @@ final class ClockJump implements Fault {
   @Override
   public void heal(TestCluster cluster) {
     Cleanup all = new Cleanup();
-    // A clock that nobody read has not jumped.
+    // The fault counts only if a member read the clock.
     all.attempt(
         () ->
             hasHappened =

@@ -5,9 +5,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Which directions a partition cuts. The members come in an order that chance, or a role, gave. */
+/** Defines which directions a partition blocks. Members are ordered randomly or by role. */
 enum CutShape {
-  /** The larger half goes on; the first members are the smaller one. */
+  /** The first members form the minority; the majority continues. */
   HALF {
     @Override
     Set<DirectedPair> cuts(List<String> members) {
@@ -23,7 +23,7 @@ enum CutShape {
     }
   },
 
-  /** The first member hears the others, and they do not hear it. */
+  /** The first member can receive but not send. */
   MUTE {
     @Override
     Set<DirectedPair> cuts(List<String> members) {
@@ -33,7 +33,7 @@ enum CutShape {
     }
   },
 
-  /** The others hear the first member, and it does not hear them. */
+  /** The first member can send but not receive. */
   DEAF {
     @Override
     Set<DirectedPair> cuts(List<String> members) {
@@ -52,7 +52,7 @@ enum CutShape {
     }
   },
 
-  /** Everybody is connected to just enough for a majority, and everybody to others. */
+  /** Each member reaches a bare majority, and each a different one. */
   RING {
     @Override
     Set<DirectedPair> cuts(List<String> members) {
@@ -62,7 +62,8 @@ enum CutShape {
       for (int listener = 0; listener < size; listener++) {
         for (int speaker = 0; speaker < size; speaker++) {
           int ahead = Math.floorMod(speaker - listener, size);
-          // An odd number of neighbours cannot be shared out: then each hears those ahead of it.
+          // An odd number of neighbours cannot be split evenly, so each member receives from those
+          // ahead of it.
           boolean isHeard =
               others % 2 == 0 ? Math.min(ahead, size - ahead) <= others / 2 : ahead <= others;
           if (!isHeard) {

@@ -7,7 +7,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** One member's disk has no room left for a while. */
+/** Fills one member's disk temporarily. */
 final class DiskFull implements Fault {
   /** Less than what members write at a time. */
   private static final long BYTES_LEFT_MAX = 64 << 10;

@@ -10,11 +10,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A member's disk refuses everything that it is to keep. The member starts anew afterwards, whether
- * it stopped or not: after a sync that failed nobody knows what is on the disk.
+ * Fails every disk sync of a member. The member is restarted afterwards, whether or not it exited:
+ * after a failed sync the disk's contents are unknown.
  */
 final class FailingDisk implements Fault {
-  /** How long a member whose disk failed is watched before it counts as going on. */
+  /** How long to wait for a member with a failed disk to exit. */
   private static final Duration END_MAX = Duration.ofSeconds(5);
 
   private final Victims victims;

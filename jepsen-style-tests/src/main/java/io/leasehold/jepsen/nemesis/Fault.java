@@ -4,17 +4,17 @@ import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.TestCluster;
 import java.util.Set;
 
-/** One fault, for one use and one thread. What it does to a cluster, it can undo. */
+/** Injects one fault into a cluster and heals it. Single-use and not thread-safe. */
 public interface Fault {
   Set<Capability> requires();
 
   /**
-   * Does it. Finding nobody to do it to is no error: then it has not happened. Whatever it throws,
-   * {@link #heal} is called.
+   * Injects the fault. Finding no target is not an error: the fault has then not happened. {@link
+   * #heal} is called even if this throws.
    */
   void inject(TestCluster cluster);
 
-  /** Undoes what was done, however far that came. May take as long as members take to start. */
+  /** Undoes the fault, even if only partly injected. May take as long as members take to start. */
   void heal(TestCluster cluster);
 
   /** Whether it really happened, as seen on the machine; known after healing. */

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/** The faults there are, by the names that plans and reports use. */
+/** Lists the faults by the names that plans and reports use. */
 public enum FaultKind {
   KILL_ONE,
   KILL_LEADER,
@@ -58,10 +58,10 @@ public enum FaultKind {
   LATE_LINKS_ALL;
 
   /**
-   * Makes a fault.
+   * Creates a fault.
    *
-   * @param seed of what is left to chance
-   * @param length how long those go on that do something all the time
+   * @param seed for its random choices
+   * @param length duration of faults that act continuously
    */
   public Fault create(long seed, Duration length) {
     Random random = new Random(seed);
@@ -118,7 +118,7 @@ public enum FaultKind {
     return create(0, Duration.ZERO).requires();
   }
 
-  /** Returns those that a cluster lets be done to it. */
+  /** Returns the kinds that a cluster supports. */
   public static List<FaultKind> possibleWith(Set<Capability> capabilities) {
     return Arrays.stream(values())
         .filter(kind -> capabilities.containsAll(kind.requires()))

@@ -6,15 +6,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What became of one step of a schedule.
+ * Records the outcome of one step of a fault schedule.
  *
  * @param description what was done, in one line
- * @param fromNanos when it began to be done
+ * @param fromNanos when injection began
  * @param toNanos when it was healed
  * @param readyNanos when all members followed one leader again; -1 when they did not in time, or
  *     the run was interrupted
- * @param hasHappened whether it was seen on the machine that it happened
- * @param complaint what went wrong with doing or healing it, else empty
+ * @param hasHappened whether its effect was observed on the machine
+ * @param complaint the error from injecting or healing it, else empty
  */
 public record FaultReport(
     FaultKind kind,
@@ -33,7 +33,7 @@ public record FaultReport(
     return complaint.isEmpty() && readyNanos >= 0;
   }
 
-  /** Returns the line of the history, if it happened. */
+  /** Returns the history entry, if the fault took effect. */
   public Optional<FaultWindow> window() {
     return hasHappened
         ? Optional.of(

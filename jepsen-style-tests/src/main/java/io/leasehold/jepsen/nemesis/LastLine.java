@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What a member said last. */
+/** Reads the last line of a member's log. */
 final class LastLine {
   private LastLine() {}
 

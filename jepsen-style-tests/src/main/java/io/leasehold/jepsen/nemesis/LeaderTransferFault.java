@@ -11,7 +11,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Leadership is handed over again and again. */
+/** Transfers leadership repeatedly. */
 final class LeaderTransferFault implements Fault {
   private static final Duration BETWEEN = Duration.ofMillis(300);
   private static final Duration SHOWN_MAX = Duration.ofSeconds(1);
@@ -45,7 +45,7 @@ final class LeaderTransferFault implements Fault {
       if (leader.isPresent() && !others.isEmpty()) {
         String target = others.get(random.nextInt(others.size()));
         asked++;
-        // The new leader says a moment later that it is one.
+        // The new leader reports its role after a short delay.
         if (cluster.moveLeader(leader.get(), target)
             && Waits.until(SHOWN_MAX, () -> cluster.leader().equals(Optional.of(target)))) {
           led.add(target);

@@ -16,9 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member that loses what it had: its data is deleted, or a byte of it is flipped while it does
- * not run. It comes back with an empty directory in its old place; damaged data is moved aside
- * first.
+ * Deletes a stopped member's data or corrupts one byte of it. The member rejoins with an empty
+ * directory; corrupt data is moved aside first.
  */
 final class LossFault implements Fault {
   /** What is lost. */
@@ -39,7 +38,7 @@ final class LossFault implements Fault {
 
   private static final Duration READY_MAX = Duration.ofSeconds(30);
 
-  /** How long a member with damaged data is watched before it counts as going on. */
+  /** How long to wait for a member with corrupt data to exit. */
   private static final Duration REFUSAL_MAX = Duration.ofSeconds(10);
 
   private static final String REPLACE = "--replace-member=true";
@@ -64,7 +63,7 @@ final class LossFault implements Fault {
 
   @Override
   public void inject(TestCluster cluster) {
-    // Only one member may be without memory: with another one away, what was acknowledged is gone.
+    // Only one member may lack its data: with another one down, acknowledged writes are lost.
     if (!allServe(cluster)) {
       return;
     }
@@ -132,7 +131,7 @@ final class LossFault implements Fault {
     return found;
   }
 
-  /** RocksDB also keeps a diary, called LOG, and its options, which hold nothing of ours. */
+  /** RocksDB's info log (LOG) and options files hold none of our data. */
   private static boolean isContent(Path file) {
     String name = file.getFileName().toString();
     return name.endsWith(".log") || name.endsWith(".sst");
@@ -145,7 +144,7 @@ final class LossFault implements Fault {
       return;
     }
     if (part != Part.DIRECTORY && done != null) {
-      // What is damaged may show it late: the member starts over in any case.
+      // Corruption may surface late, so the member starts empty in any case.
       cluster.kill(hit);
       cluster.setAside(hit);
     }

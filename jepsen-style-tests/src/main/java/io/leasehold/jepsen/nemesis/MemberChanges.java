@@ -8,7 +8,7 @@ import java.time.Duration;
 final class MemberChanges {
   private static final Duration DONE_MAX = Duration.ofSeconds(60);
 
-  /** What is asked of a cluster; repeated while it is refused. */
+  /** A membership request, retried while it is rejected. */
   interface Change {
     void make();
   }
@@ -25,14 +25,14 @@ final class MemberChanges {
         });
   }
 
-  /** Has the cluster add a member, and waits until it votes. */
+  /** Adds a member and waits until it is a voter. */
   static void add(TestCluster cluster, String member) {
     ask("the cluster adds " + member, () -> cluster.add(member));
     start(cluster, member);
     Waits.await(member + " votes", DONE_MAX, () -> cluster.votes(member));
   }
 
-  /** Has a member take the place of another, which is ended. */
+  /** Replaces a member and stops the old one. */
   static void replace(TestCluster cluster, String former, String successor) {
     ask(successor + " is to replace " + former, () -> cluster.replace(former, successor));
     start(cluster, successor);
@@ -46,7 +46,7 @@ final class MemberChanges {
     cluster.start(member, "--initial-cluster-state=existing");
   }
 
-  /** Has the cluster remove a member, which is ended. */
+  /** Removes a member and stops it. */
   static void remove(TestCluster cluster, String member) {
     ask("the cluster removes " + member, () -> cluster.remove(member));
     end(cluster, member);

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Breaks a cluster by a schedule, on the thread that runs it. Every fault is healed before the next
- * one, and everything at the end, whatever happened: exceptions and interrupts included.
+ * Injects faults into a cluster on a schedule, on the calling thread. Heals each fault before the
+ * next, and everything at the end, even after exceptions and interrupts.
  */
 public final class Nemesis {
   private static final Duration READY_MAX = Duration.ofSeconds(60);
@@ -22,7 +22,7 @@ public final class Nemesis {
   private final Consumer<? super FaultReport> listener;
 
   /**
-   * @param listener told of each fault when it is healed, on the nemesis's thread
+   * @param listener notified of each fault when it is healed, on the nemesis's thread
    */
   public Nemesis(TestCluster cluster, RunClock clock, Consumer<? super FaultReport> listener) {
     this.cluster = cluster;
@@ -31,9 +31,8 @@ public final class Nemesis {
   }
 
   /**
-   * Carries the schedule out and returns what became of each step that was begun. A fault that
-   * cannot be done, or healed, is a complaint in its report. An interrupt ends the run early, stays
-   * set, and leaves nothing broken.
+   * Runs the schedule and returns a report for each started step, including any failure to inject
+   * or heal its fault. An interrupt ends the run early, stays set, and leaves nothing broken.
    *
    * @throws io.leasehold.jepsen.cluster.TestClusterException when the cluster could not be restored
    */
@@ -66,7 +65,7 @@ public final class Nemesis {
       all.attempt(() -> uninterrupted(() -> fault.heal(cluster)));
     }
     long toNanos = clock.nowNanos();
-    // Whoever was told to end does not wait for others.
+    // An interrupted thread does not wait for the members.
     boolean isReady = !Thread.currentThread().isInterrupted() && awaitReady();
     long readyNanos = isReady ? clock.nowNanos() : -1;
     return new FaultReport(
@@ -107,7 +106,7 @@ public final class Nemesis {
     }
   }
 
-  /** To mend must work for a thread that was told to end. */
+  /** Healing must work on an interrupted thread. */
   private static void uninterrupted(Cleanup.Step step) throws Exception {
     boolean wasInterrupted = Thread.interrupted();
     try {

@@ -9,7 +9,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Members that do not run for a while. */
+/** Takes members down temporarily. */
 final class OutageFault implements Fault {
   /** How they come to a halt. */
   enum Manner {
@@ -91,7 +91,7 @@ final class OutageFault implements Fault {
     List<String> chosen = victims.choose(cluster, random);
     Cleanup all = new Cleanup();
     for (String member : chosen) {
-      // Noted first: what is half done must be undone.
+      // Recorded first, so that a partial change is undone too.
       hit.add(member);
       all.attempt(() -> manner.begin(cluster, member));
     }

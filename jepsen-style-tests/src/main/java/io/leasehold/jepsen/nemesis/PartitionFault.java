@@ -11,7 +11,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Members that do not reach each other for a while. */
+/** Partitions members from each other temporarily. */
 final class PartitionFault implements Fault {
   private final CutShape shape;
   private final boolean isLeaderFirst;
@@ -43,7 +43,7 @@ final class PartitionFault implements Fault {
       order.removeAll(leader);
       order.addAll(0, leader);
     } else if (shape == CutShape.BRIDGE) {
-      // Followers have nothing to say to each other: a cut between them would be none.
+      // Followers exchange no messages, so a partition between them would have no effect.
       List<String> leader = Victims.LEADER.choose(cluster, random);
       order.removeAll(leader);
       order.addAll(1, leader);

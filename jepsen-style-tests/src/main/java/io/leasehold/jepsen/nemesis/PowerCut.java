@@ -7,7 +7,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Members lose power: their disks forget what was not synced, then the processes end. */
+/** Simulates power loss: members' disks drop unsynced data, then their processes are killed. */
 final class PowerCut implements Fault {
   private final Victims victims;
   private final Random random;
@@ -28,7 +28,7 @@ final class PowerCut implements Fault {
   public void inject(TestCluster cluster) {
     hit.addAll(victims.choose(cluster, random));
     Cleanup all = new Cleanup();
-    // The disks first: a process that saw its end coming would still write.
+    // Disks first: a terminating process could still write.
     hit.forEach(member -> all.attempt(() -> cluster.disk(member).powerCut()));
     hit.forEach(member -> all.attempt(() -> cluster.kill(member)));
     all.finish(describe() + " did not work");

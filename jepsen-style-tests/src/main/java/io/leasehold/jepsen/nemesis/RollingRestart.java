@@ -11,7 +11,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** One member after the other is stopped in good order and started, as for a new version. */
+/** Restarts members gracefully, one at a time, as in an upgrade. */
 final class RollingRestart implements Fault {
   private static final Duration READY_MAX = Duration.ofSeconds(60);
 
@@ -34,7 +34,7 @@ final class RollingRestart implements Fault {
     membersInAll = order.size();
     Collections.shuffle(order, random);
     for (String member : order) {
-      // The next one goes only when this one is back: what an operator does.
+      // Like an operator, wait for this member to return before stopping the next.
       cluster.awaitReady(READY_MAX);
       cluster.stop(member);
       cluster.start(member);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
 
-/** Which faults come, one after the other, and when. A value that a plan can be written from. */
+/** Defines the order and timing of faults, as a value that can be written to a plan. */
 public record Schedule(List<Step> steps) {
   public Schedule {
     steps = List.copyOf(steps);
@@ -15,7 +15,7 @@ public record Schedule(List<Step> steps) {
   /**
    * One fault.
    *
-   * @param seed of what the fault leaves to chance
+   * @param seed for the fault's random choices
    * @param quietMillis how long nothing is done before it
    * @param lengthMillis how long it lasts before it is healed
    */
@@ -65,10 +65,13 @@ public record Schedule(List<Step> steps) {
     return new Schedule(steps);
   }
 
-  /** Any of the kinds in any order, for about the given time; the same for the same arguments. */
+  /**
+   * Returns a random schedule of these kinds, lasting about the given time. Deterministic for the
+   * same arguments.
+   */
   public static Schedule random(
       long seed, List<FaultKind> kinds, Duration total, Lengths quiet, Lengths length) {
-    // Of generators whose seeds are neighbours the first choices are alike, else.
+    // Otherwise generators with adjacent seeds make similar first choices.
     Random random = new Random(new SplittableRandom(seed).nextLong());
     List<Step> steps = new ArrayList<>();
     for (long plannedMillis = 0; plannedMillis < total.toMillis() && !kinds.isEmpty(); ) {
@@ -85,7 +88,7 @@ public record Schedule(List<Step> steps) {
     return new Schedule(steps);
   }
 
-  /** As above, of the kinds that look for the leader. */
+  /** As above, with the kinds that target the leader. */
   public static Schedule atTheLeader(
       long seed, List<FaultKind> kinds, Duration total, Lengths quiet, Lengths length) {
     return random(

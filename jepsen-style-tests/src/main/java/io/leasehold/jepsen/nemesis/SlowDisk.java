@@ -8,7 +8,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** A member's disk takes long for everything that it is to keep. */
+/** Delays every disk sync of a member. */
 final class SlowDisk implements Fault {
   private static final long DELAY_MILLIS_MIN = 100;
   private static final long DELAY_MILLIS_MAX = 500;

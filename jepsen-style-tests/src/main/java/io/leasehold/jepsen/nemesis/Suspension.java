@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Suspends members like machines whose lid is closed: they are paused, and when they go on their
- * monotonic clocks have stood still meanwhile. Only the clock that counts since the boot knows.
+ * Simulates a machine suspend: pauses members and stops their monotonic clocks meanwhile. Only the
+ * boot-time clock advances.
  */
 final class Suspension implements Fault {
   private static final Duration NOTICED_MAX = Duration.ofSeconds(5);
@@ -41,7 +41,7 @@ final class Suspension implements Fault {
       all.attempt(
           () -> {
             cluster.pause(member);
-            // Read once it stands still: its clock must not run backwards.
+            // Read after the member is paused: its clock must not run backwards.
             suspendedAt.put(member, System.nanoTime());
           });
     }
@@ -65,7 +65,7 @@ final class Suspension implements Fault {
                       cluster.resume(member);
                     }));
     all.finish(describe() + " was not healed");
-    // A clock that nobody reads has not stood still.
+    // The fault counts only if a member read the clock.
     hasHappened =
         !suspendedAt.isEmpty()
             && suspendedAt.keySet().stream().allMatch(member -> isNoticed(cluster, member));

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 
-/** Whom a fault hits. */
+/** Selects the members that a fault targets. */
 enum Victims {
   /** Any one member that runs. */
   ONE {
@@ -35,7 +35,7 @@ enum Victims {
 
   private static final Duration LEADER_MAX = Duration.ofSeconds(15);
 
-  /** Returns none when there is nobody of the kind. */
+  /** Returns no members if none matches. */
   abstract List<String> choose(TestCluster cluster, Random random);
 
   private static List<String> running(TestCluster cluster) {

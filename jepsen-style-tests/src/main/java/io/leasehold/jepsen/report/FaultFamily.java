@@ -23,7 +23,7 @@ public enum FaultFamily {
     this.words = words;
   }
 
-  /** Returns the first family that has a word of the kind's name. */
+  /** Returns the first family with a keyword in the kind's name. */
   public static FaultFamily of(String kind) {
     String name = kind.toUpperCase(Locale.ROOT);
     return Arrays.stream(values())

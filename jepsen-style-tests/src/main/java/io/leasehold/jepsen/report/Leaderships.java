@@ -12,11 +12,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Shows who led and who followed in which term, as the members said themselves. */
+/** Plots each member's self-reported role and term. */
 final class Leaderships {
   private static final String FOLLOWER = "follower";
 
-  /** A member that says nothing for so long did not answer; it is asked five times a second. */
+  /** A gap this long means that the member did not respond; it is polled five times a second. */
   private static final double SILENCE_SECONDS = 0.8;
 
   private Leaderships() {}

@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Shows how late leases ended that nobody renewed any more. Public for the templates. */
+/** Plots how late unrenewed leases ended. Public for the templates. */
 public final class LeaseEndPlots {
   /** Where one bin ends and the next begins, in milliseconds. */
   private static final double[] EDGES = {
@@ -52,13 +52,10 @@ public final class LeaseEndPlots {
   /** How late leases ended, in milliseconds. */
   public record Spread(int leases, double half, double nearlyAll, double latest) {}
 
-  /** How many leases were late by so much, without and with a fault in their last TTL. */
+  /** Lease counts for one range of lateness, without and with a fault in their last TTL. */
   public record Bin(String lateness, long quiet, long broken) {}
 
-  /**
-   * Returns the lateness of all if there are any, of those without a fault, and of those during
-   * each fault.
-   */
+  /** Returns the lateness of all leases (if any), of those without a fault, and per fault. */
   public Map<String, Spread> spreads() {
     Map<String, Spread> spreads = new LinkedHashMap<>();
     spread(spreads, "all leases", late -> true);
@@ -102,7 +99,7 @@ public final class LeaseEndPlots {
     return bins;
   }
 
-  /** Plots each of them by when its end was seen. */
+  /** Plots each lease at the time its end was observed. */
   Plot overTime() {
     List<Dot> dots = all.stream().map(late -> dot(late.end(), late.faults().isEmpty())).toList();
     String title = "lateness by when the end was seen";

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Counts what a member complained of in its log. Public for the templates.
+ * Counts the problems that a member logged. Public for the templates.
  *
  * @param path relative to the run's directory
- * @param firstErrors the first lines that say so, shortened
+ * @param firstErrors the first error lines, shortened
  */
 public record NodeLog(
     String path, long bytes, long warnings, long errors, List<String> firstErrors) {
@@ -29,7 +29,7 @@ public record NodeLog(
     long warnings = 0;
     long errors = 0;
     List<String> first = new ArrayList<>();
-    // What is no text is shown as such: a member that was killed may have written anything.
+    // Tolerate invalid text: a killed member may have written any bytes.
     try (BufferedReader lines =
         new BufferedReader(
             new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Plots the latency and the rate of operations, over equal pieces of the run. */
+/** Plots the latency and the rate of operations, over equal intervals of the run. */
 final class OperationPlots {
   private static final int PIECES_MAX = 150;
   private static final double PIECE_SECONDS_MIN = 0.1;
@@ -98,7 +98,7 @@ final class OperationPlots {
         rates("refused and unknown per second", 90, List.of(), Result.FAIL, Result.INFO));
   }
 
-  /** Plots the same in one, with the lines that prove violations. */
+  /** Plots the same in one figure, with the entries that prove violations. */
   Plot overview(Proofs proofs) {
     List<Dot> proving = new ArrayList<>();
     for (Entry line : proofs.lines()) {

@@ -17,18 +17,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Puts recorded lines into words, by the names of their components. Public for the templates. */
+/** Formats history entries as text, using their component names. Public for the templates. */
 public final class Phrases {
-  /** Long answers are cut: the whole one is in the history. */
+  /** Long responses are truncated; the history has them in full. */
   private static final int LENGTH_MAX = 360;
 
   private static final int LISTED_MAX = 6;
   private static final Pattern WORD_BEGINS = Pattern.compile("(?<=[a-z])(?=[A-Z])");
 
-  /** What is not set, and not worth a word. */
+  /** Unset values, which are omitted. */
   private static final Set<Object> NOTHING = Set.of("", 0L, false, List.of());
 
-  /** Components that are worth a word when they are false, too. */
+  /** Components that are shown even when false. */
   private static final Set<String> OUTCOMES = Set.of("accepted", "succeeded", "leader");
 
   private Phrases() {}
@@ -62,12 +62,12 @@ public final class Phrases {
     return WORD_BEGINS.matcher(name).replaceAll(" ").toLowerCase(Locale.ROOT);
   }
 
-  /** Says what was asked: {@code put k1, v3, lease 7}. */
+  /** Describes a request: {@code put k1, v3, lease 7}. */
   static String request(Request request) {
     return cut(kind(request) + " " + words((Record) request));
   }
 
-  /** Says what came of an operation: {@code ok: ttl 4 s}. */
+  /** Describes an operation's outcome: {@code ok: ttl 4 s}. */
   static String outcome(Op op) {
     Answer answer = op.answer();
     boolean isGone =
@@ -83,7 +83,7 @@ public final class Phrases {
     components(record)
         .forEach(
             (name, value) -> {
-              // Who and when is shown beside the words.
+              // Source and time are shown separately.
               if (!name.equals("node") && !name.equals("stream") && !name.endsWith("Nanos")) {
                 words.add(words(spaced(name), value));
               }
@@ -123,7 +123,7 @@ public final class Phrases {
         + (more > 0 ? " and " + more + " more" : "");
   }
 
-  /** Says who reported a line. */
+  /** Names the source of an entry. */
   public static String source(Entry entry) {
     if (entry instanceof Op op) {
       return "client " + op.process() + " → " + op.node();
@@ -137,7 +137,7 @@ public final class Phrases {
     return source.isEmpty() ? "harness" : source;
   }
 
-  /** Says what was reported, without who and when. */
+  /** Describes an entry, without its source and time. */
   public static String entry(Entry entry) {
     if (entry instanceof Op op) {
       return request(op.request()) + " → " + outcome(op);

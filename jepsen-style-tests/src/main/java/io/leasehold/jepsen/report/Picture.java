@@ -4,9 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the data of one figure, which the page's script draws: plots below each other over the same
- * part of a run. Times are in seconds of the run; a kind is the name of a colour in the page's
- * style.
+ * Holds the data of one figure, which the page's script draws: stacked plots over the same part of
+ * a run. Times are in seconds of the run; a kind is the name of a colour in the page's style.
  */
 record Picture(double from, double to, List<Plot> plots) {
 
@@ -31,19 +30,19 @@ record Picture(double from, double to, List<Plot> plots) {
     }
   }
 
-  /** A line through the values of equal pieces of the run; null interrupts it. */
+  /** A line through the values of equal intervals of the run; null leaves a gap. */
   record Line(String name, String kind, List<@Nullable Double> values) {}
 
   record Dot(double at, double value, String kind, String words) {}
 
   /**
-   * Something that lasted.
+   * A time interval.
    *
-   * @param lane whose rows it is drawn in
-   * @param words who, what, and what came of it, a line each
-   * @param rank 3 for what is always drawn; of the others the lowest go first if there are too many
-   * @param proof number of the line of a violation's proof that it is; null if it proves nothing
-   * @param until when the lease ends that it promises; null if it proves nothing
+   * @param lane the lane it is drawn in
+   * @param words source, action and outcome, a line each
+   * @param rank 3 is always drawn; otherwise the lowest are dropped first if there are too many
+   * @param proof its number in a violation's proof; null if it is in none
+   * @param until the lease deadline that it guarantees; null if it is in no proof
    */
   record Bar(
       String lane,

@@ -97,12 +97,12 @@ public final class Plots {
     return new TreeSet<>(new Proofs(List.of(violation)).subjects());
   }
 
-  /** Draws all that was asked about the subjects of a violation, which has some. */
+  /** Draws all operations on a violation's subjects. The violation must have subjects. */
   public String related(Numbered violation) {
     return json(new Timeline(history, new Proofs(List.of(violation))).related());
   }
 
-  /** Returns the part of the run around some lines, as the timeline's address names it. */
+  /** Returns the time range around some entries, in the timeline's URL format. */
   public String around(List<Entry> lines) {
     long from = lines.stream().mapToLong(Timeline::beginNanos).min().orElse(0);
     long to = lines.stream().mapToLong(History::lastNanos).max().orElse(0);
@@ -115,7 +115,7 @@ public final class Plots {
     return json(new Picture(0, end, plots));
   }
 
-  /** What a script element holds ends at the first tag that would end it. */
+  /** A closing tag in the data would end the script element. */
   private static String json(Object value) {
     return Json.write(value).replace("<", "\\u003c");
   }

@@ -71,7 +71,7 @@ final class Proofs {
     return Collections.unmodifiableSet(subjects);
   }
 
-  /** Tells whether an operation is about a lease, key or lock that a violation is about. */
+  /** Returns whether an operation is about a lease, key or lock that a violation is about. */
   boolean isRelated(Op op) {
     return !subjects.isEmpty() && !Collections.disjoint(subjects(op), subjects);
   }

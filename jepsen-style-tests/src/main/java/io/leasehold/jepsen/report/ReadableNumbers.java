@@ -26,7 +26,7 @@ public final class ReadableNumbers {
     return length(millis * 1e6);
   }
 
-  /** Whole numbers as they are, others with three digits that count. */
+  /** Formats integers in full, other numbers to three significant digits. */
   public static String number(Number number) {
     double value = number.doubleValue();
     double size = Math.abs(value);

@@ -28,7 +28,7 @@ public final class Report {
   private Report() {}
 
   /**
-   * Writes both pages into the run's directory, over those that are there.
+   * Writes both pages into the run's directory, overwriting existing ones.
    *
    * @throws IOException if the history is missing, a file is damaged, or a page cannot be written
    */
@@ -57,9 +57,9 @@ public final class Report {
     return templates;
   }
 
-  /** Replaces a page at once, so that no reader sees half of it. */
+  /** Replaces a page atomically, so that no reader sees half of it. */
   private static void replace(Path page, String text) throws IOException {
-    // No document may hold these; a member that was killed may have written any of them.
+    // These characters are invalid in a document, but a killed member may have written them.
     String visible = CONTROL.matcher(text).replaceAll("\ufffd").strip();
     Path unfinished = page.resolveSibling(page.getFileName() + ".unfinished");
     Files.write(unfinished, visible.getBytes(StandardCharsets.UTF_8));

@@ -16,13 +16,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds what a run left in its directory. Public for the templates.
+ * Holds the contents of a run's directory. Public for the templates.
  *
  * @param name of the directory
  * @param plan empty if there is none
  * @param verdicts null if it was not judged
  * @param parameters those by which it was judged, as far as the plan says
- * @param reproduction how to run it again; empty if nobody said
+ * @param reproduction how to run it again; empty if not recorded
  */
 public record StoredRun(
     String name,

@@ -32,7 +32,7 @@ public final class Timeline {
     this.proofs = proofs;
   }
 
-  /** Returns when a line begins to be true; 0 if it has no time. */
+  /** Returns an entry's start time; 0 if it has none. */
   public static long beginNanos(Entry entry) {
     if (entry instanceof Op op) {
       return op.invokedNanos();
@@ -44,7 +44,7 @@ public final class Timeline {
     return picture(0, Math.max(1, history.endNanos()), telling(history.ops(), OPS_MAX));
   }
 
-  /** Shows all that was asked about the leases, keys and locks that the proofs are about. */
+  /** Shows all operations on the leases, keys and locks that the proofs are about. */
   Picture related() {
     List<Op> proving =
         proofs.lines().stream().filter(Op.class::isInstance).map(Op.class::cast).toList();
@@ -69,7 +69,10 @@ public final class Timeline {
     return new Picture(seconds(fromNanos), seconds(toNanos), List.of(Plot.bars("", 14, bars)));
   }
 
-  /** Returns those that failed or prove something, and of very many others only some. */
+  /**
+   * Returns operations that failed or are in a proof, and the others, sampled if there are very
+   * many.
+   */
   List<Op> telling(List<Op> ops, int othersMax) {
     int step = ops.size() / othersMax + 1;
     return IntStream.range(0, ops.size())
@@ -103,7 +106,7 @@ public final class Timeline {
     return new Bar(source, at, at, "proof", source + "\n" + Phrases.entry(line), 3, marks, null);
   }
 
-  /** Returns when the lease would end that the answer promises; else when the answer came. */
+  /** Returns the lease deadline that the response guarantees, or else the response time. */
   private static long endNanos(Op op) {
     Answer answer = op.answer();
     long ttlSeconds =

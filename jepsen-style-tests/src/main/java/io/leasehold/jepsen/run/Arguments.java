@@ -68,7 +68,7 @@ final class Arguments {
       description = "go on with the series that this file tells of")
   @Nullable Path series;
 
-  /** Returns the names in a list with commas, or those that are meant without one. */
+  /** Returns the names in a comma-separated list, or the defaults if there is no list. */
   static List<String> names(@Nullable String given, List<String> otherwise) {
     return given == null ? otherwise : List.of(given.split(",", -1));
   }
@@ -85,12 +85,12 @@ final class Arguments {
     return order(faults == null ? "leader-kill" : faults, SECONDS);
   }
 
-  /** As above, of a series, which names several workloads and groups of faults. */
+  /** As above, for a series of several workloads and fault groups. */
   RunOrder order(String group, int secondsOtherwise) {
     return order(group, secondsOtherwise, RunOrder.SNAPSHOT_COUNT);
   }
 
-  /** As above, of a series that is about snapshots. */
+  /** As above, for a series that tests snapshots. */
   RunOrder order(String group, int secondsOtherwise, int snapshotCountOtherwise) {
     RunOrder order =
         new RunOrder(

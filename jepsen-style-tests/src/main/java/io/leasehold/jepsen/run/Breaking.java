@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Breaks the cluster for as long as the run takes, by its schedule. On the run's thread. */
+/** Injects scheduled faults for the duration of a run, on the run's thread. */
 final class Breaking {
   private final TestCluster cluster;
   private final RunClock clock;
@@ -33,8 +33,8 @@ final class Breaking {
   }
 
   /**
-   * Carries out those steps that fit into the time, and waits until it is over; returns what went
-   * wrong with faults, a sentence each.
+   * Runs the steps that fit into the time and waits until it has elapsed. Returns fault injection
+   * errors, a sentence each.
    */
   List<String> until(long endNanos, Schedule schedule, Consumer<? super FaultReport> listener) {
     List<String> complaints = new ArrayList<>();

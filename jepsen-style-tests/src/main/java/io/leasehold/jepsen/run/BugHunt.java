@@ -17,8 +17,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Runs bugs of the bank, each in its scenario, and tells which were caught, by what and how soon.
- * One thread.
+ * Runs each injectable bug in its scenario and reports whether it was caught, by which checker and
+ * how soon. Single-threaded.
  */
 final class BugHunt {
   private final PrintStream out;
@@ -46,7 +46,7 @@ final class BugHunt {
         bug.snapshotEntries());
   }
 
-  /** Runs members with the bug. What was caught leaves nothing behind, the rest is kept. */
+  /** Runs members with the bug. Keeps the run's files only if the bug was not caught. */
   void hunt(Bug bug, RunOrder order, Path directory) throws IOException {
     RunPlan plan = RunPlan.of(order);
     String reason = order.backend().reasonMissing(plan.cluster(directory));
@@ -119,7 +119,7 @@ final class BugHunt {
         .formatted(bug.name(), order.seconds(), order.seed());
   }
 
-  /** Whether every bug was caught that could be hunted on this machine, and there was one. */
+  /** Whether at least one bug could run on this machine and all that could were caught. */
   boolean isOk() {
     return caught > 0 && caught + skipped == rows.size();
   }

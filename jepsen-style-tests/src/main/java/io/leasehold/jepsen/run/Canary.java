@@ -4,7 +4,7 @@ import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.history.Stall;
 import java.util.function.Consumer;
 
-/** Notices when the harness itself does not run: sleeps a little, and notes when it slept long. */
+/** Detects stalls of the harness by sleeping briefly and recording when it oversleeps. */
 final class Canary implements AutoCloseable {
   private static final long SLEEP_MILLIS = 10;
 

@@ -15,18 +15,17 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Faults that belong together, by one name; the names of single faults, with commas between them,
- * are groups too.
+ * Names a set of related faults. A comma-separated list of faults is also a group.
  *
- * @param kinds from which chance chooses; none for a run in which nothing breaks
+ * @param kinds faults to choose from at random; empty for a fault-free run
  */
 record FaultGroup(String name, List<FaultKind> kinds) {
   private static final String CLOCK_RATE = "clock-rate";
   private static final Map<String, List<FaultKind>> NAMED = new LinkedHashMap<>();
 
   /**
-   * Which break at most one member at a time, or nothing that leases are timed by, so that no
-   * renewing client may notice.
+   * Faults that affect at most one member at a time, or nothing that times leases, so renewing
+   * clients must not notice.
    */
   private static final Set<FaultKind> OF_A_MINORITY =
       EnumSet.of(
@@ -163,9 +162,9 @@ record FaultGroup(String name, List<FaultKind> kinds) {
   }
 
   /**
-   * Returns the group of a name.
+   * Returns the named group.
    *
-   * @throws IllegalArgumentException with the names that there are, if there is none
+   * @throws IllegalArgumentException if the name is unknown; lists the valid names
    */
   static FaultGroup of(String name) {
     List<FaultKind> named = NAMED.get(name);
@@ -190,12 +189,15 @@ record FaultGroup(String name, List<FaultKind> kinds) {
     return new FaultGroup(name, kinds);
   }
 
-  /** Whether chance is to choose from it as far as that is possible; single faults are wanted. */
+  /**
+   * Whether this is a predefined group, whose unsupported faults may be skipped. Faults listed
+   * individually are required.
+   */
   boolean isNamed() {
     return NAMED.containsKey(name);
   }
 
-  /** Returns what of it can be done to a program of which only the processes are known. */
+  /** Returns the faults that apply to any server program, needing only its processes. */
   FaultGroup ofAnyProgram() {
     return new FaultGroup(
         name,
@@ -208,12 +210,12 @@ record FaultGroup(String name, List<FaultKind> kinds) {
             .toList());
   }
 
-  /** Returns what of it can be done without some capability. */
+  /** Returns the faults that do not need this capability. */
   FaultGroup without(Capability capability) {
     return without(Set.of(capability));
   }
 
-  /** Returns what of it can be done without any of some capabilities. */
+  /** Returns the faults that need none of these capabilities. */
   FaultGroup without(Set<Capability> capabilities) {
     return new FaultGroup(
         name,
@@ -231,7 +233,7 @@ record FaultGroup(String name, List<FaultKind> kinds) {
     return name.equals(CLOCK_RATE);
   }
 
-  /** Whether it is about clocks, so that members' monotonic clocks are to begin far apart too. */
+  /** Whether the group tests clocks, so members' monotonic clocks should also start far apart. */
   boolean isAboutClocks() {
     return hasClockRates() || needs(Capability.WALL_CLOCKS);
   }

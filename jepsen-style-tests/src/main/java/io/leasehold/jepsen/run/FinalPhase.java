@@ -22,11 +22,11 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * What follows when all is healed: every member must serve again; then clients stop, what they kept
- * ends, and what is left is read from each member.
+ * Finishes a run after all faults are healed. Every member must serve again; then clients stop,
+ * their leases expire, and each member's final state is read.
  */
 final class FinalPhase {
-  /** What leader changes and a machine that is slow may add to the life of the last lease. */
+  /** Time that leader changes and a slow machine may add to the last lease's lifetime. */
   private static final Duration DRAIN_MARGIN = Duration.ofSeconds(30);
 
   private static final Duration AGREEMENT_MAX = Duration.ofSeconds(20);
@@ -35,7 +35,7 @@ final class FinalPhase {
   private static final long AGAIN_MILLIS = 500;
   private static final int ATTEMPTS_MAX = 4;
 
-  /** Those that tell whether what a run was about really came to pass. */
+  /** Counters that show whether the run exercised what it was meant to. */
   private static final List<String> COUNTED =
       List.of(
           "leasehold_fenced_off_total",
@@ -73,9 +73,9 @@ final class FinalPhase {
   }
 
   /**
-   * Waits until no lease is left but those that are to last.
+   * Waits until only the long-lived leases remain.
    *
-   * @param longestTtl of those that are not
+   * @param longestTtl longest TTL of the other leases
    */
   void drain(Duration longestTtl) {
     Client client = stage.movingOn(0);
@@ -110,7 +110,7 @@ final class FinalPhase {
     watches.awaitRevision(revision, WATCHES_MAX);
   }
 
-  /** Reads until all members stand at the same entry; what the last of them said is recorded. */
+  /** Polls until all members are at the same index, and records the last reading. */
   private long readStates() {
     List<MemberState> states = new ArrayList<>();
     Waits.until(
@@ -144,7 +144,7 @@ final class FinalPhase {
     try {
       page = cluster.metrics(member);
     } catch (IOException e) {
-      // Its counters are missed where a run wants them.
+      // A run that requires these counters reports them as missing.
       return;
     }
     for (String line : page.split("\n", -1)) {

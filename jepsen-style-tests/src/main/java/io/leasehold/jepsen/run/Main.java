@@ -47,7 +47,7 @@ public final class Main {
           "failing-disk",
           "slow-network");
 
-  /** What one member can suffer, of which no client that renews in time may notice anything. */
+  /** Single-member faults that a client that renews on time must not notice. */
   private static final List<String> RENEWALS_FAULTS =
       List.of(
           "kill-leader",
@@ -69,7 +69,7 @@ public final class Main {
   private static final int MATRIX_SECONDS = 40;
   private static final int LOSSES_SECONDS = 25;
 
-  /** So few that the log which a member without data would need is gone. */
+  /** Small enough that the log entries that a wiped member would need are already truncated. */
   private static final int LOSSES_SNAPSHOT_COUNT = 50;
 
   private static final int SOAK_SECONDS = 90;
@@ -184,7 +184,7 @@ public final class Main {
     return conclude(series, series.renewalsTable());
   }
 
-  /** What etcd violates is what this is to show; only Leasehold has to be OK. */
+  /** The comparison is meant to show etcd's violations; only Leasehold must pass. */
   @Command(description = "the same on Leasehold and on etcd, side by side")
   int compare(@Mixin Arguments arguments) throws IOException {
     List<String> groups = Arguments.names(arguments.faults, COMPARED_FAULTS);

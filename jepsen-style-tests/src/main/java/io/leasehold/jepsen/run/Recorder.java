@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the history and counts what passes by. For any number of threads. */
+/** Writes the history and counts its entries. Thread-safe. */
 final class Recorder implements Consumer<Entry>, AutoCloseable {
   private final HistoryWriter writer;
   private final AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
@@ -30,7 +30,7 @@ final class Recorder implements Consumer<Entry>, AutoCloseable {
   @Override
   public void accept(Entry entry) {
     if (isClosed) {
-      // A network's thread that comes too late; the history says nothing of it either way.
+      // A late call from a network thread; it is omitted from the history.
       return;
     }
     if (entry instanceof Op op) {
@@ -55,7 +55,7 @@ final class Recorder implements Consumer<Entry>, AutoCloseable {
     revision.accumulateAndGet(op.revision(), Math::max);
   }
 
-  /** The highest revision that anybody was answered. */
+  /** The highest revision in any response. */
   long revision() {
     return revision.get();
   }

@@ -39,7 +39,7 @@ import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
-/** Carries out a plan, in a directory of its own, and judges what was recorded. */
+/** Executes a run plan in its own directory and checks the recorded history. */
 final class Run {
   static final String PLAN = "plan.json";
   static final String HISTORY = "history.jsonl";
@@ -50,10 +50,10 @@ final class Run {
   private static final String LOG = ".log";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-  /** What three members take to start on a machine that does nothing else. */
+  /** Startup time of three members on an idle machine. */
   private static final Duration USUAL_START = Duration.ofSeconds(5);
 
-  /** By how much longer a member is waited for than it may take. */
+  /** Extra time to wait for a member beyond its allowed bound. */
   private static final Duration SERVICE_SLACK = Duration.ofSeconds(10);
 
   private final RunPlan plan;
@@ -68,10 +68,10 @@ final class Run {
   }
 
   /**
-   * As above, of members that are not quite the product.
+   * As above, for members with patched classes.
    *
-   * @param classesFirst directories of classes that count before the product's
-   * @param command does it again
+   * @param classesFirst class directories that precede the product's
+   * @param command reproduces the run
    */
   Run(
       RunPlan plan,
@@ -88,16 +88,16 @@ final class Run {
     this.command = command;
   }
 
-  /** Makes pages for people of what a run stored. */
+  /** Generates report pages from a stored run. */
   interface RunReport {
     void write(Path runDirectory) throws IOException;
   }
 
   /**
-   * What is not part of the history, so that it is known when that is judged again.
+   * Data outside the history, stored for checking the run again.
    *
-   * @param complaints what went wrong with faults
-   * @param ends members that ended by themselves
+   * @param complaints fault injection errors
+   * @param ends unexpected member exits
    */
   private record Aside(List<String> complaints, List<MemberEnd> ends) {}
 
@@ -163,10 +163,7 @@ final class Run {
     return new RunResult(plan, directory, verdicts);
   }
 
-  /**
-   * By what factor members started more slowly than on a machine for which bounds are meant; 1 at
-   * least.
-   */
+  /** The factor by which members started more slowly than the bounds assume; at least 1. */
   private static double slowness(History history) {
     return Math.max(1, (double) history.startNanos() / USUAL_START.toNanos());
   }
@@ -175,7 +172,7 @@ final class Run {
     MemberLogs logs = new MemberLogs(history);
     try (Stream<Path> files = Files.list(cluster)) {
       for (Path file : files.filter(Run::isLog).sorted().toList()) {
-        // What is no text is read as such: a member that was killed may have written anything.
+        // Tolerate invalid text: a killed member may have written any bytes.
         try (BufferedReader lines =
             new BufferedReader(
                 new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {
@@ -215,7 +212,7 @@ final class Run {
     }
   }
 
-  /** Clients act and faults come, for as long as is planned and until all is well again. */
+  /** Runs the workload and faults for the planned time and until the cluster has recovered. */
   private List<String> act(
       TestCluster cluster,
       RunClock clock,

@@ -6,12 +6,12 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What run is wanted, as few words as are needed to say it again.
+ * Specifies a run by the minimal options that reproduce it.
  *
- * @param seconds for which clients act and faults come; what is read before and after takes more
- * @param checkpointSeconds how long leases go unrenewed before their remaining time is recorded
- * @param snapshotCount log entries after which members take a snapshot
- * @param tls whether members and clients speak mutual TLS, and rights are checked; null for no
+ * @param seconds duration of the workload and faults, excluding the reads before and after
+ * @param checkpointSeconds how long a lease goes unrenewed before it is checkpointed
+ * @param snapshotCount log entries between snapshots
+ * @param tls whether mutual TLS and auth are enabled; null means no
  */
 record RunOrder(
     String workload,
@@ -81,14 +81,16 @@ record RunOrder(
         other, faults, seconds, seed, size, backend, target, checkpointSeconds, snapshotCount, tls);
   }
 
-  /** Other faults, on the backend that can do them; containers stay containers. */
+  /**
+   * Returns a copy with other faults and a backend that supports them. A container backend is kept.
+   */
   RunOrder withFaults(String other) {
     Backend able = backend == Backend.CONTAINERS ? backend : backendFor(other);
     return new RunOrder(
         workload, other, seconds, seed, size, able, target, checkpointSeconds, snapshotCount, tls);
   }
 
-  /** Returns the backend of processes that can do such faults. */
+  /** Returns the process backend that supports these faults. */
   static Backend backendFor(String faults) {
     return FaultGroup.of(faults).needsCuts() ? Backend.NETNS : Backend.PROCESS;
   }
@@ -135,7 +137,9 @@ record RunOrder(
         tls);
   }
 
-  /** Returns the command that does it again; processes and networks are never quite the same. */
+  /**
+   * Returns the command that repeats the run. Processes and networks are not fully deterministic.
+   */
   String command() {
     return ("./jepsen-style-tests/jepsen run --workload %s --faults %s --seconds %d --seed %d"
                 + " --size %d --backend %s --target %s --checkpoint-seconds %d --snapshot-count %d")

@@ -21,12 +21,12 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An order with everything that follows from it and from its seed.
+ * Holds a run's options and everything derived from them and the seed.
  *
  * @param schedule longer than the run may take; what does not fit into its time is left out
  * @param diskMebibytes size of a disk for each member, 0 for none
- * @param tampering what is put between members and their machine
- * @param leftOut what the order asks for and this machine cannot do, with the reasons
+ * @param tampering fault injection hooks for clocks, syncs and packets
+ * @param leftOut what was requested but this machine cannot do, with the reasons
  * @param parameters by which the run is judged
  */
 record RunPlan(
@@ -44,13 +44,13 @@ record RunPlan(
 
   private static final int ELECTION_SECONDS = 1;
 
-  /** Fast, slow and true, one member after the other. */
+  /** Fast, slow and accurate, assigned to members in turn. */
   private static final List<Double> CLOCK_RATES = List.of(1.05, 0.95, 1.0);
 
   /** From the start of its process until a member serves, on a busy machine. */
   private static final int START_SECONDS_MAX = 15;
 
-  /** Until members that never went down have found each other again, after twenty seconds apart. */
+  /** Time for members that stayed up to reconnect after a twenty-second partition. */
   private static final int RECONNECT_SECONDS_MAX = 10;
 
   private static final Duration QUIET_LEAST = Duration.ofSeconds(2);
@@ -58,7 +58,7 @@ record RunPlan(
   private static final Duration LENGTH_LEAST = Duration.ofMillis(800);
   private static final Duration LENGTH_MOST = Duration.ofSeconds(6);
 
-  /** A fault takes that long with what comes before and after it; a third may be lost. */
+  /** Time per fault, including the waits before and after it; a third may be lost. */
   private static final int SECONDS_PER_FAULT_MOST = 30;
 
   RunPlan {
@@ -67,9 +67,9 @@ record RunPlan(
   }
 
   /**
-   * Expands an order.
+   * Expands run options into a plan.
    *
-   * @throws IllegalArgumentException if it names what there is not
+   * @throws IllegalArgumentException if they contain an unknown name
    */
   static RunPlan of(RunOrder order) {
     List<String> leftOut = new ArrayList<>();
@@ -108,7 +108,7 @@ record RunPlan(
         parameters(order, faults, schedule, workload));
   }
 
-  /** What is asked for by its own name must be possible; of a group the rest is enough. */
+  /** Faults requested by name must be supported; for a group, the supported subset suffices. */
   private static FaultGroup asFarAsOffered(RunOrder order, List<String> leftOut) {
     FaultGroup asked = FaultGroup.of(order.faults());
     FaultGroup rest = asked.without(order.backend().ruledOut());
@@ -132,7 +132,7 @@ record RunPlan(
     return name.name().toLowerCase(Locale.ROOT);
   }
 
-  /** A group of which nothing at all is possible stays, for the cluster to refuse. */
+  /** A group with no supported fault is kept, so that the cluster rejects it. */
   private static FaultGroup asFarAsPossible(
       FaultGroup faults, Capability capability, List<String> leftOut) {
     FaultGroup rest = faults.without(capability);
@@ -179,7 +179,7 @@ record RunPlan(
     return flags;
   }
 
-  /** In a ring of three, where each hears one other, no two hear each other. */
+  /** In a ring of three, each member receives from one other, so no pair communicates both ways. */
   private static boolean leavesNoMajority(FaultKind kind, int size) {
     return FaultGroup.isOfAll(kind) || (kind == FaultKind.PARTITION_RING && size / 2 % 2 == 1);
   }
@@ -190,10 +190,10 @@ record RunPlan(
     Map<String, Long> lateness = new HashMap<>();
     Set<String> ofAll = new HashSet<>();
     for (FaultKind kind : faults.kinds()) {
-      // What elections and recorded remaining times may add, three times: the machine is small.
+      // Three times what elections and checkpoints may add, because the machine is small.
       int seconds =
           switch (kind) {
-            // More than one leader goes, and one may go twice.
+            // Several leaders go down, and one may do so twice.
             case ROLLING_RESTART, LEADER_TRANSFERS, GROW_AND_SHRINK, REPLACE_ONE, REPLACE_LEADER ->
                 3 * (2 * ELECTION_SECONDS + order.checkpointSeconds());
             // Nothing is timed by a wall clock.
@@ -232,7 +232,7 @@ record RunPlan(
     if (!faults.kinds().isEmpty()) {
       int least = Math.max(1, order.seconds() / SECONDS_PER_FAULT_MOST);
       minimums.put("faults", (double) least);
-      // Those that come first cannot have been left out for want of time.
+      // The first faults cannot have been skipped for lack of time.
       schedule.steps().stream()
           .limit(least)
           .forEach(step -> minimums.put("fault " + step.kind().name(), 1.0));
@@ -243,7 +243,7 @@ record RunPlan(
     return minimums;
   }
 
-  /** Whether faults of this run end processes, so that it waits for starts. */
+  /** Whether this run's faults stop processes, so that it waits for restarts. */
   boolean startsMembers() {
     return FaultGroup.of(order.faults()).startsMembers();
   }

@@ -4,11 +4,11 @@ import java.io.PrintStream;
 import java.util.function.Supplier;
 
 /**
- * Shows how a run goes on: a line that is written over once a second on a terminal, a line every
- * ten seconds elsewhere.
+ * Prints a run's progress: one line updated every second on a terminal, otherwise a line every ten
+ * seconds.
  */
 final class RunProgress implements AutoCloseable {
-  /** Set by the command, who sees whether anybody looks. */
+  /** Set by the command, which detects whether output goes to a terminal. */
   private static final String TERMINAL = "jepsen.terminal";
 
   private static final long INTERVAL_MILLIS = 1000;

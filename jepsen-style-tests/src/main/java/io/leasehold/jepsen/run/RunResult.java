@@ -14,11 +14,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** What came of a run. */
+/** Holds the outcome of a run. */
 record RunResult(RunPlan plan, Path directory, Verdicts verdicts) {
   private static final int VIOLATIONS_SHOWN = 3;
 
-  /** Takes back what was found about members that are read at two moments. */
+  /** Discards the P10 verdict for servers that do not report leader and term atomically. */
   static Verdicts asFarAsRead(Verdicts found, ServerProgram target) {
     if (target == ServerProgram.LEASEHOLD) {
       return found;
@@ -41,8 +41,8 @@ record RunResult(RunPlan plan, Path directory, Verdicts verdicts) {
   }
 
   /**
-   * Takes back what was found about how soon things happen, if the harness itself stood still for
-   * too long to tell. What must never happen is not excused by that.
+   * Discards timing findings if the harness stalled too long to measure them. Safety violations
+   * still count.
    */
   static Verdicts asFarAsTold(Verdicts found, double stalledShareMax) {
     if (found.counters().getOrDefault("stalled share", 0.0) <= stalledShareMax) {
@@ -68,8 +68,8 @@ record RunResult(RunPlan plan, Path directory, Verdicts verdicts) {
   }
 
   /**
-   * Takes what had to be found violated for right, and everything that went wrong with the run
-   * itself for a reason not to trust it.
+   * Treats expected violations as success, and any error of the run itself as a reason to distrust
+   * it.
    */
   static Verdicts expecting(Verdicts found, Set<String> mustBeViolated, List<String> complaints) {
     List<Verdict> each = new ArrayList<>();

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What is kept of a run when its history is deleted.
+ * Summarizes a run, to be kept when its history is deleted.
  *
  * @param verdict the ruling, or {@code unfinished}
  * @param violated properties, in the order in which they are judged
- * @param figures what happened and what was measured, by the names below; what is not there is 0
+ * @param figures what happened and what was measured, by the names below; missing figures are 0
  */
 record RunSummary(
     RunOrder order, String verdict, List<String> violated, Map<String, Double> figures) {
@@ -28,18 +28,18 @@ record RunSummary(
   static final String PUTS_AT_STAKE = "puts at stake";
   static final String TRANSACTIONS_AT_STAKE = "transactions at stake";
 
-  /** Members that had to be brought up to date by a snapshot, and have not been started since. */
+  /** Members that caught up from a snapshot and have not restarted since. */
   static final String SNAPSHOTS_LOADED = "counter leasehold_engine_snapshots_loaded";
 
   static final String VIOLATIONS = "violations";
 
-  /** Leases that ended although they had been promised for longer. */
+  /** Leases that ended before their guaranteed deadline. */
   static final String EARLY = "early ends";
 
-  /** Leases that ended by themselves, so that it is known when. */
+  /** Leases that expired at a known time. */
   static final String EXPIRED = "ended by expiry";
 
-  /** What was acknowledged and is not there, or not as it was, by P5 and P9. */
+  /** Acknowledged changes that are missing or altered, according to P5 and P9. */
   static final String MISSING = "acknowledged and missing";
 
   static final String RENEWED_IN_TIME = "leases renewed in time";

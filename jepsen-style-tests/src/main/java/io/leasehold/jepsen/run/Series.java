@@ -17,8 +17,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one after the other, and what they come to together. Each is written down as soon as it is
- * over, so that a series that is broken off is not lost. One thread.
+ * Aggregates the results of consecutive runs. Persists each as it finishes, so an interrupted
+ * series is not lost. Single-threaded.
  */
 final class Series {
   private final List<RunSummary> runs = new ArrayList<>();
@@ -38,7 +38,7 @@ final class Series {
   }
 
   /**
-   * Goes on with a series that was broken off.
+   * Resumes an interrupted series.
    *
    * @throws IOException if its file cannot be read
    */
@@ -49,7 +49,7 @@ final class Series {
   }
 
   /**
-   * Reads what series have written down.
+   * Reads stored series results.
    *
    * @throws IOException if a file cannot be read
    */
@@ -88,7 +88,7 @@ final class Series {
     return List.copyOf(runs);
   }
 
-  /** Tells whether a run of this kind was OK, whatever its seed. */
+  /** Returns whether a run of this kind was OK, whatever its seed. */
   boolean hasOk(RunOrder order) {
     return runs.stream()
         .anyMatch(run -> run.isOk() && run.order().withSeed(order.seed()).equals(order));
@@ -140,7 +140,7 @@ final class Series {
         .toString();
   }
 
-  /** Returns two Markdown tables: what the runs came to by workload, and by group of faults. */
+  /** Returns two Markdown tables: results by workload and by fault group. */
   String summary() {
     return grouped("workload", run -> run.order().workload())
         + "\n"
@@ -180,7 +180,7 @@ final class Series {
         sum(runs, RunSummary.VIOLATIONS));
   }
 
-  /** Returns a Markdown table of how leases fared that were renewed as they should be. */
+  /** Returns a Markdown table of the results for leases renewed on time. */
   String renewalsTable() {
     StringBuilder table =
         new StringBuilder(
@@ -207,7 +207,10 @@ final class Series {
         sum(runs, RunSummary.LOST));
   }
 
-  /** Returns a Markdown table of what was acknowledged before faults, and is there after them. */
+  /**
+   * Returns a Markdown table of the changes acknowledged before faults and still present
+   * afterwards.
+   */
   String lossesTable() {
     StringBuilder table =
         new StringBuilder(
@@ -281,7 +284,7 @@ final class Series {
     return run.violated().isEmpty() ? run.verdict() : String.join(", ", run.violated());
   }
 
-  /** Returns one line of what all came to so far. */
+  /** Returns a one-line summary of the results so far. */
   String total() {
     return String.format(
         Locale.ROOT,

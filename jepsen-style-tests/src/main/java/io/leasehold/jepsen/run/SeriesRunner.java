@@ -10,7 +10,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 
-/** Carries out runs one after the other, and keeps of each what is worth keeping. */
+/** Executes a series of runs sequentially and retains the relevant output of each. */
 final class SeriesRunner {
   private static final DateTimeFormatter STAMP = DateTimeFormatter.ofPattern("MMdd-HHmmss");
 
@@ -22,7 +22,7 @@ final class SeriesRunner {
     this.report = report;
   }
 
-  /** Begins a series, or goes on with the one that was named. */
+  /** Starts a series, or resumes the named one. */
   Series begin(String name, Arguments arguments) throws IOException {
     if (arguments.series != null) {
       return Series.goingOn(arguments.series);
@@ -36,7 +36,10 @@ final class SeriesRunner {
     return new Series(log);
   }
 
-  /** Each workload under each group of faults, but what a series that goes on has an OK run of. */
+  /**
+   * Runs each workload under each fault group, skipping pairs that already passed in a resumed
+   * series.
+   */
   Series grid(
       String name,
       Arguments arguments,
@@ -62,9 +65,9 @@ final class SeriesRunner {
   }
 
   /**
-   * Carries out one run of a series, and writes it down whatever becomes of it.
+   * Executes one run of a series and records it regardless of outcome.
    *
-   * @param keepsFailures whether what is not OK is kept whole
+   * @param keepsFailures whether runs that are not OK are kept in full
    */
   void run(RunOrder order, Series series, Path runs, boolean keepsFailures) throws IOException {
     Path directory = directory(runs, order);

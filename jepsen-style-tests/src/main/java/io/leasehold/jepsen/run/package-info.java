@@ -1,6 +1,6 @@
 /**
- * Runs: a plan, a cluster, clients and faults at once, a history, and a verdict on it. Entry class:
- * {@link io.leasehold.jepsen.run.Main}.
+ * Plans and executes runs: starts a cluster, runs clients and faults concurrently, and checks the
+ * history. Entry class: {@link io.leasehold.jepsen.run.Main}.
  */
 @NullMarked
 package io.leasehold.jepsen.run;

@@ -8,9 +8,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Leases with no, few or many keys, which move to other leases or away from all; then the leases
- * end by themselves or are revoked. What was attached goes at once, and nothing else; names that
- * became free may be taken anew.
+ * Attaches zero to many keys to leases, moves or detaches keys, then revokes the leases or lets
+ * them expire. Exactly the attached keys must be deleted, atomically; their names may be reused.
  */
 final class Attach implements Workload {
   private static final int OWNERS = 4;
@@ -23,7 +22,7 @@ final class Attach implements Workload {
 
   private static final int HOARD_KEYS_MAX = 900;
 
-  /** What is deleted in the background is deleted by then. */
+  /** Time by which background deletion has finished. */
   private static final long SETTLED_MILLIS = 100;
 
   @Override
@@ -52,7 +51,10 @@ final class Attach implements Workload {
     player.restAbout(300);
   }
 
-  /** Looks whether all is gone, or takes the name that is swept last while that is new. */
+  /**
+   * Checks that all keys are gone, or immediately reuses the key that background deletion reaches
+   * last.
+   */
   private static void lookAtOnce(Player player, long lease, String last)
       throws InterruptedException {
     if (player.chance(0.5)) {
@@ -74,7 +76,7 @@ final class Attach implements Workload {
     }
   }
 
-  /** Names of one lease are in the order of their numbers. */
+  /** A lease's keys sort in numeric order. */
   private static String key(long lease, int number) {
     return prefix(lease) + String.format(Locale.ROOT, "%03d", number);
   }
@@ -103,7 +105,7 @@ final class Attach implements Workload {
           player.call(new Request.TimeToLive(lease.leaseId(), true));
         } else {
           held.remove(place);
-          // The others are left to end by themselves.
+          // The others are left to expire.
           if (player.chance(0.4)) {
             player.call(new Request.Revoke(lease.leaseId()));
           }
@@ -115,7 +117,7 @@ final class Attach implements Workload {
     private static int keys(Player player) {
       double kind = player.random().nextDouble();
       if (kind < 0.25) {
-        return 0; // until some move over from others
+        return 0; // until keys move over from other leases
       }
       return kind < 0.85 ? player.between(1, 10) : player.between(11, KEYS_MAX);
     }

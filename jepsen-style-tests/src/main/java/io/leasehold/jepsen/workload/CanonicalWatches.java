@@ -8,8 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Watches everything on each member for the whole run, and goes on where a watch ended. What one
- * member tells must be what all others tell. One thread of its own.
+ * Watches all keys on each member for the whole run, resuming watches that end. All members must
+ * report the same events. Uses one dedicated thread.
  */
 public final class CanonicalWatches implements AutoCloseable {
   private static final long LOOK_MILLIS = 200;
@@ -55,7 +55,7 @@ public final class CanonicalWatches implements AutoCloseable {
         });
   }
 
-  /** Waits until each member told of all up to a revision; returns whether all did. */
+  /** Waits until each member has delivered all events up to a revision; returns whether all did. */
   public boolean awaitRevision(long revision, Duration max) {
     return Waits.until(max, () -> haveReached(revision));
   }

@@ -11,24 +11,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CyclicBarrier;
 
 /**
- * Again and again thousands of leases that are due within one second: they are granted one after
- * the other, and renewed together for the last time. Beside them a few are renewed all the time.
+ * Makes thousands of leases expire within one second, repeatedly. They are granted sequentially and
+ * get their last renewal together. A few other leases are renewed continuously.
  */
 final class ExpiryStorm implements Workload {
   private static final int STORMS = 8;
   private static final int STEADY = 40;
   private static final int STEADY_TTL_SECONDS = 6;
 
-  /** Of a lease's life, so that those granted first are renewed before they end. */
+  /** TTL left when granting stops, so that the first leases are renewed before they expire. */
   private static final int SECONDS_LEFT = 4;
 
-  /** Who is refused at once would ask again thousands of times a second. */
+  /** Without a pause, a rejected client would retry thousands of times a second. */
   private static final int REFUSED_REST_MILLIS = 50;
 
   private final int leasesOfAPlayer;
   private final int ttlSeconds;
 
-  /** At which players wait for each other before they renew for the last time. */
+  /** Barrier at which clients wait before their last renewal. */
   private final CyclicBarrier allGranted = new CyclicBarrier(STORMS);
 
   ExpiryStorm() {
@@ -40,7 +40,7 @@ final class ExpiryStorm implements Workload {
     this.ttlSeconds = ttlSeconds;
   }
 
-  /** Returns one of 20 000 leases, for runs of two minutes and more. */
+  /** Returns a workload with 20 000 leases, for runs of two minutes and more. */
   static ExpiryStorm large() {
     return new ExpiryStorm(20_000 / STORMS, 50);
   }

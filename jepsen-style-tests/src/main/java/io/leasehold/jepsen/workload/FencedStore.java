@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * A store outside of the cluster that refuses tokens smaller than one it has seen. For any number
- * of threads.
+ * Simulates an external store that rejects fencing tokens smaller than one it has seen.
+ * Thread-safe.
  */
 final class FencedStore {
   private final LongSupplier nanos;
@@ -18,7 +18,7 @@ final class FencedStore {
     this.nanos = nanos;
   }
 
-  /** Offers a write, and returns what became of it. */
+  /** Attempts a write and returns its outcome. */
   synchronized FencedWrite offer(String resource, long token) {
     boolean isAccepted = token >= greatest.getOrDefault(resource, 0L);
     if (isAccepted) {

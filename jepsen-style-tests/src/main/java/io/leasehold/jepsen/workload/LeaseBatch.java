@@ -5,15 +5,15 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * What {@code lease-renew} and {@code lease-patient} do, with renewals that travel in batches: of
- * leases with TTLs of all kinds, some of them gone, through members that come and go; and through
- * one member each, however long it says nothing.
+ * Runs {@code lease-renew} and {@code lease-patient} with batched renewals. Batches mix TTLs,
+ * include ended leases, and go through members that fail and return. Pinned clients wait for one
+ * member, however long it is unresponsive.
  */
 final class LeaseBatch implements Workload {
   private static final int PATIENT_KEEPERS_PER_MEMBER = 3;
   private static final int PATIENT_LEASES = 12;
 
-  /** As short as can be, so that leases end while a member stands still. */
+  /** As short as possible, so that leases expire while a member is paused. */
   private static final int PATIENT_TTL_SECONDS = 2;
 
   private static final Duration PATIENCE = Duration.ofSeconds(2);

@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Leases that nobody renews, of which leaders come and go: each change may add a little to their
- * lives, never a TTL. They are looked at all the time, so that it is known how long they lived.
+ * Leaves leases unrenewed across leader changes, each of which may extend them slightly but never
+ * by a full TTL. Polls them continuously to measure their lifetime.
  */
 final class LeaseIdleElections implements Workload {
   private static final int LEASES_AT_A_TIME = 30;

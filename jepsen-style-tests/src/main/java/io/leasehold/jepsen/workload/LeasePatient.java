@@ -7,13 +7,13 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Clients that ask one member each, and wait for it however long it says nothing: a member that
- * stopped and goes on finds their renewals in its sockets, and must know that it leads no more.
+ * Renews leases through clients pinned to one member, however long it is unresponsive. A resumed
+ * member finds their renewals in its sockets and must know that it is no longer leader.
  */
 final class LeasePatient implements Workload {
   private static final int CLIENTS_PER_MEMBER = 6;
 
-  /** As short as can be, so that leases end while a member stands still. */
+  /** As short as possible, so that leases expire while a member is paused. */
   private static final int TTL_SECONDS = 2;
 
   private static final Duration PATIENCE = Duration.ofSeconds(2);

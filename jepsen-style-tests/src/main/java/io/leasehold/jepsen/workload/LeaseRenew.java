@@ -10,9 +10,8 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Many leases of few seconds, most of which are renewed as clients should, some too seldom, some
- * never; after a while their clients forget or revoke them. Each has a key, whose deletion tells
- * when it ended.
+ * Grants many short leases and renews most on time, some too rarely and some never. Clients later
+ * abandon or revoke them. Each has a key, whose deletion shows when it ended.
  */
 final class LeaseRenew implements Workload {
   static final int TENANTS = 6;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** Clients of different members renew, revoke and attach keys to the same leases. */
+/** Races renewals, revokes and key attachments on the same leases through different members. */
 final class LeaseRevokeRace implements Workload {
   private static final int SLOTS = 6;
   private static final int TTL_SECONDS = 4;
@@ -24,7 +24,7 @@ final class LeaseRevokeRace implements Workload {
         "lister",
         0,
         player -> {
-          // Of leases that nobody asks about any more, lists alone tell.
+          // Only lists reveal the state of leases that are no longer queried.
           player.call(stage.listOfLeases());
           player.rest(LIST_MILLIS);
         });

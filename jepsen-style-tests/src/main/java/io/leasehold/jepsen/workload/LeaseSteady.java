@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A thousand leases of 5 to 10 s, all of which are renewed every third of their TTL, by clients
- * that ask another member when one does not answer: whatever befalls one member, none may be lost.
+ * Renews a thousand leases of 5 to 10 s every third of their TTL, failing over when a member does
+ * not respond. No single-member fault may lose a lease.
  */
 final class LeaseSteady implements Workload {
   private static final int CLIENTS = 10;
@@ -30,7 +30,7 @@ final class LeaseSteady implements Workload {
     return Map.of("ops ok", 100.0, "leases", 20.0, "renewals acknowledged", 80.0);
   }
 
-  /** Takes its leases, and has them until the stage ends. */
+  /** Grants its leases and keeps them until the workload ends. */
   private static final class Holder implements Stage.Turn {
     private final LeaseKeeper keeper;
     private final List<Long> held = new ArrayList<>();
@@ -42,7 +42,7 @@ final class LeaseSteady implements Workload {
     @Override
     public void take(Player player) throws InterruptedException {
       if (held.size() == LEASES_PER_CLIENT) {
-        // A lease that is gone shows by its key, too, which everybody watches.
+        // A lost lease also shows as the deletion of its key, which all watches cover.
         player.rest(LOOK_MILLIS);
         return;
       }

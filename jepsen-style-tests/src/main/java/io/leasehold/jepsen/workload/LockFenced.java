@@ -8,9 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Clients take locks, renew their leases, and write under the protection of the lock's token, in
- * the cluster and in a store outside of it. Some stop for longer than their lease lives and go on
- * as if nothing had happened.
+ * Runs clients that acquire locks, renew their leases, and write with fencing tokens to the cluster
+ * and an external store. Some pause beyond their TTL and then continue unaware.
  */
 final class LockFenced implements Workload {
   private static final int CLIENTS = 8;

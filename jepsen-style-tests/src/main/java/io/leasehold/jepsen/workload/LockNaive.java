@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Clients that take a lock and believe in it until they give it back, though they renew nothing.
- * Two of them will believe at the same time, which no server can prevent: the checker must say so.
+ * Runs clients that never renew but assume that they hold a lock until they release it. Two will
+ * assume so at once, which no server can prevent: the checker must report it.
  */
 final class LockNaive implements Workload {
   private static final int CLIENTS = 5;

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** One client that acts, on a thread of its own, and whose every operation is recorded. */
+/** Runs one workload client on its own thread and records every operation. */
 final class Player {
   private final Stage stage;
   private final Client client;
@@ -36,7 +36,7 @@ final class Player {
     return stage.record(client.call(request, deadline));
   }
 
-  /** Returns the ID of a new lease, null if it is not known to be there. */
+  /** Returns the ID of a new lease; null if the grant is not known to have succeeded. */
   @Nullable Long grant(long ttlSeconds) {
     Answer.Granted granted = call(new Request.Grant(0, ttlSeconds)).answered(Answer.Granted.class);
     return granted == null ? null : granted.leaseId();
@@ -57,7 +57,7 @@ final class Player {
     return first + random.nextInt(last - first + 1);
   }
 
-  /** Lets time pass, as a client that has nothing to do; less if the stage ends meanwhile. */
+  /** Sleeps like an idle client; wakes early if the workload ends. */
   void rest(long millis) throws InterruptedException {
     Thread.sleep(millis);
   }

@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Keys that are written, read, deleted, and set if they hold what a client saw. */
+/** Uses keys as registers: put, get, delete and compare-and-set. */
 final class Register implements Workload {
   private static final int PLAYERS = 5;
   private static final int KEYS_AT_A_TIME = 3;
 
-  /** A search of an order looks at each key by itself, and must end. */
+  /** Bounds the linearizability search, which runs per key. */
   private static final int CALLS_OF_A_GENERATION = 450;
 
   @Override

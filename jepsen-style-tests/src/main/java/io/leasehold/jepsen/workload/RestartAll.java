@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Something of everything, for clusters of which all members restart: keys without and with leases,
- * renewed and unrenewed ones, reads at once afterwards.
+ * Runs a mixed workload for full-cluster restarts: keys with and without leases, renewed and
+ * unrenewed leases, and reads immediately afterwards.
  */
 final class RestartAll implements Workload {
   private static final int PLAYERS = 4;

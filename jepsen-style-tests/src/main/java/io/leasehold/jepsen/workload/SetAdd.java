@@ -5,11 +5,11 @@ import io.leasehold.jepsen.history.Request;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Elements are added to sets, and whole sets are read. */
+/** Adds elements to sets and reads whole sets. */
 final class SetAdd implements Workload {
   private static final int PLAYERS = 5;
 
-  /** Reads tell of a whole set, so that one does not grow for ever. */
+  /** Reads return a whole set, so its size is bounded. */
   private static final int ELEMENTS_OF_A_SET = 100;
 
   @Override

@@ -23,17 +23,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * What a workload plays on: the members, the run's clock and its history. It starts players and
- * keepers of leases, ends all of them, and knows what was to outlive the run. For any number of
- * threads, except that one thread begins and ends it.
+ * Gives a workload its members, clock and history. Starts and stops clients and lease keepers, and
+ * tracks what must outlive the run. Thread-safe, except that a single thread starts and closes it.
  */
 public final class Stage implements AutoCloseable {
-  /** The TTL of leases that nobody renews and that must be there at the end. */
+  /** The TTL of unrenewed leases that must still exist at the end. */
   static final long LASTING_TTL_SECONDS = 3600;
 
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
-  /** Short enough for another member to be asked before a lease of five seconds is over. */
+  /** Short enough to fail over before a five-second lease expires. */
   private static final Duration RENEWAL_DEADLINE = Duration.ofSeconds(1);
 
   private static final long END_MILLIS_MAX = 15_000;
@@ -52,11 +51,11 @@ public final class Stage implements AutoCloseable {
   private volatile boolean isOver;
 
   /**
-   * Makes a stage on which nobody acts yet.
+   * Creates an instance with no clients running.
    *
-   * @param seed of all that is left to chance
-   * @param listsAreLinearizable whether these members answer so when asked for all leases
-   * @param history is told everything, by any thread
+   * @param seed for all random choices
+   * @param listsAreLinearizable whether these members list leases linearizably
+   * @param history receives every entry, on any thread
    */
   public Stage(
       Connections connections,
@@ -117,7 +116,7 @@ public final class Stage implements AutoCloseable {
     return Set.copyOf(lasting);
   }
 
-  /** Returns a client that asks another member after each failure, from the given one on. */
+  /** Returns a client that starts at the given member and switches after each failure. */
   public Client movingOn(int first) {
     return client(MemberChoice.movingOn(members(), first));
   }
@@ -131,19 +130,19 @@ public final class Stage implements AutoCloseable {
     return new Client(connections, choice, DEADLINE, processes, clock);
   }
 
-  /** Starts a player that asks another member after each failure, from the given one on. */
+  /** Starts a client that begins at the given member and switches after each failure. */
   void play(String name, int first, Turn turn) {
     play(name, movingOn(first), turn);
   }
 
-  /** Starts so many players, each of which begins with another member. */
+  /** Starts several clients, each beginning at a different member. */
   void playSeveral(int players, String name, Turn turn) {
     for (int i = 0; i < players; i++) {
       play(name + "-" + i, i, turn);
     }
   }
 
-  /** Starts a player for each member, who asks it and no other. */
+  /** Starts one client pinned to each member. */
   void playOnEach(String name, Turn turn) {
     for (String member : members()) {
       play(name + "-" + member, pinned(member), turn);
@@ -164,7 +163,7 @@ public final class Stage implements AutoCloseable {
         turn.take(player);
       }
     } catch (InterruptedException e) {
-      // The stage was ended: whoever rested goes home.
+      // The workload was stopped while this client slept.
       Thread.currentThread().interrupt();
     }
   }
@@ -203,7 +202,7 @@ public final class Stage implements AutoCloseable {
         Manner.IN_BATCHES, MemberChoice.movingOn(members(), first), RENEWAL_DEADLINE, op -> {});
   }
 
-  /** Returns a keeper that renews in batches through one member, for which it waits so long. */
+  /** Returns a keeper that renews in batches through one member, with the given timeout. */
   LeaseKeeper patientBatchingKeeper(String member, Duration patience) {
     return keeper(Manner.IN_BATCHES, MemberChoice.pinned(member), patience, op -> {});
   }
@@ -221,7 +220,7 @@ public final class Stage implements AutoCloseable {
     return new Random(seed * 31 + purpose.hashCode());
   }
 
-  /** Ends all players and keepers, and waits for them. What they had under way is recorded. */
+  /** Stops all clients and keepers and waits for them. Their in-flight operations are recorded. */
   @Override
   public void close() {
     if (isOver) {
@@ -229,7 +228,7 @@ public final class Stage implements AutoCloseable {
     }
     isOver = true;
     Cleanup all = new Cleanup();
-    // A call that is under way has a deadline; only those that rest are woken.
+    // In-flight calls have a deadline; only sleeping clients are woken.
     players.forEach(thread -> all.attempt(() -> endResting(thread)));
     keepers.forEach(keeper -> all.attempt(keeper::close));
     all.finish("the workload did not end");

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Transactions that append to one or several lists, each if nobody else has done so meanwhile. */
+/**
+ * Appends to one or more lists in transactions that succeed only if no other client appended
+ * meanwhile.
+ */
 final class TxnAppend implements Workload {
   private static final int PLAYERS = 6;
   private static final int LISTS_AT_A_TIME = 5;

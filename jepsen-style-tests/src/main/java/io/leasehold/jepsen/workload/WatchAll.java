@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Watches of all kinds on every member, cancelled and begun again at revisions before and after the
- * newest, while keys are written one by one, by transactions, and through the ends of leases. On
- * each member one is not read for so long that the member cannot keep all that it has to tell.
+ * Opens, cancels and reopens watches of all kinds on every member, at past and future revisions.
+ * Meanwhile single writes, transactions and lease ends change keys. On each member, one watch stays
+ * unread until the member cannot buffer all its events.
  */
 final class WatchAll implements Workload {
   private static final int WRITERS = 4;
@@ -20,19 +20,19 @@ final class WatchAll implements Workload {
   private static final int KEYS = 12;
   private static final int REVISIONS_AROUND = 100;
 
-  /** Of the keys that are written one by one, and of those with large values. */
+  /** Covers the keys written individually and those with large values. */
   private static final String ALL_KEYS = "w";
 
   /**
    * Written every 150 ms: in two seconds more than a quarter of a MiB, which is what Leasehold
-   * keeps for a stream.
+   * buffers per stream.
    */
   private static final int LARGE_CHARS_MAX = 40 << 10;
 
   private static final long UNREAD_MILLIS = 2400;
   private static final long READ_MILLIS = 800;
 
-  /** So long that what was not told by then is late. */
+  /** Long enough that any event not delivered by then is late. */
   private static final long READ_LONG_MILLIS = 6500;
 
   @Override
@@ -112,7 +112,7 @@ final class WatchAll implements Workload {
     }
   }
 
-  /** Reads nothing, then everything, and goes on with another watch where that ended. */
+  /** Leaves a watch unread, then drains it, and resumes with another where it ended. */
   private static void watchAsleep(Player player, String member, AtomicLong head)
       throws InterruptedException {
     WatchPlan plan = WatchPlan.of(KeyRange.prefix(ALL_KEYS), Math.max(1, head.get()));

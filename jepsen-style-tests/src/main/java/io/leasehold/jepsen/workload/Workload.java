@@ -5,20 +5,20 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 
-/** What clients do. For one run. */
+/** Defines what clients do. An instance serves one run. */
 public interface Workload {
-  /** Sets its players on the stage; they act until the stage ends them. */
+  /** Starts the clients, which run until they are stopped. */
   void begin(Stage stage);
 
-  /** What must have happened in a second, so that the run proves something, by counters' names. */
+  /** Minimum counts per second for a valid run, by counter name. */
   Map<String, Double> minimumsPerSecond();
 
-  /** The longest TTL of its leases: so long some may live on when its players are gone. */
+  /** The longest TTL of its leases, which may outlive its clients by that long. */
   default Duration longestTtl() {
     return Duration.ofSeconds(10);
   }
 
-  /** How its clients of locks take themselves for holders. */
+  /** How long its clients believe that they hold a lock. */
   default Belief belief() {
     return Belief.UNTIL_DEADLINE;
   }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** The workloads there are, by the names that plans and reports use. */
+/** Lists the workloads by the names that plans and reports use. */
 public final class Workloads {
   private static final String LARGE_STORM = "expiry-storm-20000";
   private static final Map<String, Supplier<Workload>> ALL = new LinkedHashMap<>();
@@ -35,15 +35,15 @@ public final class Workloads {
     return List.copyOf(ALL.keySet());
   }
 
-  /** Returns the names of those that show something in half a minute. */
+  /** Returns the names of the workloads that give useful results in half a minute. */
   public static List<String> shortOnes() {
     return ALL.keySet().stream().filter(name -> !name.equals(LARGE_STORM)).toList();
   }
 
   /**
-   * Makes a workload.
+   * Creates a workload.
    *
-   * @throws IllegalArgumentException with the names that there are, if there is none of this name
+   * @throws IllegalArgumentException if the name is unknown; lists the valid names
    */
   public static Workload of(String name) {
     Supplier<Workload> found = ALL.get(name);

@@ -1,8 +1,8 @@
 /**
- * What clients do in a run. Each {@link io.leasehold.jepsen.workload.Workload} sets its players on
- * a {@link io.leasehold.jepsen.workload.Stage}, which ends them and knows what is to be read at the
- * end. What a player does is left to chance, and chance to the seed; what the cluster answers, and
- * so the history, is another one each time.
+ * Defines what clients do in a run. Each {@link io.leasehold.jepsen.workload.Workload} starts its
+ * clients through a {@link io.leasehold.jepsen.workload.Stage}, which stops them and tracks what to
+ * read at the end. The seed determines the clients' random choices; the cluster's responses, and so
+ * the history, differ each time.
  */
 @NullMarked
 package io.leasehold.jepsen.workload;

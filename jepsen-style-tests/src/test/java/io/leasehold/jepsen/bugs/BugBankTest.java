@@ -17,7 +17,7 @@ class BugBankTest {
     return BugBank.all().stream().map(Bug::name).toList();
   }
 
-  /** Whether it compiles as well is told where the distribution is built. */
+  /** Compilation is tested where the distribution is built. */
   @ParameterizedTest
   @MethodSource("bugs")
   void everyBugFitsTodaysSources(String name) throws IOException {

@@ -57,7 +57,7 @@ class PatchTest {
   }
 
   @Test
-  void whatIsNoDiffIsRefused() {
+  void anInvalidDiffIsRejected() {
     assertThatThrownBy(() -> Patch.parse(List.of("once upon a time")))
         .hasMessageContaining("once upon a time");
     assertThatThrownBy(() -> Patch.parse(List.of("--- a", "+++ a", "@@ -1 +1 @@", "*what")))

@@ -15,7 +15,7 @@ class DurabilityTest {
   private final Checker checker = new Durability();
 
   @Test
-  void whatWasAcknowledgedIsThere() {
+  void acknowledgedChangesArePresent() {
     written().read("k", 2, 1010, 1020, KEPT).isFine(checker);
     written()
         .ok(
@@ -52,7 +52,7 @@ class DurabilityTest {
   }
 
   @Test
-  void whatMayHaveBeenDeletedMayBeGone() {
+  void aPossiblyDeletedKeyMayBeMissing() {
     deleting(new Request.Delete(KeyRange.one("k"), false)).isFine(checker);
     deleting(new Request.Delete(KeyRange.prefix("k"), false)).isFine(checker);
     deleting(new Request.Put("k", "w", 9, false)).isFine(checker);

@@ -39,7 +39,7 @@ class FencingTest {
   }
 
   @Test
-  void theKeyOfALockHangsOnTheLeaseThatWasNamed() {
+  void aLockKeyIsAttachedToTheRequestedLease() {
     new Tale()
         .with(acquired("l", 1, "l/1", 2, 2, 10))
         .canonical(1)
@@ -48,7 +48,7 @@ class FencingTest {
   }
 
   @Test
-  void nobodyHoldsALockThatAnotherHas() {
+  void aHeldLockIsNotGrantedToAnotherClient() {
     new Tale()
         .with(acquired("l", 1, "l/1", 2, 2, 10))
         .with(acquired("l", 2, "l/2", 3, 3, 20))
@@ -60,8 +60,8 @@ class FencingTest {
   }
 
   @Test
-  void whoWaitsMustHaveLeftTheLineToo() {
-    // Nobody says that the first one ever held it.
+  void waitersMustHaveLeftTheQueueToo() {
+    // Nothing shows that the first client ever held the lock.
     new Tale()
         .with(acquired("l", 2, "l/2", 3, 3, 20))
         .canonical(1)

@@ -68,14 +68,14 @@ class JudgeTest {
   }
 
   @Test
-  void whatCannotBeToldIsNotOk() {
+  void anInconclusiveResultIsNotOk() {
     Verdicts verdicts = judge(good().put("a", "1", 0, 2, 20, 30), Map.of());
     assertThat(verdicts.of("P9").ruling()).isEqualTo(Ruling.UNKNOWN);
     assertThat(verdicts.ruling()).isEqualTo(Ruling.UNKNOWN);
   }
 
   @Test
-  void whatHappenedIsCounted() {
+  void eventsAreCounted() {
     Verdicts verdicts =
         judge(
             good()
@@ -100,7 +100,7 @@ class JudgeTest {
   }
 
   @Test
-  void whatWasAcknowledgedBeforeTheLastFaultIsAtStake() {
+  void operationsAcknowledgedBeforeTheLastFaultAreAtStake() {
     Verdicts verdicts =
         judge(
             new Tale()

@@ -45,7 +45,7 @@ class LatenessTest {
   }
 
   @Test
-  void anEndThatNobodyLookedForIsLeftOut() {
+  void anUnobservedEndIsSkipped() {
     new Tale().granted(1, 4, 0, 10).gone(1, 90_000, 90_010).doesNotApply(checker);
     new Tale()
         .granted(1, 4, 0, 10)
@@ -249,7 +249,7 @@ class LatenessTest {
   }
 
   @Test
-  void whatANewLeaderGaveALeaseItHasThoughNothingWasBroken() {
+  void aNewLeadersExtensionCountsEvenWithoutAFault() {
     RunParameters parameters =
         RunParameters.defaults().withLeaderChangeNanosMax(TimeUnit.SECONDS.toNanos(6));
 

@@ -28,7 +28,7 @@ class LeaderChangeLatenessTest {
   }
 
   @Test
-  void aWatchTellsWhenALeaseEndedAtWhichNobodyLooked() {
+  void aWatchShowsWhenAnUnpolledLeaseEnded() {
     assertThat(ruling(endingUnderAWatch(6900))).isEqualTo(Ruling.OK);
     assertThat(ruling(endingUnderAWatch(7100))).isEqualTo(Ruling.VIOLATED);
   }
@@ -55,12 +55,12 @@ class LeaderChangeLatenessTest {
   @Test
   void timeInWhichNothingWasAnsweredIsTakenOff() {
     Tale quiet = new Tale().with(leader(1, 0)).with(leader(2, 3000)).granted(1, 4, 0, 10);
-    // From 10 to 9000 nobody got an answer.
+    // From 10 to 9000 no client got a response.
     assertThat(ruling(quiet.left(1, 1, 4, 8990, 9000))).isEqualTo(Ruling.OK);
   }
 
   @Test
-  void aRenewalStartsTheLifeAnew() {
+  void aRenewalRestartsTheLifetime() {
     assertThat(ruling(changes(2).renewed(1, 4, 9000, 9001).left(1, 1, 4, 12_000, 12_001)))
         .isEqualTo(Ruling.NOT_APPLICABLE);
     assertThat(ruling(changes(2).renewalUnknown(1, 4000, 4100).left(1, 1, 4, 12_000, 12_001)))

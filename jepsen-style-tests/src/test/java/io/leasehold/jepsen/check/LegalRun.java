@@ -16,8 +16,8 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A history as a correct cluster makes it, from a seed: each request takes effect at a time of its
- * own within its interval, and many intervals overlap.
+ * Generates a correct cluster's history from a seed. Each request takes effect at a distinct
+ * instant within its interval, and many intervals overlap.
  */
 final class LegalRun {
   private static final int KEYS = 4;

@@ -74,7 +74,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void whatCannotBePlacedIsShown() {
+  void aCallThatCannotBeLinearizedIsReported() {
     Call stale = Call.read("a", 6, 7);
     Call first = Call.write("a", 0, 1);
     Call second = Call.write("b", 2, 3);

@@ -55,7 +55,7 @@ class LockBeliefTest {
   }
 
   @Test
-  void whoSendsTheReleaseBelievesNoMore() {
+  void aClientStopsHoldingWhenItSendsTheRelease() {
     leases()
         .with(acquired(1, 100))
         .ok(new Request.Release("l", "l/1", 1), new Answer.Released(), 5, 200, 210)
@@ -74,7 +74,7 @@ class LockBeliefTest {
   }
 
   @Test
-  void whoIsAnsweredTooLateBelievesNothing() {
+  void aClientWithALateResponseNeverHoldsTheLock() {
     leases().with(acquired(2, 100)).with(acquired(1, 5000)).isFine(checker);
   }
 

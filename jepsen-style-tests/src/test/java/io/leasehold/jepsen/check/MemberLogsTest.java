@@ -46,7 +46,7 @@ class MemberLogsTest {
   }
 
   @Test
-  void whatMembersSayInGoodOrderIsNoFinding() throws IOException {
+  void normalLogLinesAreNotViolations() throws IOException {
     assertThat(
             judge(
                     NOTHING_BROKEN,

@@ -127,7 +127,7 @@ class NeverEarlyTest {
   }
 
   @Test
-  void whatIsNoProofOfTheEndIsNotTakenForOne() {
+  void inconclusiveEvidenceDoesNotProveALeaseEnded() {
     granted().listed(5, 60, 2L).isFine(checker);
     granted().unknown(new Request.Renew(1), 50, 60).isFine(checker);
     granted().left(1, 0, 4, 50, 60).isFine(checker);

@@ -68,7 +68,7 @@ class OneLifeTest {
   }
 
   @Test
-  void whoSawTheKeysDeletedSawTheEnd() {
+  void observingTheKeyDeletionProvesTheLeaseEnded() {
     new Tale()
         .granted(1, 4, 0, 10)
         .put("k", "v", 1, 2, 20, 30)

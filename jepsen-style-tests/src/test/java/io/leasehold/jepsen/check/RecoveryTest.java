@@ -57,7 +57,7 @@ class RecoveryTest {
 
   /** Clients that have found a member that serves them stay with it. */
   @Test
-  void whoIsAskedLateAndServesAtOnceIsNotLate() {
+  void aMemberQueriedLateThatServesImmediatelyIsNotLate() {
     broken().granted(1, 4, 11_000, 11_100).isFine(checker);
     broken().granted(1, 4, 11_000, 12_100).isRefused(checker, "11.1 s after");
     broken()
@@ -67,7 +67,7 @@ class RecoveryTest {
   }
 
   @Test
-  void whileTheHarnessDidNotRunNobodyIsLate() {
+  void harnessStallsDoNotCountAsLateness() {
     broken()
         .with(new Stall(Tale.nanos(3000), Tale.nanos(4000)))
         .put("a", "1", 0, 2, 2000, 11_999)
@@ -88,7 +88,7 @@ class RecoveryTest {
   }
 
   @Test
-  void whoWasNotHitWaitsForNoStart() {
+  void anUnaffectedMemberGetsNoStartupAllowance() {
     RunParameters slow =
         RunParameters.defaults()
             .withRecoveryNanosMax(Tale.nanos(40_000))

@@ -21,7 +21,7 @@ class RegistersTest {
 
   @Test
   void revisionsAreNotLookedAt() {
-    // The revisions are nonsense, which is for others to say.
+    // The revisions are invalid, but other checkers cover that.
     new Tale().put("a", "1", 0, 9, 20, 30).read("a", 1, 40, 50, A).isFine(checker);
   }
 

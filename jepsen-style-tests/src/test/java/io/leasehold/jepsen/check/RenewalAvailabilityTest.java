@@ -10,7 +10,7 @@ class RenewalAvailabilityTest {
   private final Checker checker = new RenewalAvailability();
 
   @Test
-  void whoRenewsKeepsItsLease() {
+  void aRenewingClientKeepsItsLease() {
     Verdict verdict = renewing(30_000).judgedBy(checker);
     assertThat(verdict.ruling()).isEqualTo(Ruling.OK);
     assertThat(verdict.figure("leases renewed in time")).isEqualTo(1);
@@ -33,7 +33,7 @@ class RenewalAvailabilityTest {
   }
 
   @Test
-  void whoStopsRenewingMayLoseItsLease() {
+  void aClientThatStopsRenewingMayLoseItsLease() {
     Verdict verdict = renewing(30_000).gone(1, 37_000, 37_010).judgedBy(checker);
     assertThat(verdict.ruling()).isEqualTo(Ruling.OK);
     assertThat(verdict.figure("leases renewed in time")).isEqualTo(1);

@@ -10,7 +10,7 @@ import io.leasehold.jepsen.history.Stall;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Of members that have ten seconds after a fault. */
+/** Tests the L5 checker with members that have ten seconds to recover after a fault. */
 class SilentMembersTest {
   private static Verdict judge(List<MemberEnd> ends, Entry... entries) {
     return SilentMembers.judge(ends, History.of(entries), RunParameters.defaults());
@@ -47,7 +47,7 @@ class SilentMembersTest {
   }
 
   @Test
-  void aSlowDiskEndsNobody() {
+  void aSlowDiskDoesNotRequireAnExit() {
     assertThat(judge(List.of(), fault("SLOW_DISK_ONE", "n2")).ruling())
         .isEqualTo(Ruling.NOT_APPLICABLE);
   }
@@ -74,7 +74,7 @@ class SilentMembersTest {
   }
 
   @Test
-  void whileTheHarnessStoodStillNobodyIsLate() {
+  void harnessStallsDoNotCountAsLateness() {
     Stall stall = new Stall(Tale.nanos(2000), Tale.nanos(3000));
 
     assertThat(judge(List.of(), stall, state("n1", 7, 0), state("n2", 6, 10_999)).ruling())

@@ -81,7 +81,7 @@ class StrictSerializabilityTest {
   }
 
   @Test
-  void aLostWriteIsRefusedWhoeverTookItsRevision() {
+  void aLostWriteIsRejectedWhicheverRequestTookItsRevision() {
     new Tale()
         .put("a", "1", 0, 2, 20, 30)
         .put("b", "x", 0, 2, 40, 50)
@@ -153,7 +153,7 @@ class StrictSerializabilityTest {
   }
 
   @Test
-  void whatNobodyWroteIsRefused() {
+  void aValueNeverWrittenIsRejected() {
     twoWrites()
         .told(1, 80, Tale.puts("a", "9", 2, 4, 3))
         .isRefused(checker, "to a value that nobody wrote");
@@ -193,7 +193,7 @@ class StrictSerializabilityTest {
   }
 
   @Test
-  void membersThatToldDifferentThingsAreRefused() {
+  void conflictingEventsFromMembersAreRejected() {
     twoWrites()
         .on("n2")
         .canonical(2)
@@ -260,7 +260,7 @@ class StrictSerializabilityTest {
   }
 
   @Test
-  void whatACorrectClusterDoesIsFine() {
+  void aCorrectHistoryPasses() {
     for (int seed = 0; seed < SEEDS; seed++) {
       Verdict verdict = judge(LegalRun.of(seed, REQUESTS));
       assertThat(verdict.ruling()).as("seed %s: %s", seed, verdict).isEqualTo(Ruling.OK);
@@ -343,7 +343,7 @@ class StrictSerializabilityTest {
       @Override
       @Nullable Entry replace(Op op) {
         long later = op.returnedNanos() + 400;
-        // Something changed in between, and somebody saw it.
+        // Something changed in between, and a client observed it.
         return op.isOk() && op.request() instanceof Request.OnKeys && op.invokedNanos() < 1500
             ? new Op(
                 op.process(),
@@ -381,7 +381,7 @@ class StrictSerializabilityTest {
       return null;
     }
 
-    /** Makes it at one of the places where it can be made, if there is one. */
+    /** Injects the error at one of the eligible positions, if there is one. */
     boolean make(List<Entry> entries, Random random) {
       List<Integer> places = new ArrayList<>();
       for (int i = 0; i < entries.size(); i++) {

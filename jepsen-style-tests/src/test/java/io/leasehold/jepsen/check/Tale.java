@@ -16,7 +16,7 @@ import io.leasehold.jepsen.history.WatchOpened;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A history written by hand. Times are in milliseconds. */
+/** Builds a scripted history for checker tests. Times are in milliseconds. */
 final class Tale {
   private static final long MILLI = 1_000_000;
 

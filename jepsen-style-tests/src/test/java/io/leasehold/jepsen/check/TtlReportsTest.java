@@ -7,7 +7,7 @@ class TtlReportsTest {
   private final Checker checker = new TtlReports();
 
   @Test
-  void whatIsLeftIsReportedInWholeSeconds() {
+  void remainingTimeIsReportedInWholeSeconds() {
     new Tale()
         .granted(1, 10, 0, 10)
         .left(1, 10, 10, 11, 12)

@@ -34,14 +34,14 @@ class UnexpectedEndsTest {
   }
 
   @Test
-  void whatWasHealedLongAgoIsNoReason() {
+  void aFaultHealedLongAgoDoesNotExcuseAnExit() {
     assertThat(judge(24, fault("DISK_FULL_ONE", "n2"))).isEqualTo(Ruling.OK);
     assertThat(judge(26, fault("DISK_FULL_ONE", "n2"))).isEqualTo(Ruling.VIOLATED);
     assertThat(judge(9, fault("DISK_FULL_ONE", "n2"))).isEqualTo(Ruling.VIOLATED);
   }
 
   @Test
-  void aRunInWhichNobodyEndedIsOk() {
+  void aRunWithoutExitsIsOk() {
     assertThat(UnexpectedEnds.judge(List.of(), new History(List.of())).ruling())
         .isEqualTo(Ruling.OK);
   }

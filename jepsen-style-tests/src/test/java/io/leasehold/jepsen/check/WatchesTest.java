@@ -51,7 +51,7 @@ class WatchesTest {
   }
 
   @Test
-  void nothingIsToldTwice() {
+  void noEventIsDeliveredTwice() {
     log()
         .with(watch(2))
         .told(5, 60, A2, B2)
@@ -83,7 +83,7 @@ class WatchesTest {
   }
 
   @Test
-  void onlyWhatWasAskedForIsTold() {
+  void onlyRequestedEventsAreDelivered() {
     WatchOpened ofB =
         new WatchOpened(5, "n2", KeyRange.one("b"), 2, 1, false, false, false, false, 0);
     log().with(ofB).told(5, 60, B2).isFine(checker);
@@ -104,7 +104,7 @@ class WatchesTest {
   }
 
   @Test
-  void whatWasThereBeforeIsShownIfAskedFor() {
+  void thePreviousValueIsIncludedIfRequested() {
     RecordedKeyValue before = A2.now();
     WatchOpened opened =
         new WatchOpened(5, "n2", KeyRange.one("a"), 3, 1, true, false, true, false, 0);
@@ -124,7 +124,7 @@ class WatchesTest {
   }
 
   @Test
-  void progressSaysThatAllWasTold() {
+  void progressImpliesThatAllEventsWereDelivered() {
     log()
         .with(watch(2))
         .told(5, 60, A2, B2)
@@ -163,7 +163,7 @@ class WatchesTest {
   }
 
   @Test
-  void aWatchThatJustBeganNeedNotHaveToldYet() {
+  void aNewWatchNeedNotHaveDeliveredYet() {
     assertThat(lastingUntil(2000, 6999).judgedBy(checker).ruling()).isEqualTo(Ruling.OK);
     lastingUntil(2000, 7000).isRefused(checker, "never told of revision 2");
   }
@@ -177,7 +177,7 @@ class WatchesTest {
     lastingUntil(3000, 12_000).with(fault).isRefused(checker, "never told of revision 2");
   }
 
-  /** A watch from the first revision on that is told nothing. */
+  /** A watch from the first revision that receives nothing. */
   private static Tale lastingUntil(long openedMillis, long closedMillis) {
     return log()
         .with(
@@ -239,7 +239,7 @@ class WatchesTest {
   }
 
   @Test
-  void whatACorrectClusterTellsIsFine() {
+  void aCorrectHistoryPasses() {
     for (int seed = 0; seed < 100; seed++) {
       History history = new History(LegalRun.of(seed, 100));
       Verdict verdict = checker.check(new Evidence(history), RunParameters.defaults());

@@ -1,4 +1,4 @@
-/** Each checker on histories that are known to be good, and known to be bad. */
+/** Tests each checker on known good and known bad histories. */
 @NullMarked
 package io.leasehold.jepsen.check;
 

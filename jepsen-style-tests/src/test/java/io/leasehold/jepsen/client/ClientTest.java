@@ -152,7 +152,7 @@ final class ClientTest {
   }
 
   @Test
-  void whatNobodyListensForHasFailed() throws IOException, InterruptedException {
+  void aRequestToAClosedPortFails() throws IOException, InterruptedException {
     try (FakeMember member = new FakeMember(new Keys(true))) {
       member.end();
 

@@ -9,7 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
 
-/** A server that does what a test wants. */
+/** Simulates a member whose responses the test controls. */
 final class FakeMember implements AutoCloseable {
   private final Server server;
   private final Connections connections;
@@ -28,7 +28,7 @@ final class FakeMember implements AutoCloseable {
     return connections;
   }
 
-  /** Nobody listens any more. */
+  /** Stops listening. */
   void end() throws InterruptedException {
     server.shutdownNow().awaitTermination();
   }

@@ -182,7 +182,8 @@ final class LeaseKeeperTest {
   }
 
   @Test
-  void leasesOfABatchAreToldOfOneByOneEachWithItsOwnTtl() throws IOException, InterruptedException {
+  void batchedLeasesAreReportedIndividuallyWithTheirOwnTtl()
+      throws IOException, InterruptedException {
     try (FakeMember member = new FakeMember(new Renewals());
         LeaseKeeper keeper = keeper(LeaseKeeper.Manner.IN_BATCHES, member, LONG)) {
       keeper.keep(1, 5, LONG, Duration.ZERO);
@@ -205,7 +206,8 @@ final class LeaseKeeperTest {
   }
 
   @Test
-  void aTtlThatIsNotTheShortestOfABatchIsToldAsItIs() throws IOException, InterruptedException {
+  void aTtlThatIsNotTheShortestOfABatchIsReportedUnchanged()
+      throws IOException, InterruptedException {
     try (FakeMember member = new FakeMember(new Renewals());
         LeaseKeeper keeper = keeper(LeaseKeeper.Manner.IN_BATCHES, member, LONG)) {
       keeper.keep(1, 9, LONG, Duration.ZERO);

@@ -28,7 +28,7 @@ class RecordedWatchTest {
 
   private final List<Entry> told = new CopyOnWriteArrayList<>();
 
-  /** Tells of one revision after the other until the network takes no more. */
+  /** Sends consecutive revisions until flow control blocks. */
   private static final class Teller extends WatchGrpc.WatchImplBase {
     private static final ByteString VALUE = ByteString.copyFrom(new byte[4 << 10]);
     private static final int MESSAGES_MAX = 1000;
@@ -66,7 +66,7 @@ class RecordedWatchTest {
   }
 
   @Test
-  void whatAWatchDoesNotReadStaysWithTheMemberUntilItIsRead() throws Exception {
+  void unreadEventsStayOnTheMemberUntilRead() throws Exception {
     Teller teller = new Teller();
     try (FakeMember member = new FakeMember(teller);
         RecordedWatch watch =

@@ -10,7 +10,7 @@ final class BackendTest {
   private static final ClusterPlan PLAN = ClusterPlan.of(Path.of("home"), ServerProgram.LEASEHOLD);
 
   @Test
-  void whatNoContainerCanBeIsRefusedWithoutAskingForAnEngine() {
+  void aPlanUnsupportedByContainersIsRejectedWithoutAnEngine() {
     Backend containers = Backend.CONTAINERS;
 
     assertThat(containers.reasonUnlike(PLAN)).isNull();

@@ -17,7 +17,7 @@ final class ComposeFilesTest {
   @TempDir private Path home;
 
   @Test
-  void flagsAreToldAsVariables() {
+  void flagsArePassedAsEnvironmentVariables() {
     assertThat(
             ComposeFiles.variables(
                 List.of("--snapshot-count", "200", "--lease-checkpoint-interval=5s")))
@@ -28,7 +28,7 @@ final class ComposeFilesTest {
   }
 
   @Test
-  void whatARunWantsIsAddedToTheRepositorysFile() throws Exception {
+  void runSettingsExtendTheRepositoryComposeFile() throws Exception {
     ComposeFiles files =
         new ComposeFiles(ClusterPlan.of(home, ServerProgram.LEASEHOLD, "--snapshot-count", "200"));
 
@@ -63,7 +63,7 @@ final class ComposeFilesTest {
   }
 
   @Test
-  void whoComesBackGetsAnAddressThatTheEngineGivesNobody() {
+  void aReconnectedMemberGetsAnAddressTheEngineNeverAssigns() {
     ComposeFiles files = new ComposeFiles(ClusterPlan.of(home, ServerProgram.LEASEHOLD));
 
     assertThat(IntStream.range(0, 1000).mapToObj(files::address).distinct())

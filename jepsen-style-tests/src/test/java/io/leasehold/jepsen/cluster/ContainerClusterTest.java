@@ -38,7 +38,7 @@ final class ContainerClusterTest {
   }
 
   private TestCluster open(MadeUpEngine with) {
-    // Nobody listens there: what members say is no part of this.
+    // Nothing listens there: this test does not need member responses.
     HostPort nowhere = new HostPort("127.0.0.1", 1);
     Map<String, ContainerCluster.Places> places =
         MEMBERS.stream()
@@ -86,7 +86,7 @@ final class ContainerClusterTest {
   }
 
   @Test
-  void whatIsDoneAlreadyIsNotAskedForAgain() {
+  void completedActionsAreNotRequestedAgain() {
     cluster.kill("n1");
     cluster.kill("n1");
     cluster.pause("n1");
@@ -98,7 +98,7 @@ final class ContainerClusterTest {
   }
 
   @Test
-  void whoCannotBeFrozenAtOnceIsFrozenSoon() {
+  void aFailedPauseIsRetried() {
     engine.failingTimes.put("pause n1", 2);
     cluster.pause("n1");
 
@@ -117,7 +117,7 @@ final class ContainerClusterTest {
   }
 
   @Test
-  void aMemberThatEndsByItselfIsToldWithItsExitCode() {
+  void anUnexpectedExitIsReportedWithItsExitCode() {
     engine.end("n2", 70);
 
     assertThat(unexpected).containsExactly("n2 70");
@@ -184,7 +184,7 @@ final class ContainerClusterTest {
   }
 
   @Test
-  void whatIsOnTheDiskOfAContainerIsOutOfReach() {
+  void containerFilesAreInaccessible() {
     assertThat(cluster.capabilities())
         .containsExactlyInAnyOrder(
             Capability.PROCESSES, Capability.ISOLATION, Capability.REPLACEMENT);
@@ -196,7 +196,7 @@ final class ContainerClusterTest {
   }
 
   @Test
-  void whatTheEngineCannotDoIsSaidAndTheRestIsRestored() {
+  void anEngineFailureIsReportedAndTheRestIsRestored() {
     cluster.cut(isolated("n1"));
     cluster.pause("n2");
     cluster.kill("n3");

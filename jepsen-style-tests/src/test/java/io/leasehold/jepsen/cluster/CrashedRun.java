@@ -2,7 +2,7 @@ package io.leasehold.jepsen.cluster;
 
 import java.nio.file.Path;
 
-/** A run that dies with its cluster up: the program that {@link LeftoversIT} starts. */
+/** Simulates a run that crashes with its cluster still up. Started by {@link LeftoversIT}. */
 final class CrashedRun {
   private CrashedRun() {}
 

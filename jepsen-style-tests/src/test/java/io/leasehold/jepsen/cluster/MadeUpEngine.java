@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** An engine that only remembers what it was asked for, and fails where a test wants it to. */
+/** Fakes a container engine that records calls and fails on demand. */
 final class MadeUpEngine implements ContainerEngine {
   static final int KILLED = 137;
 
@@ -49,7 +49,7 @@ final class MadeUpEngine implements ContainerEngine {
     return end;
   }
 
-  /** A container ends, whoever wanted it to. */
+  /** Simulates a container exit, requested or not. */
   void end(String member, int exitCode) {
     of(member).complete(exitCode);
   }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.jspecify.annotations.Nullable;
 
-/** Says why a test does not run on this machine. */
+/** Reports why a test is skipped on this machine. */
 public final class Skips {
   private Skips() {}
 

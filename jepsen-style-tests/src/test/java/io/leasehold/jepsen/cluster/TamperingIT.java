@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is put between a member and its machine does what it says, as seen from outside. */
+/**
+ * Tests the externally visible effects of the fault injection hooks between a member and the
+ * operating system.
+ */
 @Timeout(240)
 final class TamperingIT {
   private static final Duration MAX = Duration.ofSeconds(20);

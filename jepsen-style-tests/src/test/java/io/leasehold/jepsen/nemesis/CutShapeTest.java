@@ -26,7 +26,7 @@ final class CutShapeTest {
   }
 
   @Test
-  void theIsolatedMemberReachesNobodyAndIsReachedByNobody() {
+  void theIsolatedMemberCanNeitherSendNorReceive() {
     assertThat(cuts(CutShape.ISOLATED, FIVE))
         .containsExactlyInAnyOrder("a>b", "a>c", "a>d", "a>e", "b>a", "c>a", "d>a", "e>a");
   }
@@ -45,7 +45,7 @@ final class CutShapeTest {
   }
 
   @Test
-  void inARingEverybodyHearsAMajorityAndNoTwoTheSame() {
+  void inARingEachMemberReceivesFromADifferentMajority() {
     for (List<String> members : List.of(THREE, FIVE)) {
       Set<DirectedPair> cuts = CutShape.RING.cuts(members);
       Set<Set<String>> heard =

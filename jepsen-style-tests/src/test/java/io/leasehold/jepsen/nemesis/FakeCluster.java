@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** A cluster that only remembers what was done to it, and fails where a test wants it to. */
+/** Fakes a cluster that records calls and fails on demand. */
 public final class FakeCluster implements TestCluster {
   private static final String CONTENT = "some bytes that matter";
 

@@ -94,7 +94,7 @@ final class NemesisIT {
                 () -> watch.isOpen() && entries.stream().anyMatch(WatchAnswer.class::isInstance));
         keeper.keep(lease, 30, Duration.ofMillis(500), Duration.ZERO);
 
-        // Renewals leave no trace in the log: a disk is only used by who writes.
+        // Renewals are not logged: only writes use the disk.
         Thread writing = new Thread(() -> write(connections, cluster.members()), "writing");
         writing.start();
         List<FaultReport> reports;
@@ -125,7 +125,7 @@ final class NemesisIT {
     }
   }
 
-  /** Writes ten times a second, wherever it is answered, until it is told to end. */
+  /** Writes ten times a second to any responding member, until interrupted. */
   private void write(Connections connections, List<String> members) {
     Client client =
         new Client(connections, MemberChoice.movingOn(members, 1), DEADLINE, processes, clock);
@@ -137,13 +137,13 @@ final class NemesisIT {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
-      // Told to end while it waited for an answer.
+      // Interrupted while waiting for a response.
       assertThat(Thread.currentThread().isInterrupted()).isTrue();
     }
   }
 
   @Test
-  void processesAreKilledFrozenAndMended() throws InterruptedException {
+  void processesAreKilledPausedAndRestored() throws InterruptedException {
     ClusterPlan plan = ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD);
 
     assertThat(

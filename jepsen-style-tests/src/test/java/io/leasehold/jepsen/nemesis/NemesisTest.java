@@ -111,7 +111,7 @@ final class NemesisTest {
   }
 
   @Test
-  void aMemberWhoseDiskFailedStartsAnewWhenTheDiskIsWell() {
+  void aMemberWhoseDiskFailedRestartsWhenTheDiskRecovers() {
     FaultReport report = run(FaultKind.FAILING_DISK_LEADER).get(0);
 
     assertThat(report.description()).contains("n2 stopped: n2 cannot write");
@@ -143,7 +143,7 @@ final class NemesisTest {
   }
 
   @Test
-  void aBridgeCutsTheLeaderOffFromSomebody() {
+  void aBridgeCutsTheLeaderOffFromSomeMember() {
     for (long seed = 0; seed < 10; seed++) {
       Fault bridge = FaultKind.PARTITION_BRIDGE.create(seed, Duration.ZERO);
       bridge.inject(cluster);
@@ -161,7 +161,7 @@ final class NemesisTest {
   }
 
   @Test
-  void whatWasDoneBeforeAnExceptionIsUndone() {
+  void aPartialFaultIsUndoneAfterAnException() {
     cluster.failingOnce.add("pause n2");
 
     FaultReport report = run(FaultKind.PAUSE_ALL).get(0);
@@ -173,7 +173,7 @@ final class NemesisTest {
   }
 
   @Test
-  void healingThatFailsIsToldAndMadeUpForAtTheEnd() {
+  void failedHealingIsReportedAndCompletedAtTheEnd() {
     cluster.failingOnce.add("start n2");
 
     FaultReport report = run(FaultKind.KILL_ALL).get(0);
@@ -223,7 +223,7 @@ final class NemesisTest {
   }
 
   @Test
-  void whatTheClusterDoesNotOfferIsNotDone() {
+  void unsupportedFaultsAreNotInjected() {
     cluster.capabilities.remove(Capability.CUTS);
 
     FaultReport report = run(FaultKind.PARTITION_RING).get(0);

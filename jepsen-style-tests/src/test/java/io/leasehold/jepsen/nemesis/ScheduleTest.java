@@ -56,7 +56,7 @@ final class ScheduleTest {
   }
 
   @Test
-  void whatIsAimedAtTheLeaderHitsNobodyElse() {
+  void leaderFaultsHitOnlyTheLeader() {
     Schedule schedule = Schedule.atTheLeader(1, ALL, Duration.ofMinutes(10), QUIET, LENGTH);
 
     assertThat(schedule.steps()).isNotEmpty();

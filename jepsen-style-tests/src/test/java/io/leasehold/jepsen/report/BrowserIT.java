@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.opentest4j.TestAbortedException;
 
-/** The pages, opened from their files by Chromium. Skipped where it is not installed. */
+/** Tests the report pages by opening their files in Chromium. Skipped if it is not installed. */
 class BrowserIT {
   @TempDir Path directory;
 

@@ -24,9 +24,9 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Generates a run that never took place, the same from the same seed: clients renew leases and
- * write keys, a member is broken every eight seconds, and some requests are never answered. Times
- * are in milliseconds.
+ * Generates a synthetic run deterministically from a seed. Clients renew leases and write keys, a
+ * member is broken every eight seconds, and some requests are never answered. Times are in
+ * milliseconds.
  */
 final class MadeUpRun {
   private static final long MILLI = 1_000_000;
@@ -191,7 +191,7 @@ final class MadeUpRun {
     long sent = from * MILLI + random.nextInt(400_000);
     long ended = (from + took) * MILLI + 400_000;
     Result unanswered = took < 100 ? Result.FAIL : Result.INFO;
-    // The revision grows with time, as it does for those who look one after the other.
+    // The revision grows with time, as it does for sequential readers.
     long revision = from * 1000 + client % 1000;
     entries.add(
         answer == null

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The figures that plots and tables are made of. */
+/** Tests the data behind plots and tables. */
 class PlotsTest {
   private static final long SECOND = 1_000_000_000;
 
@@ -44,7 +44,7 @@ class PlotsTest {
   }
 
   @Test
-  void aMemberThatSaidNothingForLongLedNobody() {
+  void aLongUnresponsiveMemberIsNotShownAsLeader() {
     History history =
         History.of(
             state(0, 2, true),

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The pages, as they are without scripts, and the data in them that scripts draw. */
+/** Tests the report pages without running scripts, including the embedded plot data. */
 class ReportTest {
   private static final String HOSTILE = "</script><script>alert('x')</script><b a=\"&\u0000";
 
@@ -90,7 +90,7 @@ class ReportTest {
   }
 
   @Test
-  void whatComesFromTheRunIsOnlyText() throws IOException {
+  void runDataIsEscaped() throws IOException {
     MadeUpRun run =
         new MadeUpRun(11, 3, 20_000)
             .with(new FaultWindow(HOSTILE, HOSTILE, 1_000_000_000L, 2_000_000_000L))
@@ -167,7 +167,7 @@ class ReportTest {
   }
 
   @Test
-  void whatDidNotHappenOftenEnoughIsSaid() throws IOException {
+  void missedMinimumsAreReported() throws IOException {
     MadeUpRun run = new MadeUpRun(16, 3, 20_000);
     run.store(directory);
     Verdicts judged = run.verdicts();

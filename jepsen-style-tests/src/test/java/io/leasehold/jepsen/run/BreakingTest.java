@@ -31,7 +31,7 @@ class BreakingTest {
   }
 
   @Test
-  void aKindOfFaultThatNeverCameAboutIsToldOnce() {
+  void aFaultKindThatNeverTookEffectIsReportedOnce() {
     FakeCluster cluster = new FakeCluster(home);
     cluster.capabilities.remove(Capability.CUTS);
 

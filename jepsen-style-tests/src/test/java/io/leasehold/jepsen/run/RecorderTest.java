@@ -16,7 +16,7 @@ class RecorderTest {
   @TempDir private Path directory;
 
   @Test
-  void whatIsRecordedIsCountedAndWrittenUntilItIsClosed() throws IOException {
+  void entriesAreCountedAndWrittenUntilClose() throws IOException {
     Path file = directory.resolve("history.jsonl");
     Op granted = Op.ok(1, "n1", new Request.Grant(0, 5), new Answer.Granted(9, 5), 12, 1, 10, 20);
     Recorder recorder = new Recorder(file);

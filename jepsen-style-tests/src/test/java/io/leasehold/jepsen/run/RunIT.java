@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whole runs, as the commands make them, short enough for every build. */
+/** Tests complete runs as the commands start them, short enough for every build. */
 @Timeout(300)
 final class RunIT {
   private static final int SECONDS = 16;

@@ -127,7 +127,7 @@ class RunPlanTest {
   }
 
   @Test
-  void whatDoesNotHappenMakesTheRunInvalid() {
+  void missingRequiredEventsMakeTheRunInvalid() {
     assertThat(RunPlan.of(ORDER.withFaults("leader-kill")).parameters().minimums())
         .containsEntry("faults", 2.0)
         .containsEntry("leader changes", 2.0)
@@ -191,7 +191,7 @@ class RunPlanTest {
   }
 
   @Test
-  void whatFaultsNeedIsPutBetweenMembersAndTheirMachine() {
+  void thePlanIncludesTheHooksThatItsFaultsNeed() {
     assertThat(RunPlan.of(ORDER.withFaults("slow-disk")).tampering().shim()).isTrue();
     assertThat(RunPlan.of(ORDER.withFaults("lossy-links-all")).tampering())
         .isEqualTo(Tampering.NONE);
@@ -271,7 +271,7 @@ class RunPlanTest {
   }
 
   @Test
-  void whatCannotBeReadIsNoVerdict(@TempDir Path empty) {
+  void unreadableDataYieldsNoVerdict(@TempDir Path empty) {
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
     assertThat(exitCode(printed, "check", empty.toString())).isEqualTo(1);
     assertThat(printed.toString(StandardCharsets.UTF_8)).contains("did not come to a verdict");

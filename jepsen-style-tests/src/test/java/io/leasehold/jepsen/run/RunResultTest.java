@@ -36,7 +36,7 @@ class RunResultTest {
   }
 
   @Test
-  void whatMustBeViolatedIsOkOnlyIfItIs() {
+  void anExpectedViolationIsOkOnlyIfItOccurs() {
     Set<String> must = Set.of("P3b");
 
     assertThat(RunResult.expecting(verdicts(Ruling.VIOLATED), must, List.of()).ruling())
@@ -48,7 +48,7 @@ class RunResultTest {
   }
 
   @Test
-  void howSoonSomethingHappenedIsNotToldByAHarnessThatStoodStill() {
+  void timingIsInconclusiveIfTheHarnessStalled() {
     Verdicts found =
         new Verdicts(
             List.of(
@@ -188,7 +188,7 @@ class RunResultTest {
   }
 
   @Test
-  void whatWasAcknowledgedAndIsNotThereIsSummedUp() throws IOException {
+  void lostAcknowledgedChangesAreTotalled() throws IOException {
     Verdicts judged =
         new Verdicts(
             List.of(

@@ -27,7 +27,7 @@ class StageTest {
 
   private final Queue<Entry> entries = new ConcurrentLinkedQueue<>();
 
-  /** Members that nobody reaches. */
+  /** Unreachable members. */
   private static TestCluster nobody() {
     return (TestCluster)
         Proxy.newProxyInstance(
@@ -71,7 +71,7 @@ class StageTest {
   }
 
   @Test
-  void whatIsLeftToChanceDependsOnTheSeedAlone() {
+  void randomChoicesDependOnlyOnTheSeed() {
     try (Connections connections = new Connections(nobody());
         Stage one = new Stage(connections, new RunClock(), 5, true, entries::add);
         Stage same = new Stage(connections, new RunClock(), 5, true, entries::add);
