@@ -2,7 +2,7 @@ package io.leasehold.backup;
 
 import java.io.IOException;
 
-/** Says in one line what is wrong with a backup. */
+/** Reports a problem with a backup, in one line. */
 public final class BackupException extends IOException {
   private static final long serialVersionUID = 1;
 

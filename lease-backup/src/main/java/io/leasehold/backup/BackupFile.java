@@ -14,8 +14,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * Writes backups to files that are whole or not there. Only the owner of the file may read it: it
- * holds the hashes of passwords. Stateless.
+ * Writes backup files atomically. Only the owner of the file may read it: it holds the hashes of
+ * passwords. Stateless.
  */
 public final class BackupFile {
   private static final String ONLY_OWNER = "rw-------";
@@ -24,16 +24,17 @@ public final class BackupFile {
 
   private BackupFile() {}
 
-  /** Gives a backup, with its digest at the end. */
+  /** Supplies a backup, including its trailing digest. */
   @FunctionalInterface
   public interface Content {
     void writeTo(OutputStream out) throws IOException;
   }
 
   /**
-   * Writes or replaces a file. It takes its name once it is on the disk and its digest is right.
+   * Writes or replaces a file. It gets its final name once it is on disk and its digest is
+   * verified.
    *
-   * @throws BackupException if what was written is no whole backup
+   * @throws BackupException if the content is not a complete backup
    */
   public static void write(Path file, Content content) throws IOException {
     Path target = file.toAbsolutePath();

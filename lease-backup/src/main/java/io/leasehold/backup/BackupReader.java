@@ -18,10 +18,10 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a backup, or a snapshot of an etcd. Used by one thread.
+ * Reads a backup or an etcd snapshot. Used by one thread.
  *
- * <p>A backup that an etcd has run on is the etcd's: it keeps our bucket, but what is in that is
- * out of date.
+ * <p>A backup that etcd has run on is treated as an etcd snapshot: etcd keeps Leasehold's bucket,
+ * but its content is stale.
  */
 public final class BackupReader implements StateSource, Closeable {
   private static final int ORIGIN_BYTES = 8;
@@ -77,7 +77,7 @@ public final class BackupReader implements StateSource, Closeable {
     }
   }
 
-  /** Returns what our bucket says of the backup; null if there is none, or it is out of date. */
+  /** Returns the backup's description from Leasehold's bucket; null if it is missing or stale. */
   private static @Nullable BackupRecord describe(BoltReader file) throws IOException {
     BackupRecord[] found = {null};
     file.forEach(
@@ -128,20 +128,20 @@ public final class BackupReader implements StateSource, Closeable {
     return revision[0];
   }
 
-  /** Tells whether this is the state of an etcd. */
+  /** Returns whether the state comes from etcd. */
   public boolean isOfEtcd() {
     return description == null;
   }
 
   /**
-   * Returns when the backup was made, in milliseconds since 1970. An etcd does not say: then it is
-   * when the file was written.
+   * Returns when the backup was made, in milliseconds since 1970. etcd does not record this, so its
+   * snapshots use the file's modification time.
    */
   public long savedMillis() {
     return savedMillis;
   }
 
-  /** Returns what tells this backup from others. */
+  /** Returns the value that distinguishes this backup from others. */
   public String origin() {
     return origin;
   }
@@ -185,7 +185,7 @@ public final class BackupReader implements StateSource, Closeable {
     file.forEach(
         Buckets.KEY,
         (key, value) -> {
-          // An etcd that was restored with another revision notes that by an entry without a key.
+          // etcd records a restore with a changed revision as an entry without a key.
           if (value.length > 0) {
             visitor.change(EtcdChange.event(key, value));
           }

@@ -23,15 +23,15 @@ import java.util.List;
  * Writes a backup of a state to a stream. The state is read twice: first for the length of the
  * backup. Used by one thread.
  *
- * <p>The keys stand in the backup once, as etcd has them. Everything else stands in it twice: as
- * etcd has it, if it does, and as it is.
+ * <p>Keys are stored once, in etcd's format. Everything else is stored in Leasehold's format and,
+ * where etcd has one, in etcd's too.
  */
 public final class BackupWriter {
   static final int LAYOUT = 1;
 
   /**
-   * From these two etcd 3.6 tells that the file has the layout of 3.5. Each etcd replaces them: the
-   * term when it restores, the members of Raft with its first own snapshot.
+   * etcd 3.6 recognizes the 3.5 layout by these two entries. etcd replaces both: the term on
+   * restore, the Raft members with its first snapshot.
    */
   private static final long ETCD_TERM = 1;
 
@@ -49,7 +49,7 @@ public final class BackupWriter {
   /**
    * Reads the state once.
    *
-   * @param savedMillis the time of day, in milliseconds since 1970
+   * @param savedMillis the wall-clock time, in milliseconds since 1970
    */
   public BackupWriter(StateSource state, long savedMillis) throws IOException {
     this.state = state;
@@ -58,7 +58,8 @@ public final class BackupWriter {
     for (String name : Buckets.EMPTY) {
       buckets.add(new Bucket(name, visitor -> {}));
     }
-    // They are asked in order of names: ours comes after all that its checksum is about.
+    // Buckets are read in name order, so Leasehold's comes after all those that its checksum
+    // covers.
     AuthState auth = AuthRecords.read(state);
     buckets.add(
         new Bucket(
@@ -146,7 +147,7 @@ public final class BackupWriter {
     byte[] revision = EtcdChange.revision(state.moment().revision(), 0);
     visitor.entry(ascii("confState"), ascii(ETCD_VOTERS));
     visitor.entry(ascii("consistent_index"), number(1));
-    // All history is compacted, and an etcd goes on from the revision though no key may have it.
+    // All history is compacted, and etcd continues from this revision even if no key has it.
     visitor.entry(ascii("finishedCompactRev"), revision);
     visitor.entry(ascii("scheduledCompactRev"), revision);
     visitor.entry(ascii("term"), number(ETCD_TERM));

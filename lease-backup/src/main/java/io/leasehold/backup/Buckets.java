@@ -10,7 +10,7 @@ final class Buckets {
   static final String LEASE = "lease";
   static final String META = "meta";
 
-  /** The records of our state, and what they belong to. */
+  /** Holds Leasehold's state records and the backup's description. */
   static final String RECORDS = "leasehold";
 
   /** Users, roles, and whether rights are checked. */
@@ -19,13 +19,16 @@ final class Buckets {
   static final String ROLES = "authRoles";
   static final String USERS = "authUsers";
 
-  /** What the description has a checksum of, in the order in which they stand in the file. */
+  /** The buckets that the description's checksum covers, in file order. */
   static final List<String> CHECKED = List.of(AUTH, ROLES, USERS, KEY, LEASE);
 
-  /** What else an etcd expects. It begins with members of its own. */
+  /** Other buckets that etcd expects. etcd starts with its own members. */
   static final List<String> EMPTY = List.of("alarm", "cluster", "members", "members_removed");
 
-  /** The entry of our bucket that is no record: those begin with their kind, which is above 0. */
+  /**
+   * Key of the description in Leasehold's bucket. Record keys differ: they start with their kind,
+   * which is above 0.
+   */
   static final byte[] DESCRIPTION_KEY = {0};
 
   private Buckets() {}

@@ -9,8 +9,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /**
- * The SHA-256 digest at the end of a backup. The rest is pages of at least 512 bytes, so the length
- * tells whether there is a digest. Stateless.
+ * Verifies the SHA-256 digest at the end of a backup. The rest is pages of at least 512 bytes, so
+ * the length shows whether there is a digest. Stateless.
  */
 public final class Digest {
   static final int BYTES = 32;
@@ -28,7 +28,7 @@ public final class Digest {
   /**
    * Reads a whole file, and returns the digest at its end.
    *
-   * @throws BackupException if the file has none, or it is not that of the rest
+   * @throws BackupException if the file has none, or it does not match the content
    */
   static byte[] check(Path file) throws IOException {
     long left = Files.size(file) - BYTES;

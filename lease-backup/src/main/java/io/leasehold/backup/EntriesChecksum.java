@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** Sums up the entries that pass, with their lengths. Used by one thread. */
+/** Computes a checksum over visited entries and their lengths. Used by one thread. */
 final class EntriesChecksum {
   private final CRC32C sum = new CRC32C();
   private final ByteBuffer lengths = ByteBuffer.allocate(2 * Integer.BYTES);

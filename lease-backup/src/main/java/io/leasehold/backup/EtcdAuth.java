@@ -42,7 +42,7 @@ final class EtcdAuth {
 
   /** Gives the entries of the bucket {@link Buckets#AUTH}. */
   static void forEachSetting(AuthState auth, EntryVisitor visitor) throws IOException {
-    // An etcd cannot only report. Where we report, it refuses nothing.
+    // etcd has no report-only mode, so that mode becomes one in which etcd rejects nothing.
     visitor.entry(ENABLED, new byte[] {(byte) (auth.mode() == AuthMode.ON ? 1 : 0)});
     visitor.entry(REVISION, ByteBuffer.allocate(Long.BYTES).putLong(auth.revision()).array());
   }
@@ -96,7 +96,7 @@ final class EtcdAuth {
         .build();
   }
 
-  /** Returns what an etcd's database says of its users and roles. */
+  /** Reads the users and roles from an etcd database. */
   static AuthState read(BoltReader file) throws IOException {
     long[] revision = {AuthState.INITIAL.revision()};
     boolean[] isEnabled = {false};
@@ -109,8 +109,8 @@ final class EtcdAuth {
             revision[0] = Math.max(revision[0], ByteBuffer.wrap(value).getLong());
           }
         });
-    // Each member restores by itself, and all have to have the same secret. It follows from the
-    // hashes of passwords, which are as secret.
+    // Members restore independently but need the same secret. It is derived from the password
+    // hashes, which are equally secret.
     MessageDigest secret = Digest.begin();
     secret.update(TOKENS);
     List<User> users = new ArrayList<>();
@@ -118,7 +118,7 @@ final class EtcdAuth {
         Buckets.USERS,
         (key, value) -> {
           secret.update(value);
-          // Each needs an ID of its own, which a restored state gives to nobody else.
+          // Each user needs a unique ID that the restored state never reuses.
           users.add(user(value, revision[0], revision[0] + users.size()));
         });
     List<Role> roles = new ArrayList<>();

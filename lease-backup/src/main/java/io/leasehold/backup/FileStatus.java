@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * Says of a backup what {@code etcdutl snapshot status} says, to the digit.
+ * Holds exactly the figures that {@code etcdutl snapshot status} reports for a backup.
  *
  * @param hash of all entries
  * @param revision of the last change of a key
@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
 public record FileStatus(int hash, long revision, long entries, long bytes) {
 
   /**
-   * Reads a whole backup. One that ends with a digest has to have the right one.
+   * Reads a whole backup. Verifies its digest, if it has one.
    *
    * @throws BackupException if it is damaged
    */

@@ -10,18 +10,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Makes members of new clusters from backups. Stateless. */
+/** Creates the data directories of a new cluster from a backup. Stateless. */
 public final class Restore {
   private static final String SURVIVORS_BACKUP = "recovery.db";
 
   private Restore() {}
 
   /**
-   * Makes the data directory of a member. All members of the cluster are made from the same backup.
+   * Creates a member's data directory. All members of the cluster are restored from the same
+   * backup.
    *
-   * @param bump by how much the revision rises; 0 to have it follow from the age of the backup
-   * @throws BackupException if the new cluster could be taken for the saved one
-   * @throws RaftStartException if the directory cannot be made
+   * @param bump the revision increase; 0 to derive it from the backup's age
+   * @throws BackupException if the new cluster could be mistaken for the original
+   * @throws RaftStartException if the directory cannot be created
    */
   public static void member(
       BackupReader backup, RestoredMember member, long bump, RandomSource random)
@@ -36,10 +37,10 @@ public final class Restore {
   }
 
   /**
-   * Lets a survivor begin a new cluster with all that it holds. The backup that this takes is kept
-   * beside the former data.
+   * Recovers a new cluster from all data of a surviving member. The backup taken for this is kept
+   * next to the old data.
    *
-   * @param nowMillis the time of day, in milliseconds since 1970
+   * @param nowMillis the wall-clock time, in milliseconds since 1970
    */
   public static void survivor(QuorumLossRecovery survivor, long nowMillis, RandomSource random)
       throws IOException, RaftStartException {
@@ -49,7 +50,7 @@ public final class Restore {
       BackupFile.write(file, writer::writeTo);
     }
     try (BackupReader backup = BackupReader.open(file, true)) {
-      // Not that of the backup: two survivors that both begin anew must never meet.
+      // Not the backup's origin: two survivors that each start a new cluster must never connect.
       String origin = Long.toHexString(random.nextLong());
       survivor.begin(backup, new RestoreMarker(nowMillis, 0), origin, random);
     } finally {

@@ -1,6 +1,6 @@
 /**
- * Backups of the whole state in one file, which etcd's programs understand, too: a bbolt file in
- * the layout of etcd's database, with a bucket of our own, and a SHA-256 digest at its end.
+ * Writes and reads single-file backups of the whole state, compatible with etcd's tools. A backup
+ * is a bbolt file in etcd's layout, with an extra Leasehold bucket and a trailing SHA-256 digest.
  */
 @NullMarked
 package io.leasehold.backup;

@@ -66,7 +66,7 @@ class BackupTest {
   }
 
   @Test
-  void whatIsSavedIsRead() throws IOException {
+  void savedStateIsReadBack() throws IOException {
     for (int seed = 1; seed <= 5; seed++) {
       RandomState state = new RandomState(seed);
       try (BackupReader backup = BackupReader.open(saved(state), true)) {

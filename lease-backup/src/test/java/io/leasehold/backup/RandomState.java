@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** A state in memory, always the same for the same seed. */
+/** Generates an in-memory state deterministically from a seed. */
 final class RandomState implements StateSource {
   static final AuthState AUTH =
       AuthState.of(
