@@ -4,7 +4,7 @@ import io.leasehold.bench.cluster.BenchException;
 import io.leasehold.bench.run.BenchCommands;
 import java.util.List;
 
-/** The program. Exit code 0 when everything that was asked for was measured. */
+/** Runs the benchmark tool. Exits with 0 if all requested measurements succeeded. */
 public final class Main {
   private static final int FAILED = 1;
   private static final String TERMINAL = "bench.terminal";

@@ -1,6 +1,6 @@
 /**
- * The load generator: {@link io.leasehold.bench.Main} reads the command line and puts the rest
- * together.
+ * Implements the load generator: {@link io.leasehold.bench.Main} reads the command line and puts
+ * the rest together.
  */
 @NullMarked
 package io.leasehold.bench;

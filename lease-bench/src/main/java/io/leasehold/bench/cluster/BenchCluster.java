@@ -24,15 +24,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members that are measured. Those of our own are killed and their data is deleted when it is
- * closed, or when the program ends without that. Main thread only.
+ * Manages the members under test. Members that it started are killed and their data deleted on
+ * close or program exit. Main thread only.
  */
 public final class BenchCluster implements AutoCloseable {
   private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
   private static final long EXIT_SECONDS_MAX = 10;
   private static final Duration LEADER_MAX = Duration.ofSeconds(30);
 
-  /** The user whose leases and keys are the load; an administrator may do more for less. */
+  /** The user that generates the load; an administrator's requests may be cheaper. */
   private static final String LOAD_USER = "bench";
 
   private final String label;
@@ -71,7 +71,7 @@ public final class BenchCluster implements AutoCloseable {
     if (target.server() == Server.ETCD) {
       all.addAll(List.of("--logger", "zap", "--log-level", "error"));
     }
-    // From here on whatever ends the program takes the members with it.
+    // From here on, the members are stopped however the program exits.
     Thread closeAtExit = new Thread(() -> endMembers(home), "close-cluster");
     Runtime.getRuntime().addShutdownHook(closeAtExit);
     Cluster own;
@@ -113,7 +113,7 @@ public final class BenchCluster implements AutoCloseable {
     }
   }
 
-  /** Takes members that run elsewhere, given as {@code host:port}. */
+  /** Uses external members, given as {@code host:port}. */
   public static BenchCluster at(List<String> endpoints) {
     BenchCluster cluster = new BenchCluster(String.join(",", endpoints));
     endpoints.forEach(endpoint -> cluster.members.add(BenchMember.at(endpoint, 0)));
@@ -137,7 +137,7 @@ public final class BenchCluster implements AutoCloseable {
     }
   }
 
-  /** What runs here: the program's name, or the addresses. */
+  /** Names the target: the program's name, or the addresses. */
   public String label() {
     return label;
   }
@@ -192,19 +192,20 @@ public final class BenchCluster implements AutoCloseable {
     return members.stream().map(BenchMember::status).allMatch(status -> status.getLeader() != 0);
   }
 
-  /** Has leadership handed over to another member, and returns that. */
+  /** Transfers leadership to another member and returns that member. */
   public BenchMember moveLeader() {
     BenchMember leader = leader();
     BenchMember next =
         members.stream()
             .filter(member -> member != leader)
             .findFirst()
-            .orElseThrow(() -> new BenchException("a single member has nobody to hand over to"));
+            .orElseThrow(
+                () -> new BenchException("cannot transfer leadership in a single-member cluster"));
     leader.moveLeaderTo(next.status().getHeader().getMemberId());
     return next;
   }
 
-  /** Returns the numbers of our own processes that run, by member. */
+  /** Returns the PIDs of the running members that we started, by member. */
   public Map<String, Long> pids() {
     Map<String, Long> pids = new LinkedHashMap<>();
     for (BenchMember member : members) {
@@ -231,18 +232,18 @@ public final class BenchCluster implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(closeAtExit);
     } catch (IllegalStateException e) {
-      // The program is ending: the hook runs, and does no harm.
+      // The program is exiting: the shutdown hook runs, which is harmless.
     }
   }
 
-  /** Ends what this program started, whether all of it had been started or not. */
+  /** Stops the members that this program started, even after a partial start. */
   private static void endMembers(Path home) {
     ProcessHandle.current()
         .children()
         .forEach(
             child -> {
               child.destroyForcibly();
-              // Until then it may write where its directory is to be deleted.
+              // Until it exits, it may still write to the directory being deleted.
               ProcessHandle unused =
                   child
                       .onExit()

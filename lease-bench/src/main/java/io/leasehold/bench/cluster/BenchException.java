@@ -1,6 +1,6 @@
 package io.leasehold.bench.cluster;
 
-/** A run cannot go on; the message says why in one line. */
+/** Signals that a run cannot continue, with a one-line reason. */
 public final class BenchException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One member, with a connection to ask it who it is. Main thread only. */
+/** Represents one member under test, with a connection for status requests. Main thread only. */
 public final class BenchMember implements AutoCloseable {
   private static final long CALL_SECONDS_MAX = 2;
   private static final long TRANSFER_SECONDS_MAX = 10;
@@ -102,12 +102,12 @@ public final class BenchMember implements AutoCloseable {
     return address;
   }
 
-  /** Returns what load speaks over gRPC; null for plain text. */
+  /** Returns the load's TLS configuration for gRPC; null for plain text. */
   public @Nullable SslContext tlsOfLoad() {
     return tlsOfLoad == null ? null : tlsOfLoad.grpc();
   }
 
-  /** Returns what load speaks over HTTP/1.1; null for plain text. */
+  /** Returns the load's TLS configuration for HTTP/1.1; null for plain text. */
   public @Nullable SslContext tlsOfJsonLoad() {
     return tlsOfLoad == null ? null : tlsOfLoad.json();
   }
@@ -122,7 +122,7 @@ public final class BenchMember implements AutoCloseable {
     return maintenance(CALL_SECONDS_MAX).status(StatusRequest.getDefaultInstance());
   }
 
-  /** Returns what it says of itself; null when it does not answer. */
+  /** Returns the member's status; null if it does not respond. */
   @Nullable StatusResponse statusOrNull() {
     try {
       return process != null && !process.isRunning() ? null : status();
@@ -131,7 +131,7 @@ public final class BenchMember implements AutoCloseable {
     }
   }
 
-  /** Returns how much its state takes on disk, once free space was given back. */
+  /** Returns the size of its state on disk, after free space is reclaimed. */
   public long storedBytes() {
     var unused =
         maintenance(DEFRAGMENT_SECONDS_MAX).defragment(DefragmentRequest.getDefaultInstance());
@@ -148,12 +148,12 @@ public final class BenchMember implements AutoCloseable {
     return MaintenanceGrpc.newBlockingStub(channel).withDeadlineAfter(seconds, TimeUnit.SECONDS);
   }
 
-  /** Returns its process's number; 0 when it does not run, or is not known. */
+  /** Returns its PID; 0 if it is not running or the PID is unknown. */
   public long pid() {
     return process == null ? foreignPid : process.pid();
   }
 
-  /** Returns its process; throws when it is somebody else's. */
+  /** Returns its process; throws for an external member. */
   public MemberProcess process() {
     if (process == null) {
       throw notOurs();
@@ -169,7 +169,7 @@ public final class BenchMember implements AutoCloseable {
     return (long) metric(target.snapshotsMetric());
   }
 
-  /** Tells whether it is one of ours, with our metrics. */
+  /** Returns whether this is a Leasehold member, with Leasehold's metrics. */
   public boolean isLeasehold() {
     return target == BenchTarget.LEASEHOLD;
   }

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** What program is measured. */
+/** Selects the server program to benchmark. */
 public enum BenchTarget {
   LEASEHOLD(Server.LEASEHOLD, "leasehold_engine_snapshots_saved"),
   /** Debian's {@code etcd-server}. */

@@ -3,7 +3,7 @@ package io.leasehold.bench.cluster;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 
 /**
- * Holds what the load speaks over TLS, with the same certificate for both protocols.
+ * Holds the load's TLS configurations, with the same certificate for both protocols.
  *
  * @param grpc negotiates HTTP/2
  * @param json negotiates nothing, which means HTTP/1.1

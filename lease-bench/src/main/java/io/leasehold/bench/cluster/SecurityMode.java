@@ -1,12 +1,12 @@
 package io.leasehold.bench.cluster;
 
-/** What the members that are measured ask of clients. */
+/** Selects the authentication that benchmarked members require of clients. */
 public enum SecurityMode {
   /** Nothing, in plain text. */
   OPEN(""),
-  /** A certificate, over TLS; as members do of each other. */
+  /** Mutual TLS, for clients as well as between members. */
   TLS("mutual TLS"),
-  /** A certificate that names a user with the right to what it does. */
+  /** A certificate that names a user with the required permissions. */
   USERS("mutual TLS, users");
 
   private final String inWords;
@@ -15,7 +15,7 @@ public enum SecurityMode {
     this.inWords = inWords;
   }
 
-  /** Returns what results say of it; empty for nothing. */
+  /** Returns the description used in results; empty without security. */
   public String inWords() {
     return inWords;
   }

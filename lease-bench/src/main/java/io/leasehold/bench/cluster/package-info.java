@@ -1,4 +1,7 @@
-/** What is measured: members of our own, which can be killed, or somebody's at given addresses. */
+/**
+ * Manages the members under test: local ones, which can be killed, or external ones at given
+ * addresses.
+ */
 @NullMarked
 package io.leasehold.bench.cluster;
 

@@ -12,9 +12,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Many leases a message, as {@code leasehold.v1} has it and etcd has not. Messages are encoded once
- * and sent again and again, so that the generator takes little of the processors that it shares
- * with members.
+ * Encodes {@code leasehold.v1} batch renewals, which etcd lacks. Messages are encoded once and
+ * reused, so the generator takes little CPU time from the members.
  */
 final class BatchRenewalMessages implements RenewalMessages {
   static final Method RENEW_BATCH = Method.of("leasehold.v1.Renewals/RenewBatch");
@@ -26,7 +25,7 @@ final class BatchRenewalMessages implements RenewalMessages {
   private boolean isRenewed;
 
   /**
-   * @param leases of which those beyond the last full message are left out
+   * @param leases leases to renew; any beyond the last full batch are omitted
    */
   BatchRenewalMessages(LeaseRange leases, int leasesOfMessage) {
     List<Long> ids = new ArrayList<>(leases.count());

@@ -2,7 +2,7 @@ package io.leasehold.bench.etcd;
 
 import io.leasehold.bench.wire.Method;
 
-/** Methods of etcd's services. */
+/** Lists the methods of etcd's gRPC services. */
 public final class EtcdMethods {
   public static final Method GRANT = Method.of("etcdserverpb.Lease/LeaseGrant");
   public static final Method REVOKE = Method.of("etcdserverpb.Lease/LeaseRevoke");

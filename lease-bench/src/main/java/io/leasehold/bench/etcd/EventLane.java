@@ -6,7 +6,7 @@ import io.leasehold.bench.load.Lane;
 import io.leasehold.bench.wire.ReconnectingLink;
 
 /**
- * Puts a key again and again, each time when all who watch it have been told of the last put. An
+ * Puts a key repeatedly, each time after all its watchers have received the previous put. An
  * operation lasts from the put to the last event.
  */
 public final class EventLane extends Lane {
@@ -37,7 +37,7 @@ public final class EventLane extends Lane {
     return true;
   }
 
-  /** One of the watchers was told; on this lane's event loop. */
+  /** Called on this lane's event loop when a watcher receives the event. */
   public void event(long nowNanos) {
     if (missing == watchers && watchers > 1) {
       record(FIRST, nowNanos - putNanos);

@@ -8,7 +8,9 @@ import io.leasehold.bench.load.Lane;
 import io.leasehold.bench.wire.ReconnectingLink;
 import java.util.function.LongUnaryOperator;
 
-/** Grants leases that nobody renews, and hangs a key on those whose end is to be seen. */
+/**
+ * Grants leases that are never renewed, and attaches a key to those whose expiry is to be observed.
+ */
 public final class ExpiringLeaseLane extends Lane {
   private final ReconnectingLink link;
   private final Tickets tickets;

@@ -33,8 +33,8 @@ public final class GuardedPutLane extends Lane {
   /**
    * Writes a key.
    *
-   * @param mayBeStale whether the revision may be that before an earlier run, or before a call
-   *     whose answer was lost
+   * @param mayBeStale whether the revision may predate an earlier run or a call whose response was
+   *     lost
    */
   private void put(int number, boolean mayBeStale) {
     call(

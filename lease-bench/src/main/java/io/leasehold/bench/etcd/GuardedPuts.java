@@ -11,7 +11,7 @@ import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.TxnResponse;
 
 /**
- * Makes transactions that write a key if it still has the revision of the last write, and read it
+ * Builds transactions that write a key if it still has the revision of the last write, and read it
  * if not. Kubernetes changes all of its objects like this. Used by one thread.
  */
 final class GuardedPuts {
@@ -55,7 +55,7 @@ final class GuardedPuts {
         .toByteArray();
   }
 
-  /** Learns the key's revision from an answer; returns whether the key was written. */
+  /** Learns the key's revision from a response; returns whether the key was written. */
   boolean isWritten(int number, byte[] answer) {
     TxnResponse response;
     try {

@@ -39,8 +39,8 @@ public final class JsonLane extends Lane {
 
   /**
    * @param connection is closed when the load is over
-   * @param tickets numbers its requests; shared by lanes that have something to do together
-   * @param requests makes the request of a number
+   * @param tickets numbers its requests; shared by lanes that work on the same task
+   * @param requests builds the request for a number
    */
   public JsonLane(Http1Connection connection, Tickets tickets, LongFunction<byte[]> requests) {
     super(connection.eventLoop());
@@ -59,7 +59,7 @@ public final class JsonLane extends Lane {
     return true;
   }
 
-  /** Returns the gRPC code in a refusal; UNKNOWN if it is not from the gateway. */
+  /** Returns the gRPC code in an error response; UNKNOWN if it is not from the gateway. */
   private static Status.Code codeOf(String refusal) {
     try {
       Refusal read = GSON.fromJson(refusal, Refusal.class);

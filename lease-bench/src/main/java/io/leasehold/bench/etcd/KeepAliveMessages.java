@@ -3,8 +3,8 @@ package io.leasehold.bench.etcd;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 
 /**
- * Renewals as they are on the wire, of which there may be a million a second. An instance reads one
- * answer after the other; confined to one thread.
+ * Encodes and decodes keepalive messages directly in wire format, for up to a million a second. An
+ * instance decodes responses sequentially; confined to one thread.
  */
 public final class KeepAliveMessages {
   private static final int TAG_ID_IN_REQUEST = 0x08;
@@ -64,7 +64,7 @@ public final class KeepAliveMessages {
     return end;
   }
 
-  /** Reads a LeaseKeepAliveResponse; what it does not say is 0. */
+  /** Reads a LeaseKeepAliveResponse; absent fields are 0. */
   public void readAnswer(ByteBuf in, int begin, int length) {
     at = begin;
     leaseId = 0;
@@ -103,7 +103,7 @@ public final class KeepAliveMessages {
     return leaseId;
   }
 
-  /** What the last answer gave it; 0 for a lease that is gone. */
+  /** The TTL in the last response; 0 if the lease is gone. */
   public long ttlSeconds() {
     return ttlSeconds;
   }

@@ -6,12 +6,12 @@ import io.leasehold.bench.load.Latencies;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How late leases end: one in so many carries a key, whose deletion a watcher sees. A lease is due
- * its TTL after its grant was sent. Members reckon from a little later, so what is measured holds
- * the time of the grant, and no end is ever early.
+ * Measures how late leases expire by watching for the deletion of a key attached to every Nth
+ * lease. A lease is due one TTL after its grant was sent. Members start counting slightly later, so
+ * the result includes the grant latency and is never early.
  *
- * <p>Filled on one event loop; {@link #seen} and what is asked for the wait may be read by any
- * thread, the figures when nothing more is awaited.
+ * <p>Updated on one event loop. Any thread may read {@link #seen} and the values needed for
+ * waiting; read the results only after the wait.
  */
 public final class LeaseEnds {
   private final ByteString prefix;
@@ -100,9 +100,7 @@ public final class LeaseEnds {
     return lateness;
   }
 
-  /**
-   * The least lateness, in milliseconds; negative when an end came before its time, which is wrong.
-   */
+  /** The minimum lateness in milliseconds; negative if a lease ended early, which is an error. */
   public double earliestMillis() {
     return seen == 0 ? Double.NaN : earliestNanos / 1e6;
   }

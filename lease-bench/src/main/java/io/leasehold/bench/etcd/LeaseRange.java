@@ -4,15 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Leases whose IDs follow each other, so that an answer's ID says which of them it is.
+ * Represents leases with consecutive IDs, so that a response's ID gives the lease's index.
  *
- * @param firstId ID of the first
+ * @param firstId the first lease's ID
  */
 public record LeaseRange(long firstId, int count) {
-  /** So large that every ID of the range takes as many bytes on the wire as the next. */
+  /** Large enough that all IDs in the range have the same encoded length. */
   private static final long LARGE = 1L << 62;
 
-  /** Ranges begin at such distances that none reaches into the next. */
+  /** Spacing between ranges, so that they never overlap. */
   private static final int COUNT_MAX = 1 << 24;
 
   public LeaseRange {
@@ -22,7 +22,7 @@ public record LeaseRange(long firstId, int count) {
   }
 
   /**
-   * Returns a range that no other has any lease of.
+   * Returns a range that overlaps no other.
    *
    * @param number which range of this run it is
    * @param run a random number of this run
@@ -41,7 +41,7 @@ public record LeaseRange(long firstId, int count) {
     return (int) (id - firstId);
   }
 
-  /** Returns so many parts of it, which differ by one lease at most. */
+  /** Splits the range into parts whose sizes differ by at most one. */
   public List<LeaseRange> split(int parts) {
     if (parts < 1 || parts > count) {
       throw new IllegalArgumentException(count + " leases in " + parts + " parts");

@@ -8,22 +8,22 @@ import io.leasehold.api.v3lockpb.UnlockRequest;
 import io.leasehold.bench.load.Lane;
 import io.leasehold.bench.wire.ReconnectingLink;
 
-/** Takes a lock and gives it back, over and over, as the holder of one lease. */
+/** Acquires and releases a lock repeatedly, using one lease. */
 public final class LockLane extends Lane {
   /** How long it took to get the lock, in nanoseconds. */
   public static final String LOCK = "lock";
 
-  /** How long it took to give it back. */
+  /** How long it took to release the lock. */
   public static final String UNLOCK = "unlock";
 
-  /** From when a holder asked to give the lock back until the next one had it. */
+  /** Time from a holder's release request until the next client holds the lock. */
   public static final String HAND_OVER = "handOver";
 
   private final ReconnectingLink link;
   private final Contention contention;
   private final byte[] lockRequest;
 
-  /** What those who want the same lock know of each other. For any thread. */
+  /** State shared by the clients that contend for one lock. Thread-safe. */
   public static final class Contention {
     private volatile long releasedNanos;
     private volatile boolean wasReleased;
@@ -49,7 +49,7 @@ public final class LockLane extends Lane {
 
   private void locked(byte[] answer, long askedNanos, long nowNanos) {
     record(LOCK, nowNanos - askedNanos);
-    // One that asked before the release was waiting for it.
+    // A client that requested the lock before the release was a waiter.
     if (contention.wasReleased && contention.releasedNanos - askedNanos > 0) {
       record(HAND_OVER, nowNanos - contention.releasedNanos);
     }

@@ -13,9 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream of renewals, by which a range of leases is renewed in turn; as many messages are
- * outstanding as it has lanes, no two of the same lease. When the stream ends another is opened.
- * Confined to its link's event loop.
+ * Renews a range of leases round-robin over one stream, reopening it when it ends. One message per
+ * lane is in flight, never two for the same lease. Confined to its link's event loop.
  */
 public final class RenewalLoadStream {
   private final ReconnectingLink link;
@@ -38,16 +37,16 @@ public final class RenewalLoadStream {
     }
   }
 
-  /** Returns one by which leases are renewed one by one, as etcd has it. */
+  /** Returns a stream that renews one lease per message, as in etcd. */
   public static RenewalLoadStream ofSingle(
       ReconnectingLink link, LeaseRange leases, int outstanding) {
     return new RenewalLoadStream(link, new SingleRenewalMessages(leases), outstanding);
   }
 
   /**
-   * Returns one by which many leases are renewed with each message.
+   * Returns a stream that renews leases in batches.
    *
-   * @param leases of which those beyond the last full message are left out
+   * @param leases leases to renew; any beyond the last full batch are omitted
    */
   public static RenewalLoadStream ofBatches(
       ReconnectingLink link, LeaseRange leases, int leasesOfMessage, int outstanding) {
@@ -114,14 +113,14 @@ public final class RenewalLoadStream {
     }
   }
 
-  /** Of one call; a later one has answers of its own. */
+  /** Handles the responses of one call; a later call has its own listener. */
   private final class Answers implements CallListener {
     @Override
     public void message(ByteBuf bytes, int begin, int length, long nowNanos) {
       int number = renewals.readAnswer(bytes, begin, length);
       RenewalLane lane = waiting[number];
       if (lane == null) {
-        throw new IllegalStateException("an answer that nobody waits for: message " + number);
+        throw new IllegalStateException("unexpected response: message " + number);
       }
       waiting[number] = null;
       if (renewals.isRenewed()) {

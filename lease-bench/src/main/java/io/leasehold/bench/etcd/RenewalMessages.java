@@ -4,8 +4,8 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.leasehold.bench.wire.Method;
 
 /**
- * How leases are renewed on a stream: numbered messages, each with an answer that says whose it is.
- * Confined to the stream's event loop.
+ * Encodes numbered renewal requests for a stream and matches responses to them. Confined to the
+ * stream's event loop.
  */
 interface RenewalMessages {
   Method method();
@@ -13,12 +13,12 @@ interface RenewalMessages {
   /** How many different messages there are. */
   int count();
 
-  /** Returns the message of a number from 0 on. */
+  /** Returns the request with this zero-based number. */
   byte[] request(int number);
 
-  /** Reads an answer and returns the number of the message that it answers. */
+  /** Decodes a response and returns the number of its request. */
   int readAnswer(ByteBuf in, int begin, int length);
 
-  /** Whether the answer that was read last renewed all that was asked for. */
+  /** Whether the last decoded response renewed all requested leases. */
   boolean isRenewed();
 }

@@ -2,7 +2,7 @@ package io.leasehold.bench.etcd;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Numbers that follow each other, each given out once, up to a limit. For any thread. */
+/** Allocates consecutive numbers up to a limit, each once. Thread-safe. */
 public final class Tickets {
   private final AtomicLong next;
   private final long first;
@@ -24,7 +24,7 @@ public final class Tickets {
     return new Tickets(0, limit);
   }
 
-  /** From the first on, the limit itself left out. */
+  /** From the first (inclusive) to the limit (exclusive). */
   public static Tickets between(long first, long limit) {
     return new Tickets(first, limit);
   }

@@ -6,7 +6,7 @@ import io.leasehold.bench.wire.ReconnectingLink;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Makes one call after the other of the same method. */
+/** Calls one unary method repeatedly, one call at a time. */
 public final class UnaryLane extends Lane {
   private final ReconnectingLink link;
   private final Method method;
@@ -14,8 +14,8 @@ public final class UnaryLane extends Lane {
   private final LongFunction<byte @Nullable []> requests;
 
   /**
-   * @param tickets numbers its calls; shared by lanes that have something to do together
-   * @param requests makes the request of a number; null when there is no call for it
+   * @param tickets numbers its calls; shared by lanes that work on the same task
+   * @param requests builds the request for a number; null when there is no call for it
    */
   public UnaryLane(
       ReconnectingLink link,

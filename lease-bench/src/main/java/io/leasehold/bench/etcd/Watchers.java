@@ -17,9 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Watchers on one stream, which tell of what they see. Confined to the link's event loop. */
+/** Opens watches on one stream and reports their events. Confined to the link's event loop. */
 public final class Watchers {
-  /** Told of every event, on the event loop. */
+  /** Receives every event, on the event loop. */
   public interface Listener {
     void event(Event event, long nowNanos);
   }
@@ -37,8 +37,8 @@ public final class Watchers {
   }
 
   /**
-   * Opens a stream with watchers. The future completes when the member has all of them, and fails
-   * when the stream ends before.
+   * Opens a stream with watchers. The future completes when the member has created all of them, and
+   * fails when the stream ends before.
    *
    * @param watchers what each watches, by its number
    */
@@ -52,10 +52,10 @@ public final class Watchers {
     return opened.created.thenApply(any -> opened);
   }
 
-  /** Returns a request to watch all keys that begin like this. */
+  /** Returns a request to watch all keys with this prefix. */
   public static WatchCreateRequest prefix(ByteString prefix) {
     byte[] end = prefix.toByteArray();
-    // Prefixes here end in a character that has a next one.
+    // The last character of these prefixes can always be incremented.
     end[end.length - 1]++;
     return WatchCreateRequest.newBuilder()
         .setKey(prefix)

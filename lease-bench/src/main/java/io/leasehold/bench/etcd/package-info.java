@@ -1,6 +1,6 @@
 /**
- * What load says to a member: etcd's methods and the batches of {@code leasehold.v1}, and messages
- * that are read and written without detours where they are many.
+ * Builds the load's requests: etcd's methods and {@code leasehold.v1} batches. High-volume messages
+ * are encoded and decoded directly.
  */
 @NullMarked
 package io.leasehold.bench.etcd;

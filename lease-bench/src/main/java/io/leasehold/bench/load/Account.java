@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What happened in a span of time: what was done and how long it took, what failed. Confined to the
- * event loop that fills it, until it is handed over.
+ * Accumulates operation counts, latencies and errors for one interval. Confined to the event loop
+ * that fills it, until it is handed over.
  */
 public final class Account {
   private final Latencies latencies = new Latencies();
@@ -69,7 +69,7 @@ public final class Account {
 
   /** Adds what happened elsewhere in the same span. */
   public void add(Account other) {
-    // While anybody was done with something, there was no gap.
+    // There is no gap as long as any event loop completes operations.
     longestGapNanos =
         seconds == 0 ? other.longestGapNanos : Math.min(longestGapNanos, other.longestGapNanos);
     seconds = Math.max(seconds, other.seconds);
@@ -98,7 +98,7 @@ public final class Account {
     return seconds == 0 ? 0 : operations() / seconds;
   }
 
-  /** The longest time in which nothing was done, in milliseconds. */
+  /** The longest time in which no operation completed, in milliseconds. */
   public double longestGapMillis() {
     return longestGapNanos / 1e6;
   }

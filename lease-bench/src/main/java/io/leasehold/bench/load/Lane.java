@@ -11,8 +11,8 @@ import io.leasehold.bench.wire.ReconnectingLink;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does one operation after the other, never two at once: as many lanes as there are, so many
- * operations are outstanding. Confined to its event loop.
+ * Runs one operation at a time, so the number of lanes is the number of operations in flight.
+ * Confined to its event loop.
  */
 public abstract class Lane {
   /** Takes the answer of a call. */
@@ -49,7 +49,7 @@ public abstract class Lane {
   }
 
   /**
-   * @param intendedNanos from when on the operation's time counts
+   * @param intendedNanos the intended start time, from which latency is measured
    */
   final boolean beginAt(long intendedNanos, long nowNanos) {
     begunNanos = intendedNanos;
@@ -62,7 +62,7 @@ public abstract class Lane {
    */
   protected abstract boolean begin(long nowNanos);
 
-  /** Gives back what it holds, when the load is over. */
+  /** Releases its resources when the load ends. */
   protected void end() {}
 
   protected final void done(long nowNanos) {
@@ -79,7 +79,7 @@ public abstract class Lane {
     loop().record(series, nanos);
   }
 
-  /** Makes a call of one request; when it fails, so does the operation. */
+  /** Makes a unary call; when it fails, so does the operation. */
   protected final void call(
       ReconnectingLink link, Method method, byte[] request, Answered answered) {
     BenchConnection connection = link.connection();

@@ -10,14 +10,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The lanes of one event loop. In a closed loop each begins its next operation when its last one is
- * over. At a fixed rate operations are due at equal distances; one that is due while no lane is
- * free waits, and its time counts from when it was due. Confined to its event loop.
+ * Schedules the lanes of one event loop. In a closed loop, each starts its next operation when the
+ * previous one completes. At a fixed rate, operations are due at equal intervals; one that finds no
+ * free lane waits, and its latency counts from when it was due. Confined to its event loop.
  */
 final class LaneLoop {
   private static final long TICK_MICROS = 500;
 
-  /** After a failure, so that a member that is gone is not asked a million times. */
+  /** Backoff after a failure, to avoid flooding a member that is down. */
   private static final long PAUSE_MILLIS = 5;
 
   private final EventLoop eventLoop;
@@ -50,7 +50,7 @@ final class LaneLoop {
     return lanes.size();
   }
 
-  /** Completes when no lane works any more, by itself or because it was told to stop. */
+  /** Completes when all lanes have finished or been stopped. */
   CompletableFuture<Void> finished() {
     return finished;
   }
@@ -100,7 +100,7 @@ final class LaneLoop {
     return nowNanos - originNanos >= nextNanos;
   }
 
-  /** Finds what a lane that is free has to do. */
+  /** Assigns work to a free lane. */
   private void next(Lane lane, long nowNanos) {
     if (isStopping) {
       retire();
@@ -146,9 +146,9 @@ final class LaneLoop {
     account.record(series, nanos);
   }
 
-  /** Ends the span that began with the last cut, and returns what happened in it. */
+  /** Ends the current measurement interval and returns its statistics. */
   Account cut() {
-    // Where nothing is left to do the span ended with the last operation.
+    // If no work is left, the interval ended with the last operation.
     long nowNanos = finished.isDone() ? lastNanos : System.nanoTime();
     Account cut = account;
     cut.endAt(nowNanos);

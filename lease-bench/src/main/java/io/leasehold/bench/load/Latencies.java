@@ -3,8 +3,8 @@ package io.leasehold.bench.load;
 import org.HdrHistogram.Histogram;
 
 /**
- * How long things took, to three digits, from a microsecond to an hour; what lies outside counts as
- * the nearer of the two. One thread at a time.
+ * Records latencies to three significant digits, clamped between a microsecond and an hour. One
+ * thread at a time.
  */
 public final class Latencies {
   private static final long LOWEST_NANOS = 1_000;
@@ -26,9 +26,7 @@ public final class Latencies {
     return histogram.getTotalCount();
   }
 
-  /**
-   * Returns what so many percent did not exceed, in milliseconds; NaN when nothing was recorded.
-   */
+  /** Returns a percentile in milliseconds; NaN when nothing was recorded. */
   public double millis(double percentile) {
     return count() == 0 ? Double.NaN : histogram.getValueAtPercentile(percentile) / NANOS_IN_MILLI;
   }

@@ -13,14 +13,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/** Lanes at work on their event loops, seen from the thread that wants their figures. */
+/** Controls lanes on their event loops from the thread that collects their statistics. */
 public final class Load implements AutoCloseable {
-  /** For answers that are still to come when the lanes have been told to stop. */
+  /** How long to wait for outstanding responses after the lanes are stopped. */
   private static final Duration DRAIN_MAX = Duration.ofSeconds(10);
 
   private static final Duration STEP = Duration.ofSeconds(1);
 
-  /** Told about once a second while somebody waits. */
+  /** Notified about once a second while the caller waits. */
   public interface Progress {
     /** No word. */
     Progress NONE = (seconds, perSecond) -> {};
@@ -41,9 +41,9 @@ public final class Load implements AutoCloseable {
   }
 
   /**
-   * Returns the lanes of several groups, one of each in turn. At a fixed rate lanes work in the
-   * order in which they are started: those of one member in a row would be all that works for a
-   * while, and if that member is down, nobody would be seen to be served although all others are.
+   * Interleaves the lanes of several groups. At a fixed rate lanes run in start order. Without
+   * interleaving, only one member's lanes would run for a while, and its failure would look like a
+   * full outage.
    */
   public static List<Lane> inTurns(List<? extends List<? extends Lane>> groups) {
     List<Lane> lanes = new ArrayList<>();
@@ -115,7 +115,7 @@ public final class Load implements AutoCloseable {
     }
   }
 
-  /** Returns what happened since the last cut, or since the start. */
+  /** Returns the statistics since the previous call, or since the start. */
   public Account cut() throws InterruptedException {
     Account all = new Account();
     for (Account part : onEachLoop(LaneLoop::cut)) {
@@ -124,7 +124,7 @@ public final class Load implements AutoCloseable {
     return all;
   }
 
-  /** Tells the lanes to begin nothing more, and waits for what is outstanding. */
+  /** Stops the lanes and waits for outstanding operations. */
   public void stop() throws InterruptedException {
     if (isStopped) {
       return;

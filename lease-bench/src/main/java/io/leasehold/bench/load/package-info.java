@@ -1,7 +1,7 @@
 /**
- * Load: {@link io.leasehold.bench.load.Lane}s that do one thing after the other, and {@link
- * io.leasehold.bench.load.Load}, which keeps many of them going, as fast as they can or at a fixed
- * rate, and takes account of them.
+ * Generates load. Each {@link io.leasehold.bench.load.Lane} runs operations sequentially; {@link
+ * io.leasehold.bench.load.Load} drives many lanes, at full speed or a fixed rate, and collects
+ * their statistics.
  */
 @NullMarked
 package io.leasehold.bench.load;

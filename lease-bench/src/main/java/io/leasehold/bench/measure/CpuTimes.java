@@ -8,12 +8,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Processor time at a moment: of the generator, of each server, and of the whole machine.
+ * Samples the CPU time of the generator, of each server, and of the whole machine.
  *
  * @param generatorSeconds of this process
  * @param serverPids the servers' processes, by name
  * @param serverSeconds by name; a server that does not run has 0
- * @param busySeconds of all processors of the machine, whoever used them
+ * @param busySeconds of all processors of the machine, used by any process
  * @param totalSeconds of all processors, used or not
  */
 public record CpuTimes(
@@ -22,7 +22,7 @@ public record CpuTimes(
     Map<String, Double> serverSeconds,
     double busySeconds,
     double totalSeconds) {
-  /** The kernel's unit in these files is the same everywhere that Java runs. */
+  /** The kernel's tick unit in these files is the same on every platform that Java supports. */
   private static final double TICKS_IN_SECOND = 100;
 
   private static final Path PROC = Path.of("/proc");
@@ -39,7 +39,7 @@ public record CpuTimes(
     double idle = 0;
     double total = 0;
     String[] ticks = machineLine().strip().split("\\s+", -1);
-    // The last two are part of the first two.
+    // The last two fields (guest time) are included in the first two.
     for (int i = 0; i <= STEAL; i++) {
       double seconds = Long.parseLong(ticks[i + 1]) / TICKS_IN_SECOND;
       total += seconds;
@@ -79,7 +79,7 @@ public record CpuTimes(
     double known = generator + servers.values().stream().mapToDouble(Double::doubleValue).sum();
     double total = totalSeconds - before.totalSeconds;
     double foreign = busySeconds - before.busySeconds - known;
-    // What a process that ended spent is known to nobody, and would pass for foreign.
+    // An exited process's CPU time is unknown and would be attributed to unrelated processes.
     boolean isKnown = serverPids.equals(before.serverPids);
     double share = total <= 0 ? 0 : Math.max(0, foreign / total);
     return new CpuUse(generator, servers, isKnown ? share : Double.NaN);

@@ -7,13 +7,13 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The heap of another JVM, as the JDK's jcmd tells it. */
+/** Measures another JVM's heap with jcmd. */
 public final class JavaHeap {
   private static final Pattern TOTAL = Pattern.compile("(?m)^Total\\s+\\d+\\s+(\\d+)");
 
   private JavaHeap() {}
 
-  /** Returns what is alive after a full collection, in bytes; NaN for a process that is no JVM. */
+  /** Returns the live bytes after a full garbage collection; NaN if the process is not a JVM. */
   public static double liveBytes(long pid) throws InterruptedException {
     String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
     try {

@@ -6,13 +6,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
 
-/** Which JDK a process runs on, as the JDK's own directory says. */
+/** Reads a process's Java version from its JDK directory. */
 public final class JavaVersion {
   private static final String FIELD = "JAVA_VERSION";
 
   private JavaVersion() {}
 
-  /** Returns such as {@code 25.0.1}; empty for a process that is no JVM, or does not run. */
+  /** Returns a version such as {@code 25.0.1}; empty if the process is not a running JVM. */
   public static String of(long pid) {
     try {
       Path program = Path.of("/proc", Long.toString(pid), "exe").toRealPath();

@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Memory of processes, as the kernel sees it. */
+/** Reads the resident memory of processes from the kernel. */
 public final class ResidentMemory {
   private static final String FIELD = "VmRSS:";
   private static final long BYTES_IN_KIB = 1024;
 
   private ResidentMemory() {}
 
-  /** Returns what a process has in memory, in bytes; 0 when it does not run. */
+  /** Returns a process's resident set size in bytes; 0 when it does not run. */
   public static long bytesOf(long pid) {
     try {
       for (String line : Files.readAllLines(Path.of("/proc", Long.toString(pid), "status"))) {

@@ -1,4 +1,4 @@
-/** What processes and the machine spent, as the kernel counts it. */
+/** Measures the resource usage of processes and the machine, as the kernel reports it. */
 @NullMarked
 package io.leasehold.bench.measure;
 

@@ -8,16 +8,16 @@ import java.util.Map;
 import java.util.StringJoiner;
 
 /**
- * Under what conditions something was measured.
+ * Records the conditions of a measurement.
  *
- * @param at when it was over
- * @param target what program it was, or where
- * @param version as it says itself
- * @param members how many
- * @param access what they ask of clients; empty for nothing
- * @param jdk the version of theirs; empty when they have none, or nobody knows
- * @param start what the members had done before
- * @param round which repetition it was, from 1 on
+ * @param at when it finished
+ * @param target the program's name or address
+ * @param version as the server reports it
+ * @param members member count
+ * @param access authentication required of clients; empty for none
+ * @param jdk the members' JDK version; empty if none or unknown
+ * @param start what the members had run before
+ * @param round the repetition, counted from 1
  */
 public record Conditions(
     Instant at,
@@ -31,11 +31,11 @@ public record Conditions(
 
   /** What members had done before. */
   public enum Start {
-    /** They had just started: what they run is yet to be compiled. */
+    /** The members had just started, so their code is not JIT-compiled yet. */
     COLD,
     /** They had worked on other scenarios. */
     WARM,
-    /** They are somebody else's. */
+    /** The members are external. */
     UNKNOWN;
 
     @Override
@@ -63,7 +63,7 @@ public record Conditions(
     return fields;
   }
 
-  /** Returns in a few words what else than the load a result depends on. */
+  /** Summarizes the conditions, other than the load, that affect a result. */
   String inWords() {
     StringJoiner words = new StringJoiner(", ");
     words.add(members == 1 ? "1 member" : members + " members");

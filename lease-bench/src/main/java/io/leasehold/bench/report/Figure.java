@@ -1,10 +1,10 @@
 package io.leasehold.bench.report;
 
 /**
- * One thing that was measured.
+ * Holds one measured value.
  *
- * @param name with its unit at the end
- * @param value NaN when there was nothing to measure it by
+ * @param name ends with the unit
+ * @param value NaN if there was no data
  */
 public record Figure(String name, double value, Better better) {
   /** Which of two values is the better one. */

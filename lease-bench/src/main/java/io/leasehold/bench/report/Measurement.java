@@ -1,6 +1,6 @@
 package io.leasehold.bench.report;
 
-/** What one run of a scenario gave, and under what conditions. */
+/** Pairs the result of one scenario run with its conditions. */
 public record Measurement(Conditions conditions, ScenarioResult result) {
   public String scenario() {
     return result.scenario();

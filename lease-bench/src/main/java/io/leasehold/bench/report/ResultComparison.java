@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Results of two programs that took turns, and for each figure how much better the first one is:
- * pair by pair, since only what ran one after the other was measured under the same conditions.
+ * Compares the results of two programs that ran alternately, showing how much better the first is
+ * on each figure. Compares pairwise, since only consecutive runs share the same conditions.
  */
 public final class ResultComparison {
   private final String first;
@@ -87,7 +87,7 @@ public final class ResultComparison {
     return measured.stream().map(each -> each.result().value(figure.name())).toList();
   }
 
-  /** Returns the value in the middle, or the mean of the two there; NaN when there is none. */
+  /** Returns the median; NaN if there are no values. */
   static double median(List<Double> values) {
     double[] sorted =
         values.stream()
@@ -127,7 +127,7 @@ public final class ResultComparison {
     return table.toString();
   }
 
-  /** Says on what it was measured; the rounds do not differ in that. */
+  /** Describes the measurement setup, which is the same in all rounds. */
   private static String on(Map<String, List<Measurement>> measured, Row row) {
     return measured.getOrDefault(row.scenario(), List.of()).get(0).conditions().inWords();
   }

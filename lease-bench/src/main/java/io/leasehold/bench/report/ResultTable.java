@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Results as people read them. */
+/** Formats results as a human-readable table. */
 public final class ResultTable {
   private ResultTable() {}
 
-  /** A figure a line: scenarios do not have the same. */
+  /** One figure per line, since scenarios have different figures. */
   public static Table of(List<Measurement> measurements) {
     Table table = new Table().ofWords();
     for (Measurement measurement : measurements) {

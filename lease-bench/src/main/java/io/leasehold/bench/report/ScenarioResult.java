@@ -18,9 +18,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one run of a scenario gave.
+ * Holds the result of one scenario run.
  *
- * @param warmUpSeconds of the same load before, which count for nothing
+ * @param warmUpSeconds of unmeasured warm-up under the same load
  * @param seconds that were measured
  * @param errors how many operations failed, by gRPC status
  * @param firstError in words; empty when there was none
@@ -42,7 +42,7 @@ public record ScenarioResult(
     errors = Map.copyOf(errors);
   }
 
-  /** Of a load: how much was done, how long that took, and what it cost. */
+  /** Creates the result of a load: throughput, latency and cost. */
   public static ScenarioResult of(
       String scenario, double warmUpSeconds, Account account, CpuUse cpu) {
     List<Figure> figures = new ArrayList<>();
@@ -71,7 +71,7 @@ public record ScenarioResult(
         cpu);
   }
 
-  /** Of something that a load does not say by itself. */
+  /** Creates a result from figures that a load does not report itself. */
   public static ScenarioResult of(
       String scenario,
       double warmUpSeconds,
@@ -89,7 +89,7 @@ public record ScenarioResult(
     return errors;
   }
 
-  /** The usual figures of how long something took; {@code what} is put before their names. */
+  /** Returns the standard latency figures, with {@code what} as their name prefix. */
   public static List<Figure> figures(String what, Latencies latencies) {
     return List.of(
         Figure.lower(named(what, "meanMillis"), latencies.meanMillis()),
@@ -114,7 +114,7 @@ public record ScenarioResult(
     return figure == null ? Double.NaN : figure.value();
   }
 
-  /** Returns the same with further figures, which come first. */
+  /** Returns a copy with additional figures, which come first. */
   public ScenarioResult with(Figure... further) {
     List<Figure> all = new ArrayList<>(List.of(further));
     all.addAll(figures);
@@ -151,7 +151,7 @@ public record ScenarioResult(
     return GSON.toJson(line);
   }
 
-  /** Whole numbers as they are, others to a few digits; null for what is no number. */
+  /** Formats integers in full and other numbers to a few digits; null if not a number. */
   private static JsonElement number(double value) {
     if (!Double.isFinite(value)) {
       return JsonNull.INSTANCE;

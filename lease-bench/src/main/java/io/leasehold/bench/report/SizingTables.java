@@ -20,12 +20,12 @@ public final class SizingTables {
           "lock-64",
           "put-64");
 
-  /** The heap of a member, of its machine's memory, and how much of that is to be in use. */
+  /** The heap's share of machine memory, and the target heap utilization. */
   private static final double HEAP_SHARE = 0.4;
 
   private static final double HEAP_USED_SHARE = 0.6;
 
-  /** What is left of the processors is for elections, snapshots and a member that is down. */
+  /** The remaining CPU is headroom for elections, snapshots and a member that is down. */
   private static final double CPU_USED_SHARE = 0.5;
 
   private static final int TTL_SECONDS = 60;
@@ -123,7 +123,7 @@ public final class SizingTables {
     return Double.isFinite(value) ? Table.number(value) : "";
   }
 
-  /** Returns two digits, since what follows from costs is no more exact. */
+  /** Rounds to two digits, since the estimates are no more precise. */
   private static String rounded(double value) {
     if (!Double.isFinite(value) || value < 1) {
       return "";

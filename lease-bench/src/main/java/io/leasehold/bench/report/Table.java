@@ -4,9 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * Rows of words in columns: the first to the left, the others to the right unless told otherwise.
- */
+/** Formats text in columns. By default the first is left-aligned and the others right-aligned. */
 public final class Table {
   private static final String GAP = "  ";
 
@@ -17,13 +15,13 @@ public final class Table {
     rows.add(List.of(cells));
   }
 
-  /** Has all columns begin at the left, as words do. */
+  /** Left-aligns all columns. */
   public Table ofWords() {
     isLeft = true;
     return this;
   }
 
-  /** Returns a value with as many digits as tell something. */
+  /** Formats a value with only its meaningful digits. */
   public static String number(double value) {
     if (Double.isNaN(value)) {
       return "-";

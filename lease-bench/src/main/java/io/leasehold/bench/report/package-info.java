@@ -1,6 +1,6 @@
 /**
- * Figures, for people and for programs: a {@link io.leasehold.bench.report.ScenarioResult} for each
- * scenario, a table, a line of JSON, and what two programs have to do with each other.
+ * Reports results: a {@link io.leasehold.bench.report.ScenarioResult} for each scenario, tables,
+ * JSON lines, and comparisons of two programs.
  */
 @NullMarked
 package io.leasehold.bench.report;

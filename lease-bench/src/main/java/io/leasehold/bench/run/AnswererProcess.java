@@ -30,8 +30,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A process that answers what the generator asks and does nothing else, so that the kernel counts
- * both for themselves. It ends when its standard input does, and so with its parent at the latest.
+ * Runs a stub server in a separate process, so that the kernel accounts for it and the generator
+ * separately. It exits when its standard input closes, so it never outlives its parent.
  */
 final class AnswererProcess implements AutoCloseable {
   /** The command that makes this program the answerer. */
@@ -73,7 +73,7 @@ final class AnswererProcess implements AutoCloseable {
     return BenchCluster.of("answerer", "127.0.0.1:" + port, process.pid());
   }
 
-  /** Is the answerer, until nobody holds the other end of standard input. */
+  /** Runs the stub server until standard input closes. */
   static int answer(PrintStream out) {
     try (LoadEventLoops loops = new LoadEventLoops(1);
         Answerer answerer = new Answerer(loops, new Answers());
@@ -124,7 +124,7 @@ final class AnswererProcess implements AutoCloseable {
                     .setLeader(MEMBER_ID)
                     .setRaftTerm(1)));
 
-    /** Returns an answer of the JSON gateway, with further fields. */
+    /** Returns a JSON gateway response with additional fields. */
     private static byte[] json(String fields) {
       String header =
           """
@@ -151,7 +151,7 @@ final class AnswererProcess implements AutoCloseable {
           : KeepAliveMessages.answer(KeepAliveMessages.idOfRequest(in, begin), TTL_SECONDS);
     }
 
-    /** Returns the number of a batch, without looking at its leases. */
+    /** Returns a batch's sequence number without decoding its leases. */
     private static long sequence(ByteBuf in, int begin, int length) {
       try {
         CodedInputStream request = CodedInputStream.newInstance(in.nioBuffer(begin, length));

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 
-/** The commands, each of which returns the program's exit code. Main thread only. */
+/**
+ * Implements the benchmark commands, each of which returns the program's exit code. Main thread
+ * only.
+ */
 public final class BenchCommands {
   private static final int MISUSE = 2;
   private static final int COMPARE_ROUNDS = 2;
@@ -101,7 +104,7 @@ public final class BenchCommands {
   }
 
   /**
-   * @param table makes of the results what is printed at the end
+   * @param table formats the results printed at the end
    */
   private int run(
       CommandLine commandLine,

@@ -15,11 +15,11 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the user asks for.
+ * Holds the parsed command line.
  *
- * @param endpoints of somebody's members; empty for a cluster of our own
+ * @param endpoints of external members; empty for a cluster of our own
  * @param heap of each member's JVM
- * @param access what members of our own ask of clients
+ * @param access authentication that our own members require
  * @param threads of the generator
  * @param json file that results are added to; null for none
  */
@@ -150,7 +150,7 @@ public record CommandLine(
     }
   }
 
-  /** Returns the same with these scenarios, if none was named. */
+  /** Returns a copy with these scenarios, if none was named. */
   CommandLine or(List<Scenario> byDefault) {
     return scenarios.isEmpty()
         ? new CommandLine(

@@ -19,8 +19,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs scenarios one after the other, on one cluster as long as they do not ask for a fresh one.
- * What fails is reported, and the others go on. Main thread only.
+ * Runs scenarios sequentially, reusing the cluster unless one needs a fresh one. Reports a failed
+ * scenario and continues. Main thread only.
  */
 final class Runner implements AutoCloseable {
   private final CommandLine commandLine;
@@ -35,9 +35,9 @@ final class Runner implements AutoCloseable {
   private int failures;
 
   /**
-   * @param target what is measured, if that is known
-   * @param clusters opens what is measured, with further flags of its members
-   * @param areOurs whether it may be broken, and opened again as new
+   * @param target the program under test, if known
+   * @param clusters opens a cluster with extra member flags
+   * @param areOurs whether the cluster may be disrupted and recreated
    */
   Runner(
       CommandLine commandLine,
@@ -57,7 +57,7 @@ final class Runner implements AutoCloseable {
     this.loops = new LoadEventLoops(commandLine.threads());
   }
 
-  /** Runs all scenarios once, and hands each result over as soon as it is there. */
+  /** Runs all scenarios once and reports each result as soon as it is available. */
   void round(int round, Consumer<Measurement> results) throws InterruptedException {
     for (Scenario scenario : commandLine.scenarios()) {
       if (scenario.needs() != Scenario.Needs.ANY && !areOurs) {

@@ -1,4 +1,4 @@
-/** The commands: what is asked for, on which clusters, in which order. */
+/** Implements the commands: which scenarios run, on which clusters, in which order. */
 @NullMarked
 package io.leasehold.bench.run;
 

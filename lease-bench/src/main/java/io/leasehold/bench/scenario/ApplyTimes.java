@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How often a member's apply thread was busy for long at one go, while something was measured: all
- * who write wait for it. Only Leasehold tells.
+ * Counts long uninterrupted tasks on a member's apply thread during a measurement; they block all
+ * writers. Only Leasehold reports them.
  */
 final class ApplyTimes {
   private static final String METRIC = "leasehold_raft_apply_duration_seconds";
@@ -30,7 +30,7 @@ final class ApplyTimes {
     this.over100Millis = all - counts.get(2).longValue();
   }
 
-  /** Begins to count, when the member is one that tells. */
+  /** Starts counting, if the member exposes the metric. */
   static Optional<ApplyTimes> of(BenchMember member) {
     return member.isLeasehold() ? Optional.of(new ApplyTimes(member)) : Optional.empty();
   }

@@ -8,11 +8,9 @@ import io.leasehold.bench.etcd.EtcdMethods;
 import io.leasehold.bench.etcd.LeaseRange;
 import java.time.Duration;
 
-/** Hangs keys on leases, many with one request. */
+/** Attaches keys to leases, many per request. */
 final class AttachedKeys {
-  /**
-   * As many operations as etcd takes in a transaction, unless told otherwise, and a round number.
-   */
+  /** etcd's default limit of operations per transaction, rounded down. */
   private static final int KEYS_OF_TXN_MAX = 100;
 
   /** Few, since each is large. */
@@ -21,8 +19,8 @@ final class AttachedKeys {
   private AttachedKeys() {}
 
   /**
-   * Gives each lease of a range so many keys, or as many leases as there is time for, and returns
-   * how many have all of theirs.
+   * Attaches the given number of keys to each lease of a range, until time runs out. Returns how
+   * many leases have all their keys.
    */
   static int attach(Bench bench, LeaseRange leases, int keys, Duration max, ByteString prefix)
       throws InterruptedException {

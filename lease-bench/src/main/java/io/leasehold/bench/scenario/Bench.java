@@ -35,14 +35,14 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tools of a scenario while it runs: the cluster, connections, leases to work with, and the
- * measuring itself. Main thread only.
+ * Gives a running scenario its cluster, connections, leases and measurement helpers. Main thread
+ * only.
  */
 public final class Bench implements AutoCloseable {
-  /** JVMs compile what is new to them; etcd gets the same time. */
+  /** Time for JIT compilation of new code paths; etcd gets the same time. */
   private static final int WARM_UP_SECONDS = 10;
 
-  /** Members that have just started have everything to compile, on few processors. */
+  /** Freshly started members must JIT-compile everything, on few CPUs. */
   private static final int FIRST_WARM_UP_SECONDS = 30;
 
   private static final int SECONDS = 10;
@@ -50,15 +50,15 @@ public final class Bench implements AutoCloseable {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
   private static final long SAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Together they keep the log busy without standing in line for long. */
+  /** Enough requests to keep the log busy without long queueing. */
   private static final int PREPARE_IN_FLIGHT = 512;
 
   private static final int PREPARE_CONNECTIONS = 4;
 
-  /** As long as a run may take: prepared leases are to end by nobody's clock. */
+  /** As long as a run may take, so that prepared leases never expire. */
   static final long LONG_TTL_SECONDS = 86_400;
 
-  /** Ranges of leases are told apart by it, also from those of an earlier program's runs. */
+  /** Distinguishes lease ranges, including from those of earlier invocations. */
   private static final int RUN = ThreadLocalRandom.current().nextInt();
 
   private static final AtomicInteger RANGES = new AtomicInteger();
@@ -259,10 +259,10 @@ public final class Bench implements AutoCloseable {
   }
 
   /**
-   * Measures what can be done only so often: all of it, unless it takes longer than wanted.
+   * Measures a finite set of operations, until all are done or time runs out.
    *
-   * @param lanes makes lanes that take their numbers from tickets
-   * @param warmUp what comes first, and counts for nothing
+   * @param lanes creates lanes that take their numbers from tickets
+   * @param warmUp runs first and is not measured
    */
   ScenarioResult measureAll(
       Function<Tickets, ? extends Collection<? extends Lane>> lanes, Tickets warmUp, Tickets rest)
@@ -281,7 +281,7 @@ public final class Bench implements AutoCloseable {
     }
   }
 
-  /** Waits for something; returns whether it came to be before the time was over. */
+  /** Waits for a condition; returns whether it held before the timeout. */
   boolean await(String what, Duration max, BooleanSupplier condition) throws InterruptedException {
     long beginNanos = System.nanoTime();
     long saidNanos = beginNanos;

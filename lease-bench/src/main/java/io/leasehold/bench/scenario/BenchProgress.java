@@ -5,7 +5,7 @@ import io.leasehold.bench.report.Table;
 import java.io.PrintStream;
 import java.util.Locale;
 
-/** Says on a terminal what goes on, in one line that is written over; elsewhere it is silent. */
+/** Shows progress on one continuously updated terminal line. Prints nothing without a terminal. */
 public final class BenchProgress {
   private static final String CLEAR = "\r\u001b[K";
 
@@ -23,7 +23,7 @@ public final class BenchProgress {
     this.prefix = prefix;
   }
 
-  /** Returns one whose lines begin with what goes on. */
+  /** Returns an instance that prefixes its lines with the current activity. */
   public BenchProgress of(String what) {
     return new BenchProgress(out, isTerminal, prefix.isEmpty() ? what : prefix + ", " + what);
   }

@@ -27,10 +27,10 @@ final class CostScenarios {
   private static final ByteString VALUE = ByteString.copyFrom(new byte[256]);
   private static final double MICROS_IN_SECOND = 1e6;
 
-  /** What the first ones bring along belongs to no single one. */
+  /** The first items incur one-time costs that belong to no single item. */
   private static final int FIRST_SHARE = 10;
 
-  /** Creates things with the numbers from one to another, which is left out. */
+  /** Creates the items in a half-open range of numbers. */
   private interface Creation {
     void create(Bench bench, int from, int to) throws InterruptedException;
   }

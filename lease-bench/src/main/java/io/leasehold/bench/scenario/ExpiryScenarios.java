@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 
-/** Leases that nobody renews any more: how late they end, and what others feel of it. */
+/** Measures how late unrenewed leases expire, and the impact on other clients. */
 final class ExpiryScenarios {
   private static final int RANDOM_LEASES = 10_000;
   private static final int RANDOM_SECONDS = 10;
@@ -29,7 +29,7 @@ final class ExpiryScenarios {
   /** Longer than it takes to grant them all, so that none ends before the last was granted. */
   private static final int RANDOM_TTL_SECONDS = 15;
 
-  /** Of those before: they end while others are granted. */
+  /** TTL of warm-up leases, which expire while others are granted. */
   private static final long WARM_UP_TTL_SECONDS = 5;
 
   private static final int CONNECTIONS = 8;
@@ -38,13 +38,13 @@ final class ExpiryScenarios {
   /** So many ends are enough for a percentile. */
   private static final int SEEN_MAX = 10_000;
 
-  /** Where leases end slowly, the rest is not waited for. */
+  /** If leases expire slowly, stop waiting for the rest after this time. */
   private static final Duration WAIT_MAX = Duration.ofMinutes(2);
 
-  /** Of the leases, so many are granted first and stay, to learn how fast that goes. */
+  /** This fraction of the leases is granted first, and kept, to measure the grant rate. */
   private static final int TRIAL_PART = 10;
 
-  /** What granting the others may take, by the speed of the first. */
+  /** Margin on the time to grant the remaining leases, as estimated from the first. */
   private static final double GRANT_MARGIN = 1.5;
 
   private static final long GRANT_MARGIN_SECONDS = 10;
@@ -127,7 +127,7 @@ final class ExpiryScenarios {
     }
   }
 
-  /** Leases on their way to their end, and a watcher at the leader who waits for it. */
+  /** Expiring leases, and a watcher on the leader that waits for their ends. */
   private static final class Expiring {
     private final Bench bench;
     private final int count;
@@ -142,7 +142,7 @@ final class ExpiryScenarios {
       ByteString prefix = ByteString.copyFromUtf8("expiring/" + leases.firstId() + "/");
       this.ends = new LeaseEnds(prefix, count, Math.max(1, count / SEEN_MAX));
       BenchMember leader = bench.cluster().leader();
-      // What is granted and what is seen meet on one event loop.
+      // Grants and watch events are handled on the same event loop.
       this.links = bench.linksTogether(Collections.nCopies(CONNECTIONS + 1, leader));
       Watchers unused =
           WatchScenarios.await(

@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * How long nobody has a renewal, or a grant, acknowledged when leadership changes: clients of all
- * members ask at a steady rate, and the longest time without an answer counts.
+ * Measures how long no renewal or grant is acknowledged during a leader change. Clients of all
+ * members send at a fixed rate, and the longest gap between responses counts.
  */
 final class FailoverScenarios {
   private static final int ROUNDS = 5;
@@ -30,7 +30,7 @@ final class FailoverScenarios {
   private static final int OUTSTANDING = 128;
   private static final double RENEWALS_PER_SECOND = 1_000;
 
-  /** Few, since those that wait for a member without a leader are not asked again for seconds. */
+  /** Low, because requests to a leaderless member block their lanes for seconds. */
   private static final double GRANTS_PER_SECOND = 100;
 
   private static final int GRANTS_IN_FLIGHT = 384;
@@ -38,7 +38,7 @@ final class FailoverScenarios {
   private static final int WARM_UP_SECONDS = 20;
   private static final Duration RECOVERY_MAX = Duration.ofSeconds(60);
 
-  /** So many answers say that it goes on, whoever gave them. */
+  /** This many responses, from any members, show that service has resumed. */
   private static final long RENEWALS_AFTER = 2_000;
 
   private static final long GRANTS_AFTER = 100;
@@ -61,7 +61,7 @@ final class FailoverScenarios {
             (bench, leader) -> leader.process().kill()),
         failover(
             "failover-stop",
-            "the leader is told to stop",
+            "the leader is stopped gracefully",
             LEASES,
             ROUNDS,
             (bench, leader) -> {
@@ -69,7 +69,7 @@ final class FailoverScenarios {
             }),
         failover(
             "failover-move",
-            "the leader is told to hand over",
+            "leadership is transferred",
             LEASES,
             ROUNDS,
             (bench, leader) -> {
@@ -154,7 +154,7 @@ final class FailoverScenarios {
     }
   }
 
-  /** What new leaders took to set the deadlines of all leases; only Leasehold tells. */
+  /** Time that new leaders took to set all lease deadlines. Only Leasehold reports it. */
   private static final class Promotions {
     private static final String METRIC = "leasehold_promotion_duration_seconds_max";
 

@@ -12,7 +12,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.function.LongFunction;
 
-/** Puts and reads as {@link KeyScenarios} has them, through the JSON gateway. */
+/** Measures the puts and reads of {@link KeyScenarios} through the JSON gateway. */
 final class GatewayScenarios {
   private static final int IN_FLIGHT = 64;
   private static final String VALUE = base64(KeyScenarios.VALUE);

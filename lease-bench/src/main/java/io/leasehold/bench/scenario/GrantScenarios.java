@@ -6,7 +6,7 @@ import io.leasehold.bench.etcd.Tickets;
 import io.leasehold.bench.report.ScenarioResult;
 import java.util.List;
 
-/** Grants, which go through the log. */
+/** Measures lease grants, which go through the log. */
 final class GrantScenarios {
   private static final int CONNECTIONS_MAX = 16;
 

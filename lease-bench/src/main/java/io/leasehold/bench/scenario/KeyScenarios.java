@@ -12,13 +12,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Keys, on which locks, elections and registries are built. */
+/** Measures key operations, on which locks, elections and registries are built. */
 final class KeyScenarios {
   private static final int KEYS = 10_000;
   static final ByteString VALUE = ByteString.copyFrom(new byte[256]);
   private static final int IN_FLIGHT = 64;
 
-  /** As large as an object of Kubernetes by which a node says that it is alive. */
+  /** The size of a Kubernetes node heartbeat object. */
   private static final ByteString GUARDED_VALUE = ByteString.copyFrom(new byte[1000]);
 
   private static final int GUARDED_KEYS_OF_LANE = 100;
@@ -101,7 +101,7 @@ final class KeyScenarios {
     return PutRequest.newBuilder().setKey(key(i)).setValue(VALUE).build().toByteArray();
   }
 
-  /** Keys follow each other in no order that a disk would like, and each is met in turn. */
+  /** Visits every key in turn, in an order without disk locality. */
   static ByteString key(long i) {
     // The step has no divisor in common with the number of keys.
     return ByteString.copyFromUtf8("bench/" + i * 7919 % KEYS);

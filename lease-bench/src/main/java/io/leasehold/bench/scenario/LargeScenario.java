@@ -18,9 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * As many leases as a small heap holds, on one cluster, since granting them takes minutes: what
- * they take, what others feel of it and of snapshots meanwhile, and how long all members take to
- * have them again.
+ * Measures memory use, the impact of grants and snapshots on other clients, and restart time, with
+ * as many leases as a small heap holds. Uses one cluster, since granting them takes minutes.
  */
 final class LargeScenario {
   private static final int LEASES = 10_000_000;
@@ -28,7 +27,7 @@ final class LargeScenario {
   /** Granted before the heap is measured for the first time. */
   private static final int FIRST_LEASES = 10_000;
 
-  /** Several fall into the granting, and a few into the time after it. */
+  /** Several snapshots occur during the grants, and a few afterwards. */
   private static final List<String> SNAPSHOTS = List.of("--snapshot-count", "20000");
 
   private static final int OTHERS = 1_000;
@@ -89,7 +88,7 @@ final class LargeScenario {
         bench.scenario(), 0, all.seconds(), figures, all, bench.cpuSince(before));
   }
 
-  /** A light load, so that whoever has to wait has to wait for the snapshots. */
+  /** A light load, so that any waiting is caused by the snapshots. */
   private static Account withSnapshots(Bench bench, Load renewals, List<Figure> figures)
       throws InterruptedException {
     byte[] request =

@@ -7,7 +7,7 @@ import io.leasehold.bench.wire.ReconnectingLink;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Locks, each client with a connection and a lease of its own. */
+/** Measures locks. Each client has its own connection and lease. */
 final class LockScenarios {
   private LockScenarios() {}
 

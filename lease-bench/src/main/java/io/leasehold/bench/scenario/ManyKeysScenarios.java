@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What others feel when a lease ends that carries very many keys. */
+/** Measures the impact on other clients when a lease with very many keys ends. */
 final class ManyKeysScenarios {
   private static final int KEYS = 100_000;
 
@@ -39,7 +39,7 @@ final class ManyKeysScenarios {
   private static final Duration ATTACH_MAX = Duration.ofMinutes(5);
   private static final Duration END_MAX = Duration.ofMinutes(2);
 
-  /** What follows the end itself: memtables are flushed, watchers told. */
+  /** Time for the work after the lease ends: flushing memtables and notifying watchers. */
   private static final Duration AFTERMATH = Duration.ofSeconds(1);
 
   private static final ByteString OTHER_KEY = ByteString.copyFromUtf8("other");
@@ -98,7 +98,7 @@ final class ManyKeysScenarios {
     }
   }
 
-  /** Begins what others do meanwhile: one and the same call, at a steady rate. */
+  /** Starts the background load: the same call at a fixed rate. */
   static Load load(Bench bench, Method method, byte[] request) throws InterruptedException {
     return Load.start(
         Bench.unaryLanes(
@@ -110,7 +110,7 @@ final class ManyKeysScenarios {
         CALLS_PER_SECOND);
   }
 
-  /** The lease, and a watcher at a follower who counts its keys as they go. */
+  /** The lease, and a watcher on a follower that counts its deleted keys. */
   private static final class ManyKeys {
     private final Bench bench;
     private final boolean expires;
@@ -134,7 +134,7 @@ final class ManyKeysScenarios {
                   bench.links(Route.FOLLOWER, 1).get(0),
                   1,
                   any -> Watchers.prefix(prefix),
-                  // A follower may still be told of the last puts.
+                  // A follower may still be receiving the last puts.
                   (event, nowNanos) -> {
                     if (event.getType() == Event.EventType.DELETE) {
                       gone.incrementAndGet();

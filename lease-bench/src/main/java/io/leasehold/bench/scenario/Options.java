@@ -3,12 +3,12 @@ package io.leasehold.bench.scenario;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the command line says instead of a scenario's own defaults.
+ * Holds command-line overrides of a scenario's defaults.
  *
  * @param seconds to measure; 0 for the default
  * @param warmUpSeconds -1 for the default
  * @param leases 0 for the default
- * @param ratePerSecond of the operations of a load, at equal distances; 0 for a closed loop
+ * @param ratePerSecond of the operations of a load, at equal intervals; 0 for a closed loop
  * @param route null for the default
  */
 public record Options(

@@ -8,7 +8,7 @@ import io.leasehold.bench.etcd.Tickets;
 import io.leasehold.bench.report.ScenarioResult;
 import java.util.List;
 
-/** Questions about leases. */
+/** Measures lease queries. */
 final class ReadScenarios {
   private static final int CONNECTIONS = 16;
   private static final int IN_FLIGHT = 256;

@@ -10,12 +10,12 @@ import io.leasehold.bench.wire.ReconnectingLink;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Renewals over streams that stay open. */
+/** Measures renewals over long-lived streams. */
 final class RenewalScenarios {
   private static final int CONNECTIONS = 16;
   private static final int LEASES = 10_000;
 
-  /** As many as a member takes in a message. */
+  /** The largest batch that a member accepts. */
   private static final int LEASES_OF_BATCH_MAX = 4_096;
 
   /** Enough to keep a member busy. */
@@ -96,7 +96,7 @@ final class RenewalScenarios {
     return inRenewals(bench.measure(lanes), leasesOfBatch);
   }
 
-  /** Adds to what was measured in messages what that is in renewals. */
+  /** Adds per-renewal figures to a result measured in messages. */
   private static ScenarioResult inRenewals(ScenarioResult messages, int leasesOfBatch) {
     double renewals = messages.value("operations") * leasesOfBatch;
     return messages.with(

@@ -10,12 +10,12 @@ import io.leasehold.bench.wire.ReconnectingLink;
 import java.time.Duration;
 import java.util.List;
 
-/** Revokes of leases that were granted, and given their keys, before. */
+/** Measures revokes of leases prepared in advance with their keys. */
 final class RevokeScenarios {
   private static final ByteString PREFIX = ByteString.copyFromUtf8("attached/");
   private static final int CONNECTIONS = 16;
 
-  /** What is prepared in this time has to do, where that is slow. */
+  /** Time limit for preparation; a slow target uses the leases prepared by then. */
   private static final Duration PREPARE_MAX = Duration.ofSeconds(20);
 
   /** Of all leases, so many warm up. */

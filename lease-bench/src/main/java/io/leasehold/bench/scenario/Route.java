@@ -4,7 +4,7 @@ import io.leasehold.bench.cluster.BenchCluster;
 import io.leasehold.bench.cluster.BenchMember;
 import java.util.List;
 
-/** Which members clients are connected to. */
+/** Selects the members that clients connect to. */
 public enum Route {
   LEADER {
     @Override
@@ -12,7 +12,7 @@ public enum Route {
       return List.of(cluster.leader());
     }
   },
-  /** One that does not lead; a single member stands in for it. */
+  /** A follower, or the only member of a single-member cluster. */
   FOLLOWER {
     @Override
     List<BenchMember> members(BenchCluster cluster) {

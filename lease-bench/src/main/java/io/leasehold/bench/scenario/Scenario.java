@@ -4,11 +4,11 @@ import io.leasehold.bench.report.ScenarioResult;
 import java.util.List;
 
 /**
- * Something to measure.
+ * Defines one benchmark scenario.
  *
  * @param name as it is given on the command line
  * @param what it measures, in one line
- * @param isOursAlone whether it asks for what etcd has not
+ * @param isOursAlone whether it needs features that etcd lacks
  * @param flags further flags of members that are started for it
  */
 public record Scenario(
@@ -19,9 +19,9 @@ public record Scenario(
 
   /** What it asks of the cluster. */
   public enum Needs {
-    /** Any cluster, also one that others have worked on. */
+    /** Any cluster, even one that other scenarios have used. */
     ANY,
-    /** Processes of our own, which it may end, and nothing on them that others left there. */
+    /** A fresh cluster of our own processes, which the scenario may stop. */
     FRESH
   }
 

@@ -4,7 +4,7 @@ import io.leasehold.bench.cluster.BenchException;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** All scenarios there are. */
+/** Lists all benchmark scenarios. */
 public final class Scenarios {
   private static final List<Scenario> ALL =
       Stream.of(
@@ -33,7 +33,7 @@ public final class Scenarios {
     return ALL;
   }
 
-  /** Returns those that any cluster will do for, one after the other: none takes long. */
+  /** Returns the short scenarios that can run in sequence on any cluster. */
   public static List<Scenario> simple() {
     return ALL.stream().filter(scenario -> scenario.needs() == Scenario.Needs.ANY).toList();
   }

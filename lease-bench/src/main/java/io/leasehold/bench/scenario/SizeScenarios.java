@@ -22,14 +22,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** What many leases take: memory, time to start, pauses while a snapshot is made. */
+/** Measures the cost of many leases: memory, startup time and snapshot pauses. */
 final class SizeScenarios {
   private static final int LEASES = 1_000_000;
   private static final Duration START_MAX = Duration.ofMinutes(5);
   private static final long CALL_SECONDS_MAX = 2;
   private static final double BYTES_IN_MEBIBYTE = 1 << 20;
 
-  /** So that several fall into the time that is measured. */
+  /** Frequent enough that several snapshots occur during the measurement. */
   private static final List<String> OFTEN = List.of("--snapshot-count", "500");
 
   private static final int SNAPSHOT_GRANTS_IN_FLIGHT = 64;
@@ -60,7 +60,7 @@ final class SizeScenarios {
             "idle",
             "what "
                 + LEASES
-                + " leases that nobody renews cost, beside "
+                + " unrenewed leases cost, beside "
                 + (int) IDLE_GRANTS_PER_SECOND
                 + " grants a second",
             SizeScenarios::idle),
@@ -80,7 +80,7 @@ final class SizeScenarios {
     BenchMember leader = bench.cluster().leader();
     CpuTimes before = bench.cpuTimes();
     long beginNanos = System.nanoTime();
-    // What the first calls bring along belongs to no lease.
+    // The first calls incur one-time costs that belong to no lease.
     var unusedFirst = bench.grant(Math.max(1, count / 10));
     double heapBefore = JavaHeap.liveBytes(leader.pid());
     double residentBefore = ResidentMemory.bytesOf(leader.pid());
@@ -115,7 +115,7 @@ final class SizeScenarios {
     return result(bench, beginNanos, figures, before);
   }
 
-  /** Kills all members; returns how many seconds they take from their start to know a lease. */
+  /** Kills all members; returns the seconds from their restart until they serve a lease. */
   static double restartAll(Bench bench, long leaseId) throws InterruptedException {
     bench.cluster().members().forEach(member -> member.process().kill());
     long startNanos = System.nanoTime();

@@ -18,8 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An ordinary day, for ten minutes: many leases renewed every third of their TTL through all
- * members, while others are granted and locks go from hand to hand.
+ * Simulates ten minutes of typical load: many leases renewed every third of their TTL through all
+ * members, alongside grants and lock handovers.
  */
 final class SteadyScenario {
   private static final int LEASES = 100_000;
@@ -56,7 +56,7 @@ final class SteadyScenario {
   }
 
   private static ScenarioResult run(Bench bench) throws InterruptedException {
-    // What is not granted in less than a TTL could not be kept alive either.
+    // Leases that cannot be granted within one TTL could not be kept alive either.
     LeaseRange leases =
         bench.grant(bench.leases(LEASES), TTL_SECONDS, Duration.ofSeconds(GRANT_SECONDS_MAX));
     byte[] grant = LeaseGrantRequest.newBuilder().setTTL(GRANTED_TTL_SECONDS).build().toByteArray();
@@ -94,7 +94,7 @@ final class SteadyScenario {
     warmUp.append(locks.cut());
     int seconds = bench.seconds(SECONDS);
     Account all = new Account();
-    // A figure a minute: how bad the worst minute was says more than ten minutes together.
+    // One figure per minute: the worst minute is more informative than the ten-minute aggregate.
     Latencies ofSpans = new Latencies();
     CpuTimes before = bench.cpuTimes();
     double residentBegin = resident(bench);

@@ -30,7 +30,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 
-/** How soon those who watch keys are told that they were put. */
+/** Measures how soon watchers are notified of puts. */
 final class WatchScenarios {
   private static final ByteString VALUE = ByteString.copyFrom(new byte[16]);
   private static final int STREAMS_MAX = 10;
@@ -38,7 +38,7 @@ final class WatchScenarios {
   private static final int OWN_KEYS = 10_000;
   private static final int OWN_KEYS_IN_FLIGHT = 64;
 
-  /** As many as etcd takes unless told otherwise. */
+  /** As many as etcd accepts by default. */
   private static final int PUTS_OF_TXN = 128;
 
   private static final int TXNS_IN_FLIGHT = 16;
@@ -66,7 +66,7 @@ final class WatchScenarios {
             WatchScenarios::ownKeys),
         Scenario.any(
             "watch-events",
-            "events that one watcher at a follower is told, of transactions of "
+            "events that one watcher on a follower receives, from transactions of "
                 + PUTS_OF_TXN
                 + " puts, "
                 + TXNS_IN_FLIGHT
@@ -184,7 +184,10 @@ final class WatchScenarios {
     return prefix.concat(ByteString.copyFromUtf8(Integer.toString(number)));
   }
 
-  /** A link to the leader, and those of streams; who puts counts events, on one event loop. */
+  /**
+   * Connections to the leader and for the streams, all on one event loop, since the writer counts
+   * the events.
+   */
   static List<ReconnectingLink> links(Bench bench, Route route, int streams)
       throws InterruptedException {
     List<BenchMember> members = new ArrayList<>(List.of(bench.cluster().leader()));

@@ -19,7 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Ranges with very many keys: what a page takes, and what others feel of their deletion. */
+/**
+ * Measures very large key ranges: the cost of reading a page, and the impact of their deletion on
+ * other clients.
+ */
 final class WideRangeScenarios {
   private static final int LISTED_KEYS = 1_000_000;
   private static final int PAGE_KEYS = 1_000;
@@ -27,7 +30,7 @@ final class WideRangeScenarios {
 
   private static final int DELETED_KEYS = 200_000;
 
-  /** As many operations as etcd takes in a transaction, unless told otherwise, rounded down. */
+  /** etcd's default limit of operations per transaction, rounded down. */
   private static final int KEYS_OF_TXN = 100;
 
   private static final int PUTS_IN_FLIGHT = 32;
@@ -35,7 +38,7 @@ final class WideRangeScenarios {
   private static final Duration DELETE_MAX = Duration.ofMinutes(2);
   private static final int WARM_UP_SECONDS = 20;
 
-  /** What follows the deletion itself: versions are written, memtables flushed. */
+  /** Time for the work after the deletion: writing versions and flushing memtables. */
   private static final Duration AFTERMATH = Duration.ofSeconds(3);
 
   private static final String PREFIX = "wide/";
@@ -108,7 +111,7 @@ final class WideRangeScenarios {
     }
   }
 
-  /** Puts as many keys, rounded up to whole transactions, and returns how many. */
+  /** Puts the given number of keys, rounded up to whole transactions, and returns how many. */
   private static int put(Bench bench, int keys) throws InterruptedException {
     int txns = (keys + KEYS_OF_TXN - 1) / KEYS_OF_TXN;
     long made =

@@ -20,21 +20,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server that does nothing but answer: every message of a call gets one back at once, and so does
- * every request over HTTP/1.1. What the generator reaches against it is the most that it could
- * measure.
+ * Responds immediately to every gRPC message and HTTP/1.1 request, as a stub server. The rate
+ * reached against it is the most that the generator can measure.
  */
 public final class Answerer implements AutoCloseable {
   /** Makes the answer to a message. */
   public interface Answers {
     /**
-     * Returns the answer to the message that lies in {@code in} from {@code begin} on.
+     * Returns the response to the message at offset {@code begin} of {@code in}.
      *
      * @param path of the method; over HTTP/1.1 that of the request
      */
     byte[] answer(String path, ByteBuf in, int begin, int length);
 
-    /** Whether calls of this method have one request and one answer. */
+    /** Whether calls of this method have one request and one response. */
     boolean isUnary(String path);
   }
 
@@ -68,7 +67,7 @@ public final class Answerer implements AutoCloseable {
     ChannelFuture unused = channel.close().syncUninterruptibly();
   }
 
-  /** Adds the handlers for what a connection speaks, which its first bytes tell. */
+  /** Detects a connection's protocol from its first bytes and adds the matching handlers. */
   private static final class ProtocolDetector extends ByteToMessageDecoder {
     /** HTTP/2 begins with "PRI", and a request over HTTP/1.1 with "POST". */
     private static final int TELLING_BYTES = 2;
@@ -81,7 +80,7 @@ public final class Answerer implements AutoCloseable {
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-      // There is nobody to be told yet.
+      // There is no handler to notify yet.
     }
 
     @Override
@@ -103,7 +102,7 @@ public final class Answerer implements AutoCloseable {
   private static final class Peer extends Http2Handler {
     private static final byte INDEXED_STATUS_200 = (byte) 0x88;
 
-    /** Content type and status, as fields that are not to be kept. */
+    /** Content type and status, as HPACK fields without indexing. */
     private static final byte[] HEADERS_BLOCK =
         block(INDEXED_STATUS_200, "content-type", "application/grpc");
 

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A client's connection. Calls are made on its event loop; what they write goes out with {@link
- * #flush}, or when all that is being read has been handled.
+ * Carries a client's gRPC calls, which are made on its event loop. Writes are sent on {@link
+ * #flush}, or once the current read has been handled.
  */
 public final class BenchConnection extends Http2Handler {
   private static final byte[] PREFACE =
@@ -45,7 +45,7 @@ public final class BenchConnection extends Http2Handler {
     return context().channel().eventLoop();
   }
 
-  /** Whether calls can be made; never again once it is not. */
+  /** Whether calls can be made. A closed connection never reopens. */
   public boolean isOpen() {
     return isOpen && !isLeaving;
   }
@@ -111,7 +111,7 @@ public final class BenchConnection extends Http2Handler {
   @Override
   void headers(int streamId, ByteBuf in, int begin, int length, boolean isLast) {
     Call call = calls.get(streamId);
-    // Those at the beginning of an answer say nothing that matters here.
+    // Initial response headers are irrelevant here.
     if (call != null && isLast) {
       StatusBlocks.End end = statuses.read(in, begin, length);
       close(call, end.code(), end.message());

@@ -5,14 +5,14 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/** One call on a connection. Confined to the connection's event loop. */
+/** Represents one gRPC call on a connection. Confined to the connection's event loop. */
 public final class Call {
   private final BenchConnection connection;
   private final int streamId;
   private final CallListener listener;
   private final MessageReader answers;
 
-  /** What the peer takes of this stream at the moment. */
+  /** The stream's current flow-control window for sending. */
   private long window;
 
   private int received;
@@ -34,10 +34,10 @@ public final class Call {
   }
 
   /**
-   * Sends a message, or holds it until the peer takes all of it. {@link BenchConnection#flush}
-   * follows.
+   * Sends a message, or buffers it until it fits the peer's window. Call {@link
+   * BenchConnection#flush} afterwards.
    *
-   * @param message no longer than fits into the window that every peer opens at first
+   * @param message must fit every peer's initial window
    */
   public void send(byte[] message) {
     send(message, false);
@@ -92,7 +92,7 @@ public final class Call {
     }
   }
 
-  /** Ends the call at once; its listener is not told. */
+  /** Cancels the call without notifying its listener. */
   public void cancel() {
     connection.cancel(this);
     answers.release();
@@ -102,7 +102,7 @@ public final class Call {
     window += bytes;
   }
 
-  /** Sends what was held, as far as the peer takes it; the rest is held again. */
+  /** Sends buffered messages as far as the peer's window allows, and keeps the rest. */
   void sendHeld(ArrayDeque<byte[]> messages) {
     boolean endsHere = isEndHeld;
     held = null;

@@ -32,10 +32,10 @@ public final class Http1Connection {
   /** Receives the outcome of a request, on the event loop. */
   public interface Listener {
     /**
-     * An answer has come.
+     * Receives a response.
      *
-     * @param status that of HTTP
-     * @param refusal the content, if the status is not 200; else empty
+     * @param status the HTTP status
+     * @param refusal the body if the status is not 200; else empty
      */
     void answered(int status, byte[] refusal, long nowNanos);
 
@@ -50,7 +50,7 @@ public final class Http1Connection {
   private final InetSocketAddress address;
   private final @Nullable SslContext tls;
 
-  /** All of a request's head but the length, which is the same for each. */
+  /** The request head without the content length; identical for every request. */
   private final byte[] head;
 
   private @Nullable Channel channel;
@@ -80,7 +80,7 @@ public final class Http1Connection {
     return loop;
   }
 
-  /** Sends a request. The last one must have had its outcome. */
+  /** Sends a request. The previous one must have completed. */
   public void post(byte[] content, Listener listener) {
     if (waiting != null) {
       throw new IllegalStateException("the last request has no answer yet");
@@ -96,7 +96,7 @@ public final class Http1Connection {
 
   private void connectAndSend(byte[] content) {
     channel = null;
-    // Members are measured, not checked: what they send is taken as it is.
+    // This is a benchmark, so responses are not validated.
     HttpResponseDecoder decoder =
         new HttpResponseDecoder(new HttpDecoderConfig().setValidateHeaders(false));
     var unused =
@@ -138,7 +138,7 @@ public final class Http1Connection {
   /** Closes a channel, and fails the request that was sent on it. */
   private void drop(Channel broken, String reason) {
     close(broken);
-    // A request may already wait for the channel after it.
+    // A request may already be waiting for the next channel.
     if (broken.equals(channel)) {
       channel = null;
       fail(reason);

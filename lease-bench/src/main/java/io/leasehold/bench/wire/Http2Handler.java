@@ -8,10 +8,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One end of an HTTP/2 connection: reads frames, answers those of the connection itself, and
- * gathers what is to be written until all that was read is done with, so that many small frames
- * share one system call. The peer may send as much as it likes: its window is opened wide at once
- * and again before it runs out.
+ * Implements one end of an HTTP/2 connection: reads frames and responds to connection-level ones.
+ * Writes are buffered until the current read is handled, so many small frames share one system
+ * call. The peer is never throttled: its window starts large and is replenished before it runs out.
  *
  * <p>Header blocks must come in one frame, as those of gRPC servers do. Confined to the event loop.
  */
@@ -42,7 +41,7 @@ abstract class Http2Handler extends ChannelInboundHandlerAdapter {
   static final int DEFAULT_WINDOW = 65_535;
   static final int WINDOW_MAX = Integer.MAX_VALUE;
 
-  /** So much is received before the window is opened again by as much. */
+  /** Bytes received between window updates, and the size of each update. */
   static final int WINDOW_STEP = 1 << 29;
 
   private static final int PREFACE_BYTES = 24;
@@ -64,7 +63,7 @@ abstract class Http2Handler extends ChannelInboundHandlerAdapter {
     this.prefaceLeft = expectsPreface ? PREFACE_BYTES : 0;
   }
 
-  /** The clock as it was when the bytes that are being handled were read. */
+  /** The time at which the bytes being handled were read. */
   final long nowNanos() {
     return nowNanos;
   }
@@ -85,7 +84,7 @@ abstract class Http2Handler extends ChannelInboundHandlerAdapter {
   @Override
   public void channelActive(ChannelHandlerContext ctx) {
     sendPreface(out());
-    // Header blocks without a table that changes can be told apart by their bytes.
+    // Without a dynamic table, header blocks can be identified by their bytes.
     ByteBuf buffer = frame(12, SETTINGS, 0, 0);
     buffer.writeShort(HEADER_TABLE_SIZE).writeInt(0);
     buffer.writeShort(INITIAL_WINDOW_SIZE).writeInt(WINDOW_MAX);
@@ -209,8 +208,8 @@ abstract class Http2Handler extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Has what was written sent: when all that is being read has been handled, or else when the event
-   * loop has run what is waiting, so that what is written meanwhile goes along.
+   * Schedules a flush after the current read, or else after the event loop's pending tasks, so that
+   * writes made meanwhile are included.
    */
   public final void flush() {
     if (!isReading && !isFlushPlanned) {
@@ -254,7 +253,7 @@ abstract class Http2Handler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    // A peer that was killed resets its connections; whatever else it is, the calls end with it.
+    // A killed peer resets its connections. Any other error also ends the calls.
     if (!(cause instanceof IOException)) {
       cause.printStackTrace(System.err);
     }

@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The threads of the generator, on the kernel's own epoll where there is one. For any thread. */
+/** Provides the generator's event loops, using native epoll where available. Thread-safe. */
 public final class LoadEventLoops implements AutoCloseable {
   private static final int CONNECT_MILLIS_MAX = 2_000;
   private static final int CLOSE_SECONDS_MAX = 5;

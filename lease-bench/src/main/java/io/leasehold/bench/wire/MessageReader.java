@@ -4,14 +4,14 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds gRPC's messages in the data of one stream, whichever way they are cut into frames. A
- * message that lies in one frame is not copied. Confined to the connection's event loop.
+ * Extracts gRPC messages from one stream's data, regardless of frame boundaries. A message within
+ * one frame is not copied. Confined to the connection's event loop.
  */
 final class MessageReader {
-  /** One that says whether the message is compressed, and four for its length. */
+  /** One byte for the compression flag and four for the length. */
   static final int PREFIX_BYTES = 5;
 
-  /** Takes a message, which lies in {@code in} from {@code begin} on until this returns. */
+  /** Receives a message at offset {@code begin} of {@code in}, valid only during the call. */
   @FunctionalInterface
   interface Taker {
     void message(ByteBuf in, int begin, int length);

@@ -4,8 +4,8 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A method of a gRPC service, with the header block of its requests, which is the same for each: no
- * field of it is kept in the peer's table.
+ * Describes a gRPC method and its constant request header block, which adds no field to the peer's
+ * HPACK table.
  */
 public final class Method {
   private static final int INDEXED_METHOD_POST = 0x83;
@@ -65,7 +65,7 @@ public final class Method {
     block.writeBytes(bytes);
   }
 
-  /** etcd looks at the certificate of a connection only where the scheme says that there is one. */
+  /** etcd checks a connection's certificate only if the scheme indicates TLS. */
   byte[] headers(boolean isOverTls) {
     return isOverTls ? headersOverTls : headers;
   }

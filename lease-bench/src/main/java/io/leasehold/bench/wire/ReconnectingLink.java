@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A place from which to reach one address, over a connection that is opened anew when it broke.
- * Confined to its event loop, but for {@link #open} and {@link #close}.
+ * Maintains a connection to one address and reconnects when it breaks. Confined to its event loop,
+ * except for {@link #open} and {@link #close}.
  */
 public final class ReconnectingLink implements AutoCloseable {
   private static final long RETRY_MILLIS = 20;
@@ -54,10 +54,7 @@ public final class ReconnectingLink implements AutoCloseable {
     return address;
   }
 
-  /**
-   * Returns a connection on which calls can be made; null while there is none, and tries to get
-   * one.
-   */
+  /** Returns a usable connection. If there is none, returns null and tries to reconnect. */
   public @Nullable BenchConnection connection() {
     BenchConnection current = connection;
     if (current != null && current.isOpen()) {
@@ -90,9 +87,7 @@ public final class ReconnectingLink implements AutoCloseable {
                 });
   }
 
-  /**
-   * Runs something on the event loop whenever there is a new connection in place of a broken one.
-   */
+  /** Runs a callback on the event loop after each reconnect. */
   public void onReconnected(Runnable told) {
     onReconnected.add(told);
   }

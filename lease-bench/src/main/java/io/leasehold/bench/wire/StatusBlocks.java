@@ -9,9 +9,9 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import java.util.Arrays;
 
 /**
- * Reads the status out of the header blocks that end calls. Blocks do not depend on each other,
- * since the peer was told to keep no table, so the one that says OK is decoded once and known by
- * its bytes from then on. Confined to the event loop.
+ * Decodes the gRPC status from trailers. The peer's dynamic table is disabled, so blocks are
+ * independent: the OK block is decoded once and then recognized by its bytes. Confined to the event
+ * loop.
  */
 final class StatusBlocks {
   private static final boolean IS_VALIDATED = false;

@@ -1,8 +1,7 @@
 /**
- * gRPC over HTTP/2, as little of it as load needs, so that the generator is never what is measured:
- * {@link io.leasehold.bench.wire.BenchConnection} makes calls, {@link
- * io.leasehold.bench.wire.Answerer} answers them. Everything of a connection happens on its event
- * loop. Knows nothing of etcd's interface.
+ * Implements minimal gRPC over HTTP/2, so that the generator is never the bottleneck. {@link
+ * io.leasehold.bench.wire.BenchConnection} makes calls, {@link io.leasehold.bench.wire.Answerer}
+ * answers them. Each connection is confined to its event loop. Independent of etcd's API.
  */
 @NullMarked
 package io.leasehold.bench.wire;

@@ -60,7 +60,7 @@ final class KeepAliveMessagesTest {
   }
 
   @Test
-  void whatIsNoAnswerIsRefused() {
+  void anInvalidResponseIsRejected() {
     byte[] other = {0x0d, 1, 2, 3, 4};
     assertThatThrownBy(() -> reader.readAnswer(shifted(other), OFFSET, other.length))
         .isInstanceOf(IllegalArgumentException.class);

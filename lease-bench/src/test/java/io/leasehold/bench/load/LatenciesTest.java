@@ -23,7 +23,7 @@ final class LatenciesTest {
   }
 
   @Test
-  void whatIsOutOfRangeCountsAsTheNearestInIt() {
+  void outOfRangeValuesAreClamped() {
     latencies.record(-5);
     latencies.record(Long.MAX_VALUE);
     assertThat(latencies.count()).isEqualTo(2);

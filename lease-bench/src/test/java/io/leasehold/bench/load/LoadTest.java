@@ -16,7 +16,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Lanes that answer themselves. Nothing is asserted of how fast the machine is. */
+/**
+ * Tests load generation with lanes that complete their own operations. No assertion depends on
+ * machine speed.
+ */
 @Timeout(60)
 final class LoadTest {
   private static final Duration LONG = Duration.ofSeconds(30);
@@ -115,7 +118,7 @@ final class LoadTest {
   }
 
   @Test
-  void stoppedLanesGiveBackWhatTheyHold() throws Exception {
+  void stoppedLanesReleaseTheirResources() throws Exception {
     AtomicInteger ended = new AtomicInteger();
     List<Lane> lanes = new ArrayList<>();
     for (int i = 0; i < 3; i++) {

@@ -10,7 +10,7 @@ final class CpuTimesTest {
   private static final Map<String, Long> PIDS = Map.of("n1", 1L, "n2", 2L);
 
   @Test
-  void whatNeitherGeneratorNorServersSpentIsForeign() {
+  void cpuTimeOfOtherProcessesCountsAsForeign() {
     CpuTimes before = new CpuTimes(1, PIDS, Map.of("n1", 10.0, "n2", 20.0), 100, 1000);
     CpuTimes after = new CpuTimes(2, PIDS, Map.of("n1", 13.0, "n2", 20.5), 106, 1020);
     CpuUse use = after.since(before);

@@ -12,7 +12,7 @@ final class JavaVersionTest {
   }
 
   @Test
-  void whatDoesNotRunHasNone() {
+  void aProcessThatIsNotRunningHasNoVersion() {
     assertThat(JavaVersion.of(0)).isEmpty();
   }
 }

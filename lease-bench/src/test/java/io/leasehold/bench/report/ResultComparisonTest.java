@@ -35,7 +35,7 @@ final class ResultComparisonTest {
   }
 
   @Test
-  void whatHasNoPartnerIsLeftOut() {
+  void unpairedResultsAreOmitted() {
     comparison.addFirst(measured("", 100, 1));
     assertThat(comparison.rows()).isEmpty();
     comparison.addSecond(measured("", 50, 1));

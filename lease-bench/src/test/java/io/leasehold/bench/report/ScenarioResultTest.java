@@ -57,7 +57,7 @@ final class ScenarioResultTest {
   }
 
   @Test
-  void whatNobodyKnowsIsNotSaid() {
+  void unknownValuesAreOmitted() {
     Measurement measured =
         new Measurement(
             new Conditions(

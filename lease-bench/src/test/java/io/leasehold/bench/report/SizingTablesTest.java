@@ -18,7 +18,7 @@ final class SizingTablesTest {
   }
 
   @Test
-  void whatAClusterHoldsFollowsFromWhatThingsCost() {
+  void clusterCapacityIsDerivedFromMeasuredCosts() {
     String tables =
         SizingTables.of(
             List.of(

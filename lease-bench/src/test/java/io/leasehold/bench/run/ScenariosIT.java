@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Scenarios against real members, as short as they go: that they measure, not what. */
+/**
+ * Tests that minimal runs of the scenarios against real members produce results, regardless of the
+ * values.
+ */
 final class ScenariosIT {
   @TempDir Path temp;
 
@@ -128,7 +131,7 @@ final class ScenariosIT {
   }
 
   @Test
-  void whatIsNotThereIsSaidInOneLine() throws Exception {
+  void somethingMissingIsReportedInOneLine() throws Exception {
     assertThat(run("measure")).isEqualTo(2);
     assertThat(printedLines()).containsExactly("bench: no command measure; see bench help");
   }

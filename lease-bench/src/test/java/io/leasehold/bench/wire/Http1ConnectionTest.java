@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Our requests against the JDK's server, in this process. */
+/** Tests the HTTP/1.1 client against an in-process JDK server. */
 @Timeout(60)
 final class Http1ConnectionTest {
   private static final String PATH = "/v3/kv/put";
@@ -112,7 +112,7 @@ final class Http1ConnectionTest {
   }
 
   @Test
-  void requestThatReachesNobodyFails() throws Exception {
+  void requestToAnUnreachableServerFails() throws Exception {
     server.stop(0);
     Outcome outcome = post("lost");
     assertThat(outcome.status()).isZero();

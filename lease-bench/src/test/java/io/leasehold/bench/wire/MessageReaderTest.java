@@ -36,7 +36,7 @@ final class MessageReaderTest {
   }
 
   @Test
-  void whatWasBegunIsForgotten() {
+  void aPartialMessageIsDiscarded() {
     ByteBuf all = data();
     reader.data(all, 0, 7);
     reader.release();

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Our wire against gRPC's own server, in this process. */
+/** Tests the minimal gRPC client against gRPC's own server, in process. */
 @Timeout(60)
 final class WireTest {
   private static final Method GRANT = Method.of("etcdserverpb.Lease/LeaseGrant");
@@ -104,7 +104,7 @@ final class WireTest {
   }
 
   @Test
-  void oneRefusalAfterAnotherIsTold() throws Exception {
+  void consecutiveRejectionsAreEachReported() throws Exception {
     for (int i = 1; i <= 3; i++) {
       Heard refused = new Heard();
       unary(REVOKE, LeaseRevokeRequest.newBuilder().setID(i).build().toByteArray(), refused);
@@ -193,7 +193,7 @@ final class WireTest {
 
   @Test
   void messageOfManyFramesIsUnderstood() throws Exception {
-    // A field that nobody knows makes it long.
+    // An unknown field pads the message.
     UnknownFieldSet padding =
         UnknownFieldSet.newBuilder()
             .addField(
