@@ -2,7 +2,7 @@ package io.leasehold.bolt;
 
 import java.io.IOException;
 
-/** Says in one line what is wrong with a bbolt file. */
+/** Reports a problem with a bbolt file, in one line. */
 public final class BoltException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -4,12 +4,12 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Names the parts of a bbolt file. All numbers are little-endian.
+ * Defines the layout of a bbolt file. All numbers are little-endian.
  *
- * <p>A page begins with its ID, its flags, the number of its elements, and the number of pages that
- * it takes beyond the first. Then follow the elements, each with the distance from itself to its
- * key, and behind them the keys and values. Pages 0 and 1 are copies of the metadata; the one with
- * the higher transaction ID counts.
+ * <p>A page begins with its ID, its flags, the number of its elements, and the number of its
+ * overflow pages. Then follow the elements, each with the distance from itself to its key, and
+ * after them the keys and values. Pages 0 and 1 are copies of the metadata; the one with the higher
+ * transaction ID counts.
  */
 final class BoltFormat {
   static final int MAGIC = 0xED0CDAED;

@@ -14,10 +14,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Reads a bbolt file that nobody writes to, and believes nothing that is in it. What follows behind
- * the last page is passed over. Used by one thread.
+ * Reads a bbolt file that is not being written, treating its content as untrusted. Ignores data
+ * after the last page. Used by one thread.
  *
- * <p>Whatever is wrong with the file is a {@link BoltException}.
+ * <p>Any defect in the file causes a {@link BoltException}.
  */
 public final class BoltReader implements Closeable {
   /** etcd has ten. */

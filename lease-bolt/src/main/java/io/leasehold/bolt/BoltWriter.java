@@ -15,17 +15,17 @@ public final class BoltWriter {
   private final List<Bucket> buckets;
   private final Extent extent;
 
-  /** The page of the bucket of buckets, and the number of pages in the file. */
+  /** The page of the root bucket, and the number of pages in the file. */
   private record Extent(long root, long pages) {}
 
   /**
-   * Reads all entries and finds out how long the file will be.
+   * Reads all entries and computes the file's length.
    *
-   * @param buckets with names that differ, in any order
+   * @param buckets with distinct names, in any order
    */
   public BoltWriter(List<Bucket> buckets) throws IOException {
     this.buckets = new ArrayList<>(buckets);
-    // In ASCII, which these names are, the order of bytes.
+    // The names are ASCII, so this is byte order.
     this.buckets.sort(Comparator.comparing(Bucket::name));
     this.extent = writePages(new PageWriter(null));
   }
@@ -38,7 +38,7 @@ public final class BoltWriter {
   /**
    * Reads all entries again, and writes the file.
    *
-   * @throws IllegalStateException if the entries are not those of the first time
+   * @throws IllegalStateException if the entries differ from the first pass
    */
   public void writeTo(OutputStream out) throws IOException {
     PageWriter pages = new PageWriter(out);

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds the metadata of a bbolt file.
  *
- * @param root page of the bucket of buckets
+ * @param root page of the root bucket
  * @param pages how many pages the file has, at least
  * @param transaction ID of the transaction that wrote the metadata
  */
@@ -21,7 +21,7 @@ record Meta(int pageBytes, long root, long pages, long transaction) {
   private static final int PAGE_BYTES_MIN = 1024;
   private static final int PAGE_BYTES_MAX = 16 << 20;
 
-  /** Reads both copies, and returns the newer of those that are whole. */
+  /** Reads both copies, and returns the newest valid one. */
   static Meta read(Source source) throws IOException {
     Meta first = readAt(source, 0);
     Meta second = null;

@@ -162,7 +162,7 @@ final class PageWriter {
     return (bytes - 1) / PAGE_BYTES + 1;
   }
 
-  /** Returns the pages with their header, positioned behind it. */
+  /** Returns the pages with their header, positioned after it. */
   private static ByteBuffer page(long id, int flags, int elements, int bytes) {
     int pages = pagesOf(bytes);
     return BoltFormat.buffer(pages * PAGE_BYTES)

@@ -9,7 +9,7 @@ import java.nio.channels.FileChannel;
 interface Source extends Closeable {
   long size() throws IOException;
 
-  /** Fills the buffer, whose end is not behind that of the file. */
+  /** Fills the buffer, which must not extend past the end of the file. */
   void read(ByteBuffer target, long position) throws IOException;
 
   /** Reads a file, and closes it. */

@@ -24,7 +24,7 @@ final class TreeReader {
   private final EntryVisitor visitor;
   private byte[] lastKey = {};
 
-  /** What the page above says that the next key is, at least. */
+  /** The lower bound for the next key, from the parent page. */
   private byte[] keyMin = {};
 
   /**
@@ -106,7 +106,7 @@ final class TreeReader {
     }
   }
 
-  /** Reads a page with those that it takes beyond the first. */
+  /** Reads a page and its overflow pages. */
   private ByteBuffer page(long id) throws IOException {
     if (id < 2 || id >= meta.pages()) {
       throw damaged(id, "is not in the file");

@@ -8,7 +8,9 @@ import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Changes files at random: reading one ends, with its entries or with one line of why not. */
+/**
+ * Tests that reading a randomly corrupted file terminates, with its entries or a one-line error.
+ */
 final class DamagedFilesTest {
   private static final int FILES = 10;
   private static final int VERSIONS_OF_EACH = 150;

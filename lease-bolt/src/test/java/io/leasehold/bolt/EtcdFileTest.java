@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Reads a snapshot that {@code etcdctl snapshot save} got from etcd 3.5.30. */
+/** Tests reading a snapshot that {@code etcdctl snapshot save} got from etcd 3.5.30. */
 final class EtcdFileTest {
   private static final Path FILE = Path.of("src/test/resources/etcd-3.5.db");
 

@@ -2,7 +2,7 @@ package io.leasehold.bolt;
 
 import java.nio.ByteBuffer;
 
-/** A file in memory. */
+/** Serves a file's content from memory. */
 final class SourceOfBytes implements Source {
   private final byte[] content;
 
