@@ -7,11 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs commands that read and write the data of members. The JVM of leasectl is made to start fast
- * and to stay small; these load the engine's native code, and take as much memory as a member.
+ * Runs commands that access member data in a separate JVM. The leasectl JVM is tuned for fast
+ * startup and low memory; these commands load the engine's native code and need as much memory as a
+ * member.
  */
 final class EngineProcess {
-  /** Set in a JVM that is made for such commands. */
+  /** Set in a JVM that was started for these commands. */
   static final String MARK = "leasehold.cli.engine";
 
   private static final int NATIVE_ACCESS_IS_ASKED_FOR = 22;
@@ -22,7 +23,7 @@ final class EngineProcess {
     return Boolean.getBoolean(MARK);
   }
 
-  /** Runs a command line in a process of its own, and returns the number that it ends with. */
+  /** Runs a command line in a separate process and returns its exit code. */
   static int run(List<String> words) throws InterruptedException {
     List<String> line = new ArrayList<>();
     line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

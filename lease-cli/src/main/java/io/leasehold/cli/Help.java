@@ -6,7 +6,7 @@ import io.leasehold.cli.command.ExitCode;
 import io.leasehold.cli.flag.Flag;
 import java.util.List;
 
-/** What {@code --help} prints. */
+/** Formats the output of {@code --help}. */
 final class Help {
   private static final int NAME_WIDTH = 34;
 

@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The program without its process: words in, exit code out. One thread. */
+/**
+ * Runs a leasectl command line and returns its exit code, without exiting the process. One thread.
+ */
 public final class Leasectl {
   private static final String PREFIX = "LEASECTL";
   private static final String ETCD_PREFIX = "ETCDCTL";
@@ -35,7 +37,7 @@ public final class Leasectl {
     this.clocks = clocks;
   }
 
-  /** Runs a command line, and returns the number to end with. What goes wrong takes one line. */
+  /** Runs a command line and returns its exit code. Prints an error as one line. */
   public int run(List<String> words) throws InterruptedException {
     try {
       return found(words);
@@ -74,7 +76,7 @@ public final class Leasectl {
     List<CliCommand> group =
         commands.stream().filter(command -> command.name().startsWith(first + " ")).toList();
     if (group.isEmpty()) {
-      // The value of a flag that nobody knows looks like a command.
+      // The value of an unknown flag looks like a command.
       refuseUnknownFlags(words.subList(0, names.get(0)));
       throw unknown(first, "leasectl --help");
     }
@@ -100,7 +102,7 @@ public final class Leasectl {
     }
   }
 
-  /** Returns the flags of all commands, and those that each command has for itself. */
+  /** Returns the global flags and each command's own flags. */
   private Stream<Flag> flags() {
     return Stream.concat(
         CommandTable.globalFlags().stream(),
@@ -111,7 +113,7 @@ public final class Leasectl {
     return word.equals("--" + flag.name()) || word.equals("-" + flag.letter());
   }
 
-  /** Returns where the first two words are that are neither flags nor their values. */
+  /** Returns the indexes of the first two words that are neither flags nor flag values. */
   private List<Integer> nameIndexes(List<String> words) {
     List<Integer> found = new ArrayList<>();
     for (int i = 0; i < words.size() && found.size() < 2; i++) {
@@ -174,7 +176,7 @@ public final class Leasectl {
     }
   }
 
-  /** Returns what the environment sets of the flags that all commands know. */
+  /** Returns the values that the environment sets for global flags. */
   private Map<String, String> settings() {
     Map<String, String> settings = new HashMap<>();
     for (Flag flag : CommandTable.globalFlags()) {

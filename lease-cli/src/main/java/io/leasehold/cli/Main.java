@@ -9,7 +9,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** The program {@code leasectl}. */
+/** Starts the {@code leasectl} program. */
 public final class Main {
   private static final int BUFFER_BYTES = 1 << 16;
 
@@ -19,15 +19,15 @@ public final class Main {
     quieten();
     PrintStream out = stream(FileDescriptor.out);
     Terminal terminal = new Terminal(System.in, out, stream(FileDescriptor.err));
-    // A lock and its guard must judge by one clock, also after the machine was suspended.
+    // A lock and its guard must use the same clock, even after the machine was suspended.
     Clocks clocks = Clocks.system(LeaseClock::nanoTime);
     int code = new Leasectl(System.getenv(), terminal, clocks).run(List.of(arguments));
     out.flush();
-    // Threads of connections would keep the process for a moment; nothing is lost with them.
+    // Connection threads would delay the exit; ending them loses nothing.
     System.exit(code);
   }
 
-  /** UTF-8 whatever the locale: keys are bytes, and come out as they went in. */
+  /** UTF-8 in every locale: keys are bytes and are printed unchanged. */
   private static PrintStream stream(FileDescriptor descriptor) {
     return new PrintStream(
         new java.io.BufferedOutputStream(new FileOutputStream(descriptor), BUFFER_BYTES),
@@ -35,7 +35,7 @@ public final class Main {
         StandardCharsets.UTF_8);
   }
 
-  /** Libraries have nothing to say on a terminal: what went wrong is said by the command. */
+  /** Silences library logs, because the command reports errors itself. */
   private static void quieten() {
     System.setProperty("slf4j.internal.verbosity", "ERROR");
     java.util.logging.LogManager.getLogManager().reset();

@@ -1,4 +1,4 @@
-/** leasectl: from the words of a command line to a command, and from its end to an exit code. */
+/** Dispatches a leasectl command line to its command and maps the result to an exit code. */
 @NullMarked
 package io.leasehold.cli;
 

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Command lines against a member that follows another one, and has no leases. */
+/** Tests commands against a follower that has no leases. */
 @Timeout(60)
 final class FollowerTest {
   private static final long SELF = 2;

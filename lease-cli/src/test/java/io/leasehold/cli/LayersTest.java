@@ -33,7 +33,7 @@ final class LayersTest {
   }
 
   @Test
-  void whatIsPrintedKnowsNeitherCommandsNorTheNetwork() {
+  void outputDependsOnNeitherCommandsNorTheNetwork() {
     noClasses()
         .that()
         .resideInAPackage("io.leasehold.cli.output..")

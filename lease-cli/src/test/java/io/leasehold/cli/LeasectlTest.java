@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Command lines and what comes of them, against a server that says yes to everything. */
+/** Tests command lines and their results against a server that accepts every request. */
 @Timeout(60)
 final class LeasectlTest {
   private static Stage stage;
@@ -196,7 +196,7 @@ final class LeasectlTest {
   }
 
   @Test
-  void whatEtcdctlsUsersHaveInTheirSettingsIsTaken() throws Exception {
+  void etcdctlSettingsAreAccepted() throws Exception {
     assertThat(run("--user root:secret get a")).isEqualTo(run("get a"));
     Map<String, String> environment =
         Map.of(
@@ -248,8 +248,8 @@ final class LeasectlTest {
   void zshCompletesCommandsAndFlagsThoughItsOwnCompletionWasNotBegun(@TempDir Path home)
       throws Exception {
     assumeTrue(isInstalled("zsh"), "zsh is not installed");
-    // Arrays count from zero, as they do where zsh calls functions that were made for bash.
-    // The candidates are all of them: zsh itself picks those that fit.
+    // Arrays are zero-based, as when zsh calls bash functions. All candidates are returned, because
+    // zsh filters them itself.
     String asked =
         run("completion zsh").out()
             + "print -r -- $_comps[leasectl]\n"

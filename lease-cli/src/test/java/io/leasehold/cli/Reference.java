@@ -7,7 +7,7 @@ import io.leasehold.cli.flag.Flag;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The part of {@code docs/leasectl.md} that is made from the program. Prints it. */
+/** Prints the generated part of {@code docs/leasectl.md}. */
 final class Reference {
   private Reference() {}
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups from a server that sends what a test says, and the data directories made of them. */
+/** Tests backups from a scripted server, and the data directories restored from them. */
 @Timeout(60)
 final class SnapshotTest {
   private static final Path OF_ETCD =
@@ -139,7 +139,7 @@ final class SnapshotTest {
   }
 
   @Test
-  void memberIsMadeOfABackupAndBeginsAnewAsASurvivor() throws Exception {
+  void memberIsRestoredFromABackupAndRecoveredAsASurvivor() throws Exception {
     Path data = temp.resolve("data");
     Files.createDirectories(data.resolve("lost+found"));
     String[] restore = {

@@ -29,9 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * TLS as leasectl is told to speak it, to a server that wants a certificate and to one that not.
- */
+/** Tests leasectl's TLS options against servers that do and do not require a client certificate. */
 @Timeout(120)
 final class TlsTest {
   private static final String PASSWORD = "changeit";
@@ -158,7 +156,7 @@ final class TlsTest {
   }
 
   @Test
-  void aServerThatSpeaksTlsAloneHearsNoPlainText() throws Exception {
+  void aTlsOnlyServerRejectsPlaintext() throws Exception {
     assertRefused(run(open.endpoint(), "lease", "list"));
   }
 

@@ -24,7 +24,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The groups {@code auth} and {@code limit}: whether rights are checked, and how much is allowed.
+ * Implements the {@code auth} and {@code limit} commands, which configure permission checks and
+ * usage limits.
  */
 final class AuthCommands {
   private static final String NO_ROOT_ROLE = "etcdserver: root user does not have root role";
@@ -38,7 +39,9 @@ final class AuthCommands {
             "",
             "Enables authentication: requests without permission are refused",
             AuthCommands::enable,
-            Flag.toggle("report-only", "refuse nobody yet; members log who would be refused")),
+            Flag.toggle(
+                "report-only",
+                "reject no requests yet; members log which clients would be rejected")),
         CliCommand.of("auth disable", "", "Disables authentication", AuthCommands::disable),
         CliCommand.of(
             "auth status", "", "Shows whether authentication is enabled", AuthCommands::status),

@@ -23,8 +23,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The group {@code cert}: makes an authority and the certificates of a cluster, in one directory.
- * None of them asks a member.
+ * Implements the {@code cert} commands, which create a CA and a cluster's certificates in one
+ * directory. They contact no member.
  */
 final class CertCommands {
   private static final String AUTHORITY = "ca";
@@ -37,7 +37,7 @@ final class CertCommands {
 
   private static final int DATE_LENGTH = "2026-01-01".length();
 
-  /** Clocks of machines differ, and a certificate is used right away. */
+  /** Allows for clock skew between machines, because a certificate is used immediately. */
   private static final Duration CLOCKS_DIFFER = Duration.ofHours(1);
 
   private CertCommands() {}

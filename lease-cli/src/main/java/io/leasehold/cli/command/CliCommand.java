@@ -4,14 +4,14 @@ import io.leasehold.cli.flag.Flag;
 import java.util.List;
 
 /**
- * A command: what it is called, what it takes, and what it does.
+ * Describes a command: its name, arguments, flags and action.
  *
- * @param name one word, or two for a command of a group
- * @param arguments what follows its name, for the help
+ * @param name one word, or two for a subcommand
+ * @param arguments the argument synopsis for the help
  * @param about what it does, in one sentence without a full stop
- * @param flags what it knows beside the flags that all commands know
- * @param hasTable whether {@code -w table} is something for it
- * @param usesEngine whether it reads or writes the data of members on this machine
+ * @param flags its flags in addition to the global ones
+ * @param hasTable whether it supports {@code -w table}
+ * @param usesEngine whether it reads or writes member data on this machine
  */
 public record CliCommand(
     String name,
@@ -21,7 +21,7 @@ public record CliCommand(
     boolean hasTable,
     boolean usesEngine,
     Action action) {
-  /** What a command does; returns the number that the program ends with. */
+  /** Runs a command and returns the exit code. */
   @FunctionalInterface
   public interface Action {
     /**
@@ -32,7 +32,7 @@ public record CliCommand(
     int run(Invocation invocation) throws InterruptedException;
   }
 
-  /** What a command does that ends well when it returns. */
+  /** Runs a command that succeeds unless it throws. */
   @FunctionalInterface
   interface Steps {
     void run(Invocation invocation) throws InterruptedException;

@@ -1,6 +1,6 @@
 package io.leasehold.cli.command;
 
-/** A command that ends here, with one line of why. */
+/** Aborts a command with a one-line error message. */
 public final class CommandException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

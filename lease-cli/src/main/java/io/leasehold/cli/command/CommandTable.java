@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** All commands, and the flags that all of them know. */
+/** Lists all commands and the global flags. */
 public final class CommandTable {
-  /** Words that stand for another command, as etcdctl has them. */
+  /** Command aliases, as in etcdctl. */
   private static final String COMPACT = "compact";
 
   private static final List<Flag> GLOBAL =

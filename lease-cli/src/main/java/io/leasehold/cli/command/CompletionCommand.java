@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** {@code completion}: what a shell needs to complete the words of a command line. */
+/** Implements {@code completion}, which provides shell completion for command lines. */
 final class CompletionCommand {
   private static final String ZSH =
       """

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** {@code elect}: stands for an election, or tells who leads. */
+/** Implements {@code elect}, which campaigns in an election or reports its leader. */
 final class ElectCommand {
   private ElectCommand() {}
 
@@ -60,7 +60,7 @@ final class ElectCommand {
     if (ttl.isZero()) {
       throw CommandException.badArguments("--ttl must be longer than nothing");
     }
-    // A candidate hears of few things: elected, at risk, deposed; nothing stands for a signal.
+    // A candidate receives few events: elected, at risk, deposed. An empty value means a signal.
     BlockingQueue<Optional<ElectionEvent>> events = new LinkedBlockingQueue<>();
     Signals.hear(signal -> events.add(Optional.empty()));
     try (LeaseClient client = call.client();
@@ -92,7 +92,7 @@ final class ElectCommand {
             .setMaxCreateRevision(token)
             .build();
     RangeResponse answer = call.ask(KVGrpc.getRangeMethod(), own);
-    // Others stand in the line behind: the answer is about this one alone.
+    // Other candidates are queued behind this one; report only this one.
     call.print(call.printer().found(answer.toBuilder().setCount(answer.getKvsCount()).build()));
   }
 

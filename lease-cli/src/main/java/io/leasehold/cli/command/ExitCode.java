@@ -1,6 +1,8 @@
 package io.leasehold.cli.command;
 
-/** How a run ends. The numbers are etcdctl's where it has them, and {@code timeout}'s for locks. */
+/**
+ * Defines the exit codes. They match etcdctl's where it has them, and {@code timeout}'s for locks.
+ */
 public enum ExitCode {
   OK(0, "it worked"),
   FAILED(

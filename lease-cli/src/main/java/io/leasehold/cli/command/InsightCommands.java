@@ -20,7 +20,10 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Who holds what, who ended it, who waits, and what is wrong with the cluster. */
+/**
+ * Implements the diagnostic commands that show holders, waiters, who ended a lease or lock, and
+ * cluster problems.
+ */
 final class InsightCommands {
   /** Names that are asked for at once. */
   private static final int PAGE = 1000;

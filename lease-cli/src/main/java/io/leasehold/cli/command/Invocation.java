@@ -22,7 +22,7 @@ import java.util.Map;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** One run of a command: its words, and all that it needs. One thread, but for printing. */
+/** Holds the arguments and resources of one command run. One thread, except for printing. */
 public final class Invocation implements AutoCloseable {
   private final Flags flags;
   private final Map<String, String> environment;
@@ -64,12 +64,12 @@ public final class Invocation implements AutoCloseable {
     return arguments;
   }
 
-  /** Returns the name of the format that is wanted. */
+  /** Returns the name of the requested output format. */
   public String format() {
     return flags.text("write-out").toLowerCase(Locale.ROOT);
   }
 
-  /** Returns the printer of the format that is wanted. */
+  /** Returns the printer for the requested output format. */
   Printer printer() {
     boolean isValueOnly = flags.has("print-value-only") && flags.isSet("print-value-only");
     return switch (format()) {
@@ -79,7 +79,7 @@ public final class Invocation implements AutoCloseable {
     };
   }
 
-  /** Prints, and flushes: whoever reads a pipe must not wait for the next answer. */
+  /** Prints and flushes, so that the reader of a pipe need not wait for the next response. */
   synchronized void print(ByteString bytes) {
     try {
       bytes.writeTo(terminal.out());
@@ -124,7 +124,7 @@ public final class Invocation implements AutoCloseable {
     }
   }
 
-  /** Returns who asks. Asks for the password once, when it was not given. */
+  /** Returns the user's credentials. Prompts once for the password if it was not given. */
   private @Nullable Login login() {
     String user = flags.text("user");
     if (user.isEmpty()) {
@@ -159,7 +159,7 @@ public final class Invocation implements AutoCloseable {
     return isWanted ? Tls.context(ca, cert, key, trustsAnybody, terminal.err()::println) : null;
   }
 
-  /** Returns a client of its own for what hangs on a lease. */
+  /** Returns a separate client for operations that depend on a lease. */
   LeaseClient client() {
     WireSettings settings = settings();
     LeaseClient.Builder builder =

@@ -12,7 +12,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 
-/** Keys: put, get, del, and what is kept of their history. */
+/** Implements the key commands: put, get, del, and those that control how much history is kept. */
 final class KeyCommands {
   private KeyCommands() {}
 

@@ -12,15 +12,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
 
-/** Puts, gets and deletes as words name them: on the command line, or in a transaction. */
+/** Parses put, get and delete requests from the command line or from a transaction. */
 final class KeyRequests {
-  /** The name of the first key there can be, and, as an end, of no end. */
+  /** The smallest possible key. As a range end, it means unbounded. */
   static final ByteString NUL = ByteString.copyFrom(new byte[1]);
 
   private static final int HEX = 16;
 
   static final Flag[] PUT_FLAGS = {
-    Flag.text("lease", "0", "lease ID in hexadecimal that the key is to hang on"),
+    Flag.text("lease", "0", "lease ID in hexadecimal to attach the key to"),
     Flag.toggle("prev-kv", "print the key as it was before"),
     Flag.toggle("ignore-value", "leave the value as it is"),
     Flag.toggle("ignore-lease", "leave the lease as it is")
@@ -48,9 +48,9 @@ final class KeyRequests {
   private KeyRequests() {}
 
   /**
-   * Reads a put.
+   * Parses a put.
    *
-   * @param input where the value comes from when it is no argument
+   * @param input the source of the value if it is not an argument
    */
   static PutRequest put(Flags flags, Supplier<ByteString> input) {
     List<String> arguments = flags.arguments();
@@ -91,9 +91,9 @@ final class KeyRequests {
         "put command needs 1 argument and input from stdin or 2 arguments");
   }
 
-  /** Keys from one on and before another, as the wire has them. */
+  /** Holds a half-open key range in wire format. */
   record Range(ByteString from, ByteString end) {
-    /** Reads which keys are meant: a key, maybe an end, and the flags prefix and from-key. */
+    /** Parses a range from a key, an optional end, and the prefix and from-key flags. */
     static Range of(String command, Flags flags, List<String> arguments) {
       boolean isPrefix = flags.isSet("prefix");
       boolean isFromKey = flags.isSet("from-key");

@@ -14,11 +14,11 @@ import io.leasehold.cli.wire.WireException;
 import java.time.Duration;
 import java.util.List;
 
-/** The group {@code lease}. */
+/** Implements the {@code lease} commands. */
 final class LeaseCommands {
   private static final int HEX = 16;
 
-  /** Renewals come three to a TTL, so that two may fail. */
+  /** Three renewals per TTL, so that two may fail. */
   private static final int RENEWALS_PER_TTL = 3;
 
   private LeaseCommands() {}
@@ -61,7 +61,7 @@ final class LeaseCommands {
       throw CommandException.badArguments("bad TTL (" + e.getMessage() + ")");
     }
     try {
-      // A lease whose answer was lost ends by itself.
+      // If the response is lost, the lease simply expires.
       call.print(
           call.printer().granted(call.ask(LeaseGrpc.getLeaseGrantMethod(), request.build())));
     } catch (WireException e) {
@@ -130,7 +130,7 @@ final class LeaseCommands {
                 LeaseKeepAliveRequest.newBuilder().setID(id).build());
       } catch (WireException e) {
         if (call.clocks().nanoTime() - believedNanos < 0) {
-          // Nobody could be asked, but the lease lives on for a while.
+          // No member was reachable, but the lease has time left.
           continue;
         }
         throw new CommandException(ExitCode.NOT_RENEWED, String.valueOf(e.getMessage()));

@@ -22,7 +22,10 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** {@code lock}: holds a lock while a command runs, or until this process is asked to end. */
+/**
+ * Implements {@code lock}, which holds a lock while a command runs or until this process is
+ * signalled to exit.
+ */
 final class LockCommand {
   private static final Duration CHECK = Duration.ofMillis(100);
 
@@ -31,7 +34,7 @@ final class LockCommand {
   private final List<String> words;
   private final Thread waiting = Thread.currentThread();
 
-  /** The first signal that came while there was no command to have it. */
+  /** The first signal that arrived while there was no command to forward it to. */
   private final AtomicReference<@Nullable Signal> signalled = new AtomicReference<>();
 
   private volatile @Nullable GuardedCommand running;

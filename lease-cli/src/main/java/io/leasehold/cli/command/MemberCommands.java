@@ -31,11 +31,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The members: who they are, how they are, who leads. */
+/** Implements the commands for member lists, status, maintenance and leadership. */
 final class MemberCommands {
   private static final int HEX = 16;
 
-  /** A member with gigabytes takes minutes; unless --command-timeout says otherwise. */
+  /** Defragmenting gigabytes takes minutes. --command-timeout overrides this. */
   private static final Duration DEFRAGMENTING_MAX = Duration.ofMinutes(30);
 
   private static final Flag CLUSTER =
@@ -107,7 +107,7 @@ final class MemberCommands {
     return all;
   }
 
-  /** Asks members one after the other; null stands for one that did not answer, which is said. */
+  /** Queries the members in turn. A member that does not respond is reported and yields null. */
   private static <Q, A> List<@Nullable A> askEach(
       Invocation call,
       List<String> endpoints,
@@ -194,7 +194,7 @@ final class MemberCommands {
     return (all.size() == endpoints.size() ? ExitCode.OK : ExitCode.FAILED).number();
   }
 
-  /** One after the other, since a member serves worse meanwhile. */
+  /** Defragments one member at a time, because it degrades that member's service. */
   private static int defragment(Invocation call) throws InterruptedException {
     call.arguments(0, 0, "defrag command accepts no arguments");
     Duration most =

@@ -12,15 +12,15 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** A member's metrics page, as far as rates are counted from it. */
+/** Reads the counters needed for rates from a member's metrics page. */
 record MemberMetrics(String text) {
   private static final int PAGE_BYTES_MAX = 4 << 20;
 
   /**
-   * Fetches a member's page; nothing if there is none to be had.
+   * Fetches a member's metrics page; empty if it is unavailable.
    *
    * @param address host and port, or a URL
-   * @param tls tried first where the address does not say; null to speak plain text
+   * @param tls tried first if the address has no scheme; null for plaintext
    */
   static Optional<MemberMetrics> fetch(String address, Duration most, @Nullable SSLContext tls) {
     if (address.contains("://")) {
@@ -46,12 +46,12 @@ record MemberMetrics(String text) {
             new MemberMetrics(new String(in.readNBytes(PAGE_BYTES_MAX), StandardCharsets.UTF_8)));
       }
     } catch (IOException | IllegalArgumentException e) {
-      // Not every member has one, and not everybody may read it.
+      // The member may have no metrics page, or may deny access to it.
       return Optional.empty();
     }
   }
 
-  /** Returns the sum of a counter over all its labels; nothing if there is no such. */
+  /** Returns the sum of a counter over all its labels; empty if the counter does not exist. */
   OptionalDouble sum(String counter) {
     double sum = 0;
     boolean isThere = false;

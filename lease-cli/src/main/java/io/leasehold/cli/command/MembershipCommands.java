@@ -72,7 +72,7 @@ final class MembershipCommands {
         ReplaceCommand.command());
   }
 
-  /** Returns the ID of a member, which is given as such or by its name. */
+  /** Resolves a member ID or name to the ID. */
   static long memberId(Invocation call, String text) throws InterruptedException {
     for (Member member : list(call)) {
       if (!text.isEmpty() && member.getName().equals(text)) {
@@ -109,7 +109,7 @@ final class MembershipCommands {
     call.print(call.printer().told(answer, simple));
   }
 
-  /** Returns a line as etcdctl prints it, with the member in sixteen places. */
+  /** Returns a line in etcdctl's format, with the member ID padded to 16 characters. */
   private static String line(long memberId, String what, ResponseHeader header) {
     return "Member %16s %s cluster %16s\n"
         .formatted(Long.toHexString(memberId), what, Long.toHexString(header.getClusterId()));

@@ -2,14 +2,14 @@ package io.leasehold.cli.command;
 
 import java.math.BigInteger;
 
-/** Numbers from the command line, refused with Go's words. */
+/** Parses command-line numbers, and rejects invalid ones with Go's error messages. */
 final class Numbers {
   private Numbers() {}
 
   /**
-   * Reads a number with a sign.
+   * Parses a signed number.
    *
-   * @throws IllegalArgumentException with Go's text if it is none
+   * @throws IllegalArgumentException with Go's message if it is invalid
    */
   static long parse(String text, int radix) {
     return parse(text, radix, "ParseInt", BigInteger.valueOf(Long.MAX_VALUE));

@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/** Asks for passwords: on a terminal without showing them, else on standard input. One thread. */
+/** Reads passwords from the terminal without echo, or else from standard input. One thread. */
 final class PasswordPrompt {
   private PasswordPrompt() {}
 
@@ -28,7 +28,7 @@ final class PasswordPrompt {
     return password;
   }
 
-  @SuppressWarnings("SystemConsoleNull") // null on older JDKs, where nobody types
+  @SuppressWarnings("SystemConsoleNull") // null on older JDKs without a terminal
   private static String ask(Terminal terminal, String prompt) {
     Console console = System.console();
     if (console != null && terminal.in().equals(System.in)) {

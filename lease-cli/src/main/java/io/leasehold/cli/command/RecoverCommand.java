@@ -19,8 +19,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code recover}: lets a survivor of a lost majority begin a new cluster, after it has shown which
- * survivor knows most. One run.
+ * Implements {@code recover}, which starts a new cluster from a survivor of a lost majority. It
+ * first shows which survivor is most up to date. One instance per run.
  */
 final class RecoverCommand {
   private static final String ROOT = "root";
@@ -81,7 +81,7 @@ final class RecoverCommand {
     return new CommandException(ExitCode.FAILED, why);
   }
 
-  /** The member could not read what somebody else makes in its directory. */
+  /** The member could not read files that another user creates in its directory. */
   private static void requireOwner(Path data) throws IOException {
     if (!Files.isDirectory(data)) {
       throw failed(data + ": no such directory");
@@ -173,7 +173,7 @@ final class RecoverCommand {
         try {
           LogResponse answer =
               call.wire().callAt(url, MembersGrpc.getLogMethod(), LogRequest.getDefaultInstance());
-          // At an address such as localhost there may be another.
+          // An address such as localhost may lead to a different member.
           if (answer.getMember().equals(name)) {
             return answer;
           }

@@ -85,7 +85,7 @@ final class ReplaceCommand {
     }
   }
 
-  /** Names are free again once a member is gone, so that its ID cannot be found by its name. */
+  /** A removed member's name can be reused, so its ID cannot be looked up by name. */
   private static boolean isComplete(List<Member> members, String replaced, String peerUrl) {
     boolean isThere = false;
     boolean isReplacedThere = false;

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** {@code snapshot restore}, with the flags of {@code etcdutl}. */
+/** Implements {@code snapshot restore}, with the flags of {@code etcdutl}. */
 final class RestoreCommand {
   private static final String LOCAL_PEER = "http://localhost:2380";
 

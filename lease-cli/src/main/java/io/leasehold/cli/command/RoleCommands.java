@@ -17,7 +17,7 @@ import io.leasehold.cli.flag.Flags;
 import java.util.List;
 import java.util.Locale;
 
-/** The group {@code role}. */
+/** Implements the {@code role} commands. */
 final class RoleCommands {
   private static final ByteString OPEN_END = ByteString.copyFrom(new byte[1]);
   private static final Flag PREFIX = Flag.toggle("prefix", "all keys that begin with the key");
@@ -188,7 +188,7 @@ final class RoleCommands {
         + (end.equals(OPEN_END) ? ", <open ended>" : ", " + end.toStringUtf8() + ")");
   }
 
-  /** An empty key stands for the first there can be, since no key is empty. */
+  /** An empty key means the smallest possible key, because no real key is empty. */
   private static Range range(Flags flags, List<String> keys) {
     boolean isPrefix = flags.isSet("prefix");
     boolean isFromKey = flags.isSet("from-key");

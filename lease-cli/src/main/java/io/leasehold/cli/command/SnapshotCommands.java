@@ -15,7 +15,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The group {@code snapshot}, but for {@link RestoreCommand}. */
+/** Implements the {@code snapshot} commands, except {@link RestoreCommand}. */
 final class SnapshotCommands {
   private static final int TENTHS = 10;
   private static final long LINE_EVERY_NANOS = 1_000_000_000;
@@ -68,7 +68,7 @@ final class SnapshotCommands {
             most);
   }
 
-  /** Says how far it is with each tenth, but not every moment. */
+  /** Reports progress every 10%, at a limited rate. */
   private static void receive(Invocation call, Iterator<SnapshotResponse> parts, OutputStream out)
       throws IOException {
     long saved = 0;
@@ -98,7 +98,7 @@ final class SnapshotCommands {
     }
   }
 
-  /** Returns what to end with when a file cannot be written or read. */
+  /** Returns the exception for a file that cannot be written or read. */
   static CommandException failure(Path file, IOException e) {
     return new CommandException(
         ExitCode.FAILED,

@@ -3,5 +3,5 @@ package io.leasehold.cli.command;
 import java.io.InputStream;
 import java.io.PrintStream;
 
-/** Where a run reads from and writes to. */
+/** Holds the input and output streams of a command run. */
 public record Terminal(InputStream in, PrintStream out, PrintStream err) {}

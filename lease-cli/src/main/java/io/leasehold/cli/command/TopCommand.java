@@ -36,16 +36,18 @@ import java.util.OptionalInt;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** {@code top}: the members and the leases that end soonest, again and again. */
+/**
+ * Implements {@code top}, which periodically shows the members and the leases that expire soonest.
+ */
 final class TopCommand {
   private static final int HOLDERS_MAX = 1000;
 
-  /** Each lease is a request of its own: so many take a second or so. */
+  /** Each lease needs its own request; this many take about a second. */
   private static final int ASKED_MAX = 1000;
 
   private static final Duration PAGE_MAX = Duration.ofMillis(500);
 
-  /** Where {@code ./leasehold up} and the image have the metrics: two above the client port. */
+  /** {@code ./leasehold up} and the image serve metrics on the client port plus two. */
   private static final int METRICS_OFFSET = 2;
 
   private static final String CLEAR = "\u001b[H\u001b[2J";
@@ -58,7 +60,7 @@ final class TopCommand {
   /** The counters of the frame before, by endpoint. */
   private final Map<String, Counted> before = new HashMap<>();
 
-  /** What a member had counted at an instant of this process's clock. */
+  /** Holds a member's counters, sampled at an instant of this process's clock. */
   private record Counted(
       long atNanos,
       OptionalDouble renewals,
@@ -87,7 +89,7 @@ final class TopCommand {
             "metrics",
             "",
             "the members' metrics ports as host:port, in the order of the members; two above the"
-                + " client port unless told"));
+                + " client port by default"));
   }
 
   private static void run(Invocation call) throws InterruptedException {
@@ -148,7 +150,7 @@ final class TopCommand {
     return withLeases(members, leader(members, statuses));
   }
 
-  /** Returns who leads, whether or not that member is shown; empty if nobody does. */
+  /** Returns the leader, whether or not that member is shown; empty if there is none. */
   private String leader(List<MemberLine> members, List<@Nullable StatusResponse> statuses)
       throws InterruptedException {
     for (MemberLine one : members) {
@@ -176,7 +178,7 @@ final class TopCommand {
     for (Member member : all) {
       if (member.getID() == id && member.getClientURLsCount() > 0) {
         String url = member.getClientURLs(0);
-        // Who was asked and does not say that it leads is gone: its followers do not know yet.
+        // A queried member that does not confirm leadership is no longer leader; its followers lag.
         return endpoints.stream().anyMatch(one -> isSame(one, url)) ? "" : url;
       }
     }
@@ -242,7 +244,7 @@ final class TopCommand {
   }
 
   private static OptionalDouble rate(OptionalDouble last, OptionalDouble now, double seconds) {
-    // A member that was started again counts from nothing.
+    // A restarted member's counters begin at zero.
     boolean isKnown =
         last.isPresent()
             && now.isPresent()
@@ -253,7 +255,10 @@ final class TopCommand {
         : OptionalDouble.empty();
   }
 
-  /** Returns who holds the leases that end soonest; nothing from a server that does not know. */
+  /**
+   * Returns the holders of the leases that expire soonest; empty if the server does not track
+   * holders.
+   */
   private Map<Long, String> holders() throws InterruptedException {
     Map<Long, String> holders = new HashMap<>();
     try {
@@ -304,7 +309,7 @@ final class TopCommand {
         }
       }
     } catch (WireException e) {
-      // A leader that is lost in the middle of a frame shows in the next one.
+      // A leader loss during a frame appears in the next frame.
       lines.clear();
     }
     lines.sort(Comparator.comparing(LeaseLine::left).thenComparingLong(LeaseLine::id));

@@ -20,7 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** {@code txn}: reads conditions and requests from standard input, three parts with empty lines. */
+/**
+ * Implements {@code txn}, which reads conditions and requests from standard input in three sections
+ * separated by empty lines.
+ */
 final class TxnCommand {
   private static final int HEX = 16;
 

@@ -15,7 +15,7 @@ import io.leasehold.api.etcdserverpb.AuthUserRevokeRoleRequest;
 import io.leasehold.cli.flag.Flag;
 import java.util.List;
 
-/** The group {@code user}. */
+/** Implements the {@code user} commands. */
 final class UserCommands {
   private static final Flag INTERACTIVE =
       new Flag(

@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 
-/** {@code version}. */
+/** Implements the {@code version} command. */
 final class VersionCommand {
   /** The version of etcd's interface that is spoken. */
   private static final String API = "3.5";

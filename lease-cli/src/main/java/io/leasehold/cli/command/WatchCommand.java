@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** {@code watch}: prints changes of keys, or runs a command for each. */
+/** Implements {@code watch}, which prints key changes or runs a command for each. */
 final class WatchCommand {
   private static final Flag[] FLAGS = {
     Flag.toggle("prefix", "all keys that begin so"),
@@ -49,7 +49,7 @@ final class WatchCommand {
     watch(call, call.flags());
   }
 
-  /** Watches from here on, in a thread for each request, until standard input ends. */
+  /** Runs each watch request in its own thread until standard input ends. */
   private static void interact(Invocation call) throws InterruptedException {
     BufferedReader in =
         new BufferedReader(new InputStreamReader(call.terminal().in(), StandardCharsets.UTF_8));

@@ -1,4 +1,4 @@
-/** The commands, a class for each group, and what they share. */
+/** Implements the commands, with one class per group, and their shared helpers. */
 @NullMarked
 package io.leasehold.cli.command;
 

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations as Go reads and writes them. */
+/** Parses and formats durations in Go's syntax. */
 public final class Durations {
   private static final Pattern PART = Pattern.compile("(\\d+(?:\\.\\d+)?)(ns|us|µs|ms|s|m|h)");
   private static final long NANOS_PER_MICRO = 1_000;
@@ -17,7 +17,7 @@ public final class Durations {
   /**
    * Reads a duration such as {@code 1m30s}.
    *
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if it is invalid
    */
   public static Duration parse(String text) {
     if (text.equals("0")) {

@@ -1,11 +1,11 @@
 package io.leasehold.cli.flag;
 
 /**
- * A flag that a command knows.
+ * Describes a command-line flag.
  *
  * @param name its name without the dashes
  * @param letter its short form, or a space if it has none
- * @param standard its value when it is not given; empty for none
+ * @param standard its default value; empty for none
  * @param about what it does, without a full stop
  */
 public record Flag(String name, char letter, Kind kind, String standard, String about) {
@@ -57,7 +57,7 @@ public record Flag(String name, char letter, Kind kind, String standard, String 
     return new Flag(name, shortForm, kind, standard, about);
   }
 
-  /** Returns the name of an environment variable that stands for this flag. */
+  /** Returns the name of an environment variable that sets this flag. */
   public String variable(String prefix) {
     return prefix + "_" + name.replace('-', '_').toUpperCase(java.util.Locale.ROOT);
   }

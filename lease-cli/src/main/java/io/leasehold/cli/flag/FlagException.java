@@ -1,6 +1,6 @@
 package io.leasehold.cli.flag;
 
-/** The command line cannot be understood. The message is one line. */
+/** Reports an invalid command line with a one-line message. */
 public final class FlagException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

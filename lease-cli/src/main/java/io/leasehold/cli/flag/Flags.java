@@ -9,7 +9,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command line, taken apart: {@code --name=value}, {@code --name value}, {@code -n value}, and
+ * Parses a command line: {@code --name=value}, {@code --name value}, {@code -n value}, and
  * arguments between them. After {@code --} everything is an argument.
  */
 public final class Flags {
@@ -29,10 +29,10 @@ public final class Flags {
   }
 
   /**
-   * Takes a command line apart.
+   * Parses a command line.
    *
-   * @param environment the values of flags that the environment sets
-   * @throws FlagException if it names a flag that is not known, or a value that is none
+   * @param environment flag values set by the environment
+   * @throws FlagException if a flag is unknown or a value is invalid
    */
   public static Flags parse(List<Flag> flags, Map<String, String> environment, List<String> words) {
     Map<String, Flag> known = new HashMap<>();
@@ -154,7 +154,7 @@ public final class Flags {
     return given.getOrDefault(name, flag.standard());
   }
 
-  /** Returns whether a flag was given, here or by the environment. */
+  /** Returns whether the command line or the environment set a flag. */
   public boolean has(String name) {
     return given.containsKey(name);
   }
@@ -177,7 +177,7 @@ public final class Flags {
         : Durations.parse(value(name));
   }
 
-  /** Returns the arguments, those after {@code --} too. */
+  /** Returns the arguments, including those after {@code --}. */
   public List<String> arguments() {
     List<String> all = new ArrayList<>(arguments);
     all.addAll(command);

@@ -1,4 +1,4 @@
-/** The command line's grammar: flags as etcdctl's users write them. Knows no command. */
+/** Parses flags in etcdctl's syntax. Depends on no command. */
 @NullMarked
 package io.leasehold.cli.flag;
 

@@ -3,17 +3,17 @@ package io.leasehold.cli.lock;
 import java.time.Duration;
 
 /**
- * When a command is asked to end, and when it is ended, counted back from when the lock is certain
- * no more.
+ * Decides when a command receives TERM and KILL, counted back from the end of the lock's guaranteed
+ * validity.
  *
- * @param termAt TERM is sent when so much is left
- * @param killAt KILL is sent when so much is left
+ * @param termAt the remaining time at which TERM is sent
+ * @param killAt the remaining time at which KILL is sent
  */
 record GraceRule(Duration termAt, Duration killAt) {
-  /** Renewals come at a third of the TTL: with a third left two have failed. */
+  /** A renewal is sent every third of the TTL, so with one third left, two have failed. */
   private static final int TERM_SHARE = 3;
 
-  /** For the shell to be woken and to send a signal. */
+  /** Time for the shell to wake up and send a signal. */
   private static final Duration KILL_LEAST = Duration.ofMillis(150);
 
   private static final int KILL_SHARE = 20;

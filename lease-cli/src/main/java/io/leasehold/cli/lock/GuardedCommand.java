@@ -20,24 +20,24 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A command that does not outlive what it runs under. A shell of its own, the guard, holds the time
- * at which the command must end, and is told a later one with each renewal; so the command ends in
- * time although this process stands still, or is gone.
+ * Runs a command and ensures that it does not outlive its lock. A separate shell, the guard, holds
+ * the command's deadline, and each renewal extends it. The command therefore ends in time even if
+ * this process is paused or dead.
  *
- * <p>The thread that made it waits; {@link #pass} may come from any.
+ * <p>The creating thread waits; any thread may call {@link #pass}.
  */
 public final class GuardedCommand {
   /**
-   * How it ended.
+   * Describes how the command ended.
    *
-   * @param code the command's exit code; 128 and the signal's number if one ended it
-   * @param wasEnded whether it was ended, or was to be, because what it ran under was at risk
+   * @param code the command's exit code; 128 plus the signal number if a signal ended it
+   * @param wasEnded whether it was terminated, or was due to be, because its lock was at risk
    */
   public record Ending(int code, boolean wasEnded) {}
 
   private static final String SHELL = "sh";
 
-  /** A message to the guard that took longer may say too late a time, and is sent again. */
+  /** A message to the guard that took longer may set too late a deadline, and is resent. */
   private static final Duration STALE = Duration.ofMillis(50);
 
   private static final Duration CHECK_MOST = Duration.ofMillis(250);
@@ -76,10 +76,10 @@ public final class GuardedCommand {
   }
 
   /**
-   * Starts a command on this process's own input and output.
+   * Starts a command that inherits this process's input and output.
    *
-   * @param environment what it finds in its environment beside what is there
-   * @throws IOException if there is no shell, or no place for temporary files
+   * @param environment additional environment variables
+   * @throws IOException if there is no shell, or no directory for temporary files
    */
   public static GuardedCommand start(
       List<String> words,
@@ -91,7 +91,7 @@ public final class GuardedCommand {
     Path directory = Files.createTempDirectory("leasectl");
     boolean hasSessions = succeeds("command -v setsid >/dev/null 2>&1");
     List<String> guarding = new ArrayList<>(hasSessions ? List.of("setsid") : List.of());
-    // Apart from this process's group: what the terminal sends to that is not meant for the guard.
+    // Uses a separate process group, so that the terminal's signals do not reach the guard.
     guarding.addAll(
         List.of(SHELL, "-c", script("guard.sh"), "leasectl-guard", directory.toString()));
     Process guard =
@@ -145,7 +145,7 @@ public final class GuardedCommand {
     }
   }
 
-  /** Tells the guard how long the command may run yet. */
+  /** Sends the command's remaining time to the guard. */
   private void renew() {
     long begunNanos;
     do {
@@ -154,7 +154,7 @@ public final class GuardedCommand {
       Duration untilTerm = rule.untilTerm(remaining);
       termNanos = begunNanos + untilTerm.toNanos();
       tell(seconds(untilTerm) + " " + seconds(rule.fromTermToKill(remaining)));
-      // Who was stopped in between has said what was true before.
+      // If this process was paused in between, it sent a stale value.
     } while (clocks.nanoTime() - begunNanos > STALE.toNanos());
   }
 
@@ -163,8 +163,8 @@ public final class GuardedCommand {
   }
 
   /**
-   * Waits until the command has ended, and keeps the guard up to date meanwhile. Once the command
-   * was asked to end it is not reprieved, whatever is renewed then.
+   * Waits until the command exits, and keeps the guard up to date. Once termination has begun, a
+   * renewal does not cancel it.
    */
   public Ending await() throws InterruptedException {
     boolean wasEnded = false;
@@ -189,7 +189,7 @@ public final class GuardedCommand {
     }
     wasEnded |= clocks.nanoTime() - termNanos >= 0;
     if (wasEnded) {
-      // The command itself has ended; what it started has not, maybe.
+      // The command has exited, but its child processes may still be running.
       send("KILL", true);
     }
     tell("done");
@@ -197,7 +197,7 @@ public final class GuardedCommand {
     return new Ending(command.exitValue(), wasEnded);
   }
 
-  /** Passes a signal on to the command, unless its terminal has done so. */
+  /** Forwards a signal to the command, unless its terminal has done so. */
   public void pass(Signal signal) {
     if (!(isOnTerminal && signal == Signal.INT)) {
       send(signal.name(), false);

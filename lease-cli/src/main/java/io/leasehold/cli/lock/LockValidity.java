@@ -2,8 +2,10 @@ package io.leasehold.cli.lock;
 
 import java.time.Duration;
 
-/** What a command runs under. Any thread; asked again and again. */
+/** Reports how long a command's lock remains valid. Any thread; polled repeatedly. */
 public interface LockValidity {
-  /** Returns for how long it is certainly held yet if no renewal succeeds; zero if it is lost. */
+  /**
+   * Returns how long the lock is guaranteed to be held if no renewal succeeds; zero if it is lost.
+   */
   Duration remaining();
 }

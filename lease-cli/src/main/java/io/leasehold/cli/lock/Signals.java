@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Hears the signals that ask this process to end. The JDK has that in a class only that the
- * compiler refuses to name, so it is looked up; without it signals end the process, and the guard
+ * Handles the termination signals of this process. Uses reflection, because the compiler rejects
+ * references to the JDK's signal class. Without that class, a signal ends the process and the guard
  * ends the command.
  */
 public final class Signals {
-  /** What is heard, with the numbers that exit codes are made of. */
+  /** Lists the handled signals, with the numbers used in exit codes. */
   public enum Signal {
     HUP(1),
     INT(2),
@@ -26,7 +26,7 @@ public final class Signals {
       this.number = number;
     }
 
-    /** Returns the code that a process ends with when this ended it. */
+    /** Returns the exit code of a process that this signal terminated. */
     public int exitCode() {
       return SIGNALLED + number;
     }
@@ -34,7 +34,7 @@ public final class Signals {
 
   private Signals() {}
 
-  /** Tells of signals from now on, on a thread of the JVM's. */
+  /** Registers a signal handler, which runs on a JVM thread. */
   public static void hear(Consumer<Signal> listener) {
     try {
       Class<?> type = Class.forName("sun.misc.Signal");
@@ -56,7 +56,7 @@ public final class Signals {
       }
     } catch (ReflectiveOperationException e) {
       System.getLogger(Signals.class.getName())
-          .log(System.Logger.Level.DEBUG, "signals cannot be heard", e);
+          .log(System.Logger.Level.DEBUG, "cannot install signal handlers", e);
     }
   }
 }

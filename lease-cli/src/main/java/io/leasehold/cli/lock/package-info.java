@@ -1,4 +1,4 @@
-/** Commands that run under a lock, and end with it. Knows no flags. */
+/** Runs commands under a lock and terminates them when it ends. Does not depend on flags. */
 @NullMarked
 package io.leasehold.cli.lock;
 

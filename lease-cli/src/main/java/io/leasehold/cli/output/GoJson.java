@@ -10,8 +10,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JSON as Go's encoder writes etcd's messages: fields that are empty are left out, bytes are in
- * base 64, enumerations are numbers, and all numbers are bare. One thread.
+ * Writes etcd's messages as Go's JSON encoder does: empty fields omitted, bytes in Base64, enums as
+ * numbers, and numbers unquoted. One thread.
  */
 final class GoJson {
   private final StringBuilder out = new StringBuilder();
@@ -97,7 +97,7 @@ final class GoJson {
     return message.hasField(field);
   }
 
-  /** Of several fields one: Go has an object of the choice's name around it. */
+  /** Writes a oneof field, which Go wraps in an object named after the oneof. */
   private void choice(FieldDescriptor field, Object value) {
     name(camel(field.getRealContainingOneof().getName()));
     open('{');
@@ -149,7 +149,7 @@ final class GoJson {
         case '\r' -> out.append("\\r");
         case '\t' -> out.append("\\t");
         default -> {
-          // As Go does, so that it may stand in HTML.
+          // Escaped as in Go, so that it is safe in HTML.
           if (c < ' ' || c == '<' || c == '>' || c == '&' || c == '\u2028' || c == '\u2029') {
             out.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
           } else {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Texts in the forms that Go's library gives them, which users of etcdctl know. */
+/** Formats and parses text as Go's library does, to match etcdctl. */
 public final class GoText {
   private static final int DECIMAL = 1000;
   private static final int SMALL = 10;
@@ -32,7 +32,7 @@ public final class GoText {
     return out.append('"').toString();
   }
 
-  /** Returns how many bytes the character there has; 1 if it is none. */
+  /** Returns the length in bytes of the character at an index; 1 if it is invalid. */
   private static int characterLength(byte[] all, int at) {
     int first = all[at] & 0xff;
     int length = first < 0xc2 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : first < 0xf5 ? 4 : 1;
@@ -64,7 +64,7 @@ public final class GoText {
   }
 
   /**
-   * Takes a text apart into words; what is in quotes is one, and quotes are taken off.
+   * Splits text into words. A quoted string is one word, without its quotes.
    *
    * @throws IllegalArgumentException if a quote is not closed
    */
@@ -95,7 +95,7 @@ public final class GoText {
     return words;
   }
 
-  /** Returns where the quote that opens at a place closes. */
+  /** Returns the index of the quote that closes the one at the given index. */
   public static int closing(String line, int open) {
     char quote = line.charAt(open);
     int i = open + 1;

@@ -20,10 +20,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * Prints who holds what, and what happened. Text of users is printed with its control characters
- * escaped. Immutable.
- */
+/** Prints holders and events. Escapes control characters in user-supplied text. Immutable. */
 public final class InsightPrinter {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS", Locale.ROOT);
@@ -41,7 +38,7 @@ public final class InsightPrinter {
     return Text.of(new GoJson().message(answer).toString() + "\n");
   }
 
-  /** Returns who holds something, who waits, and who held it before. */
+  /** Formats the current holder, the waiters and the previous holders. */
   public ByteString why(WhyResponse answer) {
     StringBuilder out = new StringBuilder(plain(answer.getSummary())).append('\n');
     if (answer.getIsStale()) {
@@ -147,7 +144,7 @@ public final class InsightPrinter {
     return Text.of(table.text());
   }
 
-  /** Returns what is wrong with a cluster, and what mends it. */
+  /** Formats a cluster's problems and their fixes. */
   public ByteString findings(ExamineResponse answer) {
     if (answer.getFindingsCount() == 0) {
       return Text.of(
@@ -159,7 +156,7 @@ public final class InsightPrinter {
           .append(finding.getMember().isEmpty() ? "" : " " + plain(finding.getMember()))
           .append(": ")
           .append(plain(finding.getText()))
-          .append("\n    mend it: ")
+          .append("\n    fix: ")
           .append(plain(finding.getRemedy()))
           .append('\n');
     }
@@ -207,9 +204,9 @@ public final class InsightPrinter {
   }
 
   /**
-   * Returns who a holder is, in a few words.
+   * Returns a short description of a holder.
    *
-   * @param value what its key says, in case that it has no name
+   * @param value the value of its key, used if it has no name
    */
   public static String holder(Holder holder, String value) {
     String host = holder.getLabelsOrDefault("host", holder.getHost());

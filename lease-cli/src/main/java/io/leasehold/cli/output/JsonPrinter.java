@@ -20,7 +20,7 @@ import io.leasehold.cli.flag.Durations;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** One line of JSON for each answer, with the very fields that etcdctl has. */
+/** Prints each response as one line of JSON, with exactly etcdctl's fields. */
 public final class JsonPrinter implements Printer {
   private static ByteString line(GoJson json) {
     return Text.of(json + "\n");

@@ -22,7 +22,10 @@ import io.leasehold.backup.FileStatus;
 import java.time.Duration;
 import java.util.List;
 
-/** Turns answers into what is printed, line ends and all. Each format is one. */
+/**
+ * Formats responses for printing, including line endings. Each output format has one
+ * implementation.
+ */
 public interface Printer {
   /** What a member says of itself. */
   record EndpointStatus(String endpoint, StatusResponse status) {}
@@ -81,9 +84,9 @@ public interface Printer {
   ByteString backup(FileStatus status);
 
   /**
-   * What became of a request about users, roles or limits.
+   * Formats the result of a request about users, roles or limits.
    *
-   * @param simple the lines for people
+   * @param simple the human-readable lines
    */
   ByteString told(Message answer, String simple);
 

@@ -28,7 +28,7 @@ import io.leasehold.cli.flag.Durations;
 import java.util.List;
 import java.util.Locale;
 
-/** Lines for people, and for scripts that cut them: etcdctl's {@code simple}. */
+/** Prints responses in etcdctl's {@code simple} format: plain lines for people and scripts. */
 public class SimplePrinter implements Printer {
   private final boolean isHex;
   private final boolean isValueOnly;

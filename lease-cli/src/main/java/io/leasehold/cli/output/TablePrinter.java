@@ -6,7 +6,7 @@ import io.leasehold.backup.FileStatus;
 import io.leasehold.cli.flag.Durations;
 import java.util.List;
 
-/** Tables in frames, for the commands that etcdctl has them for. */
+/** Prints responses as bordered tables, for the commands where etcdctl does. */
 public final class TablePrinter extends SimplePrinter {
   public TablePrinter() {
     super(false, false);

@@ -3,7 +3,7 @@ package io.leasehold.cli.output;
 import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 
-/** Collects what is printed; keys and values go out byte by byte as they came. One thread. */
+/** Buffers output, leaving the bytes of keys and values unchanged. One thread. */
 final class Text {
   private final ByteString.Output out = ByteString.newOutput();
 

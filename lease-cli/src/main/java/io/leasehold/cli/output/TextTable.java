@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** A table in a frame, as etcdctl draws it: headings in the middle, cells to the right. */
+/** Draws a bordered table as etcdctl does, with centred headings and right-aligned cells. */
 final class TextTable {
   private final List<List<String>> rows = new ArrayList<>();
   private final int[] widths;

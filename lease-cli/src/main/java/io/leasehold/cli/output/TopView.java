@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
 
-/** One frame of {@code top} as text. */
+/** Renders one frame of {@code top} as text. */
 public final class TopView {
-  /** Rates of what a member did, in each second; nothing where they are not known. */
+  /** Holds a member's per-second rates; empty where unknown. */
   public record Rates(
       OptionalDouble renewals, OptionalDouble grants, OptionalDouble ends, OptionalDouble keys) {
     public static Rates unknown() {
@@ -23,11 +23,11 @@ public final class TopView {
   }
 
   /**
-   * A member's line.
+   * Holds a member's row.
    *
-   * @param lag log entries that it knows to be committed and has not applied, or that others know
-   *     and it does not
-   * @param problem why it does not answer, or what it complains of; empty if all is well
+   * @param lag log entries that it or another member knows to be committed, and that it has not
+   *     applied
+   * @param problem why it does not respond, or the error it reports; empty if healthy
    */
   public record MemberLine(
       String endpoint,
@@ -40,9 +40,9 @@ public final class TopView {
       String problem) {}
 
   /**
-   * A lease's line.
+   * Holds a lease's row.
    *
-   * @param holder who holds it; empty when the cluster does not say
+   * @param holder its holder; empty if the cluster does not report one
    */
   public record LeaseLine(long id, Duration left, Duration ttl, int keys, String holder) {
     public LeaseLine(long id, Duration left, Duration ttl, int keys) {
@@ -51,10 +51,10 @@ public final class TopView {
   }
 
   /**
-   * All that a frame shows.
+   * Holds the data of one frame.
    *
-   * @param leader who leads, among the members shown or not; empty if nobody does
-   * @param asked how many leases were asked how long they have left
+   * @param leader the leader, whether or not it is shown; empty if there is none
+   * @param asked the number of leases queried for their remaining time
    */
   public record Frame(
       long wallMillis,
@@ -130,7 +130,7 @@ public final class TopView {
     return rate.isPresent() ? String.format(Locale.ROOT, "%.1f", rate.getAsDouble()) : "-";
   }
 
-  /** Names to the left, numbers to the right, and what is last as it comes. */
+  /** Aligns names left and numbers right, and leaves the last column unpadded. */
   private static void columns(StringBuilder out, List<List<String>> rows) {
     int last = rows.get(0).size() - 1;
     int[] widths = new int[last + 1];

@@ -1,4 +1,7 @@
-/** Answers as text: etcdctl's simple, table and json. Knows no command and no network. */
+/**
+ * Formats responses in etcdctl's simple, table and json formats. Depends on neither commands nor
+ * the network.
+ */
 @NullMarked
 package io.leasehold.cli.output;
 

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs the usual commands once, against an extra who plays a member, so that the JVM can keep what
- * it learned by that in an archive.
+ * Runs the common commands once against a stub member, so that the JVM can record a startup
+ * archive.
  */
 public final class StartupTraining {
   private static final List<String> LINES =

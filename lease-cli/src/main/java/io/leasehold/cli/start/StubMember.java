@@ -39,7 +39,7 @@ import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.TxnResponse;
 import io.leasehold.api.mvccpb.KeyValue;
 
-/** Plays a member: says yes to everything, and remembers nothing. Any thread. */
+/** Simulates a member that accepts every request and stores nothing. Any thread. */
 final class StubMember {
   private static final long TTL_SECONDS = 10;
 
@@ -67,7 +67,7 @@ final class StubMember {
     observer.onCompleted();
   }
 
-  /** Lets everybody do everything, so that nobody has to log in. */
+  /** Permits everything, so that no login is needed. */
   private static final class Users extends AuthGrpc.AuthImplBase {
     @Override
     public void authenticate(
@@ -179,7 +179,7 @@ final class StubMember {
 
         @Override
         public void onError(Throwable failure) {
-          // Whoever hung up has heard enough.
+          // The client has disconnected and needs no response.
         }
 
         @Override

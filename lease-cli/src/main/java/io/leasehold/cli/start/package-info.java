@@ -1,4 +1,4 @@
-/** What is done once so that every later start is fast. No command needs it. */
+/** Performs one-time training that speeds up later starts. No command depends on it. */
 @NullMarked
 package io.leasehold.cli.start;
 

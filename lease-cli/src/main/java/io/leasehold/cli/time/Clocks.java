@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Reads this machine's clocks, and lets time pass. Any thread. */
+/** Reads this machine's clocks, and sleeps. Any thread. */
 public interface Clocks {
   /** Returns nanoseconds of the monotonic clock. */
   long nanoTime();
 
-  /** Returns milliseconds since 1970 by the wall clock, which may jump; for showing alone. */
+  /** Returns milliseconds since 1970 by the wall clock, which may jump; for display only. */
   long wallMillis();
 
   /** Returns after a time, or earlier when the thread is interrupted. */
@@ -20,7 +20,7 @@ public interface Clocks {
     return system(System::nanoTime);
   }
 
-  /** Returns the real clocks, and a monotonic one that knows more than the JDK's. */
+  /** Returns the system clocks, with the given monotonic clock instead of the JDK's. */
   static Clocks system(LongSupplier monotonic) {
     return new Clocks() {
       @Override

@@ -1,4 +1,4 @@
-/** The clocks of this machine. Nobody else in the command line reads one. */
+/** Provides this machine's clocks. No other CLI package reads a clock directly. */
 @NullMarked
 package io.leasehold.cli.time;
 

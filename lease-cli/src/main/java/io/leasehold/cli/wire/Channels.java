@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 
-/** A connection for each member that was asked, made when it is first needed. Any thread. */
+/** Keeps one connection per member, opened on first use. Any thread. */
 final class Channels implements AutoCloseable {
   private static final long SHUT_DOWN_MILLIS = 200;
 
@@ -43,7 +43,7 @@ final class Channels implements AutoCloseable {
 
   ManagedChannel to(String endpoint) {
     ManagedChannel channel = open.computeIfAbsent(endpoint, this::connect);
-    // gRPC would wait longer and longer before it connects again; here the caller waits.
+    // Skips gRPC's reconnect backoff, because the caller waits between attempts.
     channel.resetConnectBackoff();
     return channel;
   }
@@ -91,7 +91,7 @@ final class Channels implements AutoCloseable {
   @Override
   public void close() {
     open.values().forEach(ManagedChannel::shutdownNow);
-    // All its threads are daemons: nobody waits.
+    // All its threads are daemons, so there is no need to wait.
     var unused = eventLoop.shutdownGracefully(0, SHUT_DOWN_MILLIS, TimeUnit.MILLISECONDS);
   }
 }

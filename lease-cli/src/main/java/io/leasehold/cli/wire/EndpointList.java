@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * The members as a user names them: {@code host:port}, or a URL. An IPv6 address with a port stands
- * in brackets, {@code [::1]:2379}; one alone, {@code ::1}, means port 2379.
+ * Parses member endpoints given as {@code host:port} or as URLs. An IPv6 address with a port needs
+ * brackets, {@code [::1]:2379}; a bare one, {@code ::1}, means port 2379.
  */
 public final class EndpointList {
   private static final String TLS = "https://";
@@ -20,7 +20,7 @@ public final class EndpointList {
   /**
    * Reads a list such as {@code 127.0.0.1:2379,https://other:2379}.
    *
-   * @throws IllegalArgumentException with what is wrong, if one is none
+   * @throws IllegalArgumentException with the reason, if an endpoint is invalid
    */
   public static List<String> parse(String list) {
     List<String> endpoints = new ArrayList<>();
@@ -50,7 +50,7 @@ public final class EndpointList {
         : !host.isEmpty() && host.chars().noneMatch(c -> c == ':' || c == '[' || c == ']');
   }
 
-  /** Asks the parser of URLs, which looks nothing up. */
+  /** Uses the URL parser, which does no DNS lookup. */
   private static boolean isIpv6(String text) {
     try {
       return text.indexOf(':') >= 0 && new URI("http://[" + text + "]").getHost() != null;
@@ -75,7 +75,7 @@ public final class EndpointList {
 
   /** Returns the target of a channel to a member. */
   static String target(String endpoint) {
-    // What brackets an IPv6 address may not stand in the path of a URI.
+    // The brackets of an IPv6 address are not allowed in a URI path.
     return "dns:///"
         + address(endpoint).replace("%", "%25").replace("[", "%5B").replace("]", "%5D");
   }
@@ -86,7 +86,7 @@ public final class EndpointList {
     return address.substring(0, Math.max(0, address.lastIndexOf(':')));
   }
 
-  /** Returns a member's port; nothing if it names none. */
+  /** Returns a member's port; empty if the endpoint has none. */
   public static OptionalInt port(String endpoint) {
     String address = address(endpoint);
     String port = address.substring(address.lastIndexOf(':') + 1);

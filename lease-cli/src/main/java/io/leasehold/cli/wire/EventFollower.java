@@ -14,8 +14,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the events of a cluster. When a stream breaks it goes on at another member, behind the
- * last event that it had. One thread.
+ * Follows a cluster's events, and resumes at another member after the last received event if the
+ * stream breaks. One thread.
  */
 public final class EventFollower implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(500);
@@ -35,7 +35,7 @@ public final class EventFollower implements AutoCloseable {
   /**
    * Waits for the next events.
    *
-   * @return null when there will be none, since only those up to now were wanted
+   * @return null at the end, if only past events were requested
    * @throws WireException if the request was refused, or no endpoint answered at the start
    */
   public @Nullable EventsResponse next() throws InterruptedException {
@@ -85,7 +85,7 @@ public final class EventFollower implements AutoCloseable {
 
   private record Told(@Nullable EventsResponse answer, Status status) {}
 
-  /** One stream. gRPC's thread writes, the following one reads. */
+  /** Buffers one stream. gRPC's thread writes, and the caller's thread reads. */
   private final class Incoming extends ClientCall.Listener<EventsResponse> {
     private final String endpoint;
     private final BlockingQueue<Told> told = new LinkedBlockingQueue<>();

@@ -25,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks members. A request goes to the first member that can be reached; it is repeated elsewhere
- * only when it is safe to repeat, or no member can have it. Any thread; calls wait for the answer.
+ * Sends each request to the first reachable member. Retries at another only if the request is
+ * idempotent or no member can have received it. Any thread; calls block until the response.
  */
 public final class FailoverClient implements AutoCloseable {
   /** Whether a request may be made twice. */
@@ -35,12 +35,14 @@ public final class FailoverClient implements AutoCloseable {
     NEVER
   }
 
-  /** A member that does not answer is left after this when there are others. */
+  /** Timeout of one attempt when there are other members to try. */
   private static final Duration ATTEMPT_MAX = Duration.ofSeconds(3);
 
   private static final Duration PAUSE = Duration.ofMillis(100);
 
-  /** What refusals of members begin with; all else may come from a connection or a proxy. */
+  /**
+   * Prefixes of members' rejection messages; other errors may come from a connection or a proxy.
+   */
   private static final List<String> OWN_WORDS =
       List.of(
           "etcdserver: ",
@@ -55,10 +57,10 @@ public final class FailoverClient implements AutoCloseable {
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** What a member says to a login when everybody may do everything. */
+  /** A member's response to a login when auth is disabled. */
   private static final String AUTH_IS_OFF = "etcdserver: authentication is not enabled";
 
-  /** What stands for the user; null before the first login, empty when nobody has to log in. */
+  /** The auth token; null before the first login, empty when auth is disabled. */
   private volatile @Nullable String token;
 
   /** The member that is asked first. */
@@ -75,9 +77,9 @@ public final class FailoverClient implements AutoCloseable {
   }
 
   /**
-   * Asks any member.
+   * Sends a request to any member.
    *
-   * @throws WireException if it was refused, not answered in time, or its outcome is unknown
+   * @throws WireException if it was rejected, timed out, or its outcome is unknown
    */
   public <Q, A> A call(MethodDescriptor<Q, A> method, Q request, Repeat repeat)
       throws InterruptedException {
@@ -119,16 +121,16 @@ public final class FailoverClient implements AutoCloseable {
   }
 
   /**
-   * Asks one member, once.
+   * Sends a request to one member, without retries.
    *
-   * @throws WireException if it did not answer well
+   * @throws WireException if it failed
    */
   public <Q, A> A callAt(String endpoint, MethodDescriptor<Q, A> method, Q request)
       throws InterruptedException {
     return callAt(endpoint, method, request, settings.commandTimeout());
   }
 
-  /** Asks one member, once, as above, and waits for a time of the caller's choice. */
+  /** Sends a request to one member, without retries and with the given timeout. */
   public <Q, A> A callAt(String endpoint, MethodDescriptor<Q, A> method, Q request, Duration most)
       throws InterruptedException {
     Attempt<A> attempt = attempt(endpoint, method, request, most);
@@ -139,11 +141,10 @@ public final class FailoverClient implements AutoCloseable {
   }
 
   /**
-   * Asks one member for answers that it gives one after the other. They are fetched as they are
-   * taken.
+   * Starts a server-streaming call at one member. Responses are fetched on demand.
    *
-   * @param most how long all of them may take; null for as long as they want
-   * @throws WireException if it did not answer well; the iterator throws it too
+   * @param most timeout of the whole stream; null for none
+   * @throws WireException if the call failed; the iterator throws it too
    */
   public <Q, A> Iterator<A> answers(
       String endpoint, MethodDescriptor<Q, A> method, Q request, @Nullable Duration most)
@@ -171,7 +172,7 @@ public final class FailoverClient implements AutoCloseable {
     return settings.endpoints().get(current);
   }
 
-  /** Moves on from a member that did not do. */
+  /** Switches away from a failed member. */
   public void leave(String endpoint) {
     List<String> endpoints = settings.endpoints();
     if (endpoints.get(current).equals(endpoint)) {
@@ -179,12 +180,12 @@ public final class FailoverClient implements AutoCloseable {
     }
   }
 
-  /** Begins a call of a stream at a member; a member without a leader ends it. */
+  /** Opens a stream to a member; a member without a leader ends it. */
   public <Q, A> ClientCall<Q, A> open(
       String endpoint, MethodDescriptor<Q, A> method, ClientCall.Listener<A> listener)
       throws InterruptedException {
     Metadata headers = new Metadata();
-    // A stream is reopened after hours, when the last token has expired.
+    // A stream may be reopened hours later, after the last token has expired.
     token = null;
     // If the login fails, the stream reports why.
     Status unused = logIn(endpoint, settings.commandTimeout(), headers);
@@ -209,7 +210,7 @@ public final class FailoverClient implements AutoCloseable {
     if (attempt.status.getCode() != Status.Code.UNAUTHENTICATED || !headers.containsKey(TOKEN)) {
       return attempt;
     }
-    // The token has run out, and nothing was done.
+    // The token has expired, and the request had no effect.
     token = null;
     Metadata again = new Metadata();
     loggedIn = logIn(endpoint, most, again);
@@ -219,7 +220,7 @@ public final class FailoverClient implements AutoCloseable {
   }
 
   /**
-   * Adds the token of the user to the headers of a request, and logs in for it the first time.
+   * Adds the user's token to the request headers, logging in on first use.
    *
    * @return OK, or why there is no token
    */
@@ -314,15 +315,15 @@ public final class FailoverClient implements AutoCloseable {
   private static boolean isTransient(Status status) {
     return switch (status.getCode()) {
       case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, ABORTED, INTERNAL -> true;
-      // A connection that is closed for what was done on it ends all its requests so.
+      // A connection closed because of its traffic fails all its requests with this status.
       case RESOURCE_EXHAUSTED -> isTurnedAway(status) || !isInOwnWords(status);
       default -> isTurnedAway(status);
     };
   }
 
-  /** Returns whether a member certainly did nothing with a request. */
+  /** Returns whether the request definitely had no effect. */
   private static boolean isRefusal(Status status) {
-    // What a server does not have it cannot have done.
+    // An unimplemented call cannot have taken effect.
     return isInOwnWords(status) || status.getCode() == Status.Code.UNIMPLEMENTED;
   }
 
@@ -336,7 +337,7 @@ public final class FailoverClient implements AutoCloseable {
     channels.close();
   }
 
-  /** Notes whether a request was given to a connection. */
+  /** Records whether a request was passed to a connection. */
   private static final class Departure extends ClientStreamTracer.Factory {
     private volatile boolean hasLeft;
 

@@ -3,7 +3,10 @@ package io.leasehold.cli.wire;
 import io.grpc.StatusRuntimeException;
 import java.util.Iterator;
 
-/** The answers of a stream, whose failures are ours. One thread. */
+/**
+ * Iterates over a stream's responses and converts its failures to {@link WireException}. One
+ * thread.
+ */
 final class ResponseIterator<A> implements Iterator<A> {
   private final Iterator<A> answers;
 

@@ -15,8 +15,8 @@ import java.util.concurrent.BlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch that goes on at another member, at the next revision, when its stream breaks. One message
- * is fetched at a time. One thread.
+ * Resumes a watch at another member, from the next revision, when its stream breaks. Fetches one
+ * message at a time. One thread.
  */
 public final class ResumingWatch implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(200);
@@ -36,9 +36,9 @@ public final class ResumingWatch implements AutoCloseable {
   }
 
   /**
-   * Waits for the next answer: changes, an end, or that nothing happened.
+   * Waits for the next response: changes, a cancellation, or a progress notification.
    *
-   * @throws WireException if the watch was refused, or nobody could be asked for the first time
+   * @throws WireException if the watch was rejected, or no member was reachable at the start
    */
   public WatchResponse next() throws InterruptedException {
     for (int failures = 0; ; ) {
@@ -55,7 +55,7 @@ public final class ResumingWatch implements AutoCloseable {
       isFirst = false;
       if (answer.getCreated() && !answer.getCanceled()) {
         if (nextRevision == 0) {
-          // From now on means from here on, whatever happens to this stream.
+          // Pins the start revision, so that a new stream resumes from it.
           nextRevision = answer.getHeader().getRevision() + 1;
         }
         if (answer.getEventsCount() == 0) {
@@ -108,11 +108,11 @@ public final class ResumingWatch implements AutoCloseable {
   /** An answer, or how the stream ended. */
   private record Told(@Nullable WatchResponse answer, Status status) {}
 
-  /** One stream. gRPC's thread writes, the watching one reads. */
+  /** Buffers one stream. gRPC's thread writes, and the watching thread reads. */
   private final class Incoming extends ClientCall.Listener<WatchResponse> {
     private final String endpoint;
 
-    /** The one message that was asked for, and the end. */
+    /** Holds the one requested message and the end of the stream. */
     private final BlockingQueue<Told> told = new ArrayBlockingQueue<>(2);
 
     private final ClientCall<WatchRequest, WatchResponse> call;

@@ -8,18 +8,18 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** Makes TLS of the flags that etcdctl has for it. Stateless. */
+/** Builds a TLS context from etcdctl's TLS flags. Stateless. */
 public final class Tls {
   private Tls() {}
 
   /**
-   * Reads what is given; the rest is the JDK's.
+   * Loads the given files, and uses JDK defaults for the rest.
    *
    * @param caFile certificates to trust, or empty
    * @param certFile this client's certificate, or empty
    * @param keyFile this client's key, or empty
-   * @param complaints told why files that were replaced later are not used
-   * @throws IllegalArgumentException with what is wrong with which file
+   * @param complaints receives the reason why files that were replaced later are not used
+   * @throws IllegalArgumentException naming the invalid file and its problem
    */
   public static SSLContext context(
       String caFile,

@@ -6,7 +6,7 @@ import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import org.jspecify.annotations.Nullable;
 
-/** A request that no member answered well. The message is one line. */
+/** Reports a request that succeeded at no member. The message is one line. */
 public final class WireException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -29,7 +29,7 @@ public final class WireException extends RuntimeException {
   static String text(Status status) {
     String description = status.getDescription();
     Throwable cause = status.getCause();
-    // gRPC says "io exception" and keeps what happened to itself.
+    // gRPC reports only "io exception" and omits the cause.
     if (cause != null && status.getCode() == Status.Code.UNAVAILABLE) {
       Throwable root = cause;
       while (root.getCause() != null) {
@@ -54,7 +54,7 @@ public final class WireException extends RuntimeException {
     return code;
   }
 
-  /** Tells whether no connection could be made, as opposed to a member that refused or hangs. */
+  /** Returns whether no connection could be made, as opposed to a member that refused or hangs. */
   public boolean isUnreachable() {
     for (Throwable cause = getCause(); cause != null; cause = cause.getCause()) {
       if (cause instanceof ConnectException

@@ -6,13 +6,13 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How members are reached.
+ * Holds the settings for connecting to members.
  *
- * @param endpoints as the user named them: {@code host:port} or URLs
- * @param tls keys and trust, or nothing for plain text
- * @param dialTimeout how long connecting to one member may take
- * @param commandTimeout how long a request may take in all
- * @param login who asks, or nothing for nobody in particular
+ * @param endpoints as the user gave them: {@code host:port} or URLs
+ * @param tls keys and trusted certificates, or empty for plaintext
+ * @param dialTimeout timeout for connecting to one member
+ * @param commandTimeout total timeout of a request
+ * @param login the credentials, or empty for none
  */
 public record WireSettings(
     List<String> endpoints,

@@ -1,4 +1,4 @@
-/** Requests to members as they are on the wire, so that their answers can be shown as they came. */
+/** Sends wire-level requests to members, so that responses can be printed as received. */
 @NullMarked
 package io.leasehold.cli.wire;
 

@@ -24,7 +24,7 @@ import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An authority's life in one directory. */
+/** Tests the lifecycle of a certificate authority in one directory. */
 final class CertCommandsTest {
   @TempDir Path home;
   private String err = "";
@@ -87,7 +87,7 @@ final class CertCommandsTest {
   }
 
   @Test
-  void whatWouldDoHarmIsRefused() throws Exception {
+  void harmfulOperationsAreRejected() throws Exception {
     run(1, "cert client billing");
     assertThat(err).contains("make an authority with leasectl cert init --dir ");
     run(0, "cert init");

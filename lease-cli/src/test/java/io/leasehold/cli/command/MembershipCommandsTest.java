@@ -36,7 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Commands about members against a server that notes what it is asked. */
+/** Tests membership commands against a server that records requests. */
 @Timeout(60)
 final class MembershipCommandsTest {
   private static final ResponseHeader HEADER =
@@ -155,7 +155,7 @@ final class MembershipCommandsTest {
 
   /** The text is that of etcdctl 3.5. */
   @Test
-  void addedMemberIsToldWhatToStartWith() throws Exception {
+  void addingAMemberPrintsItsStartupSettings() throws Exception {
     assertThat(run("member add n4 --peer-urls=http://n4:2380"))
         .isEqualTo(
             new Result(
@@ -196,7 +196,7 @@ final class MembershipCommandsTest {
   }
 
   @Test
-  void versionsOfMemberAndClusterAreToldApart() throws Exception {
+  void memberAndClusterVersionsAreDistinguished() throws Exception {
     String endpoint = "127.0.0.1:" + server.getPort();
     assertThat(run("endpoint status --versions").out())
         .isEqualTo(endpoint + ", 1.2.0, 3.5.13, 1, 2\n");

@@ -38,7 +38,7 @@ final class TxnCommandTest {
   }
 
   @Test
-  void whatIsNoComparisonIsRefusedInOneLineThatNamesIt() {
+  void anInvalidComparisonIsRejectedInOneLineThatNamesIt() {
     for (String wrong :
         List.of(
             "mod(n1) ? 3",

@@ -53,7 +53,7 @@ final class FlagsTest {
   }
 
   @Test
-  void whatIsWrongIsNamed() {
+  void errorsNameTheInvalidInput() {
     assertThatThrownBy(() -> parse("--nosuch=1")).hasMessage("unknown flag: --nosuch");
     assertThatThrownBy(() -> parse("-x")).hasMessage("unknown shorthand flag: 'x' in -x");
     assertThatThrownBy(() -> parse("--limit")).hasMessage("flag needs an argument: --limit");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The guard of a command by itself, on a machine whose uptime the test writes. */
+/** Tests a command's guard script in isolation, with an uptime that the test controls. */
 @Timeout(60)
 final class GuardScriptTest {
   /** What a shell reports of a process that TERM ended. */

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real processes under a hold whose end the test decides. */
+/** Tests real processes under a lock whose expiry the test controls. */
 @Timeout(60)
 final class GuardedCommandTest {
   private static final Duration TTL = Duration.ofSeconds(3);
@@ -55,7 +55,7 @@ final class GuardedCommandTest {
   }
 
   @Test
-  void whatIsHeldLongerRunsLonger() throws Exception {
+  void extendingTheLockExtendsTheCommand() throws Exception {
     GuardedCommand command = start("sleep 5; echo done >$HOME_OF_TEST/out");
     Thread renewals =
         new Thread(
@@ -76,7 +76,7 @@ final class GuardedCommandTest {
   }
 
   @Test
-  void aCommandThatHearsTermMayCleanUpBeforeTheHoldIsOver() throws Exception {
+  void aCommandThatHandlesTermMayCleanUpBeforeTheLockExpires() throws Exception {
     GuardedCommand command =
         start("trap 'echo cleaned >$HOME_OF_TEST/out; exit 0' TERM; sleep 30 & wait");
     Ending ending = command.await();

@@ -26,7 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The expected texts are what etcdctl 3.4.23 printed. */
+/** Tests the printers against the output of etcdctl 3.4.23. */
 final class PrintersTest {
   private static final ResponseHeader HEADER =
       ResponseHeader.newBuilder()

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/** A server on a free port that says yes to everything. */
+/** Runs a stub server on a free port that accepts every request. */
 public final class Stage implements AutoCloseable {
   private final Server server;
 
