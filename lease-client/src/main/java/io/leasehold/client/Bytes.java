@@ -3,7 +3,9 @@ package io.leasehold.client;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Bytes that never change: a key, or a value. Ordered as the cluster orders keys, unsigned. */
+/**
+ * Holds the immutable bytes of a key or value. Compares them unsigned, as the cluster orders keys.
+ */
 public final class Bytes implements Comparable<Bytes> {
   private static final Bytes EMPTY = new Bytes(new byte[0]);
   private static final Bytes ZERO = new Bytes(new byte[1]);
@@ -34,7 +36,7 @@ public final class Bytes implements Comparable<Bytes> {
     return bytes.clone();
   }
 
-  /** Returns the text that these bytes are in UTF-8; what is no UTF-8 is replaced. */
+  /** Decodes these bytes as UTF-8, replacing invalid sequences. */
   public String text() {
     return new String(bytes, StandardCharsets.UTF_8);
   }
@@ -44,13 +46,13 @@ public final class Bytes implements Comparable<Bytes> {
     return bytes.length;
   }
 
-  /** Returns whether these bytes begin with others. */
+  /** Returns whether these bytes begin with a prefix. */
   public boolean startsWith(Bytes prefix) {
     return bytes.length >= prefix.bytes.length
         && Arrays.equals(bytes, 0, prefix.bytes.length, prefix.bytes, 0, prefix.bytes.length);
   }
 
-  /** Returns whether there is a slash in these bytes from an index on. */
+  /** Returns whether these bytes contain a slash at or after an index. */
   boolean hasSlashFrom(int begin) {
     for (int i = begin; i < bytes.length; i++) {
       if (bytes[i] == '/') {
@@ -60,7 +62,7 @@ public final class Bytes implements Comparable<Bytes> {
     return false;
   }
 
-  /** Returns these bytes with others after them. */
+  /** Returns these bytes with the given ones appended. */
   public Bytes plus(Bytes more) {
     byte[] both = Arrays.copyOf(bytes, bytes.length + more.bytes.length);
     System.arraycopy(more.bytes, 0, both, bytes.length, more.bytes.length);
@@ -73,8 +75,8 @@ public final class Bytes implements Comparable<Bytes> {
   }
 
   /**
-   * Returns the first key after all those that begin with these bytes. One zero byte, which stands
-   * for the end of all keys, when there is none.
+   * Returns the first key after all keys with this prefix. If there is none, returns one zero byte,
+   * which means the end of the key space.
    */
   public Bytes prefixEnd() {
     for (int i = bytes.length - 1; i >= 0; i--) {

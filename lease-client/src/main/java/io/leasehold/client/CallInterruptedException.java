@@ -1,9 +1,9 @@
 package io.leasehold.client;
 
 /**
- * The calling thread was interrupted while it waited for a request, in a method that does not throw
- * {@link InterruptedException}. It is marked as interrupted again; what it asked for may still
- * happen.
+ * Reports an interrupt while waiting for a request, in a method that does not throw {@link
+ * InterruptedException}. The thread's interrupt flag is restored; the request may still take
+ * effect.
  */
 public final class CallInterruptedException extends LeaseholdException {
   private static final long serialVersionUID = 1;

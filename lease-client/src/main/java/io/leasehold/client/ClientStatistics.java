@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * What a client has done so far.
+ * Holds a client's lease and renewal counters.
  *
  * @param leasesKept how many leases it keeps alive now
  * @param renewalsSent how many renewals were sent
  * @param renewalsAnswered how many of them were answered in time
- * @param renewalRoundTrips how long those answers took, all together
+ * @param renewalRoundTrips the total round-trip time of those renewals
  * @param streamsOpened how many streams of renewals were opened, one after the other
  * @param leasesLost how many leases were lost, by reason
  */

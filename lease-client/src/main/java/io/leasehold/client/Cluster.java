@@ -5,11 +5,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What the cluster says of itself. Members are asked at the endpoints that the client was given:
- * whoever is to be told of all must name all.
+ * Queries the cluster's members, leader, health and alarms. Uses the configured endpoints, so
+ * configure every member to get a report on each.
  *
- * <p>Each request comes in two forms: one that returns a future, and one that waits. A future ends
- * with a {@link LeaseholdException}, and the waiting form throws it.
+ * <p>Each request has an asynchronous and a blocking form. On failure, the future completes with a
+ * {@link LeaseholdException} and the blocking form throws it.
  *
  * <p>Only the client implements this: methods will be added.
  */
@@ -20,19 +20,19 @@ public interface Cluster {
   /** Lists the members, as they agreed on them. */
   List<ClusterMember> members();
 
-  /** Finds who leads; nothing while nobody does. */
+  /** Finds the leader; empty if there is none. */
   CompletableFuture<Optional<ClusterMember>> leaderAsync();
 
-  /** Finds who leads; nothing while nobody does. */
+  /** Finds the leader; empty if there is none. */
   Optional<ClusterMember> leader();
 
   /**
-   * Asks each endpoint at once what it says of itself, in the order of the endpoints. Never fails
-   * because of one that does not answer: its report says why.
+   * Queries the status of all endpoints concurrently; the reports are in endpoint order. An
+   * unresponsive endpoint never fails the call: its report gives the reason.
    */
   CompletableFuture<List<EndpointReport>> reportsAsync();
 
-  /** Asks each endpoint what it says of itself and waits for all, as above. */
+  /** Queries the status of all endpoints and waits for the reports, as above. */
   List<EndpointReport> reports();
 
   /** Lists the alarms that are raised. */

@@ -1,17 +1,17 @@
 package io.leasehold.client;
 
 /**
- * Something that a member wants somebody to look at.
+ * Describes an alarm that needs an operator's attention.
  *
- * @param memberId whose alarm it is
+ * @param memberId the affected member
  */
 public record ClusterAlarm(long memberId, Kind kind) {
   /** What is the matter. */
   public enum Kind {
-    /** Its storage is full: it takes no writes that make it fuller. */
+    /** The member's storage is full: it rejects writes that add data. */
     NO_SPACE,
 
-    /** What it stores differs from what others do. */
+    /** The member's data differs from that of other members. */
     CORRUPT,
 
     /** Something this client does not know of. */

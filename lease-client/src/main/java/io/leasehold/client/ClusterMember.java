@@ -3,12 +3,12 @@ package io.leasehold.client;
 import java.util.List;
 
 /**
- * A member of the cluster.
+ * Describes a member of the cluster.
  *
  * @param id never 0; printed in hexadecimal
- * @param name as it calls itself; empty until it was started once
- * @param peerUrls where other members reach it
- * @param clientUrls where clients do
+ * @param name its name; empty until its first start
+ * @param peerUrls its URLs for other members
+ * @param clientUrls its URLs for clients
  * @param isLearner whether it has no vote yet
  */
 public record ClusterMember(

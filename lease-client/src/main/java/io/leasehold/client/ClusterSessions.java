@@ -30,9 +30,9 @@ final class ClusterSessions {
   }
 
   /**
-   * Returns the session in the cluster that has a name. Waits for its lease the first time.
+   * Returns the session in the cluster that owns a name. Waits for its lease the first time.
    *
-   * @throws LeaseholdException if no lease can be had there
+   * @throws LeaseholdException if no lease can be granted there
    */
   Session of(String name) {
     Foundation cluster = main.core().at(Bytes.of(name + "/"));

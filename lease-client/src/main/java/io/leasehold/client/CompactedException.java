@@ -2,7 +2,7 @@ package io.leasehold.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** What was asked for lies before the oldest history that is kept. */
+/** Reports that the requested revision has been compacted. */
 public final class CompactedException extends RefusedException {
   private static final long serialVersionUID = 1;
 

@@ -1,8 +1,8 @@
 package io.leasehold.client;
 
 /**
- * What must be true of a key for a {@link Txn} to take its first branch. A key that is not there
- * has all numbers 0 and no value.
+ * Describes a condition on a key that must hold for a {@link Txn} to take its first branch. A
+ * missing key has no value, and all its numeric targets are 0.
  *
  * @param number what a numeric target is compared with; 0 otherwise
  * @param value what a value is compared with; empty otherwise
@@ -10,13 +10,13 @@ package io.leasehold.client;
 public record Condition(Bytes key, Target target, Relation relation, long number, Bytes value) {
   /** What is compared. */
   public enum Target {
-    /** The revision at which the key came to be. */
+    /** The revision at which the key was created. */
     CREATE_REVISION,
     /** The revision of its last change. */
     MOD_REVISION,
-    /** How often it was written since it came to be. */
+    /** The number of writes since the key was created. */
     VERSION,
-    /** The ID of the lease it hangs on. */
+    /** The ID of the lease that the key is attached to. */
     LEASE,
     /** Its value, byte by byte. */
     VALUE
@@ -44,7 +44,9 @@ public record Condition(Bytes key, Target target, Relation relation, long number
     return new Condition(key, Target.CREATE_REVISION, Relation.GREATER, 0, Bytes.empty());
   }
 
-  /** The key came to be at a revision; with a lock's key and token: the lock is held. */
+  /**
+   * The key was created at a revision. With a lock's key and token, this means the lock is held.
+   */
   public static Condition createdAt(Bytes key, long revision) {
     return new Condition(key, Target.CREATE_REVISION, Relation.EQUAL, revision, Bytes.empty());
   }
@@ -59,7 +61,7 @@ public record Condition(Bytes key, Target target, Relation relation, long number
     return new Condition(key, Target.VALUE, Relation.EQUAL, 0, value);
   }
 
-  /** The key hangs on a lease; 0: on none. */
+  /** The key is attached to a lease; 0 means no lease. */
   public static Condition leaseIs(Bytes key, long leaseId) {
     return new Condition(key, Target.LEASE, Relation.EQUAL, leaseId, Bytes.empty());
   }

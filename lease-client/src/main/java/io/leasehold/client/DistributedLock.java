@@ -12,16 +12,17 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock that one thread in the whole cluster holds, as long as its session's lease is alive.
+ * Provides a lock that one thread in the whole cluster holds, as long as its session's lease is
+ * alive.
  *
- * <p>Fair: whoever asked first has it first. Reentrant for each thread; a thread that holds it is
- * answered without a request. Threads of one session wait for each other in this process. What is
- * asked of the lock is answered for the thread that asks: one that does not have it is told so.
+ * <p>Fair: waiters acquire it in request order. Reentrant per thread, without a further request.
+ * Threads of one session wait for each other in this process. Queries apply to the calling thread:
+ * any thread but the holder sees the lock as not held.
  *
- * <p><b>A lock is not a mutex.</b> Its holder may be paused for longer than the TTL; then somebody
- * else has the lock while the holder's last write is still on its way. {@link #isHeld()} says so as
- * soon as this process runs again, {@link #runWhileHeld} interrupts the work before, and the {@link
- * #fencingToken()} lets a resource refuse what comes late.
+ * <p><b>A lock is not a mutex.</b> Its holder may be paused for longer than the TTL; another client
+ * then holds the lock while the old holder's last write is still in flight. {@link #isHeld()}
+ * reports the loss as soon as this process resumes, {@link #runWhileHeld} interrupts the work
+ * before the loss, and the {@link #fencingToken()} lets a resource reject late writes.
  */
 public final class DistributedLock implements Lock {
   private final Session session;
@@ -29,13 +30,13 @@ public final class DistributedLock implements Lock {
   private final LockTable table;
   private final WaitQueue line;
 
-  /** Orders the threads of this process; whoever has it may use the fields below. */
+  /** Orders the threads of this process, and guards the fields below. */
   private final ReentrantLock local = new ReentrantLock(true);
 
   /** Written by the thread that has {@link #local}, read by any. */
   private volatile @Nullable HeldKey held;
 
-  /** A place that was given up, but of which that is not yet certain. */
+  /** A released queue entry whose deletion is not confirmed yet. */
   private CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
 
   DistributedLock(Session session, LockTable table, WaitQueue line) {
@@ -49,8 +50,8 @@ public final class DistributedLock implements Lock {
    * Takes the lock, however long that takes; an interrupt does not end the wait.
    *
    * @throws LeaseLostException when the session's lease is lost
-   * @throws LeaseholdException if the cluster cannot be asked, or does not answer; the lock is not
-   *     taken, and stands in nobody's way
+   * @throws LeaseholdException if the cluster is unreachable or does not respond; the lock is not
+   *     taken, and the attempt blocks no other waiter
    */
   @Override
   @SuppressWarnings("LockNotBeforeTry") // released by unlock, or by acquireOrFree
@@ -71,8 +72,8 @@ public final class DistributedLock implements Lock {
   }
 
   /**
-   * Takes the lock if it is free now. Asks the cluster, unless this thread holds it, and so waits
-   * for an answer for as long as a request may take; false if none comes.
+   * Takes the lock if it is free now. Unless this thread holds it, sends a request and waits up to
+   * the request timeout; returns false if there is no response.
    *
    * @throws LeaseLostException when the session's lease is lost
    */
@@ -90,9 +91,9 @@ public final class DistributedLock implements Lock {
   }
 
   /**
-   * Takes the lock if it can be had within a time; zero: if it is free now, as {@link #tryLock()}.
-   * Returns false when the time is over, also if the cluster does not answer; a request that is
-   * still under way is undone in the background.
+   * Takes the lock within a timeout; zero behaves like {@link #tryLock()}. Returns false on
+   * timeout, even if the cluster does not respond; a request still in flight is undone in the
+   * background.
    *
    * @throws LeaseLostException when the session's lease is lost
    */
@@ -110,9 +111,9 @@ public final class DistributedLock implements Lock {
   }
 
   /**
-   * Takes the lock if it can be had within a time, as {@link #tryLock(Duration)} does, and goes on
-   * when the cluster does not answer or the session loses its lease, until that has another. For
-   * sessions that live as long as their application.
+   * Takes the lock within a timeout, as {@link #tryLock(Duration)} does, but keeps trying while the
+   * cluster does not respond or the session replaces a lost lease. For sessions that live as long
+   * as their application.
    *
    * @param most zero: takes the lock if it is free now, and waits briefly for a session that has no
    *     lease yet
@@ -123,7 +124,7 @@ public final class DistributedLock implements Lock {
     return OutageWait.take(session, this, most);
   }
 
-  /** Has {@link #local}; keeps it exactly if this returns true. */
+  /** Requires {@link #local}, and keeps it if and only if this returns true. */
   private boolean acquireOrFree(WaitTimeout patience, boolean isToWait)
       throws InterruptedException {
     boolean isHeld = false;
@@ -197,8 +198,8 @@ public final class DistributedLock implements Lock {
   }
 
   /**
-   * Gives the lock back. When the cluster cannot be reached, or says nothing until the lease is
-   * lost, this goes on in the background until the lease ends. Never fails because the lock was
+   * Releases the lock. If the cluster is unreachable, or does not respond before the lease is lost,
+   * the release is retried in the background until the lease ends. Never fails because the lock was
    * lost before; that is logged as a warning, and {@link #release} returns it.
    *
    * @throws IllegalMonitorStateException if this thread does not have the lock
@@ -209,10 +210,10 @@ public final class DistributedLock implements Lock {
   }
 
   /**
-   * Gives the lock back, as {@link #unlock} does.
+   * Releases the lock, as {@link #unlock} does.
    *
    * @return whether the lock was certainly held until now; false if it was lost before, so that
-   *     another may have had it while this thread still worked
+   *     another holder may have had it while this thread still worked
    * @throws IllegalMonitorStateException if this thread does not have the lock
    */
   public boolean release() {
@@ -245,7 +246,7 @@ public final class DistributedLock implements Lock {
     throw new UnsupportedOperationException("a distributed lock has no conditions");
   }
 
-  /** Returns whether this thread holds the lock, as certainly as can be said now. */
+  /** Returns whether this thread holds the lock, as far as this process knows. */
   public boolean isHeld() {
     HeldKey key = heldHere();
     return key != null && key.isHeld();
@@ -257,8 +258,8 @@ public final class DistributedLock implements Lock {
   }
 
   /**
-   * Returns whether any thread of this session holds the lock: for displays, and for who looks
-   * after locks. To work for the thread that has it, take its {@link Hold}.
+   * Returns whether any thread of this session holds the lock: for displays, and for lock
+   * management. To work for the thread that has it, take its {@link Hold}.
    */
   public boolean isHeldInSession() {
     HeldKey key = held;
@@ -268,11 +269,11 @@ public final class DistributedLock implements Lock {
   /**
    * Asks the cluster whether this thread holds the lock, and does not rely on a clock.
    *
-   * <p>For guests that may be paused or moved as a whole, where every clock stands still. It costs
-   * a round trip and was true when the cluster answered: what is written after another pause only
-   * the {@link #fencingToken()} keeps out.
+   * <p>For virtual machines that may be paused or migrated, which stops all their clocks. It costs
+   * a round trip, and the result is valid as of the response. Only the {@link #fencingToken()}
+   * protects against writes after a later pause.
    *
-   * @throws LeaseholdException if the cluster cannot be asked
+   * @throws LeaseholdException if the cluster is unreachable
    */
   public boolean confirmHeld() {
     HeldKey key = heldHere();
@@ -280,22 +281,22 @@ public final class DistributedLock implements Lock {
   }
 
   /**
-   * Returns how often this thread has taken the lock and not given it back, whether or not the lock
-   * was lost meanwhile.
+   * Returns how many times this thread has taken the lock without releasing it, even if the lock
+   * has been lost.
    */
   public int holdCount() {
     return local.getHoldCount();
   }
 
-  /** Returns for how long this thread certainly holds the lock yet if no renewal succeeds. */
+  /** Returns how long this thread is guaranteed to hold the lock if no renewal succeeds. */
   public Duration remaining() {
     HeldKey key = heldHere();
     return key == null ? Duration.ZERO : key.remaining();
   }
 
   /**
-   * Returns a number that is larger for every later holder. Send it with what you write, and have
-   * the resource refuse what carries a smaller one than it has seen. For threads that work for the
+   * Returns a number that is larger for every later holder. Send it with each write; the resource
+   * should reject writes with a smaller token than it has seen. For threads that work for the
    * holder, hand them the {@link Hold} of {@link #runWhileHeld(HeldWork)}.
    *
    * @throws IllegalMonitorStateException if this thread does not have the lock
@@ -305,8 +306,8 @@ public final class DistributedLock implements Lock {
   }
 
   /**
-   * Lets this thread hold the lock for no longer than a time from now, however long its lease is
-   * renewed: then the lock is lost, and others can have it. Call it again to extend that.
+   * Limits how much longer this thread holds the lock, regardless of renewals. After that the lock
+   * is lost and can be taken again. Call it again to extend the limit.
    *
    * @throws IllegalMonitorStateException if this thread does not have the lock
    * @throws LeaseLostException if the lock was lost
@@ -332,32 +333,32 @@ public final class DistributedLock implements Lock {
   }
 
   /**
-   * Returns the key that stands for this thread holding the lock; with the token, a condition.
-   * Empty if it does not have the lock.
+   * Returns this thread's lock key, for use with the token in a condition. Empty if this thread
+   * does not have the lock.
    */
   public Optional<Bytes> key() {
     return Optional.ofNullable(heldHere()).map(HeldKey::key);
   }
 
-  /** Returns what this thread has taken; null if another has it, or none. */
+  /** Returns the key that this thread holds; null if another thread or no thread has the lock. */
   private @Nullable HeldKey heldHere() {
     return local.isHeldByCurrentThread() ? held : null;
   }
 
   /**
-   * Takes the lock, runs some work, and gives the lock back. The thread is interrupted as soon as
-   * the lease is at risk, a third of its TTL before it is lost; the work should end then.
+   * Takes the lock, runs some work, and releases the lock. The thread is interrupted as soon as the
+   * lease is at risk, a third of its TTL before it is lost; the work should end then.
    *
-   * @throws LeaseLostException if the lock was lost or at risk before the work was done. How far
-   *     the work came only the work itself knows, whatever it returned or threw
+   * @throws LeaseLostException if the lock was lost or at risk before the work was done. Only the
+   *     work itself knows how far it got, whatever it returned or threw
    */
   public <T> T runWhileHeld(Callable<T> work) throws Exception {
     return runWhileHeld(hold -> work.call());
   }
 
   /**
-   * Takes the lock, runs some work, and gives the lock back, as above. The work is handed the lock
-   * as a {@link Hold}, which it may pass on to other threads.
+   * Takes the lock, runs some work, and releases the lock, as above. The work receives the lock as
+   * a {@link Hold}, which it may pass to other threads.
    */
   public <T> T runWhileHeld(HeldWork<T> work) throws Exception {
     lockInterruptibly();
@@ -368,7 +369,7 @@ public final class DistributedLock implements Lock {
       }
       return Hold.of(key, key::release).runWhileHeld(work);
     } finally {
-      // A loss that matters to the work was thrown.
+      // A loss that affected the work has already been thrown.
       boolean unused = release();
     }
   }

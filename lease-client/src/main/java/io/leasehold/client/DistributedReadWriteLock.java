@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A lock that many may hold to read, or one to write.
+ * Provides a cluster-wide lock for many readers or one writer.
  *
- * <p>Fair: a reader waits for the writers that asked before it, a writer for everybody that did. So
- * a writer is not overtaken by readers that come later. Not reentrant, and bound to no thread: who
- * holds it to read and asks to write waits for itself.
+ * <p>Fair: a reader waits for earlier writers, and a writer for all earlier readers and writers. So
+ * a writer is not overtaken by readers that come later. Not reentrant, and bound to no thread: a
+ * reader that requests the write lock waits for itself.
  *
  * <p>A writer's {@link Hold#fencingToken} is larger than those of all writers and readers before
  * it. Readers that share the lock have different ones.
@@ -28,7 +28,7 @@ public final class DistributedReadWriteLock {
   }
 
   /**
-   * Takes the lock to read, however long that takes.
+   * Takes the read lock, however long that takes.
    *
    * @throws LeaseLostException when the session's lease is lost
    */
@@ -36,13 +36,13 @@ public final class DistributedReadWriteLock {
     return Hold.await(session, readers);
   }
 
-  /** Takes the lock to read if it can be had within a time; zero: if it can be had now. */
+  /** Takes the read lock within a timeout; with zero, only if it is available now. */
   public Optional<Hold> tryRead(Duration most) throws InterruptedException {
     return Hold.within(session, readers, most);
   }
 
   /**
-   * Takes the lock to write, however long that takes.
+   * Takes the write lock, however long that takes.
    *
    * @throws LeaseLostException when the session's lease is lost
    */
@@ -50,7 +50,7 @@ public final class DistributedReadWriteLock {
     return Hold.await(session, writers);
   }
 
-  /** Takes the lock to write if it can be had within a time; zero: if it can be had now. */
+  /** Takes the write lock within a timeout; with zero, only if it is available now. */
   public Optional<Hold> tryWrite(Duration most) throws InterruptedException {
     return Hold.within(session, writers, most);
   }

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A number of permits for the whole cluster. Fair: whoever asked first has one first.
+ * Provides a fixed number of cluster-wide permits, granted in request order.
  *
- * <p>Everybody must name the same number: each judges by its own whether its turn has come. Who
- * waits hears of each permit that is given back, so this is for lines of tens, not of thousands.
+ * <p>All clients must use the same number, because each decides by its own number whether it has a
+ * permit. Every release notifies every waiter, so this suits tens of waiters, not thousands.
  */
 public final class DistributedSemaphore {
   private final Session session;
@@ -27,7 +27,7 @@ public final class DistributedSemaphore {
     return Hold.await(session, line);
   }
 
-  /** Takes a permit if there is one within a time; zero: if there is one now. */
+  /** Takes a permit within a timeout; with zero, only if one is available now. */
   public Optional<Hold> tryAcquire(Duration most) throws InterruptedException {
     return Hold.within(session, line, most);
   }

@@ -4,13 +4,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How an endpoint is.
+ * Describes an endpoint's status and health.
  *
- * @param endpoint as the client was given it, without the scheme
- * @param status what the member there says of itself; nothing if it does not answer
- * @param isHealthy whether it answered a linearizable read, for which it needs a leader and a
- *     majority
- * @param took how long that read took, or its failure
+ * @param endpoint as configured, without the scheme
+ * @param status the member's status; empty if it does not respond
+ * @param isHealthy whether it served a linearizable read, which needs a leader and a majority
+ * @param took how long that read took to succeed or fail
  * @param problem why it is not healthy; empty if it is
  */
 public record EndpointReport(

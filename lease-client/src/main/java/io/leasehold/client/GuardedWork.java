@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
-/** Runs work that is interrupted when what it depends on is at risk or lost. */
+/** Runs work under a held key, and interrupts it when the key is at risk or lost. */
 final class GuardedWork {
   private GuardedWork() {}
 
@@ -13,7 +13,7 @@ final class GuardedWork {
    * Runs work on this thread, unless the key is at risk already.
    *
    * @throws LeaseLostException if the key was at risk or lost before the work was done. Then only
-   *     the work itself can know how far it came, whatever it returned or threw
+   *     the work itself can know how far it got, whatever it returned or threw
    */
   static <T> T run(HeldKey held, Callable<T> work) throws Exception {
     Interrupter interrupter = new Interrupter(held.core(), Thread.currentThread());
@@ -32,7 +32,7 @@ final class GuardedWork {
         throw e;
       }
       if (e instanceof InterruptedException && !wasInterrupted) {
-        // Another's interrupt, of which the caller would not hear otherwise.
+        // An external interrupt, which the caller would otherwise miss.
         Thread.currentThread().interrupt();
       }
       LeaseLostException lost = held.notSafe("the work was interrupted");
@@ -53,11 +53,11 @@ final class GuardedWork {
   }
 
   /**
-   * Interrupts a thread at most once, and not after it was stopped. Takes its interrupt back if the
-   * work has not noticed it, and leaves those of others.
+   * Interrupts a thread at most once, and not after it was stopped. Clears its own interrupt if the
+   * work has not noticed it, and preserves external interrupts.
    */
   private static final class Interrupter {
-    /** How soon it is seen that the work has noticed the interrupt. */
+    /** Interval for polling whether the work has noticed the interrupt. */
     private static final long LOOK_NANOS = Duration.ofMillis(20).toNanos();
 
     private final Foundation core;
@@ -65,7 +65,7 @@ final class GuardedWork {
     private boolean isStopped;
     private boolean hasInterrupted;
 
-    /** Whether a thread that is marked as interrupted was marked by another. */
+    /** Whether the thread's interrupt flag, if set, comes from an external interrupt. */
     private boolean isMarkOfAnother;
 
     Interrupter(Foundation core, Thread thread) {
@@ -74,7 +74,7 @@ final class GuardedWork {
     }
 
     synchronized void interrupt() {
-      // Work that gives its own key back goes on.
+      // Work that releases its own key continues.
       if (!isStopped && !hasInterrupted && !Thread.currentThread().equals(thread)) {
         hasInterrupted = true;
         isMarkOfAnother = thread.isInterrupted();
@@ -94,13 +94,13 @@ final class GuardedWork {
       if (thread.isInterrupted()) {
         lookLater();
       } else {
-        // The work has noticed. A mark that is set from now on, as by shutdownNow, is not ours.
+        // The work has noticed. Any later interrupt, as by shutdownNow, is external.
         isMarkOfAnother = true;
       }
     }
 
     /**
-     * Ends this, on the thread of the work; returns whether it has interrupted.
+     * Stops the interrupter, on the work's thread; returns whether it has interrupted.
      *
      * @param isNoticed whether the work has certainly noticed the interrupt
      */

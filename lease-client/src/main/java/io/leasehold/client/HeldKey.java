@@ -20,12 +20,12 @@ import org.slf4j.LoggerFactory;
  * Tracks the key of a lock, permit or leader until it is released or lost.
  *
  * <p>It is lost when its lease is, by the clock of this process, or when a watch reports that the
- * key was deleted, whichever is first. Any thread; no question waits for a lock.
+ * key was deleted, whichever is first. Any thread; queries are lock-free.
  */
 final class HeldKey {
   private static final Logger LOG = LoggerFactory.getLogger(HeldKey.class);
 
-  /** What is held for a moment only costs no watch. */
+  /** A key that is held only briefly needs no watch. */
   private static final long WATCH_AFTER_NANOS = Duration.ofMillis(50).toNanos();
 
   private static final long RETRY_NANOS = Duration.ofMillis(500).toNanos();
@@ -38,7 +38,7 @@ final class HeldKey {
   /** One for each piece of work that runs under this key now. */
   private final Set<Runnable> alarms = ConcurrentHashMap.newKeySet();
 
-  /** The work that runs under this key, which is to be deleted when that has stopped. */
+  /** The work running under this key. The key is deleted after that work stops. */
   private final RunningWork works = new RunningWork();
 
   private final CompletableFuture<LossReason> ended = new CompletableFuture<>();
@@ -51,13 +51,13 @@ final class HeldKey {
   /** Guarded by this. */
   private @Nullable Watcher watcher;
 
-  /** The instant from which this is not held, whatever its lease; null for none. */
+  /** The instant at which the hold ends, regardless of its lease; null for none. */
   private volatile @Nullable Long limitNanos;
 
   /** Ends this at its limit. Guarded by this. */
   private @Nullable Future<?> limitTimer;
 
-  /** Until when guarded work may take to stop; null while this is held. */
+  /** The deadline for guarded work to stop; null while this is held. */
   private final AtomicReference<@Nullable Long> stopByNanos = new AtomicReference<>();
 
   private HeldKey(Session session, QueueEntry place) {
@@ -66,7 +66,7 @@ final class HeldKey {
     this.place = place;
   }
 
-  /** Begins to track the key of a place that has its turn. */
+  /** Starts tracking the key of a queue entry that has been admitted. */
   static HeldKey track(Session session, QueueEntry place) {
     HeldKey held = new HeldKey(session, place);
     session.addDirect(held.leaseListener);
@@ -109,7 +109,7 @@ final class HeldKey {
   /** Runs on the owner thread. */
   private void heardOfKey(WatchEvent event) {
     if (event instanceof Changed changed) {
-      // Another value, as of a leader that proclaims one, changes nothing.
+      // A new value, as when a leader proclaims one, changes nothing.
       if (changed.changes().stream().anyMatch(KeyChange::isDeletion)) {
         endAsDeleted();
       }
@@ -122,7 +122,9 @@ final class HeldKey {
     end(place.lease().lossReason().orElse(LossReason.REVOKED));
   }
 
-  /** Asks the cluster whether the key is there, since its deletion may not be told any more. */
+  /**
+   * Checks with the cluster that the key exists, because the watch may have missed its deletion.
+   */
   private void checkKey() {
     if (ended.isDone()) {
       return;
@@ -184,7 +186,7 @@ final class HeldKey {
     return place.createRevision();
   }
 
-  /** Returns what may be believed of this now: as of its lease, and lost once it is released. */
+  /** Returns the state of the key's lease, or lost once the key is released. */
   LeaseState state() {
     return ended.isDone() || isOverLimit() ? LeaseState.LOST : place.lease().state();
   }
@@ -200,7 +202,7 @@ final class HeldKey {
         || (ended.isDone() && ended.join() != LossReason.CLOSED);
   }
 
-  /** Returns for how long this is certainly held if no renewal succeeds. */
+  /** Returns how long this is guaranteed to be held if no renewal succeeds. */
   Duration remaining() {
     if (ended.isDone()) {
       return Duration.ZERO;
@@ -220,9 +222,9 @@ final class HeldKey {
   }
 
   /**
-   * Lets this be held for no longer than a time from now. A later call replaces the one before.
+   * Limits how much longer this is held. A later call replaces the one before.
    *
-   * @param release gives this back, and may block
+   * @param release releases the key, and may block
    * @throws LeaseLostException if this is not held any more
    */
   synchronized void limit(Duration most, Runnable release) {
@@ -239,9 +241,9 @@ final class HeldKey {
 
   /** Runs on the owner thread. */
   private void endAtLimit(Runnable release) {
-    // It may have been set anew just now.
+    // The limit may just have been replaced.
     if (isOverLimit()) {
-      LOG.warn("{} was held for as long as it may be, and is given back", place.key());
+      LOG.warn("{} reached its maximum hold time and is released", place.key());
       end(LossReason.EXPIRED);
       var unused = whenStopped().thenRunAsync(release, core.waiting());
     }
@@ -290,12 +292,14 @@ final class HeldKey {
       return lost();
     }
     if (ended.isDone()) {
-      return new LeaseLostException("the lock was given back: " + consequence, reason());
+      return new LeaseLostException("the lock was released: " + consequence, reason());
     }
     return new LeaseLostException("the lock is at risk: " + consequence, reason());
   }
 
-  /** Notes work of this thread, for which a revoke waits; completing the result ends it. */
+  /**
+   * Registers this thread's work, which a revoke waits for. Completing the result ends the work.
+   */
   @SuppressWarnings("CollectionUndefinedEquality") // each is itself alone
   CompletableFuture<Void> beginWork() {
     Thread worker = Thread.currentThread();
@@ -305,7 +309,7 @@ final class HeldKey {
     return work;
   }
 
-  /** Adds what is run, and must not block, when this is at risk, lost or released. */
+  /** Adds a callback that runs when this is at risk, lost or released. It must not block. */
   void addAlarm(Runnable alarm) {
     alarms.add(alarm);
   }
@@ -332,13 +336,13 @@ final class HeldKey {
   }
 
   /**
-   * Deletes the key and waits for the first answer, once. Before that, guarded work of other
-   * threads has the time to end on its interrupt that the lease would live without renewals. When
-   * the cluster cannot be reached, the deletion goes on in the background until the lease ends.
+   * Deletes the key, once, and waits for the first response. Guarded work of other threads is
+   * interrupted first, and has the lease's remaining time without renewals to stop. If the cluster
+   * is unreachable, the deletion is retried in the background until the lease ends.
    *
-   * @param isToWarn whether to log it if this was lost before, for a caller that does not ask
-   * @return whether this was held until now; false also if the answer to the deletion was lost, and
-   *     the next one could not tell
+   * @param isToWarn whether to log an earlier loss, for a caller that ignores the result
+   * @return whether this was held until now; also false if the response to the deletion was lost
+   *     and the retry was inconclusive
    */
   boolean release(boolean isToWarn) {
     boolean isHeldHere = isHeld();
@@ -382,7 +386,7 @@ final class HeldKey {
     return CompletableFuture.anyOf(idle, late);
   }
 
-  /** Logs that this was lost before, for a caller that does not ask. */
+  /** Logs an earlier loss, for a caller that does not check for it. */
   void warnOfLoss() {
     LOG.warn(
         "{} was lost before it was released: its next holder may have met what was done under it",
@@ -416,7 +420,7 @@ final class HeldKey {
             });
   }
 
-  /** Completes when the key certainly is deleted; at the latest when the lease is lost. */
+  /** Completes when the key's deletion is confirmed, or at the latest when the lease is lost. */
   CompletableFuture<Void> released() {
     return released;
   }

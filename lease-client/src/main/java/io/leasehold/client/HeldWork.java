@@ -1,7 +1,7 @@
 package io.leasehold.client;
 
 /**
- * Work that runs under a lock, permit or leadership, and can ask for it.
+ * Defines work that runs under a lock, permit or leadership, and can check that it is still held.
  *
  * @param <T> the result
  */

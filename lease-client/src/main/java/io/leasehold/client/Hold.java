@@ -10,10 +10,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is held until it is closed, its key is deleted, or its session's lease is lost: a share of a
- * {@link DistributedReadWriteLock}, a permit of a {@link DistributedSemaphore}, a {@link
- * DistributedLock} under which work runs, or one term of a {@link LeaderElection}. It belongs to no
- * thread.
+ * Represents ownership that lasts until it is closed, its key is deleted, or its session's lease is
+ * lost. It covers a share of a {@link DistributedReadWriteLock}, a permit of a {@link
+ * DistributedSemaphore}, a {@link DistributedLock} under which work runs, or one term of a {@link
+ * LeaderElection}. It belongs to no thread.
  *
  * <p>Like a lock, it does not keep the last write of a paused holder from arriving late: see {@link
  * DistributedLock}.
@@ -33,7 +33,7 @@ public final class Hold implements AutoCloseable {
     this.mayStay = mayStay;
   }
 
-  /** Makes a hold of a key that its holder uses again, and which so cannot stay behind. */
+  /** Creates a hold whose key the holder reuses, so the key cannot outlive the hold. */
   static Hold of(HeldKey held, Release release) {
     return new Hold(held, release, false);
   }
@@ -48,7 +48,7 @@ public final class Hold implements AutoCloseable {
     return thatMayStay(held, held::release);
   }
 
-  /** Gives back what is held. */
+  /** Releases the hold. */
   @FunctionalInterface
   interface Release {
     /** As {@link HeldKey#release}. */
@@ -60,7 +60,7 @@ public final class Hold implements AutoCloseable {
     return track(session, admission(session, line).await());
   }
 
-  /** Takes a hold if it can be had within a time; asks once and does not wait if that is zero. */
+  /** Acquires a hold within a timeout; with zero, tries once without waiting. */
   static Optional<Hold> within(Session session, WaitQueue line, Duration most)
       throws InterruptedException {
     WaitTimeout patience = WaitTimeout.of(session.core().clock(), most);
@@ -70,7 +70,9 @@ public final class Hold implements AutoCloseable {
     return place == null ? Optional.empty() : Optional.of(track(session, place));
   }
 
-  /** Prepares to take a place whose key is used once, and so need not be gone before the next. */
+  /**
+   * Prepares a queue entry with a single-use key, which need not be deleted before the next entry.
+   */
   private static QueueWaiter admission(Session session, WaitQueue line) {
     KeptLease lease = session.lease();
     if (session.isLost()) {
@@ -81,15 +83,15 @@ public final class Hold implements AutoCloseable {
     return new QueueWaiter(session, lease, line, key, withdrawn -> {});
   }
 
-  /** Returns whether this is held, as certainly as can be said now. */
+  /** Returns whether this is held, as far as this process knows. */
   public boolean isHeld() {
     return held.isHeld();
   }
 
   /**
-   * Lets this be held for no longer than a time from now, however long its lease is renewed: then
-   * it is lost, guarded work is interrupted, and it is given back when that work has ended, at the
-   * latest one TTL later. Call it again to extend the time.
+   * Limits how much longer this is held, regardless of renewals. After that it is lost, guarded
+   * work is interrupted, and it is released when that work has ended, at the latest one TTL later.
+   * Call it again to extend the time.
    *
    * @return this
    * @throws LeaseLostException if this is not held any more
@@ -104,9 +106,9 @@ public final class Hold implements AutoCloseable {
   }
 
   /**
-   * Lets others have this no earlier than a time from now, even if it is closed before, and this
-   * process ends then. For work that takes a moment, and must not be repeated by another holder
-   * whose clock is a little late.
+   * Excludes other holders for at least the given time from now, even if this is closed earlier and
+   * the process then exits. For short work that must not be repeated by another holder whose clock
+   * is a little late.
    *
    * @return this
    * @throws UnsupportedOperationException if this is a term of an election, or the lock of {@link
@@ -114,7 +116,7 @@ public final class Hold implements AutoCloseable {
    */
   public Hold closeNotBefore(Duration least) {
     if (!mayStay) {
-      throw new UnsupportedOperationException("this is given back when it is closed");
+      throw new UnsupportedOperationException("this hold is always released when it is closed");
     }
     notBeforeNanos = held.core().clock().nanoTime() + WaitTimeout.nanos(least);
     return this;
@@ -122,7 +124,7 @@ public final class Hold implements AutoCloseable {
 
   /**
    * Returns a future that completes when this is not held any more: with why it was lost, or with
-   * {@link LossReason#CLOSED} when it is given back. Ask for it once and keep it.
+   * {@link LossReason#CLOSED} when it is released. Call this once and keep the future.
    */
   public CompletableFuture<LossReason> lost() {
     return held.core().told(held.ended());
@@ -131,7 +133,7 @@ public final class Hold implements AutoCloseable {
   /**
    * Returns a future that completes as soon as this is at risk, a third of the lease's TTL before
    * it is lost, and at the latest when it is not held any more. For work that an interrupt does not
-   * end, such as a statement in a database. Ask for it once and keep it.
+   * end, such as a statement in a database. Call this once and keep the future.
    */
   public CompletableFuture<Void> atRisk() {
     return held.core().told(held.atRisk());
@@ -140,27 +142,27 @@ public final class Hold implements AutoCloseable {
   /**
    * Asks the cluster whether this is held, and does not rely on a clock.
    *
-   * <p>For guests that may be paused or moved as a whole, where every clock stands still. It costs
-   * a round trip and was true when the cluster answered: what is written after another pause only
-   * the {@link #fencingToken()} keeps out.
+   * <p>For virtual machines that may be paused or migrated, which stops all their clocks. It costs
+   * a round trip, and the result is valid as of the response. Only the {@link #fencingToken()}
+   * protects against writes after a later pause.
    *
-   * @throws LeaseholdException if the cluster cannot be asked
+   * @throws LeaseholdException if the cluster is unreachable
    */
   public boolean confirmHeld() {
     return held.confirm();
   }
 
-  /** Returns for how long this is certainly held yet if no renewal succeeds. */
+  /** Returns how long this is guaranteed to be held if no renewal succeeds. */
   public Duration remaining() {
     return held.remaining();
   }
 
-  /** Returns a number that is larger for everybody who stood in line later. */
+  /** Returns a number that is larger for every holder that joined the queue later. */
   public long fencingToken() {
     return held.fencingToken();
   }
 
-  /** Returns the key that stands for this; with the token, a condition. */
+  /** Returns this hold's key, for use with the token in a condition. */
   public Bytes key() {
     return held.key();
   }
@@ -180,19 +182,19 @@ public final class Hold implements AutoCloseable {
 
   /**
    * Runs some work. The thread is interrupted as soon as the lease is at risk, a third of its TTL
-   * before it is lost; the work should end then. Gives nothing back.
+   * before it is lost; the work should end then. Does not release the hold.
    *
-   * @throws LeaseLostException if this was lost or at risk before the work was done. How far the
-   *     work came only the work itself knows, whatever it returned or threw
+   * @throws LeaseLostException if this was lost or at risk before the work was done. Only the work
+   *     itself knows how far it got, whatever it returned or threw
    */
   public <T> T runWhileHeld(Callable<T> work) throws Exception {
     return runWhileHeld(hold -> work.call());
   }
 
-  /** Runs some work, as above, that is handed this. */
+  /** Runs some work, as above, and passes this hold to it. */
   public <T> T runWhileHeld(HeldWork<T> work) throws Exception {
     if (isGivenBack.get()) {
-      throw new IllegalStateException("it was given back");
+      throw new IllegalStateException("the hold was released");
     }
     if (!isHeld()) {
       throw held.notSafe("the work did not begin");
@@ -201,7 +203,7 @@ public final class Hold implements AutoCloseable {
   }
 
   /**
-   * Gives this back; once is enough. When the cluster cannot be reached, that goes on in the
+   * Releases this hold; idempotent. If the cluster is unreachable, the release is retried in the
    * background until the lease ends. Never fails because this was lost before; that is logged as a
    * warning, and {@link #release} returns it.
    */
@@ -211,9 +213,9 @@ public final class Hold implements AutoCloseable {
   }
 
   /**
-   * Gives this back, as {@link #close} does.
+   * Releases this hold, as {@link #close} does.
    *
-   * @return whether this was certainly held until now; false if it was lost, or given back, before
+   * @return whether it was certainly held until now; false if it was already lost or released
    */
   public boolean release() {
     return giveBack(false);
@@ -232,7 +234,7 @@ public final class Hold implements AutoCloseable {
     held.giveUp();
     CompletableFuture<Boolean> staying = held.stay(Duration.ofNanos(restNanos));
     if (!OpenSessions.await(staying) || staying.isCompletedExceptionally()) {
-      // The cluster has not answered: then the key is deleted when the time has come.
+      // The cluster did not respond, so the key is deleted once the time has passed.
       Runnable late = () -> core.waiting().execute(() -> release.release(false));
       var unused = core.owner().executeAt(core.clock().nanoTime() + restNanos, late);
       return true;

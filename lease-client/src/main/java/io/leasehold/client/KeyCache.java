@@ -6,8 +6,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a prefix in memory, kept up to date. Answers without a request; when the cluster
- * cannot be reached it goes on with what it last knew. Any thread.
+ * Caches the keys of a prefix in memory and keeps them up to date. Reads need no request, and
+ * return the last known state while the cluster is unreachable. Any thread.
  */
 public final class KeyCache implements AutoCloseable {
   private final KeyCacheListener listener;
@@ -27,7 +27,7 @@ public final class KeyCache implements AutoCloseable {
 
   private synchronized void changed() {
     if (view == null) {
-      // It changed while it was being made, and is looked at when that is done.
+      // A change during construction is handled when construction completes.
       return;
     }
     List<KeyEntry> now = entries();
@@ -37,12 +37,12 @@ public final class KeyCache implements AutoCloseable {
     }
   }
 
-  /** Returns the keys that were there when this process last heard of them, in order. */
+  /** Returns the last known keys, in order. */
   public List<KeyEntry> entries() {
     return List.copyOf(view.list());
   }
 
-  /** Returns a key as it was when this process last heard of it. */
+  /** Returns the last known state of a key. */
   public Optional<KeyEntry> get(Bytes key) {
     return view.get(key);
   }

@@ -2,12 +2,12 @@ package io.leasehold.client;
 
 import java.util.List;
 
-/** Hears which keys a {@link KeyCache} has. */
+/** Receives the contents of a {@link KeyCache}. */
 @FunctionalInterface
 public interface KeyCacheListener {
   /**
-   * Is told of all keys, in order: at first, and whenever one has come, gone, or changed. What it
-   * throws is logged and otherwise ignored.
+   * Receives all keys in order, initially and whenever one is added, deleted or changed. Exceptions
+   * are logged and otherwise ignored.
    */
   void on(List<KeyEntry> entries);
 }

@@ -1,10 +1,10 @@
 package io.leasehold.client;
 
 /**
- * One change of a key.
+ * Describes one change to a key.
  *
  * @param kind whether it was written or deleted
- * @param entry the key after the change; for a deletion key and revision alone
+ * @param entry the key after the change; for a deletion, only the key and revision
  */
 public record KeyChange(Kind kind, KeyEntry entry) {
   /** What happened. */

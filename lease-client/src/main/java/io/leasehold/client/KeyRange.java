@@ -1,11 +1,11 @@
 package io.leasehold.client;
 
 /**
- * One key, or all keys from one on and before another.
+ * Describes one key or a half-open range of keys.
  *
  * @param from the first key
- * @param end the first key after the range; empty for one key alone, and one zero byte for a range
- *     without an end
+ * @param end the first key after the range; empty for a single key, and one zero byte for an
+ *     unbounded range
  */
 public record KeyRange(Bytes from, Bytes end) {
   private static final Bytes NO_END = Bytes.copyOf(new byte[1]);

@@ -8,11 +8,11 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Reads and changes keys.
  *
- * <p>Reads are linearizable unless asked otherwise, and repeated until they are answered. Changes
- * are made once: when the answer to one is lost, it ends with an {@link OutcomeUnknownException}.
+ * <p>Reads are linearizable by default, and retried until they get a response. Writes are applied
+ * at most once: if the response is lost, the write fails with an {@link OutcomeUnknownException}.
  *
- * <p>Each request comes in two forms: one that returns a future, and one that waits. A future ends
- * with a {@link LeaseholdException}, and the waiting form throws it.
+ * <p>Each request has an asynchronous and a blocking form. On failure, the future completes with a
+ * {@link LeaseholdException} and the blocking form throws it.
  *
  * <p>Only the client implements this: methods will be added.
  */
@@ -29,13 +29,13 @@ public interface KeyValue {
   /** Reads keys. */
   Found read(Read read);
 
-  /** Writes a key on a lease, or on none if that is 0; answers the revision. */
+  /** Writes a key attached to a lease, or to none if that is 0; completes with the revision. */
   CompletableFuture<Long> putAsync(Bytes key, Bytes value, long leaseId);
 
-  /** Writes a key on a lease, or on none if that is 0; returns the revision. */
+  /** Writes a key attached to a lease, or to none if that is 0; returns the revision. */
   long put(Bytes key, Bytes value, long leaseId);
 
-  /** Writes a key that hangs on no lease; returns the revision. */
+  /** Writes a key without a lease; returns the revision. */
   default long put(Bytes key, Bytes value) {
     return put(key, value, 0);
   }

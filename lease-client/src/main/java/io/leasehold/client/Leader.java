@@ -1,9 +1,9 @@
 package io.leasehold.client;
 
 /**
- * Who leads an election.
+ * Describes the leader of an election.
  *
- * @param value what the candidate wanted others to be told
+ * @param value the value that the candidate published
  * @param fencingToken larger for every later leader
  */
 public record Leader(String value, long fencingToken) {}

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A candidate that stands in line for leadership, holds it as long as its lease lives, and stands
- * again when it is lost. Has a thread for the line and one for the listener.
+ * Campaigns for leadership, holds it as long as its lease lives, and campaigns again after losing
+ * it. Uses one thread for the campaign and one for the listener.
  *
  * <p>{@link #isLeader} answers from this process's clock. Like a lock, leadership alone does not
  * keep a paused leader's last write from arriving late: send the fencing token with it.
@@ -32,12 +32,12 @@ import org.slf4j.LoggerFactory;
 public final class LeaderElection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderElection.class);
 
-  /** Before the cluster is asked again when it could not be reached. */
+  /** Delay before a retry when the cluster is unreachable. */
   private static final long RETRY_MILLIS = 500;
 
   private static final long END_SECONDS_MAX = 15;
 
-  /** How often a thread that waits for leadership looks by itself. */
+  /** Polling interval of a thread that waits for leadership. */
   private static final long LOOK_NANOS = Duration.ofMillis(250).toNanos();
 
   private final Foundation core;
@@ -52,7 +52,7 @@ public final class LeaderElection implements AutoCloseable {
   /** Completes when this is closed. */
   private final CompletableFuture<String> closed = new CompletableFuture<>();
 
-  /** Completes when the leadership of now is to be given up. */
+  /** Completes when the candidate must resign its current leadership. */
   private volatile CompletableFuture<String> resigned = new CompletableFuture<>();
 
   private volatile @Nullable HeldKey leading;
@@ -60,10 +60,10 @@ public final class LeaderElection implements AutoCloseable {
   /** The term of now, as users have it. */
   private volatile @Nullable Hold leadership;
 
-  /** Its threads are notified when this leads, or stands no more. */
+  /** Monitor that is notified when this candidate becomes leader or stops campaigning. */
   private final ChangeSignal turns = new ChangeSignal();
 
-  /** Whether the key is a leader's, or still the last sign of one whose work is being stopped. */
+  /** Whether the key belongs to a leader, or to a former leader whose work is still stopping. */
   private volatile boolean isKeyOfLeader;
 
   /** Runs nothing but the listener. */
@@ -123,7 +123,7 @@ public final class LeaderElection implements AutoCloseable {
         // Only closing interrupts.
         boolean unused = Thread.interrupted();
       } catch (LeaseholdException e) {
-        // What goes unanswered is logged where requests are made, and a lost lease by its session.
+        // The request layer logs unanswered requests, and the session logs a lost lease.
         LOG.debug("candidate for {} could not stand", line.own(), e);
         refusals.failed(e);
         pause();
@@ -132,7 +132,7 @@ public final class LeaderElection implements AutoCloseable {
         pause();
       }
     }
-    // When the client was closed and this was not, the threads would stay.
+    // Otherwise the threads would leak if the client is closed and this election is not.
     standing.shutdown();
     told.shutdown();
     notifyTurns();
@@ -183,7 +183,7 @@ public final class LeaderElection implements AutoCloseable {
       Object unused = CompletableFuture.anyOf(place.leave(), lost).get();
     } catch (ExecutionException e) {
       // Closing the session deletes the key all the same.
-      throw new UnavailableException("a place in line could not be given up", e.getCause());
+      throw new UnavailableException("cannot remove a queue entry", e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CallInterruptedException(e);
@@ -263,7 +263,7 @@ public final class LeaderElection implements AutoCloseable {
     boolean unusedCancel = timer.cancel(false);
   }
 
-  /** Returns whether this candidate leads, as certainly as can be said now. */
+  /** Returns whether this candidate leads, as far as this process knows. */
   public boolean isLeader() {
     HeldKey term = leading;
     return term != null && term.isHeld();
@@ -272,11 +272,11 @@ public final class LeaderElection implements AutoCloseable {
   /**
    * Asks the cluster whether this candidate leads, and does not rely on a clock.
    *
-   * <p>For guests that may be paused or moved as a whole, where every clock stands still. It costs
-   * a round trip and was true when the cluster answered: what is written after another pause only
-   * the {@link #fencingToken()} keeps out.
+   * <p>For virtual machines that may be paused or migrated, which stops all their clocks. It costs
+   * a round trip, and the result is valid as of the response. Only the {@link #fencingToken()}
+   * protects against writes after a later pause.
    *
-   * @throws LeaseholdException if the cluster cannot be asked
+   * @throws LeaseholdException if the cluster is unreachable
    */
   public boolean confirmLeader() {
     HeldKey term = leading;
@@ -297,10 +297,10 @@ public final class LeaderElection implements AutoCloseable {
   }
 
   /**
-   * Returns the leadership of now, if this candidate has it. It is that of one term, with its own
-   * token: a later term is another one. Work that {@link Hold#runWhileHeld(HeldWork)} runs under it
-   * is interrupted when the term is at risk, lost or given up, and another candidate leads when
-   * that work has ended. Closing it is to {@link #resign}.
+   * Returns the current leadership, if this candidate has it. Each period of leadership has its own
+   * hold and token. Work that {@link Hold#runWhileHeld(HeldWork)} runs under it is interrupted when
+   * the leadership is at risk, lost or given up, and another candidate leads when that work has
+   * ended. Closing it is equivalent to {@link #resign}.
    */
   public Optional<Hold> leadership() {
     Hold term = leadership;
@@ -310,7 +310,7 @@ public final class LeaderElection implements AutoCloseable {
   /**
    * Waits until this candidate leads and its leadership is not at risk, so that work may begin.
    *
-   * @return whether it does; false when the time is over, or this or its client was closed
+   * @return whether it does; false on timeout, or if this or its client was closed
    */
   public boolean awaitLeadership(Duration most) throws InterruptedException {
     WaitTimeout patience = WaitTimeout.of(core.clock(), most);
@@ -330,23 +330,23 @@ public final class LeaderElection implements AutoCloseable {
   }
 
   /**
-   * Gives leadership up, if this candidate has it, and stands again at the end of the queue.
-   * Returns at once. Another candidate leads when the listener has returned from {@link Deposed},
-   * or when the lease would have ended without renewals.
+   * Resigns leadership, if this candidate has it, and rejoins the end of the queue. Returns at
+   * once. Another candidate leads when the listener has returned from {@link Deposed}, or when the
+   * lease would have ended without renewals.
    */
   public void resign() {
     boolean unused = resigned.complete("resigned");
   }
 
   /**
-   * Gives leadership up and stands no more. Returns when the listener has returned from {@link
+   * Resigns leadership and stops campaigning. Returns when the listener has returned from {@link
    * Deposed} and the cluster has deleted the key, and after 15 s at the latest. Never fails.
    *
    * <p>The listener, and work under the leadership, may call it. Nothing waits then for the caller,
    * which has to stop its own work before the call.
    *
-   * <p>A thread that is marked as interrupted waits all the same. An interrupt that comes meanwhile
-   * ends the wait, and the rest happens in the background.
+   * <p>An already interrupted thread still waits. A new interrupt ends the wait, and the rest
+   * happens in the background.
    */
   @Override
   public void close() {
@@ -360,7 +360,7 @@ public final class LeaderElection implements AutoCloseable {
       under.work().leaveOut(caller);
     }
     boolean unused = closed.complete("closed");
-    // A leader is woken by that; a candidate that waits in the queue, or for the cluster, by an
+    // That wakes a leader. A candidate that waits in the queue or for the cluster needs an
     // interrupt.
     if (!isKeyOfLeader) {
       standing.shutdownNow();

@@ -2,9 +2,9 @@ package io.leasehold.client;
 
 import java.util.Optional;
 
-/** Hears who leads, as seen by {@link LeaderView}. */
+/** Receives the leader changes that a {@link LeaderView} observes. */
 @FunctionalInterface
 public interface LeaderListener {
-  /** Is told of a new leader, or that there is none. */
+  /** Called when there is a new leader, or no leader. */
   void on(Optional<Leader> leader);
 }

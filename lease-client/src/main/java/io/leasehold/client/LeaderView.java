@@ -5,8 +5,8 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * Who leads an election, kept up to date. Answers from memory, so it may be behind for as long as a
- * member takes to tell.
+ * Tracks the leader of an election. Reads from memory, so it may be stale until a member reports a
+ * change.
  */
 public final class LeaderView implements AutoCloseable {
   private final Bytes prefix;
@@ -34,7 +34,7 @@ public final class LeaderView implements AutoCloseable {
     }
   }
 
-  /** Returns who led when this process last heard of it. */
+  /** Returns the last known leader. */
   public Optional<Leader> leader() {
     return view == null
         ? Optional.empty()

@@ -21,15 +21,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client of a Leasehold cluster, or of etcd. One is enough for a process; it takes two threads
- * however many leases it keeps, and as many more as there are callbacks busy at once.
+ * Connects an application to a Leasehold or etcd cluster. One is enough for a process; it takes two
+ * threads however many leases it keeps, and one more for each concurrently running callback.
  *
- * <p>It may be one of several clusters, each of which has the keys, locks, elections and services
- * that begin with a prefix: see {@link Builder#endpoints}.
+ * <p>It can use several clusters, each of which owns the keys, locks, elections and services that
+ * begin with a prefix: see {@link Builder#endpoints}.
  *
  * <p>It connects when it is first used. Closing it revokes the leases of its open sessions, for
- * which it waits a second at most, and stops all renewals: listeners hear {@link
- * LossReason#CLOSED}, and what is not revoked ends in the cluster when its TTL is over.
+ * which it waits a second at most, and stops all renewals: listeners receive {@link
+ * LossReason#CLOSED}, and leases that are not revoked expire after their TTL.
  */
 public final class LeaseClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseClient.class);
@@ -42,23 +42,23 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /**
-   * Begins a client that is to know the given members, as {@code host:port} or URL. An IPv6 address
-   * stands in brackets, {@code [::1]:2379}; without a port it means port 2379. A host name may
-   * stand for several members.
+   * Returns a builder with the given endpoints, as {@code host:port} or URL. An IPv6 address goes
+   * in brackets, {@code [::1]:2379}; without a port it means port 2379. A host name may resolve to
+   * several members.
    */
   public static Builder builder(String... endpoints) {
     return new Builder().endpoints(List.of(endpoints));
   }
 
   /**
-   * Begins a client with what the environment says: {@code LEASE_CLIENT_ENDPOINTS}, separated by
-   * commas, and if they are there {@code LEASE_CLIENT_NAME} and {@code LEASE_CLIENT_NAMESPACE}; for
-   * TLS {@code LEASE_CLIENT_CACERT}, {@code LEASE_CLIENT_CERT} and {@code LEASE_CLIENT_KEY}, which
-   * name files as {@link Builder#tls(Path, Path, Path)} takes them; to log in {@code
-   * LEASE_CLIENT_USER} and {@code LEASE_CLIENT_PASSWORD}.
+   * Returns a builder configured from the environment: {@code LEASE_CLIENT_ENDPOINTS}, separated by
+   * commas, and optionally {@code LEASE_CLIENT_NAME} and {@code LEASE_CLIENT_NAMESPACE}; for TLS
+   * {@code LEASE_CLIENT_CACERT}, {@code LEASE_CLIENT_CERT} and {@code LEASE_CLIENT_KEY}, which name
+   * files as {@link Builder#tls(Path, Path, Path)} takes them; to log in {@code LEASE_CLIENT_USER}
+   * and {@code LEASE_CLIENT_PASSWORD}.
    *
-   * @throws IllegalArgumentException if no endpoints are set, or one is none, or a file cannot be
-   *     used
+   * @throws IllegalArgumentException if no endpoints are set, or one is invalid, or a file cannot
+   *     be used
    */
   public static Builder fromEnvironment() {
     return fromEnvironment(System.getenv());
@@ -96,7 +96,7 @@ public final class LeaseClient implements AutoCloseable {
     return builder(endpoints).build();
   }
 
-  /** Returns what grants, renews and ends leases; in the cluster without a prefix. */
+  /** Returns the lease API of the cluster without a prefix. */
   public Leases leases() {
     return clusters.main().leases();
   }
@@ -106,40 +106,40 @@ public final class LeaseClient implements AutoCloseable {
     return clusters.keys();
   }
 
-  /** Returns what tells of changes of keys. */
+  /** Returns the API for watching keys. */
   public Watch watches() {
     return clusters.watches();
   }
 
   /**
-   * Returns what tells of the cluster itself: members, leader, health, alarms. Of several clusters
-   * it is the one without a prefix.
+   * Returns the cluster API: members, leader, health, alarms. With several clusters, it covers the
+   * one without a prefix.
    */
   public Cluster cluster() {
     return clusters.main().cluster();
   }
 
-  /** Returns what tells of the cluster that has the lock, election or key of a name. */
+  /** Returns the cluster API for the cluster that owns the named lock, election or key. */
   public Cluster cluster(String name) {
     return clusters.ofName(name).cluster();
   }
 
   /**
-   * Opens a session whose lease, once lost, is not replaced: what hung on it is over. Waits for the
-   * lease to be granted.
+   * Opens a session whose lease, once lost, is not replaced: everything that depends on it ends.
+   * Waits for the lease to be granted.
    *
    * @param ttl rounded up to seconds, and raised to the cluster's minimum
-   * @throws LeaseholdException if no lease can be had
+   * @throws LeaseholdException if no lease can be granted
    */
   public Session openSession(Duration ttl) {
     return Session.open(clusters.main(), ttl, OnLoss.STAY_LOST);
   }
 
   /**
-   * Opens a session, and says what becomes of it when its lease is lost.
+   * Opens a session with a policy for the loss of its lease.
    *
    * @param ttl rounded up to seconds, and raised to the cluster's minimum
-   * @throws LeaseholdException if no lease can be had
+   * @throws LeaseholdException if no lease can be granted
    */
   public Session openSession(Duration ttl, OnLoss onLoss) {
     return Session.open(clusters.main(), ttl, onLoss);
@@ -148,8 +148,8 @@ public final class LeaseClient implements AutoCloseable {
   /**
    * Begins a session without waiting for the cluster, for applications that may start before it.
    * The session is lost at first, and has a lease as soon as one can be granted; a lease that is
-   * lost is replaced, as with {@link OnLoss#GRANT_ANEW}. Listeners hear {@link LeaseEvent.Granted}
-   * each time.
+   * lost is replaced, as with {@link OnLoss#GRANT_ANEW}. Listeners receive {@link
+   * LeaseEvent.Granted} each time.
    *
    * @param ttl rounded up to seconds, and raised to the cluster's minimum
    */
@@ -161,11 +161,11 @@ public final class LeaseClient implements AutoCloseable {
    * Takes a lock with a lease of its own, which ends when the result is closed. It excludes {@link
    * Session#lock} of the same name.
    *
-   * @param wait for how long to wait for it at most, also if the cluster does not answer; zero: it
-   *     is taken if it is free now
-   * @param ttl how long others wait at most when this process is gone; rounded up to seconds, and
+   * @param wait the maximum wait, even if the cluster does not respond; zero: it is taken if it is
+   *     free now
+   * @param ttl the longest that other clients wait if this process dies; rounded up to seconds, and
    *     raised to the cluster's minimum
-   * @return the lock, or nothing if it could not be had in time
+   * @return the lock, or empty on timeout
    * @throws LeaseholdException if the cluster refuses it, or this client is closed
    */
   public Optional<Hold> tryHold(String lock, Duration wait, Duration ttl)
@@ -182,14 +182,14 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /**
-   * Stands for an election, again and again until the result is closed. Returns at once and does
-   * not fail when the cluster cannot be asked: that is logged, and the candidate goes on.
+   * Campaigns in an election repeatedly until the result is closed. Returns at once. If the cluster
+   * is unreachable, the candidate logs that and keeps trying.
    *
-   * @param name the election's name, the same for all candidates, and the name of no lock: the two
-   *     would exclude each other
-   * @param value what others are told of this candidate when it leads
-   * @param ttl how long it takes at most until another leads when this process is gone
-   * @throws IllegalArgumentException if the TTL is not longer than nothing
+   * @param name the election's name, the same for all candidates; it must not be a lock's name,
+   *     because the two would exclude each other
+   * @param value what observers see while this candidate leads
+   * @param ttl the maximum time until another candidate leads if this process dies
+   * @throws IllegalArgumentException if the TTL is not positive
    */
   public LeaderElection campaign(
       String name, String value, Duration ttl, ElectionListener listener) {
@@ -197,9 +197,10 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /**
-   * Follows who leads an election, without standing for it. Waits until it is known who leads now.
+   * Observes the leader of an election without campaigning. Waits until the current leader is
+   * known.
    *
-   * @throws LeaseholdException if that cannot be read
+   * @throws LeaseholdException if the leader cannot be read
    */
   public LeaderView observe(String name, LeaderListener listener) {
     return LeaderView.start(clusters.ofName(name), name, listener);
@@ -217,8 +218,9 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /**
-   * Keeps a key there until the result is closed, or this process has been gone for a TTL. When the
-   * key or its lease is lost it is written again. Waits until it is written for the first time.
+   * Keeps a key in the cluster until the result is closed, or this process has been gone for a TTL.
+   * When the key or its lease is lost it is written again. Waits until it is written for the first
+   * time.
    *
    * @param ttl rounded up to seconds, and raised to the cluster's minimum
    * @throws LeaseholdException if it cannot be written for the first time
@@ -228,7 +230,7 @@ public final class LeaseClient implements AutoCloseable {
     return Registration.start(clusters.of(written), written, Bytes.of(value), ttl);
   }
 
-  /** Returns a registry of services whose keys begin with a prefix. Asks nobody yet. */
+  /** Returns a registry of services whose keys begin with a prefix. Sends no request. */
   public ServiceRegistry registry(String prefix) {
     return new ServiceRegistry(clusters.main(), Bytes.of(prefix));
   }
@@ -243,17 +245,18 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /**
-   * Takes a lock from its holder, who finds it lost within moments, and hands it to who waits next.
-   * What the holder has under way is not called back: only its fencing token keeps that out.
+   * Takes a lock from its holder and passes it to the next waiter. The holder notices the loss
+   * within moments. Its writes in flight are not cancelled: only the fencing token protects against
+   * them.
    *
    * @return whether there was a holder
-   * @throws LeaseholdException if the cluster cannot be asked
+   * @throws LeaseholdException if the cluster is unreachable
    */
   public boolean breakLock(String lock) {
     return LockHolders.breakLock(clusters.ofName(lock), lock);
   }
 
-  /** Returns the name that the client was given, or an empty text. */
+  /** Returns the name that the client was given, or an empty string. */
   public String name() {
     return clusters.main().name();
   }
@@ -264,8 +267,8 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /**
-   * Revokes what its open sessions hold, and ends all renewals, watches and waiting requests. Never
-   * fails; once is enough.
+   * Revokes the leases of its open sessions, and ends all renewals, watches and pending requests.
+   * Never fails; idempotent.
    */
   @Override
   public void close() {
@@ -277,7 +280,7 @@ public final class LeaseClient implements AutoCloseable {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Clocks of hardware differ by less than a thousandth. */
+    /** Hardware clock rates differ by less than 0.1%. */
     private static final double CLOCK_DRIFT = 0.01;
 
     /** The members of each cluster, by its prefix. */
@@ -297,12 +300,12 @@ public final class LeaseClient implements AutoCloseable {
     private Builder() {}
 
     /**
-     * Names further members, as {@code host:port}, {@code http://...} or {@code https://...}.
+     * Adds endpoints, as {@code host:port}, {@code http://...} or {@code https://...}.
      *
      * <p>With a prefix and an equals sign before it, such as {@code orders/=10.0.1.1:2379}, it is a
      * member of another cluster, which has all keys that begin with the prefix, and the locks,
-     * elections and services whose keys do. The longest prefix counts, and a {@link #namespace} is
-     * a part of each key. What begins with no prefix is in the cluster without one.
+     * elections and services whose keys do. The longest prefix wins, and a {@link #namespace} is a
+     * part of each key. Keys that match no prefix belong to the cluster without one.
      */
     public Builder endpoints(List<String> endpoints) {
       for (String endpoint : endpoints) {
@@ -358,15 +361,15 @@ public final class LeaseClient implements AutoCloseable {
 
     /**
      * Puts a prefix before all keys, such as {@code team-a/}: those of locks, elections and
-     * registries as well as those that are read and written. The client sees no others, and its
-     * keys without the prefix; {@link LeaseStatus#keys} alone names them as the cluster does.
+     * registries as well as those that are read and written. The client sees only these keys, with
+     * the prefix removed; only {@link LeaseStatus#keys} returns full keys.
      */
     public Builder namespace(String prefix) {
       namespace = prefix;
       return this;
     }
 
-    /** Speaks TLS to all members, with the given keys and trust. */
+    /** Uses TLS for all members, with the given keys and trusted certificates. */
     public Builder tls(SSLContext context) {
       tls = context;
       return this;
@@ -374,8 +377,8 @@ public final class LeaseClient implements AutoCloseable {
 
     /**
      * Logs in as a user of the cluster with a password, and stays logged in. Without it members
-     * know the client by the certificate that {@link #tls} may carry. While the cluster checks no
-     * rights, neither is asked for.
+     * identify the client by the certificate that {@link #tls} may carry. Neither is required while
+     * auth is disabled.
      */
     public Builder user(String name, String password) {
       user = new ClientCore.User(name, password);
@@ -383,7 +386,7 @@ public final class LeaseClient implements AutoCloseable {
     }
 
     /**
-     * Speaks TLS to all members, and trusts those whose certificates come from the authorities in a
+     * Uses TLS for all members, and trusts those whose certificates come from the authorities in a
      * PEM file.
      *
      * @throws IllegalArgumentException if the file cannot be used
@@ -393,11 +396,10 @@ public final class LeaseClient implements AutoCloseable {
     }
 
     /**
-     * Speaks TLS to all members, as {@link #tls(Path)}, and shows them a certificate. The files may
-     * be replaced while the client runs: the next connection goes by the new ones.
+     * Uses TLS for all members, as {@link #tls(Path)}, and presents a client certificate. The files
+     * may be replaced while the client runs: the next connection uses the new ones.
      *
-     * @param certificate PEM file with the client's certificate, and those that lead to its
-     *     authority
+     * @param certificate PEM file with the client's certificate and its chain
      * @param key PEM file with the key of that certificate
      * @throws IllegalArgumentException if a file cannot be used
      */
@@ -414,21 +416,21 @@ public final class LeaseClient implements AutoCloseable {
       }
     }
 
-    /** How long a request may take in all, over all members; 10 s unless told. */
+    /** Sets the total timeout of a request, across all members; 10 s by default. */
     public Builder requestTimeout(Duration timeout) {
       requestTimeout = requirePositive("requestTimeout", timeout);
       return this;
     }
 
-    /** How long connecting to one member may take; 2 s unless told. */
+    /** Sets the timeout for connecting to one member; 2 s by default. */
     public Builder connectTimeout(Duration timeout) {
       connectTimeout = requirePositive("connectTimeout", timeout);
       return this;
     }
 
     /**
-     * By how much the clock of this machine may run slower than those of the members, as a share;
-     * 0.01 unless told. Leases are believed in for so much less than their TTL.
+     * Sets the fraction by which this machine's clock may run slower than the members' clocks; 0.01
+     * by default. The client shortens each lease's validity by this fraction of its TTL.
      */
     public Builder clockDrift(double share) {
       clockDrift = share;
@@ -436,13 +438,13 @@ public final class LeaseClient implements AutoCloseable {
     }
 
     /**
-     * Where listeners run, and what depends on futures; threads of the client unless told. Those
-     * also run what the executor refuses, because it is full or was shut down, and events of leases
-     * that it has not begun to run within half a second: no loss waits for a busy executor. The
-     * client does not shut it down.
+     * Sets the executor for listeners and future callbacks; the client's threads by default. Those
+     * threads also run tasks that the executor rejects because it is full or was shut down, and
+     * events of leases that it has not begun to run within half a second: no loss waits for a busy
+     * executor. The client does not shut it down.
      *
      * <p>It needs threads of its own. One that runs tasks on the calling thread, such as {@code
-     * Runnable::run}, holds up the renewal of all leases.
+     * Runnable::run}, blocks the renewal of all leases.
      */
     public Builder callbackExecutor(Executor executor) {
       callbacks = executor;
@@ -457,7 +459,7 @@ public final class LeaseClient implements AutoCloseable {
     }
 
     /**
-     * Returns the client. Asks nobody yet.
+     * Creates the client without connecting.
      *
      * @throws IllegalArgumentException if no endpoint was named, or each has a prefix
      */

@@ -10,11 +10,11 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Shows a client's {@link ClientStatistics} to Micrometer, for those who have it: {@code new
+ * Exports a client's {@link ClientStatistics} to Micrometer, an optional dependency: {@code new
  * LeaseClientMetrics(client).bindTo(registry)}.
  *
  * <p>The tag {@code client} is the client's name, or {@code client} if it has none; with a number
- * behind it if the registry has a client of that name already.
+ * appended if the registry has a client of that name already.
  */
 public final class LeaseClientMetrics implements MeterBinder {
   private static final String LEASES = "lease.client.leases";

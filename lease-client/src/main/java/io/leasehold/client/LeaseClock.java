@@ -2,13 +2,13 @@ package io.leasehold.client;
 
 import io.leasehold.client.internal.time.SystemMonotonicClock;
 
-/** Reads the clock by which all clients of this process judge their leases. Any thread. */
+/** Reads the clock that all clients in this process use for lease deadlines. Any thread. */
 public final class LeaseClock {
   private LeaseClock() {}
 
   /**
-   * Returns {@link System#nanoTime}, and the time for which that stood still because the machine
-   * was suspended, as far as the system tells. Compare values by subtraction.
+   * Returns {@link System#nanoTime} plus the time that it missed while the machine was suspended,
+   * if the system reports that. Compare values by subtraction.
    */
   public static long nanoTime() {
     return SystemMonotonicClock.shared().nanoTime();

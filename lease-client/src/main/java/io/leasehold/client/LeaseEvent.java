@@ -3,15 +3,15 @@ package io.leasehold.client;
 import java.time.Duration;
 
 /**
- * What a {@link LeaseListener} is told.
+ * Describes a renewal or state change of a lease, delivered to a {@link LeaseListener}.
  *
- * <p>More kinds will come: let your code have a default for those that it does not know.
+ * <p>More kinds will be added: handle unknown ones in a default branch.
  */
 public sealed interface LeaseEvent {
   /** Returns the lease's ID. */
   long leaseId();
 
-  /** A renewal was answered. Events of this kind are left out when the listener is slow. */
+  /** A renewal succeeded. These events are dropped when the listener is slow. */
   record Renewed(long leaseId, Duration ttl) implements LeaseEvent {}
 
   /** The lease is {@link LeaseState#AT_RISK}, and lost after the time that is left. */

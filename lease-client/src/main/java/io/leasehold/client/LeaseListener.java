@@ -1,8 +1,8 @@
 package io.leasehold.client;
 
-/** Hears what becomes of a lease, one event after the other, on a thread of the client. */
+/** Receives a lease's events one at a time, on a client thread. */
 @FunctionalInterface
 public interface LeaseListener {
-  /** Is told of an event. What it throws is logged and otherwise ignored. */
+  /** Handles an event. Exceptions are logged and otherwise ignored. */
   void on(LeaseEvent event);
 }

@@ -1,9 +1,9 @@
 package io.leasehold.client;
 
 /**
- * What hangs on a lease is held no longer: the lease was lost, or the key that stands for a lock
- * was deleted. Also thrown while the lease is {@link LeaseState#AT_RISK}, when work was interrupted
- * for that or must not begin.
+ * Reports that a lease was lost, with everything held under it, or that a lock's key was deleted.
+ * Also thrown while the lease is {@link LeaseState#AT_RISK}, when work was interrupted for that or
+ * must not begin.
  */
 public final class LeaseLostException extends LeaseholdException {
   private static final long serialVersionUID = 1;

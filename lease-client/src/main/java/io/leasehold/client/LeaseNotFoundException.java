@@ -2,7 +2,7 @@ package io.leasehold.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** There is no such lease: it ended, or never was. */
+/** Reports that a lease has ended or never existed. */
 public final class LeaseNotFoundException extends RefusedException {
   private static final long serialVersionUID = 1;
 

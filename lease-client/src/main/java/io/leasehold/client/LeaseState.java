@@ -1,16 +1,16 @@
 package io.leasehold.client;
 
-/** What a client may believe of a lease it keeps alive. */
+/** Describes the state of a lease as known to the client that keeps it alive. */
 public enum LeaseState {
-  /** The cluster holds the lease for a good while yet. */
+  /** The lease is valid and not close to expiry. */
   ALIVE,
 
   /**
    * The cluster still holds the lease, but renewals have not been answered for two thirds of its
-   * TTL. Bring work that depends on it to an end.
+   * TTL. Stop work that depends on it.
    */
   AT_RISK,
 
-  /** The cluster may have given the lease up, or has. A lease that is lost never comes back. */
+  /** The lease has ended in the cluster, or may have. This state is final. */
   LOST
 }

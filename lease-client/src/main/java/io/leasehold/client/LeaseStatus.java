@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What the cluster says of a lease.
+ * Describes a lease as the cluster reports it.
  *
  * @param id the lease's ID
  * @param grantedTtl how long it lives after each renewal
- * @param left how long it lives from now on if nobody renews it, in whole seconds
- * @param keys the keys that hang on it, in order; empty unless asked for
+ * @param left its remaining time without a renewal, in whole seconds
+ * @param keys the attached keys, in order; empty unless requested
  */
 public record LeaseStatus(long id, Duration grantedTtl, Duration left, List<Bytes> keys) {
   public LeaseStatus {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class LeasedLocks {
   private LeasedLocks() {}
 
-  /** Takes a lock if it can be had within a time; zero: if it is free now. */
+  /** Takes a lock within a timeout; with zero, only if it is free now. */
   static Optional<Hold> take(Foundation core, String name, Duration wait, Duration ttl)
       throws InterruptedException {
     boolean isToWait = !wait.isZero() && !wait.isNegative();

@@ -3,9 +3,9 @@ package io.leasehold.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that did not end well. The subclasses tell apart what a caller may do next: {@link
- * UnavailableException} (nothing was done), {@link OutcomeUnknownException} (look before you
- * repeat), {@link RefusedException} (the cluster said no).
+ * Reports a failed request. The subclass shows what the caller may do next: {@link
+ * UnavailableException} (no effect), {@link OutcomeUnknownException} (check before retrying),
+ * {@link RefusedException} (the cluster rejected it).
  */
 public class LeaseholdException extends RuntimeException {
   private static final long serialVersionUID = 1;

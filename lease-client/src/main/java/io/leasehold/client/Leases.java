@@ -8,15 +8,15 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Grants, renews and ends leases.
  *
- * <p>Each request comes in two forms: one that returns a future, and one that waits. A future ends
- * with a {@link LeaseholdException}, and the waiting form throws it.
+ * <p>Each request has an asynchronous and a blocking form. On failure, the future completes with a
+ * {@link LeaseholdException} and the blocking form throws it.
  *
  * <p>Only the client implements this: methods will be added.
  */
 public interface Leases {
   /**
-   * Grants a lease. The TTL is rounded up to seconds and raised to the cluster's minimum. Repeated
-   * until it succeeds: a lease whose answer was lost ends by itself.
+   * Grants a lease. The TTL is rounded up to seconds and raised to the cluster's minimum. Retried
+   * until it succeeds: a lease whose response was lost simply expires.
    */
   CompletableFuture<GrantedLease> grantAsync(Duration ttl);
 
@@ -24,8 +24,8 @@ public interface Leases {
   GrantedLease grant(Duration ttl);
 
   /**
-   * Grants a lease with an ID of the caller's choice, not 0. Refused if there is one already;
-   * repeated only while it is certain that no member has the request.
+   * Grants a lease with an ID of the caller's choice, not 0. Rejected if the ID is in use; retried
+   * only while no member can have received the request.
    */
   CompletableFuture<GrantedLease> grantAsync(Duration ttl, long id);
 
@@ -33,18 +33,20 @@ public interface Leases {
   GrantedLease grant(Duration ttl, long id);
 
   /**
-   * Ends a lease and deletes its keys. Repeated until it is certain that the lease is gone; ends
-   * with a {@link LeaseNotFoundException} if it was gone before.
+   * Revokes a lease and deletes its keys. Retried until the lease is known to be gone; fails with a
+   * {@link LeaseNotFoundException} if it was already gone.
    */
   CompletableFuture<Void> revokeAsync(long id);
 
-  /** Ends a lease and waits until it is gone, as above. */
+  /** Revokes a lease and waits until it is gone, as above. */
   void revoke(long id);
 
-  /** Asks how long a lease has left, and for its keys if wanted; nothing if there is no such. */
+  /**
+   * Queries a lease's remaining time and, optionally, its keys; empty if the lease does not exist.
+   */
   CompletableFuture<Optional<LeaseStatus>> timeToLiveAsync(long id, boolean withKeys);
 
-  /** Asks how long a lease has left and waits for the answer, as above. */
+  /** Queries a lease's remaining time and waits for the response, as above. */
   Optional<LeaseStatus> timeToLive(long id, boolean withKeys);
 
   /** Lists the IDs of all leases. */
@@ -53,18 +55,18 @@ public interface Leases {
   /** Lists the IDs of all leases and waits for them. */
   List<Long> list();
 
-  /** Renews a lease once; ends with a {@link LeaseNotFoundException} if it is gone. */
+  /** Renews a lease once; fails with a {@link LeaseNotFoundException} if it is gone. */
   CompletableFuture<GrantedLease> keepAliveOnceAsync(long id);
 
-  /** Renews a lease once and waits for the answer. */
+  /** Renews a lease once and waits for the response. */
   GrantedLease keepAliveOnce(long id);
 
   /** Keeps a lease alive that was just granted or renewed, until the result is closed. */
   KeptLease keepAlive(GrantedLease lease, LeaseListener listener);
 
   /**
-   * Keeps a lease alive of which only the ID is known. It counts as {@link LeaseState#AT_RISK},
-   * with no time remaining, until its first renewal is answered.
+   * Keeps a lease alive, given only its ID. It counts as {@link LeaseState#AT_RISK}, with no time
+   * remaining, until its first renewal is answered.
    */
   KeptLease keepAlive(long id, LeaseListener listener);
 }

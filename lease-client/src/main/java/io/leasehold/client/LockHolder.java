@@ -5,22 +5,24 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Who holds a lock, as its key says.
+ * Describes a lock's holder, as recorded in its key.
  *
- * @param name the name of the client; empty if it has none, or is not of this kind
- * @param since when the holder asked for the lock, by its own clock; nothing if it does not say
+ * @param name the client's name; empty if it has none or uses another client library
+ * @param since when the holder requested the lock, by its own clock; empty if not recorded
  * @param fencingToken larger for every later holder
- * @param key the key that stands for holding the lock
- * @param leaseId the lease on which that hangs
+ * @param key the holder's lock key
+ * @param leaseId the lease that the key is attached to
  */
 public record LockHolder(
     String name, Optional<Instant> since, long fencingToken, Bytes key, long leaseId) {
-  /** Returns what a client writes into the keys of its locks; nothing if it has no name. */
+  /** Returns the value that a client writes to its lock keys; empty if it has no name. */
   static Bytes value(String name, Instant now) {
     return name.isEmpty() ? Bytes.empty() : Bytes.of(now + " " + name);
   }
 
-  /** Reads who holds a lock. Others, such as etcdctl, may have written anything as its value. */
+  /**
+   * Parses the holder from a lock key. Other clients, such as etcdctl, may have written any value.
+   */
   static LockHolder of(KeyEntry entry) {
     String value = entry.value().text();
     int space = value.indexOf(' ');

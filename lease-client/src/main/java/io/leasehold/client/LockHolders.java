@@ -7,9 +7,9 @@ import io.leasehold.client.internal.Foundation;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds who holds a lock, and takes it away. Stateless. */
+/** Finds the holder of a lock, and breaks locks. Stateless. */
 final class LockHolders {
-  /** By how much more is read each time when keys of longer names hide the holder. */
+  /** Factor by which the read limit grows when keys of nested lock names hide the holder. */
   private static final long READ_GROWTH = 64;
 
   private LockHolders() {}
@@ -36,7 +36,7 @@ final class LockHolders {
       return false;
     }
     Bytes key = holder.get().key();
-    // Should the lock pass on meanwhile, its next holder keeps it.
+    // If the lock changes hands meanwhile, the next holder keeps it.
     return core.keys()
         .commit(
             Txn.when(Condition.createdAt(key, holder.get().fencingToken()))

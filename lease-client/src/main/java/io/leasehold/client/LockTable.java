@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a session's lock of a name: the same one for as long as it is held, is being given back, or
- * is referred to by its users. Forgets all others, however many names there are. Any thread.
+ * Maps names to a session's locks, keeping each instance while it is held, being released, or
+ * referenced by a caller. Drops all other instances, however many names there are. Any thread.
  */
 final class LockTable {
   private final Session session;
@@ -21,7 +21,7 @@ final class LockTable {
 
   private final ReferenceQueue<DistributedLock> forgotten = new ReferenceQueue<>();
 
-  /** Locks that must not be forgotten, by the reason. */
+  /** Locks that must be retained, keyed by the reason. */
   private final Map<Object, DistributedLock> inUse = new ConcurrentHashMap<>();
 
   private static final class Named extends WeakReference<DistributedLock> {
@@ -52,7 +52,7 @@ final class LockTable {
     return lock;
   }
 
-  /** Remembers a lock until something has ended, such as its being held. */
+  /** Retains a lock until a use of it, such as a hold, has ended. */
   @SuppressWarnings("CollectionUndefinedEquality") // each is itself alone
   void keepUntil(CompletableFuture<Void> end, DistributedLock lock) {
     inUse.put(end, lock);

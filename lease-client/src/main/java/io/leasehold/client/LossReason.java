@@ -1,18 +1,18 @@
 package io.leasehold.client;
 
 /**
- * Why a lease was lost.
+ * Lists the reasons why a lease can be lost.
  *
- * <p>More reasons will come: let your code have a default for those that it does not know.
+ * <p>More reasons will be added: handle unknown ones in a default branch.
  */
 public enum LossReason {
   /**
-   * Its time ran out without a renewal: this process did not run for that long, or had a lease that
-   * was about to end already.
+   * The lease expired without a renewal: this process was paused for that long, or the lease was
+   * already about to expire.
    */
   EXPIRED,
 
-  /** Its lease was revoked, or the key that stands for a lock was deleted, by another client. */
+  /** Another client revoked the lease or deleted the lock's key. */
   REVOKED,
 
   /** Renewals were tried, and none was answered in time. The cluster may still hold the lease. */

@@ -3,17 +3,17 @@ package io.leasehold.client;
 import java.util.List;
 
 /**
- * What a member says of itself.
+ * Describes the status that a member reports.
  *
  * @param memberId its ID
- * @param leaderId whom it takes for the leader, or 0
- * @param version the version of etcd's interface that it speaks
- * @param sizeBytes how much it stores
- * @param term the term of leadership it knows of
- * @param logIndex how far its log reaches
- * @param appliedIndex how far it has applied it
+ * @param leaderId the member that it considers leader, or 0
+ * @param version the etcd API version that it serves
+ * @param sizeBytes the size of its data
+ * @param term its current Raft term
+ * @param logIndex the index that its log has reached
+ * @param appliedIndex its last applied index
  * @param isLearner whether it has no vote yet
- * @param problems what is wrong with it, in its own words
+ * @param problems the errors that it reports
  */
 public record MemberStatus(
     long memberId,

@@ -1,13 +1,13 @@
 package io.leasehold.client;
 
-/** What a session does when its lease was lost. */
+/** Selects what a session does when its lease is lost. */
 public enum OnLoss {
-  /** It is over. Right for locks: who lost one must begin anew, knowingly. */
+  /** The session ends. Suits locks, where a holder must start over explicitly after a loss. */
   STAY_LOST,
 
   /**
-   * It has a new lease granted as soon as it can. Right for a session that lives as long as its
-   * application: what was held under the old lease is lost all the same, and can be taken again.
+   * The session obtains a new lease as soon as it can. Suits a session that lives as long as its
+   * application. Anything held under the old lease is still lost, and can be taken again.
    */
   GRANT_ANEW
 }

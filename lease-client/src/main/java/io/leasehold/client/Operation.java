@@ -1,6 +1,6 @@
 package io.leasehold.client;
 
-/** What is done to keys, by itself or as a part of a {@link Txn}. */
+/** Describes an operation on keys, run alone or as part of a {@link Txn}. */
 public sealed interface Operation {
   /** In which order keys are read. */
   enum Order {
@@ -15,11 +15,11 @@ public sealed interface Operation {
   /**
    * Reads keys.
    *
-   * @param limit how many at most, after sorting; 0 for all
-   * @param revision as of which revision; 0 for now
-   * @param order by key, or by when they came to be
-   * @param createdBefore only keys that came to be before this revision; 0 for all
-   * @param isSerializable answered by the member alone that is asked, which may lag behind
+   * @param limit the maximum number of keys, after sorting; 0 for all
+   * @param revision the revision to read at; 0 for the latest
+   * @param order by key or by creation
+   * @param createdBefore only keys created before this revision; 0 for all
+   * @param isSerializable served locally by the queried member, which may be stale
    */
   record Read(
       KeyRange range,
@@ -34,12 +34,12 @@ public sealed interface Operation {
       return new Read(range, 0, 0, Order.KEY, 0, false);
     }
 
-    /** Returns this read for so many keys at most; 0 for all. */
+    /** Returns this read with a maximum number of keys; 0 for all. */
     public Read limit(long most) {
       return new Read(range, most, revision, order, createdBefore, isSerializable);
     }
 
-    /** Returns this read of the keys as they were at a revision; 0 for now. */
+    /** Returns this read at a given revision; 0 for the latest. */
     public Read atRevision(long of) {
       return new Read(range, limit, of, order, createdBefore, isSerializable);
     }
@@ -49,12 +49,12 @@ public sealed interface Operation {
       return new Read(range, limit, revision, by, createdBefore, isSerializable);
     }
 
-    /** Returns this read of keys alone that came to be before a revision; 0 for all. */
+    /** Returns this read restricted to keys created before a revision; 0 for all. */
     public Read createdBefore(long than) {
       return new Read(range, limit, revision, order, than, isSerializable);
     }
 
-    /** Returns this read for the member alone that is asked, which may lag behind. */
+    /** Returns this read as served locally by the queried member, which may be stale. */
     public Read serializable() {
       return new Read(range, limit, revision, order, createdBefore, true);
     }
@@ -63,7 +63,7 @@ public sealed interface Operation {
   /**
    * Writes a key.
    *
-   * @param leaseId the lease it is to hang on, or 0
+   * @param leaseId the lease to attach it to, or 0
    */
   record Put(Bytes key, Bytes value, long leaseId) implements Operation {}
 

@@ -3,9 +3,9 @@ package io.leasehold.client;
 import java.util.List;
 
 /**
- * What became of an {@link Operation}.
+ * Holds the result of an {@link Operation}.
  *
- * <p>More kinds will come: let your code have a default for those that it does not know.
+ * <p>More kinds will be added: handle unknown ones in a default branch.
  */
 public sealed interface OperationResult {
   /**
@@ -13,7 +13,7 @@ public sealed interface OperationResult {
    *
    * @param entries the keys, as far as the limit allowed
    * @param count how many there are in the range, whatever the limit
-   * @param revision the revision of the answer: nothing up to it is missing
+   * @param revision the revision of the response: nothing up to it is missing
    */
   record Found(List<KeyEntry> entries, long count, long revision) implements OperationResult {
     public Found {

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 final class OutageWait {
   private static final Logger LOG = LoggerFactory.getLogger(OutageWait.class);
 
-  /** For how long a caller that does not wait for others waits for the session's lease. */
+  /** How long a caller with a zero timeout waits for the session's lease. */
   private static final Duration BRIEF = Duration.ofSeconds(2);
 
   /** Before the cluster is asked again. */
@@ -23,8 +23,8 @@ final class OutageWait {
   static boolean take(Session session, DistributedLock lock, Duration most)
       throws InterruptedException {
     if (lock.holdCount() > 0) {
-      // Answered without a request. A holder that has lost the lock is told so at once, since
-      // another lease would not bring it back.
+      // Needs no request. A holder that has lost the lock fails at once, because a new lease would
+      // not restore the lock.
       return lock.tryLock(Duration.ZERO);
     }
     boolean isToWait = !most.isZero() && !most.isNegative();
@@ -41,8 +41,8 @@ final class OutageWait {
   }
 
   /**
-   * Waits until the session knows that its lease is lost, or briefly. The cluster knows it first,
-   * and would be asked under the same lease again and again.
+   * Waits briefly for the session to notice that its lease is lost. The cluster knows first, so
+   * retries would otherwise keep using the lost lease.
    */
   private static void awaitLoss(Session session, WaitTimeout patience) throws InterruptedException {
     CompletableFuture<LossReason> lost = session.whenLost(session.lease());

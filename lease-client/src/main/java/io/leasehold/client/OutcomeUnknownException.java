@@ -3,9 +3,9 @@ package io.leasehold.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The request reached a member, but its answer did not come. It may have taken effect, it may do so
- * yet, or never. Requests that must not be made twice end so; the client repeats all others, and
- * they end so only when none of the attempts was answered.
+ * Reports a request that reached a member but got no response. It may have taken effect, may do so
+ * later, or never. Non-idempotent requests fail this way. The client retries all other requests,
+ * which fail this way only if no attempt got a response.
  */
 public final class OutcomeUnknownException extends LeaseholdException {
   private static final long serialVersionUID = 1;

@@ -16,13 +16,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A place in a {@link WaitQueue} of keys, as etcd's recipes have it: whoever's key came to be first
- * is first. The key hangs on a lease and carries its ID, so taking the same place again finds it.
+ * Represents one key in a {@link WaitQueue}, ordered by create revision as in etcd's recipes. The
+ * key is attached to a lease and contains its ID, so enqueueing again finds the same entry.
  *
  * <p>One thread at a time.
  */
 final class QueueEntry {
-  /** By how much more is read each time when keys of longer names hide the rivals. */
+  /**
+   * Factor by which the read limit grows when keys of nested lock names hide the competing entries.
+   */
   private static final long READ_GROWTH = 64;
 
   private final Foundation core;
@@ -50,7 +52,7 @@ final class QueueEntry {
     this.isUnclear = isUnclear;
   }
 
-  /** Takes a place at the end of a line. Fails if the lease is gone. */
+  /** Adds an entry to the end of a queue. Fails if the lease is gone. */
   static QueueEntry take(Foundation core, WaitQueue line, Bytes key, KeptLease lease, Bytes value) {
     try {
       return of(core, line, key, lease, core.keys().commit(taking(line, key, lease, value)));
@@ -59,7 +61,10 @@ final class QueueEntry {
     }
   }
 
-  /** Returns the request that takes a place at the end of a line, or finds it under its key. */
+  /**
+   * Returns the request that adds an entry to the end of a queue, or finds the existing one by its
+   * key.
+   */
   static Txn taking(WaitQueue line, Bytes key, KeptLease lease, Bytes value) {
     Read oldest = Read.of(line.range()).order(Order.OLDEST_FIRST).limit(line.permits());
     return Txn.when(Condition.missing(key))
@@ -68,7 +73,7 @@ final class QueueEntry {
         .repeatable();
   }
 
-  /** Returns the place that a request took or found. */
+  /** Returns the entry that a request created or found. */
   static QueueEntry of(
       Foundation core, WaitQueue line, Bytes key, KeptLease lease, TxnResult result) {
     long created =
@@ -79,7 +84,7 @@ final class QueueEntry {
             .filter(one -> one.createRevision() < created && line.isRival(one.key()))
             .count();
     boolean mayBeFirst = before < line.permits();
-    // Keys of longer names may have left no room for those of rivals.
+    // Keys of nested lock names may have filled the read limit and hidden competing entries.
     boolean isComplete =
         oldest.size() < line.permits() || oldest.stream().allMatch(one -> line.isRival(one.key()));
     return new QueueEntry(
@@ -92,7 +97,7 @@ final class QueueEntry {
         "the lease is gone: no place in line", lease.lossReason().orElse(LossReason.REVOKED));
   }
 
-  /** Gives up a place of which it is not known whether it was taken. */
+  /** Removes an entry that may or may not have been created. */
   static CompletableFuture<TxnResult> abandon(Foundation core, Bytes key) {
     return core.keys()
         .committed(Txn.when(Condition.exists(key)).then(new Delete(KeyRange.of(key))).repeatable());
@@ -106,17 +111,17 @@ final class QueueEntry {
     return lease;
   }
 
-  /** Returns the revision at which this place was taken: the fencing token once it is first. */
+  /** Returns this entry's create revision, which is the fencing token once it is first. */
   long createRevision() {
     return createRevision;
   }
 
-  /** Returns whether this place was certainly first when it was taken. */
+  /** Returns whether this entry was known to be first when it was created. */
   boolean isFirst() {
     return isFirst;
   }
 
-  /** Asks whether this place is first if that was not clear when it was taken. */
+  /** Queries whether this entry is first, if that was unclear when it was created. */
   boolean isFirstAfterAll(WaitTimeout patience) throws InterruptedException {
     try {
       if (!isUnclear || readOlder(patience).keys().size() >= line.permits()) {
@@ -130,7 +135,8 @@ final class QueueEntry {
   }
 
   /**
-   * Waits until this place is first; false if it is not in time, or the cluster has not said so.
+   * Waits until this entry is first; false if the cluster has not confirmed that within the
+   * timeout.
    *
    * @param lost completes when the lease is lost, and ends the wait
    */
@@ -155,7 +161,7 @@ final class QueueEntry {
           over.addSuppressed(e);
           throw over;
         }
-        // The place in line is kept as long as the lease lives.
+        // The queue entry is kept as long as the lease lives.
         continue;
       }
       if (!awaitFewer(older, lost, patience)) {
@@ -164,13 +170,16 @@ final class QueueEntry {
     }
   }
 
-  /** The rivals before a place, as of a revision. */
+  /** Holds the competing entries ahead of an entry, as of a revision. */
   private record Older(List<Bytes> keys, long revision) {}
 
-  /** Reads the rivals before this place: of a line for one, the last of them alone. */
+  /**
+   * Reads the competing entries ahead of this one; only the last of them if the queue has one
+   * permit.
+   */
   private Older readOlder(WaitTimeout patience) throws InterruptedException, TimeoutException {
     Read all = Read.of(line.range()).createdBefore(createRevision).order(Order.NEWEST_FIRST);
-    // The last may belong to a longer name; then more are read, until there is a rival, or no more.
+    // The last key may belong to a nested name. If so, read on until a competing entry or the end.
     long limit = line.permits() == 1 ? 1 : 0;
     while (true) {
       Found found = patience.await(core.keys().found(all.limit(limit)));
@@ -185,7 +194,7 @@ final class QueueEntry {
     }
   }
 
-  /** Asks the cluster whether this place is there: one linearizable read. */
+  /** Checks that this entry exists, with one linearizable read. */
   boolean isStillThere() {
     return isOwn(core.keys().read(Read.of(KeyRange.of(key))).entries());
   }
@@ -194,7 +203,7 @@ final class QueueEntry {
     return !found.isEmpty() && found.get(0).createRevision() == createRevision;
   }
 
-  /** Asks the cluster whether this place is held, unless it is lost by this process's own clock. */
+  /** Asks the cluster whether this entry is held, unless it is lost by this process's own clock. */
   boolean confirm() {
     return lease.state() != LeaseState.LOST && isStillThere() && lease.state() != LeaseState.LOST;
   }
@@ -207,11 +216,11 @@ final class QueueEntry {
     }
   }
 
-  /** Waits until too few of those before are left to be waited for; false: not in time. */
+  /** Waits until fewer entries are ahead than there are permits; false on timeout. */
   private boolean awaitFewer(Older before, CompletableFuture<LossReason> lost, WaitTimeout patience)
       throws InterruptedException {
     Set<Bytes> left = new HashSet<>(before.keys());
-    // Who waits for one alone must not hear of all the others.
+    // A waiter with a single predecessor must not be notified of all other entries.
     KeyRange watched = line.permits() == 1 ? KeyRange.of(before.keys().get(0)) : line.range();
     CompletableFuture<Void> gone = new CompletableFuture<>();
     Watcher watcher =
@@ -234,12 +243,12 @@ final class QueueEntry {
     }
     if (lost.isDone()) {
       LossReason reason = lost.join();
-      throw new LeaseLostException("the lease was lost while waiting in line", reason);
+      throw new LeaseLostException("the lease was lost while waiting in the queue", reason);
     }
     return true;
   }
 
-  /** Whether the line must be looked at again. Called by one thread at a time. */
+  /** Whether the queue must be read again. Called by one thread at a time. */
   private boolean isEnd(WatchEvent event, Set<Bytes> left) {
     if (event instanceof Changed changed) {
       for (KeyChange change : changed.changes()) {
@@ -258,7 +267,9 @@ final class QueueEntry {
     return new LeaseLostException("the lease that holds the lock is lost: " + reason, reason);
   }
 
-  /** Gives the place up; ends when it certainly is given up, or certainly cannot be now. */
+  /**
+   * Removes the entry; completes when the removal is confirmed or has definitely failed for now.
+   */
   CompletableFuture<TxnResult> leave() {
     return core.keys()
         .committed(

@@ -11,14 +11,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A place in line that is being given up: asked for again and again until that is certain, or the
- * lease has ended, and its key with it. Any thread.
+ * Removes a queue entry, retrying until the removal is confirmed or the key has ended with its
+ * lease. Any thread.
  */
 final class QueueEntryCleanup {
   private static final Logger LOG = LoggerFactory.getLogger(QueueEntryCleanup.class);
   private static final long RETRY_NANOS = Duration.ofMillis(500).toNanos();
 
-  /** More than a cluster takes to answer, and less than a caller minds. */
+  /** Longer than a normal response time, but an acceptable delay for a caller. */
   private static final long BRIEF_NANOS = Duration.ofMillis(250).toNanos();
 
   private final Foundation core;
@@ -36,15 +36,15 @@ final class QueueEntryCleanup {
   }
 
   /**
-   * Begins.
+   * Starts the cleanup.
    *
-   * @param leave asks the cluster once; what it returns may end on any thread
+   * @param leave makes one attempt; its result may complete on any thread
    */
   static QueueEntryCleanup start(
       Session session, KeptLease lease, Supplier<CompletableFuture<TxnResult>> leave) {
     QueueEntryCleanup withdrawal = new QueueEntryCleanup(session.core(), lease, leave);
     CompletableFuture<LossReason> lost = session.whenLost(lease);
-    // What was lost needs no answer, and a silent cluster gives none.
+    // A lost lease needs no response, and an unresponsive cluster sends none.
     var unused = lost.thenRun(withdrawal::end);
     var unusedEnd = withdrawal.done.whenComplete((end, failure) -> lost.cancel(false));
     withdrawal.attempt();
@@ -67,7 +67,7 @@ final class QueueEntryCleanup {
                     end();
                     return;
                   }
-                  LOG.debug("a place in line cannot be given up yet", failure);
+                  LOG.debug("cannot remove a queue entry yet", failure);
                   if (!done.isDone()) {
                     var unusedRetry =
                         core.owner()
@@ -82,22 +82,21 @@ final class QueueEntryCleanup {
     boolean unusedTried = tried.complete(null);
   }
 
-  /** Waits for the first attempt alone, and no longer than the lease lives. */
+  /** Waits only for the first attempt, and no longer than the lease lives. */
   QueueEntryCleanup awaitFirst() {
     Void unused = tried.join();
     return this;
   }
 
   /**
-   * Waits for the first attempt if that ends soon, as it does when the cluster answers: then no
-   * caller that looks next finds the place.
+   * Waits briefly for the first attempt. If the cluster responds, no later caller sees the entry.
    */
   QueueEntryCleanup awaitBriefly() {
     boolean wasInterrupted = Thread.interrupted();
     try {
       Void unused = tried.get(BRIEF_NANOS, TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
-      LOG.debug("a place in line is given up in the background");
+      LOG.debug("removing a queue entry in the background");
     } catch (ExecutionException e) {
       throw new IllegalStateException(e.getCause());
     } catch (InterruptedException e) {
@@ -109,12 +108,12 @@ final class QueueEntryCleanup {
     return this;
   }
 
-  /** Returns whether the cluster answered that there was no such place any more. */
+  /** Returns whether the cluster reported that the entry no longer existed. */
   boolean hasFoundNothing() {
     return hasFoundNothing;
   }
 
-  /** Completes when the place certainly is given up; at the latest when the lease is lost. */
+  /** Completes when the removal is confirmed, or at the latest when the lease is lost. */
   CompletableFuture<Void> done() {
     return done;
   }

@@ -6,7 +6,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** How a session's lease comes to have its turn in a line, and leaves no place behind if not. */
+/**
+ * Joins a wait queue under a session's lease and waits for its turn. Removes the entry if the wait
+ * fails.
+ */
 final class QueueWaiter {
   private final Session session;
   private final Foundation core;
@@ -17,10 +20,10 @@ final class QueueWaiter {
   private final Bytes value;
 
   /**
-   * Prepares to take a place.
+   * Prepares to join the queue.
    *
-   * @param key the place's key in the line
-   * @param withdrawn is handed the place that was given up again, if there was one
+   * @param key the entry's key
+   * @param withdrawn receives the cleanup of the entry, if one is withdrawn
    */
   QueueWaiter(
       Session session,
@@ -38,10 +41,10 @@ final class QueueWaiter {
   }
 
   /**
-   * Takes the place and waits for its turn, however long that takes.
+   * Joins the queue and waits for its turn without a timeout.
    *
    * @throws LeaseLostException if the lease is lost
-   * @throws LeaseholdException if the cluster does not answer when it is asked for the place
+   * @throws LeaseholdException if the cluster does not respond to the request to join
    */
   QueueEntry await() throws InterruptedException {
     QueueEntry place = seek(WaitTimeout.endless(core.clock()), true);
@@ -52,8 +55,8 @@ final class QueueWaiter {
   }
 
   /**
-   * Takes the place and waits for its turn; null if that has not come in time, also because the
-   * cluster did not answer.
+   * Joins the queue and waits for its turn; null on timeout, including when the cluster does not
+   * respond.
    *
    * @throws LeaseLostException if the lease is lost
    */
@@ -62,8 +65,8 @@ final class QueueWaiter {
   }
 
   /**
-   * Takes the place if its turn has come at once; else null, also if the cluster has not answered
-   * for as long as a request may take.
+   * Joins the queue only if no wait is needed. Returns null otherwise, or if the cluster does not
+   * respond within the request timeout.
    *
    * @throws LeaseLostException if the lease is lost
    */
@@ -71,7 +74,9 @@ final class QueueWaiter {
     return now(WaitTimeout.endless(core.clock()));
   }
 
-  /** As {@link #now()}, with an endless timeout that says whether an interrupt ends the wait. */
+  /**
+   * As {@link #now()}, with an infinite timeout that determines whether an interrupt ends the wait.
+   */
   @Nullable QueueEntry now(WaitTimeout endless) throws InterruptedException {
     try {
       return seek(endless, false);
@@ -108,7 +113,7 @@ final class QueueWaiter {
     return place;
   }
 
-  /** Takes the place; null if the cluster has not said in time whether it is taken. */
+  /** Creates the entry; null if the outcome is still unknown at the timeout. */
   private @Nullable QueueEntry take(WaitTimeout patience) throws InterruptedException {
     CompletableFuture<TxnResult> taking = ask();
     boolean isDecided = false;
@@ -123,7 +128,7 @@ final class QueueWaiter {
           isDecided = true;
           throw QueueEntry.noLease(lease);
         } catch (RefusedException e) {
-          // It says nothing of the requests before this one.
+          // An earlier attempt may still have taken effect.
           isDecided = !mayBeTaken;
           throw e;
         } catch (UnavailableException | OutcomeUnknownException e) {
@@ -134,7 +139,7 @@ final class QueueWaiter {
           if (lease.state() == LeaseState.LOST) {
             throw QueueEntry.noLease(lease);
           }
-          // Whether or not it was taken before, under the same key it is the same place.
+          // A retry is safe: the same key means the same entry.
           taking = ask();
         }
       }
@@ -151,7 +156,10 @@ final class QueueWaiter {
     return core.keys().committed(QueueEntry.taking(line, key, lease, value));
   }
 
-  /** Gives the place up once the request for it has ended, or the request might come later. */
+  /**
+   * Removes the entry only after its create request has completed, which could otherwise arrive
+   * later.
+   */
   private void giveUpAfter(CompletableFuture<TxnResult> taking) {
     CompletableFuture<Boolean> ended = taking.handle((result, failure) -> true);
     QueueEntryCleanup leaving =

@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs one warning when the cluster refuses what is asked for again and again, and one line when it
- * no longer does. Any thread.
+ * Logs one warning when the cluster keeps rejecting a request, and one line when that stops. Any
+ * thread.
  */
 final class RefusalLog {
   private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);
@@ -15,12 +15,12 @@ final class RefusalLog {
   private final String what;
   private final AtomicBoolean isRefused = new AtomicBoolean();
 
-  /** {@code what} names what is asked for, such as "the lease of a session". */
+  /** {@code what} names the requested resource, such as "the lease of a session". */
   RefusalLog(String what) {
     this.what = what;
   }
 
-  /** Notes a failure. Only a refusal is logged; outages are, where requests are made. */
+  /** Records a failure. Logs only rejections; the request layer logs outages. */
   void failed(Throwable failure) {
     Throwable cause = failure.getCause();
     Throwable end = failure instanceof CompletionException && cause != null ? cause : failure;
@@ -31,7 +31,7 @@ final class RefusalLog {
     }
   }
 
-  /** Notes that the cluster did what it was asked. */
+  /** Records that the request succeeded. */
   void succeeded() {
     if (isRefused.get() && isRefused.compareAndSet(true, false)) {
       LOG.info("the cluster no longer refuses {}", what);

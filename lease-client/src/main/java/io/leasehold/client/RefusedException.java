@@ -3,8 +3,8 @@ package io.leasehold.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster refused the request in words of its own, and changed nothing. What merely looks like
- * a refusal, such as a connection that was closed, is an {@link OutcomeUnknownException}.
+ * Reports that the cluster explicitly rejected a request and changed nothing. An ambiguous failure,
+ * such as a closed connection, is an {@link OutcomeUnknownException}.
  */
 public class RefusedException extends LeaseholdException {
   private static final long serialVersionUID = 1;

@@ -11,11 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A key that is there as long as this is open, and the cluster can be reached.
+ * Keeps a key in the cluster as long as this is open and the cluster is reachable.
  *
- * <p>It is written again when it is gone. When somebody else writes it, such as another instance
- * under the same ID, it is theirs, since two that take it from each other would never end: this is
- * not registered then, until the key is gone.
+ * <p>Rewrites the key if it is deleted. If another client overwrites it, such as an instance with
+ * the same ID, this stays unregistered until the key is deleted. Otherwise the two would overwrite
+ * each other forever.
  */
 public final class Registration implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
@@ -26,22 +26,22 @@ public final class Registration implements AutoCloseable {
   private final Session session;
   private final RefusalLog refusals;
 
-  /** Follows the key once it was written. Guarded by this. */
+  /** Watches the key once it was written. Guarded by this. */
   private @Nullable Watcher watcher;
 
   /** Guarded by this. */
   private Bytes value;
 
-  /** The lease under which the key is known to be there; 0 for none. */
+  /** The lease under which the key is known to exist; 0 for none. */
   private volatile long registeredLease;
 
-  /** Of the newest write of the key that is known here. Guarded by this. */
+  /** The revision of the latest known write of the key. Guarded by this. */
   private long knownRevision;
 
-  /** Whether a write is under way, after which the next may come. Guarded by this. */
+  /** Whether a write is in flight; the next one waits for it. Guarded by this. */
   private boolean isWriting;
 
-  /** Whether there was a reason to write while another write was under way. Guarded by this. */
+  /** Whether another write became necessary while one was in flight. Guarded by this. */
   private boolean isToWriteAgain;
 
   private volatile boolean isClosed;
@@ -60,7 +60,7 @@ public final class Registration implements AutoCloseable {
     }
     session.addDirect(this::heard);
     if (session.leaseId() != leaseId) {
-      // It was lost and replaced, or granted, before this listened.
+      // The lease was replaced or granted before this listener was added.
       write();
     }
   }
@@ -71,7 +71,7 @@ public final class Registration implements AutoCloseable {
     }
   }
 
-  /** Begins as not registered, and writes the key as soon as the cluster can be reached. */
+  /** Starts unregistered, and writes the key as soon as the cluster can be reached. */
   static Registration startSoon(Foundation core, Bytes key, Bytes value, Duration ttl) {
     return new Registration(core, key, value, Session.start(core, ttl), 0, 0);
   }
@@ -106,7 +106,8 @@ public final class Registration implements AutoCloseable {
       if (last.isDeletion()) {
         gone();
       } else if (last.entry().leaseId() != session.leaseId()) {
-        // An older lease of this session wrote before what is known, somebody else after it.
+        // Writes under this session's older leases precede the known revision; another client's
+        // follow it.
         known(0, last.entry().modRevision());
       }
     } else if (event instanceof Compacted) {
@@ -128,7 +129,7 @@ public final class Registration implements AutoCloseable {
     }
   }
 
-  /** Writes the key, after the write that is under way: the last one must be the newest. */
+  /** Writes the key after any write in flight, so that the newest value is written last. */
   private void write() {
     Bytes now;
     synchronized (this) {
@@ -160,7 +161,7 @@ public final class Registration implements AutoCloseable {
                     write();
                   } else if (failure != null
                       && (session.state() != LeaseState.LOST || session.leaseId() != leaseId)) {
-                    LOG.debug("{} cannot be registered anew yet", key, failure);
+                    LOG.debug("{} cannot be registered again yet", key, failure);
                     var unusedRetry =
                         core.owner().executeAt(core.clock().nanoTime() + RETRY_NANOS, this::write);
                   }
@@ -189,7 +190,7 @@ public final class Registration implements AutoCloseable {
     }
   }
 
-  /** Returns whether the instance is registered, as certainly as can be said now. */
+  /** Returns whether the instance is registered, as far as this process knows. */
   public boolean isRegistered() {
     return registeredLease == session.leaseId() && session.state() != LeaseState.LOST;
   }

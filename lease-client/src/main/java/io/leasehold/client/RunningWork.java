@@ -5,15 +5,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tracks the work that runs under a session, so that what it holds is given up after it. Any
- * thread.
+ * Tracks the work running under a session, so that the session's locks are released only after it
+ * ends. Any thread.
  */
 final class RunningWork {
   private final Set<Work> all = ConcurrentHashMap.newKeySet();
 
   private record Work(CompletableFuture<Void> end, Thread worker) {}
 
-  /** Notes work of a thread; completing the result ends it. */
+  /** Registers a thread's work; completing the result ends it. */
   CompletableFuture<Void> begin(Thread worker) {
     Work work = new Work(new CompletableFuture<>(), worker);
     all.add(work);
@@ -30,7 +30,7 @@ final class RunningWork {
     }
   }
 
-  /** Completes when the work of now has ended, that of the calling thread left out. */
+  /** Completes when all current work has ended, except the calling thread's. */
   CompletableFuture<Void> whenIdle() {
     Thread caller = Thread.currentThread();
     return CompletableFuture.allOf(

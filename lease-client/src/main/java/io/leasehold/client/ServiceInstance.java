@@ -1,10 +1,10 @@
 package io.leasehold.client;
 
 /**
- * One instance of a service, as it registered itself.
+ * Describes one registered instance of a service.
  *
  * @param service the service's name
- * @param id the instance's ID, of its own choice
- * @param value what callers are to know, such as an address
+ * @param id the ID that the instance chose
+ * @param value data for callers, such as an address
  */
 public record ServiceInstance(String service, String id, String value) {}

@@ -2,9 +2,9 @@ package io.leasehold.client;
 
 import java.util.List;
 
-/** Hears which instances a service has, as seen by {@link ServiceView}. */
+/** Receives the instances of a service that a {@link ServiceView} observes. */
 @FunctionalInterface
 public interface ServiceListener {
-  /** Is told of all instances: at first, and whenever one has come, gone, or changed. */
+  /** Receives all instances, initially and whenever one is added, removed or changed. */
   void on(List<ServiceInstance> instances);
 }

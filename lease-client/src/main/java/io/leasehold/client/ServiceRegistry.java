@@ -3,7 +3,7 @@ package io.leasehold.client;
 import io.leasehold.client.internal.Foundation;
 import java.time.Duration;
 
-/** Services that register themselves, and are found by others, under keys of a common prefix. */
+/** Registers and discovers service instances under a common key prefix. */
 public final class ServiceRegistry {
   private final Foundation core;
   private final Bytes prefix;
@@ -22,12 +22,12 @@ public final class ServiceRegistry {
 
   /**
    * Registers an instance until the result is closed, or this process has been gone for a TTL. When
-   * the registration is lost, because the cluster could not be reached or somebody deleted it, it
-   * is made anew. Waits until it is made for the first time.
+   * the registration is lost, because the cluster could not be reached or a client deleted it, the
+   * instance is registered again. Waits for the first registration.
    *
    * @param ttl rounded up to seconds, and raised to the cluster's minimum
    * @throws IllegalArgumentException if the service's name is empty or has a slash
-   * @throws LeaseholdException if it cannot be made for the first time
+   * @throws LeaseholdException if the first registration fails
    */
   public Registration register(ServiceInstance instance, Duration ttl) {
     Bytes key = prefixOf(instance.service()).plus(Bytes.of(instance.id()));
@@ -35,8 +35,8 @@ public final class ServiceRegistry {
   }
 
   /**
-   * Registers an instance as above, but returns at once: it is not registered yet, and is as soon
-   * as the cluster can be reached. For services that start before the cluster does.
+   * Registers an instance as above, but returns at once: registration happens as soon as the
+   * cluster can be reached. For services that start before the cluster does.
    *
    * @param ttl rounded up to seconds, and raised to the cluster's minimum
    * @throws IllegalArgumentException if the service's name is empty or has a slash

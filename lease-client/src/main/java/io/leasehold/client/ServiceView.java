@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The instances of a service, kept up to date. Answers from memory; when the cluster cannot be
- * reached it goes on with what it last knew.
+ * Tracks the instances of a service. Reads from memory, and returns the last known state while the
+ * cluster is unreachable.
  */
 public final class ServiceView implements AutoCloseable {
   private final String service;
@@ -31,7 +31,7 @@ public final class ServiceView implements AutoCloseable {
 
   private synchronized void changed() {
     if (view == null) {
-      // It changed while it was being made, and is looked at when that is done.
+      // A change during construction is handled when construction completes.
       return;
     }
     List<ServiceInstance> now = instances();
@@ -41,7 +41,7 @@ public final class ServiceView implements AutoCloseable {
     }
   }
 
-  /** Returns the instances that were there when this process last heard of them, by ID. */
+  /** Returns the last known instances, ordered by ID. */
   public List<ServiceInstance> instances() {
     int begin = prefix.size();
     return view.list().stream()

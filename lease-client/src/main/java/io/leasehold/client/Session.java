@@ -18,20 +18,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A lease that is kept alive as long as the session is open, and what is built on it. Closing the
+ * Keeps a lease alive while open, and provides the locks and semaphores built on it. Closing the
  * session revokes the lease, so that its locks and keys are free at once. Any thread.
  */
 public final class Session implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Session.class);
   private static final long RETRY_NANOS = Duration.ofMillis(500).toNanos();
 
-  /** How often a thread that waits for a lease looks by itself. */
+  /** Polling interval of a thread that waits for a lease. */
   private static final long LOOK_NANOS = Duration.ofMillis(250).toNanos();
 
   private final Foundation core;
   private final OnLoss onLoss;
 
-  /** Its threads are notified when there is another lease, or will be none. */
+  /** Monitor that is notified when there is a new lease, or there will be none. */
   private final ChangeSignal grants = new ChangeSignal();
 
   private final List<LeaseListener> listeners = new CopyOnWriteArrayList<>();
@@ -81,7 +81,7 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  /** Stands for the lease of a session that has had none. */
+  /** Acts as a placeholder until the session has its first lease. */
   private static final class NoLease implements KeptLease {
     @Override
     public long id() {
@@ -109,7 +109,9 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  /** Begins a session as lost, and has a lease granted as soon as the cluster can be reached. */
+  /**
+   * Starts a session in the lost state, and obtains a lease as soon as the cluster is reachable.
+   */
   static Session start(Foundation core, Duration ttl) {
     if (ttl.isNegative() || ttl.isZero()) {
       throw new IllegalArgumentException("a TTL must be longer than nothing: " + ttl);
@@ -128,7 +130,7 @@ public final class Session implements AutoCloseable {
     return new Session(cluster, first, onLoss).endingWithClient();
   }
 
-  /** Has this closed with the client, also if that began to close a moment ago. */
+  /** Ensures that this closes with the client, even if the client has just begun to close. */
   private Session endingWithClient() {
     core.sessions().add(open);
     if (core.isClosed()) {
@@ -137,7 +139,7 @@ public final class Session implements AutoCloseable {
     return this;
   }
 
-  /** Opens a session within a time; null if the cluster does not answer until then. */
+  /** Opens a session; null if the cluster does not respond within the timeout. */
   static @Nullable Session openWithin(Foundation core, Duration ttl, WaitTimeout patience)
       throws InterruptedException {
     while (true) {
@@ -158,7 +160,7 @@ public final class Session implements AutoCloseable {
         }
       } finally {
         if (!isOpen) {
-          // No caller waits any more for a lease that is granted after all.
+          // No caller is waiting for a lease that is granted after the timeout.
           var unused = granting.thenCompose(late -> core.leases().revoked(late.id()));
         }
       }
@@ -243,7 +245,7 @@ public final class Session implements AutoCloseable {
    * Waits until there is a lease, as after a loss with {@link OnLoss#GRANT_ANEW}, or at the
    * beginning of {@link LeaseClient#startSession}.
    *
-   * @return whether there is one; false when the time is over
+   * @return whether there is one; false on timeout
    * @throws LeaseLostException if there will be none: this or its client was closed, or the session
    *     stays lost
    */
@@ -295,7 +297,7 @@ public final class Session implements AutoCloseable {
     return holds.incrementAndGet();
   }
 
-  /** Adds a listener that must not block: it holds up all events of the client. */
+  /** Adds a listener that must not block: it would delay all events of the client. */
   void addDirect(LeaseListener listener) {
     listeners.add(listener);
   }
@@ -313,7 +315,7 @@ public final class Session implements AutoCloseable {
     return onLoss == OnLoss.GRANT_ANEW;
   }
 
-  /** Returns whether this is closed, or has lost its lease; whatever it has in other clusters. */
+  /** Returns whether this is closed or has lost its lease, ignoring leases in other clusters. */
   boolean isLost() {
     return isClosed || lease.state() == LeaseState.LOST;
   }
@@ -329,32 +331,32 @@ public final class Session implements AutoCloseable {
   }
 
   /**
-   * Returns what may be believed of the lease now. With several clusters there are several leases,
-   * and the worst counts.
+   * Returns the lease's current state, as the client knows it. With several clusters, returns the
+   * worst state of their leases.
    */
   public LeaseState state() {
     return isClosed ? LeaseState.LOST : clusterSessions.worst(lease.state());
   }
 
-  /** Returns for how long the lease is certainly held yet if no renewal succeeds. */
+  /** Returns how long the lease is guaranteed to last if no renewal succeeds. */
   public Duration remaining() {
     return isClosed ? Duration.ZERO : clusterSessions.shortest(lease.remaining());
   }
 
-  /** Returns why the lease was lost, or nothing while it is not. */
+  /** Returns why the lease was lost; empty if it is not lost. */
   public Optional<LossReason> lossReason() {
     return lease.lossReason().or(clusterSessions::lossReason);
   }
 
-  /** Tells a listener of all that becomes of the session's leases from now on. */
+  /** Adds a listener for all future events of the session's leases. */
   public void addListener(LeaseListener listener) {
     listeners.add(new Added(listener, new EventQueue<>(core.leaseEvents(), listener::on)));
   }
 
   /**
-   * Tells a listener no more, except of events that are on their way to it.
+   * Removes a listener; events already queued for it are still delivered.
    *
-   * @return whether it was there
+   * @return whether it was registered
    */
   public boolean removeListener(LeaseListener listener) {
     for (LeaseListener one : listeners) {
@@ -370,7 +372,7 @@ public final class Session implements AutoCloseable {
       implements LeaseListener {
     @Override
     public void on(LeaseEvent event) {
-      // Renewals are left out for a slow listener, so that they push no loss out of its queue.
+      // Drops renewal events for a slow listener, so that they cannot evict a loss from its queue.
       if (!(event instanceof LeaseEvent.Renewed) || !events.isBehind()) {
         events.tell(event);
       }
@@ -378,34 +380,34 @@ public final class Session implements AutoCloseable {
   }
 
   /**
-   * Returns a future that completes when the lease of now is lost, with the reason; that is {@link
-   * LossReason#CLOSED} when the session is closed. Ask for it once and keep it.
+   * Returns a future that completes when the current lease is lost, with the reason; that is {@link
+   * LossReason#CLOSED} when the session is closed. Call this once and keep the future.
    */
   public CompletableFuture<LossReason> lost() {
     return core.told(clusterSessions.orLost(whenLost(lease)));
   }
 
   /**
-   * Returns the lock of a name. It excludes everybody who takes the lock of this name, in this
-   * session and in others, also by {@code etcdctl lock}. An election of the same name uses the same
-   * keys, and excludes it too; a lock whose name goes on after a slash does not.
+   * Returns the named lock. It excludes all other users of that name, in any session, including
+   * {@code etcdctl lock}. An election of the same name uses the same keys and also excludes it; a
+   * lock whose name extends this one after a slash does not.
    */
   public DistributedLock lock(String name) {
     return clusterSessions.of(name).locks.get(name);
   }
 
   /**
-   * Returns the read-write lock of a name, which must be the name of nothing else. It excludes
-   * those who take it in this session as well as those in others.
+   * Returns the named read-write lock. The name must not be used for anything else. Exclusion
+   * applies within this session as well as between sessions.
    */
   public DistributedReadWriteLock readWriteLock(String name) {
     return new DistributedReadWriteLock(clusterSessions.of(name), name);
   }
 
   /**
-   * Returns the semaphore of a name, which must be the name of nothing else.
+   * Returns the named semaphore. The name must not be used for anything else.
    *
-   * @param permits how many may have one at once; the same for everybody
+   * @param permits the maximum number of concurrent holders; the same for all clients
    */
   public DistributedSemaphore semaphore(String name, int permits) {
     return new DistributedSemaphore(clusterSessions.of(name), name, permits);
@@ -413,9 +415,9 @@ public final class Session implements AutoCloseable {
 
   /**
    * Stops the renewals and revokes the lease, once work that was run by {@code runWhileHeld} has
-   * ended on its interrupt. Waits for that for a second at most; then it goes on in the background,
-   * and the lease ends when its TTL is over at the latest. Never fails; an interrupted thread stays
-   * marked as interrupted.
+   * ended on its interrupt. Waits for that for a second at most; then closing continues in the
+   * background, and the lease ends when its TTL is over at the latest. Never fails; preserves the
+   * thread's interrupt flag.
    */
   @Override
   public void close() {
@@ -429,7 +431,7 @@ public final class Session implements AutoCloseable {
     var unused = end();
   }
 
-  /** Begins to end this; the result completes when the lease is revoked, or cannot be. */
+  /** Starts closing the session; the result completes when the lease is revoked, or cannot be. */
   CompletableFuture<Void> end() {
     synchronized (this) {
       if (isClosed) {
@@ -467,7 +469,7 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  /** Completes when the lease of now is lost; must not be waited for on the owner thread. */
+  /** Completes when the current lease is lost; must not be waited for on the owner thread. */
   CompletableFuture<LossReason> whenLost(KeptLease held) {
     CompletableFuture<LossReason> lost = new CompletableFuture<>();
     LeaseListener listener =

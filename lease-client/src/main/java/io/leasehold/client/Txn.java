@@ -3,10 +3,10 @@ package io.leasehold.client;
 import java.util.List;
 
 /**
- * A transaction: conditions on keys, and what is done if all of them hold, and if not. It happens
- * as a whole, at one revision.
+ * Describes a transaction: conditions on keys, operations for when all hold, and operations for
+ * when one fails. It applies atomically, at one revision.
  *
- * @param isRepeatable whether it may be made again when its answer was lost
+ * @param isRepeatable whether it may be retried when its response is lost
  */
 public record Txn(
     List<Condition> conditions,
@@ -19,24 +19,24 @@ public record Txn(
     otherwise = List.copyOf(otherwise);
   }
 
-  /** Begins a transaction with what must hold; nothing always does. */
+  /** Starts a transaction with its conditions; an empty list always holds. */
   public static Txn when(Condition... conditions) {
     return new Txn(List.of(conditions), List.of(), List.of(), false);
   }
 
-  /** Returns this transaction with what is done if all conditions hold. */
+  /** Returns this transaction with the operations to run if all conditions hold. */
   public Txn then(Operation... operations) {
     return new Txn(conditions, List.of(operations), otherwise, isRepeatable);
   }
 
-  /** Returns this transaction with what is done if a condition does not hold. */
+  /** Returns this transaction with the operations to run if a condition does not hold. */
   public Txn otherwise(Operation... operations) {
     return new Txn(conditions, then, List.of(operations), isRepeatable);
   }
 
   /**
-   * Returns this transaction as one that comes to the same however often it is made; the client
-   * then repeats it until it is answered.
+   * Returns this transaction marked as idempotent; the client then retries it until it gets a
+   * response.
    */
   public Txn repeatable() {
     return new Txn(conditions, then, otherwise, true);

@@ -4,7 +4,7 @@ import io.leasehold.client.OperationResult.Found;
 import java.util.List;
 
 /**
- * What a transaction did.
+ * Holds the result of a transaction.
  *
  * @param succeeded whether all conditions held
  * @param revision the revision it made, or saw if it changed nothing

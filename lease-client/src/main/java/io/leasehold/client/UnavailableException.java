@@ -2,7 +2,9 @@ package io.leasehold.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** No member could be asked, or none could answer. The request certainly changed nothing. */
+/**
+ * Reports that no member was reachable or able to respond. The request definitely had no effect.
+ */
 public final class UnavailableException extends LeaseholdException {
   private static final long serialVersionUID = 1;
 

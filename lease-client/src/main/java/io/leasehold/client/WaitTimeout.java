@@ -29,7 +29,7 @@ final class WaitTimeout {
     return new WaitTimeout(clock, null, true);
   }
 
-  /** Returns an endless wait that goes on after an interrupt, and leaves the thread interrupted. */
+  /** Returns an infinite timeout that ignores interrupts and preserves the interrupt flag. */
   static WaitTimeout uninterruptible(MonotonicClock clock) {
     return new WaitTimeout(clock, null, false);
   }
@@ -38,7 +38,7 @@ final class WaitTimeout {
     return new WaitTimeout(clock, most, true);
   }
 
-  /** Returns a duration in nanoseconds, so long at most that instants can be compared. */
+  /** Returns a duration in nanoseconds, capped so that instants stay comparable. */
   static long nanos(Duration duration) {
     return (duration.compareTo(MAX) < 0 ? duration : MAX).toNanos();
   }
@@ -48,7 +48,7 @@ final class WaitTimeout {
   }
 
   /**
-   * Waits for the answer to a request.
+   * Waits for the response to a request.
    *
    * @throws TimeoutException if it does not come in time
    * @throws LeaseholdException if the request fails
@@ -61,7 +61,7 @@ final class WaitTimeout {
       return isEndless ? answer.get() : answer.get(leftNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | CompletionException e) {
       if (e.getCause() instanceof LeaseholdException failure) {
-        // Shows the caller's line as well as where the request failed.
+        // Shows the caller's stack as well as where the request failed.
         failure.addSuppressed(new Throwable("called from"));
         throw failure;
       }

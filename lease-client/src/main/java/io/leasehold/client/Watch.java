@@ -1,18 +1,16 @@
 package io.leasehold.client;
 
 /**
- * Tells of changes of keys, without a gap, across lost connections and members.
+ * Reports key changes without gaps, across connection and member failures.
  *
  * <p>Only the client implements this: methods will be added.
  */
 public interface Watch {
   /**
-   * Tells of every change from a revision on; of those from now on if it is 0. Goes on until the
-   * result is closed.
+   * Reports every change from a revision on, or from now if it is 0, until the result is closed.
    *
-   * <p>With 0 this waits until a member has begun, so that nothing is missed that is written after
-   * it returns. If none has begun within the time of a request, a warning is logged and the watch
-   * begins later.
+   * <p>With 0, waits until a member has created the watch, so that no write after the return is
+   * missed. If that exceeds the request timeout, a warning is logged and the watch starts later.
    */
   Watcher watch(KeyRange range, long fromRevision, WatchListener listener);
 }

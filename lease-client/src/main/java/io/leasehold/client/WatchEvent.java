@@ -3,9 +3,9 @@ package io.leasehold.client;
 import java.util.List;
 
 /**
- * What a {@link WatchListener} is told.
+ * Describes an event of a watch, delivered to a {@link WatchListener}.
  *
- * <p>More kinds will come: let your code have a default for those that it does not know.
+ * <p>More kinds will be added: handle unknown ones in a default branch.
  */
 public sealed interface WatchEvent {
   /** Keys changed; all changes of a revision come together, and in order. */
@@ -16,11 +16,11 @@ public sealed interface WatchEvent {
   }
 
   /**
-   * History was compacted away before it was told: changes from {@code lostFrom} on, and before
-   * {@code continuesAt}, are missing. Read the keys anew; the watch goes on by itself.
+   * History was compacted before it was delivered: changes from {@code lostFrom} on, and before
+   * {@code continuesAt}, are missing. Read the keys again; the watch continues automatically.
    */
   record Compacted(long lostFrom, long continuesAt) implements WatchEvent {}
 
-  /** The cluster refuses to go on, or the client was closed; the last event. */
+  /** The cluster rejected the watch, or the client was closed; the last event. */
   record Ended(String reason) implements WatchEvent {}
 }

@@ -1,8 +1,8 @@
 package io.leasehold.client;
 
-/** Hears of changes of keys, one event after the other. While it runs, no more are fetched. */
+/** Receives key changes, one event at a time. No more events are fetched while it runs. */
 @FunctionalInterface
 public interface WatchListener {
-  /** Is told of an event. What it throws is logged and otherwise ignored. */
+  /** Handles an event. Exceptions are logged and otherwise ignored. */
   void on(WatchEvent event);
 }

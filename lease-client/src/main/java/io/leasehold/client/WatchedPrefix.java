@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All keys of a prefix, read once and then kept up to date by a watch. Anybody may ask; changes are
- * told on a callback thread, after they can be seen.
+ * Reads all keys of a prefix once and keeps them up to date with a watch. Any thread may read;
+ * changes are reported on a callback thread after they become visible.
  */
 final class WatchedPrefix implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WatchedPrefix.class);
@@ -33,7 +33,7 @@ final class WatchedPrefix implements AutoCloseable {
 
   private boolean isClosed;
 
-  /** Which watch is listened to: one that was given up may still be telling. */
+  /** Identifies the current watch; a closed one may still deliver events. */
   private int watchNumber;
 
   private @Nullable Watcher watcher;
@@ -44,14 +44,14 @@ final class WatchedPrefix implements AutoCloseable {
     this.changed = changed;
   }
 
-  /** Reads the keys, which must succeed, and follows them. */
+  /** Reads the keys, which must succeed, and watches them. */
   static WatchedPrefix start(Foundation core, Bytes prefix, Runnable changed) {
     WatchedPrefix view = new WatchedPrefix(core, prefix, changed);
     view.follow(core.keys().read(Read.of(view.range)));
     return view;
   }
 
-  /** Tells of a change without holding the lock, for which {@link #close} would have to wait. */
+  /** Reports a change without holding the lock, for which {@link #close} would have to wait. */
   private void heard(int number, WatchEvent event) {
     if (isChangedBy(number, event)) {
       changed.run();
@@ -75,7 +75,7 @@ final class WatchedPrefix implements AutoCloseable {
       return true;
     }
     if (event instanceof Compacted) {
-      // What goes on there would be overtaken by what is read.
+      // The new read supersedes further events of this watch.
       watchNumber++;
       if (watcher != null) {
         watcher.close();
@@ -95,7 +95,7 @@ final class WatchedPrefix implements AutoCloseable {
             .whenComplete(
                 (found, failure) -> {
                   if (failure != null) {
-                    LOG.debug("keys cannot be read anew yet", failure);
+                    LOG.debug("keys cannot be read again yet", failure);
                     var unusedRetry =
                         core.owner()
                             .executeAt(core.clock().nanoTime() + RETRY_NANOS, this::readAnew);
@@ -134,7 +134,7 @@ final class WatchedPrefix implements AutoCloseable {
   @Override
   public synchronized void close() {
     isClosed = true;
-    // What is still being told is not heard.
+    // Ignores events that are still being delivered.
     watchNumber++;
     if (watcher != null) {
       watcher.close();

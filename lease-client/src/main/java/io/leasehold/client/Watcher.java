@@ -1,8 +1,8 @@
 package io.leasehold.client;
 
-/** A watch that goes on until it is closed. Only the client implements this. */
+/** Represents a watch that runs until it is closed. Only the client implements this. */
 public interface Watcher extends AutoCloseable {
-  /** Ends the watch; an event that is being told may still be. */
+  /** Ends the watch; an event in delivery may still arrive. */
   @Override
   void close();
 }

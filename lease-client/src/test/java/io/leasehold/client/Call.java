@@ -10,7 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Something that waits, on a thread of its own. */
+/** Runs a blocking call on its own thread. */
 final class Call<T> {
   private static final long SECONDS_MAX = 20;
 

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** One session before two made-up clusters, of which one has the names under {@code orders}. */
+/**
+ * Tests one session against two fake clusters, one of which owns the names under {@code orders}.
+ */
 @Timeout(60)
 @SuppressWarnings("LockNotBeforeTry") // what is locked here ends with the cluster
 final class ClusterSessionsTest {
@@ -57,7 +59,7 @@ final class ClusterSessionsTest {
   }
 
   @Test
-  void aLossInOneClusterIsHeardAndCostsTheLocksThereAlone() throws Exception {
+  void aLossInOneClusterIsReportedAndAffectsOnlyItsLocks() throws Exception {
     Session session = Session.open(main, TTL, OnLoss.STAY_LOST);
     List<LeaseEvent> heard = new CopyOnWriteArrayList<>();
     session.addListener(heard::add);
@@ -101,7 +103,7 @@ final class ClusterSessionsTest {
   }
 
   @Test
-  void aKeyHangsOnTheLeaseInItsOwnCluster() throws Exception {
+  void aKeyIsAttachedToTheLeaseInItsOwnCluster() throws Exception {
     Session session = Session.open(main, TTL, OnLoss.STAY_LOST);
     long there = main.sessions().leaseAt(orders, session.leaseId()).get();
     assertThat(orders.hasLease(there)).isTrue();

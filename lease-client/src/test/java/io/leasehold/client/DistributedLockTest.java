@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.event.Level;
 
-/** Locks before a made-up cluster: its silence, and races that no real one shows on demand. */
+/**
+ * Tests locks against a fake cluster, covering outages and races that a real cluster cannot
+ * reproduce on demand.
+ */
 @Timeout(60)
 @SuppressWarnings("LockNotBeforeTry") // what is locked here ends with the cluster
 final class DistributedLockTest {
@@ -36,12 +39,12 @@ final class DistributedLockTest {
     boolean unused = Call.run(lock::lockInterruptibly).get();
   }
 
-  /** Returns the key of who holds the lock "l". */
+  /** Returns the holder's key for the lock "l". */
   private Bytes holdersKey() {
     return cluster.line("l/").get(0).key();
   }
 
-  /** Waits until somebody waits for the holder of the lock "l". */
+  /** Waits until the lock "l" has a waiter. */
   private void awaitWaiting() {
     Bytes key = holdersKey();
     cluster.awaitThat("somebody waits for the holder", () -> cluster.isWatched(key));
@@ -128,7 +131,7 @@ final class DistributedLockTest {
   }
 
   @Test
-  void whatASilentClusterDidNotTakeBackIsGivenBackInTheBackground() throws Exception {
+  void anUnansweredReleaseIsRetriedInTheBackground() throws Exception {
     DistributedLock lock = session(LONG).lock("l");
     Call<Boolean> unlocking =
         Call.run(
@@ -148,7 +151,7 @@ final class DistributedLockTest {
   }
 
   @Test
-  void aLockIsNotTakenAgainBeforeItIsCertainlyGivenBack() throws Exception {
+  void aLockIsNotTakenAgainBeforeItsReleaseIsConfirmed() throws Exception {
     DistributedLock lock = session(LONG).lock("l");
     Call<Boolean> unlocking =
         Call.run(
@@ -162,7 +165,7 @@ final class DistributedLockTest {
     assertThat(unlocking.get()).isTrue();
     assertThat(lock.tryLock()).isFalse();
     Call<Boolean> again = Call.run(lock::lockInterruptibly);
-    // Who closed the client waits for nothing.
+    // Closing the client ends the wait.
     cluster.closeClient();
     LeaseholdException failure = again.failure(LeaseholdException.class);
     assertThat(failure).isInstanceOfAny(LeaseLostException.class, UnavailableException.class);
@@ -193,7 +196,7 @@ final class DistributedLockTest {
     Bytes key = line.key(session.leaseId());
     QueueEntry first = QueueEntry.take(cluster, line, key, session.lease(), Bytes.empty());
     cluster.put("elsewhere", "x");
-    // Who writes the key, as a leader does that proclaims, moves nobody in the line.
+    // Writing the key, as a leader does to proclaim, does not change the queue order.
     cluster.put(key.text(), "x");
     QueueEntry again = QueueEntry.take(cluster, line, key, session.lease(), Bytes.empty());
     assertThat(again.createRevision()).isEqualTo(first.createRevision());
@@ -253,7 +256,7 @@ final class DistributedLockTest {
   }
 
   @Test
-  void historyThatIsCompactedWhileWaitingCostsNobodyItsTurn() throws Exception {
+  void compactionWhileWaitingPreservesQueueOrder() throws Exception {
     DistributedLock held = session(TTL).lock("l");
     hold(held);
     long token = cluster.line("l/").get(0).createRevision();
@@ -275,7 +278,7 @@ final class DistributedLockTest {
   }
 
   @Test
-  void whoWaitsOutlivesASilenceThatItsLeaseOutlives() throws Exception {
+  void aWaiterSurvivesAnOutageThatItsLeaseSurvives() throws Exception {
     DistributedLock held = session(LONG).lock("l");
     hold(held);
     DistributedLock next = session(LONG).lock("l");
@@ -291,7 +294,7 @@ final class DistributedLockTest {
   }
 
   @Test
-  void whoLosesItsLeaseWhileWaitingWaitsNoLonger() throws Exception {
+  void aWaiterStopsWaitingWhenItsLeaseIsLost() throws Exception {
     DistributedLock held = session(LONG).lock("l");
     hold(held);
     Session session = session(TTL);
@@ -412,7 +415,7 @@ final class DistributedLockTest {
 
   /** A thread that worked without the lock because another has it would be the mistake. */
   @Test
-  void aThreadWithoutTheLockIsToldSoWhileAnotherHasIt() throws Exception {
+  void aThreadSeesTheLockAsNotHeldWhileAnotherHoldsIt() throws Exception {
     DistributedLock lock = session(TTL).lock("l");
     hold(lock);
     assertThat(lock.isHeldInSession()).isTrue();
@@ -436,7 +439,7 @@ final class DistributedLockTest {
     assertThat(lock.release()).isTrue();
     assertThatThrownBy(lock::release).isInstanceOf(IllegalMonitorStateException.class);
     lock.lock();
-    // This process has not heard of it yet.
+    // This process has not been notified yet.
     cluster.delete(lock.key().orElseThrow().text());
     assertThat(lock.isHeld()).isTrue();
     assertThat(lock.release()).isFalse();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Work under a lock whose lease comes to be at risk. */
+/** Tests work under a lock whose lease becomes at risk. */
 @Timeout(60)
 final class GuardedWorkTest {
   private static final Duration TTL = Duration.ofSeconds(6);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Keys that are deleted under their holders, whose leases live on. */
+/** Tests held keys that are deleted while their leases stay alive. */
 @Timeout(60)
 @SuppressWarnings("LockNotBeforeTry") // what is locked here ends with the cluster
 final class HeldKeyTest {
@@ -177,7 +177,7 @@ final class HeldKeyTest {
 
   /** The next holder would begin beside it otherwise. */
   @Test
-  void aPermitThatAnotherThreadGivesBackIsFreeWhenTheWorkUnderItHasStopped() throws Exception {
+  void aPermitReleasedByAnotherThreadIsFreeOnceItsWorkHasStopped() throws Exception {
     Hold permit = session.semaphore("s", 1).acquire();
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch deleted = new CountDownLatch(1);

@@ -57,7 +57,7 @@ final class LayersTest {
     for (JavaClass type : product) {
       if (!type.getPackageName().equals("io.leasehold.client")
           || !type.getModifiers().contains(JavaModifier.PUBLIC)
-          // For those who have Micrometer.
+          // Only for Micrometer users.
           || type.getSimpleName().equals("LeaseClientMetrics")) {
         continue;
       }

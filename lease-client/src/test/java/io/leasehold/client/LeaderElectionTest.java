@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Candidates before a made-up cluster. */
+/** Tests election candidates against a fake cluster. */
 @Timeout(60)
 final class LeaderElectionTest {
   private static final Duration TTL = Duration.ofSeconds(6);
@@ -92,7 +92,7 @@ final class LeaderElectionTest {
   }
 
   @Test
-  void aLeaderBeforeASilentClusterIsToldOfTheRiskAndOfItsEnd() {
+  void aLeaderIsNotifiedOfRiskAndLossWhenTheClusterIsUnresponsive() {
     LeaderElection leader = leader();
     cluster.fallSilent();
     cluster.pass(Duration.ofMillis(4500));
@@ -192,7 +192,7 @@ final class LeaderElectionTest {
     leader.close();
   }
 
-  /** The listener would never hear that it has to stop its work. */
+  /** Otherwise the listener would never be notified to stop its work. */
   @Test
   void aLeaderWhoseClosingIsInterruptedIsDeposedAllTheSame() {
     LeaderElection leader = leader();

@@ -31,8 +31,8 @@ final class LeaseClientTest {
   }
 
   @Test
-  void aRequestThatNobodyCanHaveIsUnavailableAndNotUnknown() {
-    // Nobody listens on port 1.
+  void aRequestThatReachedNoMemberIsUnavailableAndNotUnknown() {
+    // Nothing listens on port 1.
     try (LeaseClient client =
         LeaseClient.builder("127.0.0.1:1,http://127.0.0.1:1/")
             .requestTimeout(Duration.ofMillis(300))
@@ -104,7 +104,7 @@ final class LeaseClientTest {
   }
 
   @Test
-  void aLossIsHeardWhileManyOtherCallbacksAreBusy() {
+  void aLossIsReportedWhileManyOtherCallbacksAreBusy() {
     CountDownLatch busy = new CountDownLatch(10);
     CountDownLatch end = new CountDownLatch(1);
     CompletableFuture<LeaseEvent> heard = new CompletableFuture<>();
@@ -166,7 +166,7 @@ final class LeaseClientTest {
     for (int i = 0; i < 20; i++) {
       waiting.add(client.leases().grantAsync(Duration.ofSeconds(5)));
     }
-    // When this has failed, so have the first attempts of those.
+    // Once this has failed, the first attempts of the grants have failed too.
     assertThat(client.cluster().reports()).hasSize(1);
     client.close();
     for (CompletableFuture<GrantedLease> one : waiting) {
@@ -178,7 +178,7 @@ final class LeaseClientTest {
   }
 
   @Test
-  void whatIsAskedOfAClosedClientEndsAtOnce() {
+  void callsOnAClosedClientEndAtOnce() {
     LeaseClient client = LeaseClient.connect("127.0.0.1:1");
     client.close();
     assertThat(client.keys().getAsync(Bytes.of("k")))
@@ -225,7 +225,7 @@ final class LeaseClientTest {
   }
 
   @Test
-  void aListenerThatFailsBadlyHearsOfWhatComesNext() {
+  void aListenerThatThrowsAnErrorReceivesLaterEvents() {
     CompletableFuture<LeaseEvent> heard = new CompletableFuture<>();
     EventQueue<LeaseEvent> events =
         new EventQueue<>(

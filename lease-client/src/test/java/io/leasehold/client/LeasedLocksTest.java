@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Locks with leases of their own, before a made-up cluster. */
+/** Tests locks that have their own leases against a fake cluster. */
 @Timeout(60)
 final class LeasedLocksTest {
   private static final Duration TTL = Duration.ofSeconds(60);
@@ -97,7 +97,7 @@ final class LeasedLocksTest {
   }
 
   @Test
-  void whatIsGivenBackIsNotWaitedForWithoutEnd() throws Exception {
+  void aReleaseDoesNotWaitForever() throws Exception {
     Hold hold = take(NOW).orElseThrow();
     CompletableFuture<Void> risk = hold.atRisk();
     hold.close();
@@ -119,7 +119,7 @@ final class LeasedLocksTest {
   @Test
   void aLockThatWasTakenAwayIsNotKeptForItsTime() throws Exception {
     Hold hold = take(NOW).orElseThrow().closeNotBefore(Duration.ofSeconds(30));
-    // This process has not heard of it yet.
+    // This process has not been notified yet.
     cluster.delete(hold.key().text());
     assertThat(hold.release()).isFalse();
     assertThat(take(NOW)).isPresent();

@@ -42,9 +42,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * A cluster in memory, and a client's parts before it, on virtual time: what the recipes stand on,
- * with faults at chosen requests. The client's owner and callback threads are real; their timers,
- * and all leases, run when a test lets time pass. The engine that renews leases is the product's.
+ * Simulates a cluster and the client services that recipes use, in memory and on virtual time, with
+ * faults injected at chosen requests. The client's owner and callback threads are real; their
+ * timers and all leases advance when a test advances time. Uses the production keepalive engine.
  */
 final class MadeUpCluster implements Foundation, AutoCloseable {
   /** The kinds of requests in which something can be made to happen. */
@@ -278,7 +278,7 @@ final class MadeUpCluster implements Foundation, AutoCloseable {
     refusals.merge(kind, 1, Integer::sum);
   }
 
-  /** Has events of leases told elsewhere than on the callback thread. */
+  /** Delivers lease events on the given executor instead of the callback thread. */
   void tellOfLeasesOn(Executor executor) {
     leaseEvents = executor;
   }
@@ -316,7 +316,7 @@ final class MadeUpCluster implements Foundation, AutoCloseable {
     return serverLeases.containsKey(id);
   }
 
-  /** Whether somebody follows changes of a key or of a prefix that begins so. */
+  /** Whether a watched key or prefix begins with the given text. */
   synchronized boolean isWatched(Bytes from) {
     return followers.stream().anyMatch(one -> one.range.from().equals(from));
   }
@@ -325,7 +325,7 @@ final class MadeUpCluster implements Foundation, AutoCloseable {
     return followers.size();
   }
 
-  /** Ends a lease, as somebody else would. */
+  /** Ends a lease, as another client would. */
   void endLease(long id) {
     synchronized (this) {
       if (serverLeases.remove(id) != null) {
@@ -334,21 +334,21 @@ final class MadeUpCluster implements Foundation, AutoCloseable {
     }
   }
 
-  /** Puts a key, as somebody else would. */
+  /** Puts a key, as another client would. */
   synchronized void put(String key, String value) {
     revision++;
     write(new Put(Bytes.of(key), Bytes.of(value), 0));
     publish();
   }
 
-  /** Deletes a key, as somebody else would. */
+  /** Deletes a key, as another client would. */
   synchronized void delete(String key) {
     revision++;
     long unused = remove(KeyRange.of(Bytes.of(key)));
     publish();
   }
 
-  /** Tells watches nothing from now on. */
+  /** Suspends the delivery of watch events. */
   synchronized void holdWatches() {
     areWatchesStuck = true;
   }
@@ -359,7 +359,7 @@ final class MadeUpCluster implements Foundation, AutoCloseable {
     history.removeIf(change -> change.entry().modRevision() < compactedAt);
   }
 
-  /** Tells watches what they missed, as far as it is there. */
+  /** Delivers the missed watch events that are still in the history. */
   synchronized void releaseWatches() {
     areWatchesStuck = false;
     publish();
@@ -371,7 +371,7 @@ final class MadeUpCluster implements Foundation, AutoCloseable {
     sessions.endAll();
   }
 
-  /** Closes the client, as a user would while others wait. */
+  /** Closes the client, as a user would while other threads wait. */
   void closeClient() {
     beginToCloseClient();
     isClientClosed = true;
@@ -946,7 +946,7 @@ final class MadeUpCluster implements Foundation, AutoCloseable {
 
   // Watches.
 
-  /** Tells each watch what it has not heard. */
+  /** Delivers pending events to each watch. */
   private synchronized void publish() {
     if (areWatchesStuck) {
       return;

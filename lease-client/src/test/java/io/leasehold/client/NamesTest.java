@@ -7,7 +7,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Names of which one is the beginning of another. */
+/** Tests names where one is a prefix of another. */
 @Timeout(60)
 @SuppressWarnings("LockNotBeforeTry") // what is locked here ends with the cluster
 final class NamesTest {

@@ -17,7 +17,7 @@ import org.slf4j.helpers.NOPMDCAdapter;
 import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
-/** Records what the client logs at INFO and above, so that tests can ask for it. */
+/** Records what the client logs at INFO and above, so that tests can assert on it. */
 public final class RecordedLogs implements SLF4JServiceProvider {
   private static final int RECORDS_MAX = 10_000;
   private static final ArrayDeque<Entry> ENTRIES = new ArrayDeque<>();

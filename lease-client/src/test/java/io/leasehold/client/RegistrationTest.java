@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.event.Level;
 
-/** Registrations before a made-up cluster: whatever happens to the key, it comes back. */
+/** Tests against a fake cluster that a registration always restores its key. */
 @Timeout(60)
 final class RegistrationTest {
   private static final Duration TTL = Duration.ofSeconds(6);
@@ -40,7 +40,7 @@ final class RegistrationTest {
   }
 
   @Test
-  void aKeyThatSomebodyDeletesIsWrittenAgain() {
+  void aKeyDeletedByAnotherClientIsWrittenAgain() {
     Registration registration = register();
     assertRegistered(registration);
     cluster.delete(KEY);
@@ -68,7 +68,7 @@ final class RegistrationTest {
   }
 
   @Test
-  void aKeyThatSomebodyElseTakesIsTheirsUntilTheyAreGone() {
+  void aKeyTakenByAnotherClientIsLeftAloneUntilThatClientIsGone() {
     Registration first = register();
     Registration second = register();
     cluster.settle();
@@ -79,7 +79,7 @@ final class RegistrationTest {
   }
 
   @Test
-  void aRegistrationWhoseLeaseEndsIsMadeAnew() {
+  void aRegistrationIsRecreatedWhenItsLeaseEnds() {
     Registration registration = register();
     long before = leaseOfKey();
     cluster.endLease(before);

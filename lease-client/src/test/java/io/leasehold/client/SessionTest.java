@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.event.Level;
 
-/** Sessions before a made-up cluster. */
+/** Tests sessions against a fake cluster. */
 @Timeout(60)
 @SuppressWarnings("LockNotBeforeTry") // what is locked here ends with the cluster
 final class SessionTest {
@@ -214,7 +214,7 @@ final class SessionTest {
   }
 
   @Test
-  void aHolderThatLostTheLockIsToldSoAndDoesNotWaitForAnotherLease() throws Exception {
+  void aHolderThatLostTheLockFailsWithoutWaitingForAnotherLease() throws Exception {
     Session session = Session.open(cluster, TTL, OnLoss.GRANT_ANEW);
     DistributedLock lock = session.lock("l");
     assertThat(lock.tryLockThroughOutages(Duration.ZERO)).isTrue();
@@ -230,7 +230,7 @@ final class SessionTest {
   }
 
   @Test
-  void nobodyWaitsForALeaseThatWillNotCome() throws Exception {
+  void noCallerWaitsForALeaseThatWillNeverBeGranted() throws Exception {
     cluster.fallSilent();
     Session session = Session.start(cluster, TTL);
     Call<Boolean> waiting = Call.start(() -> session.awaitLease(Duration.ofDays(1)));
@@ -276,7 +276,7 @@ final class SessionTest {
     assertThat(RecordedLogs.lines(Level.INFO, "refuses a lease to a session")).hasSize(1);
   }
 
-  /** Nobody else would revoke it. */
+  /** Nothing else would revoke its lease. */
   @Test
   void aSessionThatOpensWhileItsClientClosesIsClosed() {
     cluster.after(Kind.GRANT, cluster::beginToCloseClient);
@@ -306,7 +306,7 @@ final class SessionTest {
   }
 
   @Test
-  void aListenerThatIsRemovedHearsNoMore() {
+  void aRemovedListenerReceivesNoMoreEvents() {
     Session session = Session.open(cluster, TTL, OnLoss.GRANT_ANEW);
     List<LeaseEvent> heard = new CopyOnWriteArrayList<>();
     LeaseListener listener = heard::add;
@@ -354,7 +354,7 @@ final class SessionTest {
   }
 
   @Test
-  void closingWhatIsLostAsksNobody() {
+  void closingALostSessionSendsNoRequest() {
     Session session = Session.open(cluster, TTL, OnLoss.STAY_LOST);
     cluster.pause(TTL);
     session.close();

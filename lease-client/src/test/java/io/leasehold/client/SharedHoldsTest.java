@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Read-write locks and semaphores before a made-up cluster. */
+/** Tests read-write locks and semaphores against a fake cluster. */
 @Timeout(60)
 final class SharedHoldsTest {
   private static final Duration TTL = Duration.ofSeconds(5);
@@ -115,7 +115,7 @@ final class SharedHoldsTest {
   }
 
   @Test
-  void whoWaitsIsNotWokenByThoseWhoCameLater() throws Exception {
+  void aWaiterIsNotWokenByLaterWaiters() throws Exception {
     Hold held = session.semaphore("s", 1).acquire();
     DistributedSemaphore semaphore = session.semaphore("s", 2);
     Hold second = semaphore.acquire();
@@ -166,7 +166,7 @@ final class SharedHoldsTest {
   }
 
   @Test
-  void historyThatIsCompactedWhileWaitingForAPermitCostsNobodyItsTurn() throws Exception {
+  void compactionWhileWaitingForAPermitPreservesQueueOrder() throws Exception {
     DistributedSemaphore semaphore = session.semaphore("s", 2);
     Hold one = semaphore.acquire();
     Hold two = semaphore.acquire();
@@ -221,7 +221,7 @@ final class SharedHoldsTest {
   }
 
   @Test
-  void aHoldIsGivenBackOnce() throws Exception {
+  void aHoldIsReleasedOnce() throws Exception {
     Optional<Hold> held = session.semaphore("s", 1).tryAcquire(NOW);
     Hold hold = held.orElseThrow();
     assertThat(hold.isHeld()).isTrue();
@@ -237,7 +237,7 @@ final class SharedHoldsTest {
   }
 
   @Test
-  void aHoldThatIsGivenBackToASilentClusterIsWaitedForNoLongerThanItLives() throws Exception {
+  void aReleaseWaitsForAnUnresponsiveClusterNoLongerThanTheHoldLasts() throws Exception {
     Hold hold = session.readWriteLock("rw").write();
     cluster.fallSilent();
     int asked = cluster.asked(Kind.COMMIT);

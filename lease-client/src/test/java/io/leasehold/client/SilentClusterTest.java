@@ -8,7 +8,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Callers that allow a time, before a cluster that does not answer within it. */
+/** Tests calls with a timeout against a cluster that does not respond in time. */
 @Timeout(60)
 @SuppressWarnings("LockNotBeforeTry") // what is locked here ends with the cluster
 final class SilentClusterTest {

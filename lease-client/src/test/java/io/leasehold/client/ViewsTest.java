@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What is known of services and leaders, before a made-up cluster. */
+/** Tests service and leader views against a fake cluster. */
 @Timeout(60)
 final class ViewsTest {
   private static final ServiceInstance ONE = new ServiceInstance("web", "1", "a");
@@ -52,7 +52,7 @@ final class ViewsTest {
   }
 
   @Test
-  void whatHappensBetweenTheReadAndTheWatchIsSeen() {
+  void changesBetweenTheReadAndTheWatchAreSeen() {
     cluster.after(Kind.READ, () -> cluster.put("services/web/1", "a"));
     ServiceView view = view();
     cluster.settle();
@@ -60,7 +60,7 @@ final class ViewsTest {
   }
 
   @Test
-  void aViewReadsAnewWhatWasCompactedAwayUnseen() {
+  void aViewReloadsAfterUnseenChangesAreCompacted() {
     cluster.put("services/web/1", "a");
     ServiceView view = view();
     cluster.settle();
@@ -80,7 +80,7 @@ final class ViewsTest {
   }
 
   @Test
-  void aViewGoesOnWithWhatItKnewUntilItCanReadAnew() {
+  void aViewKeepsItsLastStateUntilItCanReload() {
     cluster.put("services/web/1", "a");
     ServiceView view = view();
     cluster.settle();
@@ -100,7 +100,7 @@ final class ViewsTest {
   }
 
   @Test
-  void aViewThatIsClosedWhileItReadsAnewFollowsNoLonger() {
+  void aViewClosedWhileReloadingStopsWatching() {
     ServiceView view = view();
     cluster.settle();
     cluster.holdWatches();
@@ -137,7 +137,7 @@ final class ViewsTest {
   }
 
   @Test
-  void theLeaderIsWhoeverHasStoodLongest() {
+  void theLeaderIsTheOldestCandidate() {
     List<Optional<Leader>> observed = new CopyOnWriteArrayList<>();
     LeaderView view = LeaderView.start(cluster, "e", observed::add);
     assertThat(view.leader()).isEmpty();

@@ -9,10 +9,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs callbacks on daemon threads that it starts when all others are busy, up to a bound. Never
- * refuses one: what comes after it was closed runs, too. Any thread.
+ * rejects a callback, even after close. Any thread.
  */
 final class CallbackThreads implements Executor, AutoCloseable {
-  /** So many callbacks may wait for others, or for anything else, before one cannot begin. */
+  /** The number of callbacks that may block before the next one cannot start. */
   static final int THREADS_MAX = 128;
 
   private static final Logger LOG = LoggerFactory.getLogger(CallbackThreads.class);
@@ -29,7 +29,7 @@ final class CallbackThreads implements Executor, AutoCloseable {
 
   private int threads;
 
-  /** Threads that wait for a callback, those included that were just woken for one. */
+  /** Threads that wait for a callback, including those just woken for one. */
   private int idle;
 
   private long started;
@@ -45,7 +45,7 @@ final class CallbackThreads implements Executor, AutoCloseable {
     this.factory = factory;
   }
 
-  /** Makes threads without a bound, for tasks that may all wait for one that comes later. */
+  /** Creates an unbounded pool, for tasks that may all wait for a later task. */
   static CallbackThreads unbounded(String name) {
     return new CallbackThreads(name, Integer.MAX_VALUE, Thread::new);
   }

@@ -7,11 +7,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs users' code: on an executor of theirs, or on the client's own threads. Those also run what
- * the users' executor does not take, as when it is full or closed. Any thread.
+ * Runs user callbacks on the user's executor or on the client's threads. Those threads also run
+ * tasks that the executor rejects, as when it is full or closed. Any thread.
  *
- * <p>Events of leases have threads apart from all else, so that no busy listener and no future
- * keeps a holder from hearing that its lease is at risk or lost.
+ * <p>Lease events have dedicated threads, so that no busy listener or future delays the notice that
+ * a lease is at risk or lost.
  */
 final class Callbacks implements Executor, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Callbacks.class);
@@ -21,7 +21,7 @@ final class Callbacks implements Executor, AutoCloseable {
   private final CallbackThreads ownForLeases;
   private final @Nullable PunctualExecutor givenForLeases;
 
-  /** {@code name} is what the names of the client's threads begin with. */
+  /** {@code name} is the prefix of the client's thread names. */
   Callbacks(@Nullable Executor given, String name, Foundation.Owner owner, MonotonicClock clock) {
     this.given = given;
     this.own = new CallbackThreads(name + "-callback");
@@ -50,12 +50,12 @@ final class Callbacks implements Executor, AutoCloseable {
     }
   }
 
-  /** Returns where events of leases are told. */
+  /** Returns the executor for lease events. */
   Executor leaseEvents() {
     return givenForLeases == null ? ownForLeases : givenForLeases;
   }
 
-  /** Keeps no idle threads any more. The given executor is its owner's to end. */
+  /** Stops keeping idle threads. Does not shut down the user's executor. */
   @Override
   public void close() {
     if (givenForLeases != null) {

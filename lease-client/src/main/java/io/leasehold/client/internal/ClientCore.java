@@ -34,7 +34,7 @@ import java.util.concurrent.Executor;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** What a client has for one cluster, put together: the one place that does. Any thread. */
+/** Assembles a client's components for one cluster; no other class does. Any thread. */
 public final class ClientCore implements Foundation, AutoCloseable {
   private final MonotonicClock clock = SystemMonotonicClock.shared();
   private final TimeOfDay wallClock = new SystemTimeOfDay();
@@ -55,10 +55,10 @@ public final class ClientCore implements Foundation, AutoCloseable {
   private final OpenSessions sessions = new OpenSessions();
   private volatile boolean isClosed;
 
-  /** Null for the one part of a client. Written once, before anybody else knows this. */
+  /** Null for a single-cluster client. Written once, before this object is published. */
   private volatile @Nullable KeyClusters clusters;
 
-  /** Who a client is to the cluster. */
+  /** Holds the client's credentials. */
   public record User(String name, String password) {
     @Override
     public String toString() {
@@ -66,7 +66,7 @@ public final class ClientCore implements Foundation, AutoCloseable {
     }
   }
 
-  /** What a client is told by whoever builds it. */
+  /** Holds the settings from the client's builder. */
   public record Settings(
       String name,
       String namespace,
@@ -139,7 +139,7 @@ public final class ClientCore implements Foundation, AutoCloseable {
     return new ClientCore(settings);
   }
 
-  /** Names the clusters of the client that this is a part of. */
+  /** Sets the clusters of the client that owns this core. */
   void belongTo(KeyClusters all) {
     clusters = all;
   }
@@ -172,7 +172,7 @@ public final class ClientCore implements Foundation, AutoCloseable {
   private void keep(Kept lease) {
     owner.execute(() -> engine.keep(lease));
     if (isClosed) {
-      // The owner may have ended before it came to this.
+      // The owner thread may have stopped before it reached this task.
       kept.refuse(lease);
     }
   }
@@ -270,7 +270,7 @@ public final class ClientCore implements Foundation, AutoCloseable {
 
   @Override
   public void close() {
-    // A thread that is marked as interrupted waits all the same, and stays marked.
+    // An already interrupted thread still waits, and keeps its interrupt flag.
     boolean wasInterrupted = Thread.interrupted();
     end();
     if (wasInterrupted) {

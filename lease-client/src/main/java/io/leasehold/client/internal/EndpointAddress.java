@@ -5,8 +5,8 @@ import java.net.URISyntaxException;
 import java.util.regex.Pattern;
 
 /**
- * Reads the address of a member as a user writes it: {@code host:port}. An IPv6 address with a port
- * stands in brackets, {@code [::1]:2379}; one alone, {@code ::1}, means port 2379. Stateless.
+ * Parses a member address given as {@code host:port}. An IPv6 address with a port needs brackets,
+ * {@code [::1]:2379}; a bare one, {@code ::1}, means port 2379. Stateless.
  */
 public final class EndpointAddress {
   private static final String IPV6_PORT = ":2379";
@@ -19,7 +19,8 @@ public final class EndpointAddress {
    * Returns host and port, an IPv6 address in brackets.
    *
    * @param text without a scheme
-   * @throws IllegalArgumentException if it is no address; the message only says what one is
+   * @throws IllegalArgumentException if it is invalid; the message only describes the expected
+   *     format
    */
   public static String parse(String text) {
     String bare =
@@ -35,7 +36,7 @@ public final class EndpointAddress {
     return text;
   }
 
-  /** Asks the parser of URLs, which looks nothing up. */
+  /** Uses the URL parser, which does no DNS lookup. */
   private static boolean isIpv6(String text) {
     try {
       return text.indexOf(':') >= 0 && new URI("http://[" + text + "]").getHost() != null;

@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Events on their way to one listener: told in order, one at a time, on an executor. Any thread may
- * add. When the listener is far behind, the oldest are left out.
+ * Delivers events to one listener in order, one at a time, on an executor. Any thread may add.
+ * Drops the oldest events when the listener is far behind.
  */
 public final class EventQueue<E> {
   private static final Logger LOG = LoggerFactory.getLogger(EventQueue.class);
@@ -17,7 +17,7 @@ public final class EventQueue<E> {
   /** Far more changes of state than a listener misses in hours. */
   private static final int WAITING_MAX = 1024;
 
-  /** With so many events waiting, the listener is slow. */
+  /** The backlog at which the listener counts as slow. */
   private static final int BEHIND = 8;
 
   private final Executor executor;
@@ -30,7 +30,7 @@ public final class EventQueue<E> {
     this.listener = listener;
   }
 
-  /** Returns whether the listener is slow, so that events it can do without should be left out. */
+  /** Returns whether the listener is slow, so that optional events should be dropped. */
   public boolean isBehind() {
     synchronized (waiting) {
       return waiting.size() >= BEHIND;
@@ -58,7 +58,7 @@ public final class EventQueue<E> {
       try {
         listener.accept(event);
       } catch (RuntimeException | Error e) {
-        // An error, too, must not keep it from hearing of what comes next.
+        // Even an Error must not stop the delivery of later events.
         LOG.warn("a listener failed", e);
       }
     }

@@ -21,14 +21,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 
 /**
- * What locks, elections and registrations stand on: a client's parts, or in tests a cluster made up
- * on virtual time. Any thread.
+ * Provides the client services that locks, elections and registrations use; tests substitute a fake
+ * cluster on virtual time. Any thread.
  *
- * <p>What is called direct ends on whatever thread heard the answer, so what depends on it must not
- * block; all else ends on {@link #callbacks}.
+ * <p>Futures of the direct methods complete on the thread that received the response, so their
+ * callbacks must not block. All other futures complete on {@link #callbacks}.
  */
 public interface Foundation {
-  /** The one thread of timers and events; what runs there must not block. */
+  /** Runs timers and events on a single thread; tasks must not block. */
   interface Owner extends Executor {
     /** Runs a task at an instant, unless the client is closed before; the result cancels it. */
     Future<?> executeAt(long nanos, Runnable task);
@@ -48,7 +48,7 @@ public interface Foundation {
     CompletableFuture<TxnResult> committed(Txn txn);
   }
 
-  /** Watches, whose listeners run where they are told to. */
+  /** Creates watches whose listeners run on a given executor. */
   interface DirectWatch extends Watch {
     Watcher watch(KeyRange range, long fromRevision, WatchListener listener, Executor executor);
   }
@@ -57,13 +57,13 @@ public interface Foundation {
 
   Owner owner();
 
-  /** Returns where users' other listeners run, and what depends on futures. */
+  /** Returns the executor for users' other listeners and for future callbacks. */
   Executor callbacks();
 
-  /** Returns where users' listeners hear of leases: never behind other callbacks. */
+  /** Returns the executor for users' lease listeners, which never queue behind other callbacks. */
   Executor leaseEvents();
 
-  /** Returns a future that ends as a direct one does, but where users hear of leases. */
+  /** Returns a future with the result of a direct one, completed on the lease event executor. */
   default <A> CompletableFuture<A> told(CompletableFuture<A> direct) {
     CompletableFuture<A> handed = new CompletableFuture<>();
     var unused =
@@ -76,7 +76,7 @@ public interface Foundation {
     return handed;
   }
 
-  /** Returns where the client itself may wait for long, a thread for each task. */
+  /** Returns the executor for the client's own long waits, with one thread per task. */
   Executor waiting();
 
   KeptLeases kept();
@@ -92,7 +92,7 @@ public interface Foundation {
   /** Returns whether the client was closed, or is being closed. */
   boolean isClosed();
 
-  /** Returns the client's part for the cluster that has a key: this, unless there are several. */
+  /** Returns the instance for the cluster that owns a key: this one, unless there are several. */
   default Foundation at(Bytes key) {
     return this;
   }

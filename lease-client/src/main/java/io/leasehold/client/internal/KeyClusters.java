@@ -25,8 +25,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The clusters of a client, each with the keys that begin with its prefix, and which of them has a
- * key. The main one has all others. Any thread.
+ * Routes each key to one of a client's clusters by prefix. The main cluster owns all keys that
+ * match no prefix. Any thread.
  */
 public final class KeyClusters implements AutoCloseable {
   private static final Bytes NO_END = Bytes.copyOf(new byte[1]);
@@ -41,17 +41,17 @@ public final class KeyClusters implements AutoCloseable {
   private final Watch watches;
 
   /**
-   * What one cluster has.
+   * Describes one cluster's part of the key space.
    *
-   * @param prefix of its keys, as the cluster has them
+   * @param prefix the prefix of its keys, as stored in the cluster
    */
   private record Part(Bytes prefix, ClientCore core) {
-    /** Tells whether some keys of a range begin with the prefix. */
+    /** Returns whether some keys of a range begin with the prefix. */
     boolean isTouchedBy(KeyRange range) {
       return isBefore(range.from(), prefix.prefixEnd()) && isBefore(prefix, range.end());
     }
 
-    /** Tells whether all keys of a range begin with the prefix. */
+    /** Returns whether all keys of a range begin with the prefix. */
     boolean hasAll(KeyRange range) {
       Bytes end = prefix.prefixEnd();
       return range.from().startsWith(prefix)
@@ -76,11 +76,11 @@ public final class KeyClusters implements AutoCloseable {
   }
 
   /**
-   * Starts a client's parts for all its clusters.
+   * Starts a client core for each cluster.
    *
-   * @param namespace what all keys of the client begin with
-   * @param prefixes of the further clusters
-   * @param start starts the part for a cluster by its prefix, which is empty for the main one
+   * @param namespace the prefix of all the client's keys
+   * @param prefixes the prefixes of the additional clusters
+   * @param start starts the core for a cluster's prefix, which is empty for the main cluster
    */
   public static KeyClusters start(
       String namespace, Set<String> prefixes, Function<String, ClientCore> start) {
@@ -99,22 +99,22 @@ public final class KeyClusters implements AutoCloseable {
     return Stream.concat(Stream.of(main), parts.stream().map(Part::core));
   }
 
-  /** Returns the client's part for the cluster that has no prefix. */
+  /** Returns the core for the cluster that has no prefix. */
   public ClientCore main() {
     return main;
   }
 
-  /** Returns what reads and changes the keys of all clusters. */
+  /** Returns the key-value API across all clusters. */
   public KeyValue keys() {
     return keys;
   }
 
-  /** Returns what tells of changes of keys of all clusters. */
+  /** Returns the watch API across all clusters. */
   public Watch watches() {
     return watches;
   }
 
-  /** Returns the client's part for the cluster that has a key. */
+  /** Returns the core for the cluster that owns a key. */
   public ClientCore of(Bytes key) {
     Bytes whole = namespace.inside(key);
     for (Part part : parts) {
@@ -125,15 +125,15 @@ public final class KeyClusters implements AutoCloseable {
     return main;
   }
 
-  /** Returns the client's part for the cluster that has the lock or election of a name. */
+  /** Returns the core for the cluster that owns the named lock or election. */
   public ClientCore ofName(String name) {
     return of(Bytes.of(name + "/"));
   }
 
   /**
-   * Returns the client's part for the cluster that has all keys of a range.
+   * Returns the core for the cluster that owns all keys of a range.
    *
-   * @throws IllegalArgumentException if several have them
+   * @throws IllegalArgumentException if they span several clusters
    */
   public ClientCore of(KeyRange range) {
     if (parts.isEmpty() || range.end().size() == 0) {
@@ -148,7 +148,7 @@ public final class KeyClusters implements AutoCloseable {
       }
     }
     for (Part part : parts) {
-      // One with a shorter prefix has nothing of what the owner has.
+      // A cluster with a shorter prefix has none of the owning cluster's keys.
       if (!owner.prefix().startsWith(part.prefix()) && part.isTouchedBy(whole)) {
         throw new IllegalArgumentException(
             "the keys from "
@@ -161,9 +161,9 @@ public final class KeyClusters implements AutoCloseable {
   }
 
   /**
-   * Returns the client's part for the cluster that has all keys of a transaction.
+   * Returns the core for the cluster that owns all keys of a transaction.
    *
-   * @throws IllegalArgumentException if several have them
+   * @throws IllegalArgumentException if they span several clusters
    */
   ClientCore of(Txn txn) {
     Set<ClientCore> all = new HashSet<>();
@@ -189,7 +189,7 @@ public final class KeyClusters implements AutoCloseable {
     throw new IllegalArgumentException("an operation of another kind: " + operation);
   }
 
-  /** Returns what has happened so far, in all clusters. */
+  /** Returns the combined statistics of all clusters. */
   public ClientStatistics statistics() {
     return cores().map(ClientCore::statistics).reduce(KeyClusters::sum).orElseThrow();
   }
@@ -208,7 +208,7 @@ public final class KeyClusters implements AutoCloseable {
         lost);
   }
 
-  /** Ends all parts at once: each may wait for its cluster for a moment. */
+  /** Closes all cores concurrently, because each may wait briefly for its cluster. */
   @Override
   public void close() {
     CompletableFuture<?>[] closing =

@@ -7,12 +7,11 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wakes the engine of renewals at an instant. Timers of the JVM stand still while the machine is
- * suspended, so it sleeps in short pieces and looks at the clock after each. Confined to the owner
- * thread.
+ * Wakes the keepalive engine at a given instant. JVM timers stop while the machine is suspended, so
+ * it sleeps in short intervals and checks the clock after each. Confined to the owner thread.
  */
 final class LeaseAlarm implements KeepAliveEngine.Alarm {
-  /** How late a lost lease is noticed at most after the machine goes on. */
+  /** The maximum delay in detecting a lost lease after the machine resumes. */
   static final long SLEEP_MAX_NANOS = Duration.ofMillis(250).toNanos();
 
   private final Foundation.Owner owner;

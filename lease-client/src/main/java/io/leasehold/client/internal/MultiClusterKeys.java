@@ -20,8 +20,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Reads and changes keys of several clusters, each where it is. A key that hangs on the lease of a
- * session hangs on the one that the session has in the key's cluster. Any thread.
+ * Routes reads and writes to the cluster that owns each key. A key written with a session's lease
+ * is attached to that session's lease in the key's cluster. Any thread.
  */
 final class MultiClusterKeys implements KeyValue {
   private final KeyClusters clusters;
@@ -30,7 +30,7 @@ final class MultiClusterKeys implements KeyValue {
     this.clusters = clusters;
   }
 
-  /** Returns the lease that stands for another in a cluster. */
+  /** Returns the corresponding lease in a given cluster. */
   private CompletableFuture<Long> leaseAt(ClientCore cluster, long leaseId) {
     ClientCore main = clusters.main();
     return leaseId == 0 || cluster.equals(main)
@@ -38,7 +38,7 @@ final class MultiClusterKeys implements KeyValue {
         : main.sessions().leaseAt(cluster, leaseId);
   }
 
-  /** Returns a transaction whose keys hang on leases of their cluster. */
+  /** Returns a transaction whose keys are attached to leases of their cluster. */
   private CompletableFuture<Txn> leasedAt(ClientCore cluster, Txn txn) {
     Map<Long, CompletableFuture<Long>> leases = new HashMap<>();
     Stream.concat(txn.then().stream(), txn.otherwise().stream())
@@ -71,7 +71,7 @@ final class MultiClusterKeys implements KeyValue {
     return new Put(put.key(), put.value(), lease == null ? put.leaseId() : lease.join());
   }
 
-  /** Makes a request once it is known what it is to name. */
+  /** Sends a request once its arguments are resolved. */
   private <P, A> CompletableFuture<A> then(
       CompletableFuture<P> prepared, Function<P, CompletableFuture<A>> request) {
     return CallResults.on(clusters.main().callbacks(), prepared.thenCompose(request));

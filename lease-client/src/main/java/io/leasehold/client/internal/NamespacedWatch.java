@@ -6,7 +6,7 @@ import io.leasehold.client.Watcher;
 import io.leasehold.client.internal.Foundation.DirectWatch;
 import java.util.concurrent.Executor;
 
-/** Tells of changes of the keys of a {@link Namespace}. Any thread. */
+/** Watches the keys of a {@link Namespace}. Any thread. */
 final class NamespacedWatch implements DirectWatch {
   private final Namespace namespace;
   private final DirectWatch watches;

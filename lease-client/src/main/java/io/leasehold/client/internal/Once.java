@@ -2,9 +2,7 @@ package io.leasehold.client.internal;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * Runs a task the first time that it is run, whichever of several executors that is. Any thread.
- */
+/** Runs a task at most once, on whichever executor reaches it first. Any thread. */
 final class Once implements Runnable {
   private final Runnable task;
   private final AtomicBoolean hasBegun = new AtomicBoolean();

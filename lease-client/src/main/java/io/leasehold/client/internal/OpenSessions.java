@@ -11,7 +11,7 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends the sessions of a client that are open when it is closed. Any thread. */
+/** Closes a client's open sessions when the client closes. Any thread. */
 public final class OpenSessions {
   /** For how long closing a session, or a client with many, waits for the cluster. */
   public static final Duration CLOSE_MAX = Duration.ofSeconds(1);
@@ -20,9 +20,9 @@ public final class OpenSessions {
 
   private final Set<Open> all = ConcurrentHashMap.newKeySet();
 
-  /** An open session, as far as its client has to know it. */
+  /** Exposes the session operations that the client needs. */
   public interface Open {
-    /** Begins to end it; the result completes when its leases are revoked. */
+    /** Starts closing the session; the result completes when its leases are revoked. */
     CompletableFuture<Void> end();
 
     /** Tells whether it has a lease now. */
@@ -41,8 +41,8 @@ public final class OpenSessions {
   }
 
   /**
-   * Returns the ID of the lease that stands for another in a cluster: the one that the same session
-   * has there. A lease that no session has stands for itself.
+   * Maps a lease ID to the same session's lease in a given cluster. A lease without a session maps
+   * to itself.
    */
   public CompletableFuture<Long> leaseAt(Foundation cluster, long leaseId) {
     for (Open session : all) {
@@ -53,7 +53,7 @@ public final class OpenSessions {
     return CompletableFuture.completedFuture(leaseId);
   }
 
-  /** Ends all sessions at once, and waits for that within {@link #CLOSE_MAX}. */
+  /** Closes all sessions concurrently, and waits up to {@link #CLOSE_MAX}. */
   public void endAll() {
     List<CompletableFuture<Void>> ending = all.stream().map(Open::end).toList();
     if (!await(CompletableFuture.allOf(ending.toArray(CompletableFuture<?>[]::new)))) {
@@ -65,9 +65,8 @@ public final class OpenSessions {
   }
 
   /**
-   * Waits for an end within {@link #CLOSE_MAX}; false if it has not come. A thread that is marked
-   * as interrupted waits all the same and stays marked; an interrupt that comes meanwhile ends the
-   * wait.
+   * Waits up to {@link #CLOSE_MAX} for a close; false on timeout. An already interrupted thread
+   * still waits and keeps its interrupt flag; a new interrupt ends the wait.
    */
   public static boolean await(CompletableFuture<?> end) {
     boolean wasInterrupted = Thread.interrupted();

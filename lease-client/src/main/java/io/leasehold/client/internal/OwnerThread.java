@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one thread of a client that owns its state and its timers. Whatever runs here must not block.
- * What comes after it was closed is dropped.
+ * Runs tasks on the single thread that owns a client's state and timers. Tasks must not block.
+ * Tasks submitted after close are dropped.
  */
 public final class OwnerThread implements Foundation.Owner, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OwnerThread.class);
@@ -58,7 +58,7 @@ public final class OwnerThread implements Foundation.Owner, AutoCloseable {
     };
   }
 
-  /** Runs what was handed in, but no timers, and ends the thread. */
+  /** Runs the submitted tasks, but no timers, and ends the thread. */
   @Override
   public void close() {
     executor.shutdown();

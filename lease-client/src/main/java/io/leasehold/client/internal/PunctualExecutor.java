@@ -9,13 +9,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands tasks to an executor of the user's, and runs those elsewhere that it does not take or has
- * not begun within half a second. Each runs once. Any thread.
+ * Submits tasks to the user's executor, with a fallback for tasks that it rejects or does not start
+ * within half a second. Each task runs once. Any thread.
  */
 final class PunctualExecutor implements Executor, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PunctualExecutor.class);
 
-  /** A task is late when it has not begun at the second look after it was handed over. */
+  /** A task is late if it has not started by the second check after submission. */
   private static final long LOOK_NANOS = Duration.ofMillis(250).toNanos();
 
   private final Executor given;
@@ -23,10 +23,10 @@ final class PunctualExecutor implements Executor, AutoCloseable {
   private final Foundation.Owner owner;
   private final MonotonicClock clock;
 
-  /** What was handed over since the last look, and had not begun at once. */
+  /** Tasks submitted since the last check that did not start at once. */
   private List<Once> young = new ArrayList<>();
 
-  /** What was handed over between the last look and the one before. */
+  /** Tasks submitted between the last two checks. */
   private List<Once> old = new ArrayList<>();
 
   private boolean isLooking;
@@ -54,7 +54,7 @@ final class PunctualExecutor implements Executor, AutoCloseable {
     }
   }
 
-  /** Looks later whether a task has begun; false if nobody looks any more. */
+  /** Schedules a check that a task has started; false if checks have stopped. */
   private synchronized boolean watch(Once once) {
     if (isClosed) {
       return false;

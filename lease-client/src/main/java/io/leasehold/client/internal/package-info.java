@@ -1,4 +1,4 @@
-/** Machinery of the client that no user sees, and that may change at any time. */
+/** Contains the client's internals, which are not public API and may change at any time. */
 @NullMarked
 package io.leasehold.client.internal;
 

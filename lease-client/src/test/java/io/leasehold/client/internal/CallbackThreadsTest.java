@@ -32,7 +32,7 @@ final class CallbackThreadsTest {
   }
 
   @Test
-  void aThreadThatCannotBeStartedFailsNobodyAndLosesNothing() throws Exception {
+  void aThreadThatCannotStartFailsNoCallerAndLosesNoCallback() throws Exception {
     AtomicBoolean isOut = new AtomicBoolean(true);
     CountDownLatch ended = new CountDownLatch(2);
     try (CallbackThreads threads =

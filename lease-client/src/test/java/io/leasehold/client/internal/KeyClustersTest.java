@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Which of several clusters has which keys. Nobody is asked. */
+/** Tests the routing of keys to clusters, without sending requests. */
 @Timeout(60)
 final class KeyClustersTest {
   private final Map<String, ClientCore> cores = new HashMap<>();

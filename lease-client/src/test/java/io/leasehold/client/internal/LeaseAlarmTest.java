@@ -9,7 +9,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
-/** A lease's timer whose thread sleeps through a suspension. */
+/** Tests a lease timer whose thread sleeps through a machine suspension. */
 final class LeaseAlarmTest {
   private record Sleep(long untilNanos, FutureTask<Void> task) {}
 

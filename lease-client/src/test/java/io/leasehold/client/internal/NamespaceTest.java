@@ -63,7 +63,7 @@ final class NamespaceTest {
   }
 
   @Test
-  void whatComesBackHasNoPrefix() {
+  void returnedKeysHaveNoPrefix() {
     TxnResult there =
         new TxnResult(true, 9, List.of(new Found(List.of(THERE), 1, 9), new Deleted(1)));
     assertThat(namespace.outside(there))

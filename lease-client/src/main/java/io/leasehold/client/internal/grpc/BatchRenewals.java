@@ -14,12 +14,12 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renewals by {@code leasehold.v1}: many leases in a message.
+ * Renews many leases per message through {@code leasehold.v1}.
  *
- * <p>The answer names the shortest TTL of all that were renewed. So that this is each lease's own,
- * leases of one TTL travel together, and one whose TTL has to be learnt travels alone. Should it
- * differ all the same, because somebody ended a lease and granted another under its ID, it holds
- * for each as the time it lives at least, and its TTL has to be learnt anew.
+ * <p>The response carries the shortest TTL of the renewed leases. To make it exact, leases are
+ * batched by TTL, and a lease with an unknown TTL is sent alone. The TTL can still differ if a
+ * client ended a lease and granted another with its ID. It then counts as a lower bound, and each
+ * lease's TTL must be learned again.
  */
 final class BatchRenewals extends RenewalCall<RenewBatchRequest, RenewBatchResponse> {
   /** What a member takes. */
@@ -33,7 +33,7 @@ final class BatchRenewals extends RenewalCall<RenewBatchRequest, RenewBatchRespo
   /** What was gathered, by TTL. */
   private final Map<Long, Batch> gathered = new HashMap<>();
 
-  /** What was sent and has no answer, by sequence number. */
+  /** Batches in flight, by sequence number. */
   private final Map<Long, Batch> sent = new HashMap<>();
 
   private long sequence;
@@ -62,7 +62,7 @@ final class BatchRenewals extends RenewalCall<RenewBatchRequest, RenewBatchRespo
       leaseIds[size++] = leaseId;
     }
 
-    /** Returns whether a TTL common to all is that of each. */
+    /** Returns whether the batch's TTL is exact for each lease. */
     boolean isExact(long commonTtlNanos) {
       return size == 1 || commonTtlNanos == ttlNanos;
     }

@@ -6,11 +6,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 
-/** Hands the ends of calls to users. */
+/** Delivers call results to callers, by blocking or on an executor. */
 public final class CallResults {
   private CallResults() {}
 
-  /** Waits for a call, which ends by itself within its time. */
+  /** Waits for a call, which enforces its own timeout. */
   public static <A> A await(CompletableFuture<A> future) {
     try {
       return future.get();
@@ -19,7 +19,7 @@ public final class CallResults {
       throw new CallInterruptedException(e);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof LeaseholdException failure) {
-        // Shows the caller's line as well as where the call failed.
+        // Shows the caller's stack as well as where the call failed.
         failure.addSuppressed(new Throwable("called from"));
         throw failure;
       }
@@ -27,7 +27,7 @@ public final class CallResults {
     }
   }
 
-  /** Lets a call end on an executor, where what depends on it may block. */
+  /** Completes a call on an executor, where its callbacks may block. */
   public static <A> CompletableFuture<A> on(Executor executor, CompletableFuture<A> raw) {
     CompletableFuture<A> handed = new CompletableFuture<>();
     var unused =

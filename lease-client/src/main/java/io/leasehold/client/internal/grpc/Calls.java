@@ -25,12 +25,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes requests of one answer, at another member if the first does not do.
+ * Sends unary requests, and fails over to another member when one fails.
  *
- * <p>A request that is safe to repeat is repeated until its time is over. Any other is repeated
- * only while no member can have it; once one may, a lost answer is an {@link
- * io.leasehold.client.OutcomeUnknownException}. Any thread; futures end on gRPC's thread, so what
- * depends on them must not block.
+ * <p>An idempotent request is retried until its timeout. Any other is retried only while no member
+ * can have received it; after that, a lost response is an {@link
+ * io.leasehold.client.OutcomeUnknownException}. Any thread; futures complete on gRPC's thread, so
+ * their callbacks must not block.
  */
 public final class Calls {
   /** Whether a request may be made twice. */
@@ -41,10 +41,10 @@ public final class Calls {
     NEVER
   }
 
-  /** An answer, and when the request was sent that it answers. */
+  /** Holds a response and the time its request was sent. */
   record Answered<A>(A answer, long sentNanos) {}
 
-  /** A member that does not answer is left after this, so that others can be asked in time. */
+  /** Timeout of one attempt, which leaves time to try other members. */
   private static final Duration ATTEMPT_MAX = Duration.ofSeconds(3);
 
   private static final long PAUSE_FIRST_NANOS = Duration.ofMillis(10).toNanos();
@@ -60,7 +60,7 @@ public final class Calls {
   private volatile boolean isClosing;
   private volatile boolean isClosed;
 
-  /** What ends each request that has no answer yet; as many as there are requests in flight. */
+  /** Aborts pending requests; one element per request in flight. */
   private final Set<Runnable> unanswered = ConcurrentHashMap.newKeySet();
 
   public Calls(
@@ -88,8 +88,8 @@ public final class Calls {
   }
 
   /**
-   * Makes a request. If an attempt may have taken effect and the next one is told that there is
-   * nothing, {@code whenGone} is the answer.
+   * Sends a request. If an attempt may have taken effect and the next one gets NOT_FOUND, the
+   * result is {@code whenGone}.
    */
   <Q, A> CompletableFuture<Answered<A>> call(
       MethodDescriptor<Q, A> method, Q request, Repeat repeat, @Nullable A whenGone) {
@@ -104,7 +104,7 @@ public final class Calls {
     var unused = result.whenComplete((answer, failure) -> unanswered.remove(end));
   }
 
-  /** Asks one member, once; whatever it comes to, nobody moves on from it. */
+  /** Sends a request to one member, once. A failure causes no failover. */
   <Q, A> CompletableFuture<A> callAt(Endpoint endpoint, MethodDescriptor<Q, A> method, Q request) {
     CompletableFuture<A> result = new CompletableFuture<>();
     if (isClosed) {
@@ -146,7 +146,7 @@ public final class Calls {
     return new UnavailableException("the client is closed", null);
   }
 
-  /** Makes all calls fail from now on that do not end a lease. */
+  /** Fails all further calls except lease revokes. */
   public void refuseAllButRevokes() {
     isClosing = true;
   }
@@ -157,14 +157,14 @@ public final class Calls {
   }
 
   /**
-   * Ends what has no answer yet, once there are no connections and no timers any more: a request
-   * that waits for its next attempt would wait for ever.
+   * Fails pending requests after connections and timers have shut down. A request that waits for a
+   * retry would otherwise hang.
    */
   public void endAll() {
     unanswered.forEach(Runnable::run);
   }
 
-  /** One request until it is answered. Its fields are handed from attempt to attempt. */
+  /** Tracks one request across retries. Each attempt hands the fields to the next. */
   private final class Attempts<Q, A> {
     final CompletableFuture<Answered<A>> result = new CompletableFuture<>();
     private final MethodDescriptor<Q, A> method;
@@ -175,10 +175,10 @@ public final class Calls {
     private int failures;
     private volatile boolean mayHaveTakenEffect;
 
-    /** Whether an attempt was made that has not ended. */
+    /** Whether an attempt is in flight. */
     private volatile boolean isUnderWay;
 
-    /** What each member came to last; no more than there are endpoints. */
+    /** Each member's last failure; at most one per endpoint. */
     private @Nullable Map<String, String> problems;
 
     Attempts(MethodDescriptor<Q, A> method, Q request, Repeat repeat, @Nullable A whenGone) {
@@ -288,7 +288,8 @@ public final class Calls {
       if (mayHaveTakenEffect && whenGone != null && status.getCode() == Status.Code.NOT_FOUND) {
         boolean unused = result.complete(new Answered<>(whenGone, clock.nanoTime()));
       } else if (mayHaveTakenEffect && !Failures.isLeaseNotFound(status)) {
-        // It says nothing about the attempt before. Only with its lease all of that is gone.
+        // The earlier attempt may have taken effect. Only a missing lease proves that its effects
+        // are gone.
         fail(Failures.outcomeUnknown(method.getFullMethodName(), endpoint.address(), status));
       } else {
         fail(Failures.refusal(status));
@@ -302,16 +303,14 @@ public final class Calls {
         problems = all;
       }
       if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-        // That the time is over hides no reason that was found before.
+        // A timeout must not hide an earlier cause.
         all.putIfAbsent(endpoint.address(), Failures.text(status));
       } else {
         all.put(endpoint.address(), Failures.text(status));
       }
     }
 
-    /**
-     * Each member is asked once without delay; then every round comes later than the one before.
-     */
+    /** Tries each member once without delay, then backs off further with each round. */
     private long pauseNanos() {
       int rounds = failures / endpoints.size();
       if (failures % endpoints.size() != 0) {
@@ -321,7 +320,7 @@ public final class Calls {
       return (long) (most * (0.5 + random.nextShare() / 2));
     }
 
-    /** Hears the answer to one attempt. */
+    /** Receives the response to one attempt. */
     private final class Answer extends ClientCall.Listener<A> {
       private final ClientCall<Q, A> call;
       private final Endpoint endpoint;
@@ -341,7 +340,7 @@ public final class Calls {
         outage.answered(endpoint.address());
         answer = message;
         if (!isUnary()) {
-          // A stream of which one answer is wanted. Ended earlier, it might never be answered.
+          // Only one response is needed. Closing the stream earlier could prevent it.
           boolean unused = result.complete(new Answered<>(message, sentNanos));
           call.cancel("answered", null);
         }
@@ -364,7 +363,7 @@ public final class Calls {
     }
   }
 
-  /** Notes whether a request was given to a connection. */
+  /** Records whether a request was passed to a connection. */
   private static final class Departure extends ClientStreamTracer.Factory {
     private volatile boolean hasLeft;
 

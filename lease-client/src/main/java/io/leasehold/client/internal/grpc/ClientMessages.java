@@ -31,7 +31,7 @@ import io.leasehold.client.OperationResult.Written;
 import io.leasehold.client.Txn;
 import io.leasehold.client.TxnResult;
 
-/** Translates between messages of the wire and the client's own types. */
+/** Translates between wire messages and the client's own types. */
 final class ClientMessages {
   private ClientMessages() {}
 
@@ -78,7 +78,7 @@ final class ClientMessages {
     return request.build();
   }
 
-  /** An answer within a transaction carries no revision of its own. */
+  /** A response within a transaction carries no revision of its own. */
   static Found found(RangeResponse answer, long revision) {
     return new Found(
         answer.getKvsList().stream().map(ClientMessages::entry).toList(),

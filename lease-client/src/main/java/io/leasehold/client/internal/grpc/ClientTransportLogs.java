@@ -9,14 +9,14 @@ import java.util.logging.Logger;
  */
 public final class ClientTransportLogs {
   /**
-   * Held, since java.util.logging forgets the levels of loggers that nobody holds. In this jar gRPC
-   * has a name of its own, so no other gRPC is silenced.
+   * A strong reference, because java.util.logging forgets the levels of unreferenced loggers. This
+   * jar shades gRPC, so no other gRPC is silenced.
    */
   private static final Logger CHANNELS = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
 
   private ClientTransportLogs() {}
 
-  /** Takes effect from now on, unless the logger was given a level by somebody else. */
+  /** Silences the logger, unless its level is already configured. */
   public static void quieten() {
     if (CHANNELS.getLevel() == null) {
       CHANNELS.setLevel(Level.SEVERE);

@@ -3,16 +3,16 @@ package io.leasehold.client.internal.grpc;
 import io.grpc.ManagedChannel;
 
 /**
- * One member of the cluster, and the connection to it.
+ * Holds one member's address and connection.
  *
- * @param address host and port; with a number behind it for the second and further members that a
- *     host name stands for
+ * @param address host and port; with a number appended for the second and further members that a
+ *     host name resolves to
  */
 record Endpoint(String address, ManagedChannel channel) {
-  /** Stands between an address and the number of a member behind it. */
+  /** Separates an address from the member number. */
   static final String NUMBER = " #";
 
-  /** Tells whether this is one of the members that an address stands for. */
+  /** Returns whether this is one of the members that an address resolves to. */
   boolean isBehind(String named) {
     return address.equals(named) || address.startsWith(named + NUMBER);
   }

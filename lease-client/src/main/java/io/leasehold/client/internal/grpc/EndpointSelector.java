@@ -75,7 +75,7 @@ final class EndpointSelector {
     }
   }
 
-  /** Leaves a failed endpoint; returns false if it is not in use, or the only one. */
+  /** Switches away from a failed endpoint; returns false if it is not in use, or the only one. */
   synchronized boolean leave(Endpoint endpoint) {
     if (!current.equals(endpoint)) {
       return false;

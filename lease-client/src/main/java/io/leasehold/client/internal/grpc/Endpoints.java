@@ -34,9 +34,9 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members a client knows, and which of them it talks to. All requests go to one member until it
- * does not do; then everybody moves on to the next. A host name that stands for several members
- * counts as so many, once it has been resolved. Any thread.
+ * Tracks the members that a client knows, and which one is in use. All requests go to one member
+ * until it fails, then to the next. Once resolved, a host name counts as one endpoint per member.
+ * Any thread.
  */
 public final class Endpoints implements AutoCloseable {
   private static final long SHUT_DOWN_MILLIS = 500;
@@ -46,16 +46,16 @@ public final class Endpoints implements AutoCloseable {
 
   private static final Duration PING_ANSWER_MAX = Duration.ofSeconds(3);
 
-  /** Members behind one host name that are told apart. */
+  /** The maximum number of members distinguished behind one host name. */
   private static final int MEMBERS_PER_NAME_MAX = 16;
 
   /**
-   * Between two connections to a lone address that are given up: however many requests fail, they
-   * must not become a flood of connections.
+   * Minimum interval between reconnects to a single address, so that failed requests cannot cause a
+   * flood of connections.
    */
   private static final long RECONNECT_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /** Where in the members behind a name clients begin, at random. */
+  /** Bound on the random index at which a client starts among a host name's members. */
   private static final int FIRST_MEMBER_MAX = 1 << 16;
 
   private final EventLoopGroup eventLoop;
@@ -76,8 +76,8 @@ public final class Endpoints implements AutoCloseable {
   private boolean isClosed;
 
   /**
-   * @param tls null for connections in the clear
-   * @param login null when requests name no user
+   * @param tls null for plaintext
+   * @param login null if requests carry no user
    */
   public Endpoints(
       List<String> addresses,
@@ -93,7 +93,7 @@ public final class Endpoints implements AutoCloseable {
     this.clock = clock;
     this.reconnectedNanos = new AtomicLong(clock.nanoTime() - RECONNECT_PAUSE_NANOS);
     this.firstMember = (int) (random.nextShare() * FIRST_MEMBER_MAX);
-    // The name is Netty's in this jar and nobody else's, so no other Netty is told anything.
+    // The name is specific to this jar's shaded Netty, so no other Netty is affected.
     System.setProperty("io.grpc.netty.shaded.io.netty.transport.noNative", "true");
     eventLoop =
         new MultiThreadIoEventLoopGroup(
@@ -107,7 +107,7 @@ public final class Endpoints implements AutoCloseable {
   }
 
   /** Makes the channel to one of the members behind an address, which connects when it is used. */
-  @SuppressWarnings("deprecation") // the registry in its place is one for the whole JVM
+  @SuppressWarnings("deprecation") // its replacement, the registry, is JVM-wide
   private ManagedChannel connect(String address, int member, IntConsumer counted) {
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget(MemberResolver.target(address))
@@ -117,7 +117,7 @@ public final class Endpoints implements AutoCloseable {
             .withOption(
                 ChannelOption.CONNECT_TIMEOUT_MILLIS,
                 (int) Math.min(Integer.MAX_VALUE, connectTimeout.toMillis()))
-            // Callbacks only pass on what they are told.
+            // Callbacks only forward their events.
             .directExecutor()
             .keepAliveTime(PING_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
             .keepAliveTimeout(PING_ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS)
@@ -136,8 +136,8 @@ public final class Endpoints implements AutoCloseable {
   }
 
   /**
-   * Adds the members that a name turned out to stand for, behind all others, so that nobody has to
-   * move. They stay when the name stands for fewer later: several then lead to the same member.
+   * Appends the members that a name resolved to, so that existing positions do not change. They
+   * stay if the name later resolves to fewer; several then lead to the same member.
    */
   private synchronized void resolved(String address, int members) {
     List<Endpoint> known = selector.configured();
@@ -213,7 +213,7 @@ public final class Endpoints implements AutoCloseable {
     }
   }
 
-  /** Adds a listener for endpoints that were left. Any thread calls it; it must not block. */
+  /** Adds a listener for failover from an endpoint. Any thread calls it; it must not block. */
   void whenLeft(Consumer<Endpoint> listener) {
     hearers.add(listener);
   }
@@ -239,20 +239,20 @@ public final class Endpoints implements AutoCloseable {
       firstUse.run();
     }
     Endpoint endpoint = selector.current();
-    // gRPC would wait longer and longer before it connects again; here the caller waits.
+    // Skips gRPC's reconnect backoff, because the caller waits between attempts.
     endpoint.channel().resetConnectBackoff();
     return endpoint;
   }
 
   /**
-   * Moves on from a member that did not do, unless somebody did so already. A lone endpoint may be
-   * the one address of several members, so the next connection may lead to another of them.
+   * Switches away from a failed member, unless another caller already did. A single endpoint may
+   * front several members, so the next connection may reach a different one.
    */
   void leave(Endpoint endpoint) {
     boolean isLone = selector.configured().size() == 1 && selector.configured().contains(endpoint);
     boolean isToReconnect = isLone && selector.current().equals(endpoint) && mayReconnect();
     if (isToReconnect) {
-      // Calls under way stay on the former connection until they end.
+      // Calls in flight stay on the old connection until they end.
       endpoint.channel().enterIdle();
     }
     if (isToReconnect || selector.leave(endpoint)) {

@@ -15,17 +15,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells what gRPC's statuses mean to a caller: the one place that knows.
+ * Classifies gRPC statuses for callers; no other class does.
  *
- * <p>A status alone proves nothing: connections, proxies and gRPC itself end calls with most of
- * them, also after a request took effect. Only a member's own words say that it refused.
+ * <p>A status code alone proves nothing: connections, proxies and gRPC itself return most codes,
+ * even after a request took effect. Only a member's own error message proves a rejection.
  */
 final class Failures {
   private static final String LEASE_NOT_FOUND = "etcdserver: requested lease not found";
   private static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
   private static final String TOO_MANY_REQUESTS = "etcdserver: too many requests";
 
-  /** Of a request that a member refused for its token alone, which has been forgotten since. */
+  /** Marks a request that was rejected only for its token, which has since been discarded. */
   private static final String LOGGED_OUT = "the member does not take the user's token any more";
 
   /** What refusals of members begin with. */
@@ -33,11 +33,11 @@ final class Failures {
       List.of(
           "etcdserver: ",
           "leasehold: ",
-          // Servers of gRPC, about a request that they did not read to its end.
+          // Sent by gRPC servers for a request that they did not read completely.
           "grpc: received message larger than max",
           "gRPC message exceeds maximum size");
 
-  /** Members use these, too, for what may still take effect. */
+  /** Members also use these codes for requests that may still take effect. */
   private static final Set<Status.Code> TRANSIENT =
       Set.of(
           Status.Code.UNAVAILABLE,
@@ -46,7 +46,7 @@ final class Failures {
           Status.Code.ABORTED,
           Status.Code.INTERNAL);
 
-  /** An exception has fewer causes than this, unless they go round in a circle. */
+  /** Bounds the cause chain, in case it has a cycle. */
   private static final int CAUSES_MAX = 16;
 
   private Failures() {}
@@ -55,12 +55,13 @@ final class Failures {
   static boolean isTransient(Status status) {
     return TRANSIENT.contains(status.getCode())
         || isTurnedAway(status)
-        // A connection that is closed for what was done on it, all its requests with it.
+        // A connection closed because of its traffic fails all its requests.
         || (status.getCode() == Status.Code.RESOURCE_EXHAUSTED && !isInOwnWords(status));
   }
 
   /**
-   * Returns whether the member did nothing with the request, for want of room or of a good token.
+   * Returns whether the member rejected the request without effect, for lack of capacity or a valid
+   * token.
    */
   static boolean isTurnedAway(Status status) {
     // The code differs from server to server.
@@ -68,14 +69,14 @@ final class Failures {
         || LOGGED_OUT.equals(status.getDescription());
   }
 
-  /** Returns the status of a request whose token was refused, and whose next one will be new. */
+  /** Returns the status of a request whose token was rejected; a retry gets a new token. */
   static Status loggedOut() {
     return Status.UNAVAILABLE.withDescription(LOGGED_OUT);
   }
 
-  /** Returns whether a member refused the request for good, and certainly did nothing with it. */
+  /** Returns whether a member rejected the request permanently and definitely without effect. */
   static boolean isRefusal(Status status) {
-    // What a server does not have it cannot have done.
+    // An unimplemented call cannot have taken effect.
     return !isTransient(status)
         && (isInOwnWords(status) || status.getCode() == Status.Code.UNIMPLEMENTED);
   }
@@ -100,7 +101,7 @@ final class Failures {
     return LEASE_NOT_FOUND.equals(status.getDescription());
   }
 
-  /** Returns what became of a request to one member that only reads. */
+  /** Returns the failure of a read-only request to one member. */
   static LeaseholdException unanswered(Status status) {
     return isTransient(status)
         ? new UnavailableException(text(status), cause(status))
@@ -113,9 +114,9 @@ final class Failures {
   }
 
   /**
-   * Returns what to throw when the time for a request is over.
+   * Returns the exception for a request that timed out.
    *
-   * @param problems what each member came to last, by its address
+   * @param problems each member's last failure, by address
    */
   static LeaseholdException outOfTime(
       String method, boolean mayHaveTakenEffect, Map<String, String> problems, Status last) {
@@ -133,7 +134,7 @@ final class Failures {
   static String text(Status status) {
     String description = status.getDescription();
     Throwable root = status.getCause();
-    // gRPC says "io exception", and keeps what happened to itself.
+    // gRPC reports only "io exception" and omits the cause.
     if (root != null && status.getCode() == Status.Code.UNAVAILABLE) {
       for (int i = 0; i < CAUSES_MAX && root.getCause() != null; i++) {
         root = root.getCause();
@@ -153,7 +154,7 @@ final class Failures {
     return root.getMessage() == null ? root.toString() : root.getMessage();
   }
 
-  /** gRPC's own exception stays inside: its class has another name for users. */
+  /** Hides gRPC's own exception, because shading renames its class. */
   private static @Nullable Throwable cause(Status status) {
     return status.getCause();
   }

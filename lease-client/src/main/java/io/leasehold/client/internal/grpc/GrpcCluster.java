@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** {@link Cluster} over gRPC. Any thread. */
+/** Implements {@link Cluster} over gRPC. Any thread. */
 public final class GrpcCluster implements Cluster {
   /** The key whose read shows that there is a majority; etcdctl reads the same. */
   private static final RangeRequest PROBE =

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** {@link KeyValue} over gRPC. */
+/** Implements {@link KeyValue} over gRPC. */
 public final class GrpcKeyValue implements DirectKeys {
   private final Calls calls;
   private final Executor callbacks;

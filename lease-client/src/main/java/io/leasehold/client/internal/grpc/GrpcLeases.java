@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 
-/** {@link Leases} over gRPC. */
+/** Implements {@link Leases} over gRPC. */
 public final class GrpcLeases implements DirectLeases {
   private final Calls calls;
   private final Executor callbacks;
@@ -35,7 +35,7 @@ public final class GrpcLeases implements DirectLeases {
   private final KeptLeases kept;
   private final LongConsumer revoked;
 
-  /** {@code revoked} is told, on any thread, of leases that this client has ended. */
+  /** {@code revoked} is notified, on any thread, of leases that this client has revoked. */
   public GrpcLeases(
       Calls calls, Executor callbacks, DeadlineRule rule, KeptLeases kept, LongConsumer revoked) {
     this.calls = calls;

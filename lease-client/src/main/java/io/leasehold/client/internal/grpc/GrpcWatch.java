@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
-/** {@link Watch} over gRPC, a stream for each watch. Any thread. */
+/** Implements {@link Watch} over gRPC, with one stream per watch. Any thread. */
 public final class GrpcWatch implements DirectWatch {
   private final Endpoints endpoints;
   private final OwnerThread owner;
@@ -45,7 +45,7 @@ public final class GrpcWatch implements DirectWatch {
   public Watcher watch(KeyRange range, long fromRevision, WatchListener listener) {
     ResumedWatch watch = open(range, fromRevision, listener, callbacks);
     if (fromRevision == 0) {
-      // Or what the caller writes next could be older than the watch.
+      // Otherwise the caller's next write could precede the start of the watch.
       watch.awaitBegin(timeout);
     }
     return watch;
@@ -72,7 +72,7 @@ public final class GrpcWatch implements DirectWatch {
     return watch;
   }
 
-  /** Ends all watches; those that are asked for later end at once. */
+  /** Ends all watches; later watches end immediately. */
   public void close() {
     isClosed = true;
     List.copyOf(open).forEach(ResumedWatch::close);

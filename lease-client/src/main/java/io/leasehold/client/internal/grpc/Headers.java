@@ -2,7 +2,7 @@ package io.leasehold.client.internal.grpc;
 
 import io.grpc.Metadata;
 
-/** Headers of requests. */
+/** Builds request headers. */
 final class Headers {
   private static final Metadata.Key<String> HAS_LEADER =
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);

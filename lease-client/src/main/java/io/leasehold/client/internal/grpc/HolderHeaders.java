@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Describes this process to the cluster when it asks for a lease, so that people find out who holds
- * it. Other servers than Leasehold's pass over the headers. Immutable.
+ * Describes this process in the headers of lease grants, so that operators can identify the holder.
+ * Servers other than Leasehold ignore the headers. Immutable.
  */
 public final class HolderHeaders {
   private static final Metadata.Key<String> NAME =
@@ -20,7 +20,7 @@ public final class HolderHeaders {
   private static final Metadata.Key<String> LABELS =
       Metadata.Key.of("leasehold-labels", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** Where Linux has the name of the machine. To ask for it by its address may take seconds. */
+  /** The file with the host name on Linux. A lookup by address may take seconds. */
   private static final Path HOST_FILE = Path.of("/etc/hostname");
 
   private final String name;
@@ -37,7 +37,7 @@ public final class HolderHeaders {
   /**
    * Returns the headers of a client.
    *
-   * @param name what it was named; may be empty
+   * @param name the client's name; may be empty
    * @param environment variables of this process
    */
   public static HolderHeaders of(String name, Map<String, String> environment) {

@@ -21,21 +21,21 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Logs a user in, and puts the token on all requests. It is renewed when half its time is over,
- * while requests go on with the one before. Any thread; nothing blocks.
+ * Logs a user in and adds the token to all requests. Refreshes the token at half its lifetime,
+ * while requests keep using the old one. Any thread; nothing blocks.
  */
 public final class Login {
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** For how many milliseconds a token is good, which etcd does not say. */
+  /** The token's lifetime in milliseconds, which etcd does not send. */
   private static final Metadata.Key<String> TOKEN_TTL =
       Metadata.Key.of("leasehold-token-ttl-ms", Metadata.ASCII_STRING_MARSHALLER);
 
   /** As etcd has it, unless its operator chose otherwise. */
   private static final long TTL_UNTOLD_MILLIS = TimeUnit.MINUTES.toMillis(5);
 
-  /** When to ask again whether users have to log in. */
+  /** Interval for checking again whether auth is enabled. */
   private static final long NOT_ASKED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final long PAUSE_AFTER_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -45,17 +45,17 @@ public final class Login {
   private static final String VOID = "etcdserver: invalid auth token";
   private static final String NO_USER = "etcdserver: user name is empty";
 
-  /** Also said of a request without a token, if the client's certificate names a user. */
+  /** Also returned for a request without a token, if the client's certificate names a user. */
   private static final String DENIED = "etcdserver: permission denied";
 
-  /** What a member says when it ends the streams of clients that have not logged in. */
+  /** A member's message when it ends the streams of clients that have not logged in. */
   private static final String LOG_IN_NOW = "leasehold: rights are checked from now on";
 
   /**
-   * What a login came to.
+   * Holds the result of a login.
    *
-   * @param text null while nobody has to log in
-   * @param renewNanos when to log in anew
+   * @param text null while auth is disabled
+   * @param renewNanos when to log in again
    */
   private record Token(@Nullable String text, long renewNanos) {}
 
@@ -68,7 +68,7 @@ public final class Login {
     this.clock = clock;
   }
 
-  /** Returns what puts the token on the requests to one member. */
+  /** Returns the interceptor that adds the token to requests to one member. */
   ClientInterceptor atMember() {
     return new Member();
   }
@@ -79,7 +79,7 @@ public final class Login {
     }
   }
 
-  /** Keeps the token that could not be renewed for a moment. */
+  /** Keeps a token that could not be refreshed, and briefly postpones the next attempt. */
   private synchronized void postpone(@Nullable Token kept) {
     if (kept != null && kept.equals(token)) {
       token = new Token(kept.text, clock.nanoTime() + PAUSE_AFTER_FAILURE_NANOS);
@@ -133,7 +133,7 @@ public final class Login {
     }
   }
 
-  /** Hears what a login comes to. */
+  /** Receives the result of a login. */
   private final class Answer extends ClientCall.Listener<AuthenticateResponse> {
     private final @Nullable Token before;
     private final CompletableFuture<Token> result;
@@ -181,7 +181,7 @@ public final class Login {
       boolean unused = result.complete(found);
     }
 
-    /** Returns a status with one of the codes that gRPC takes from credentials. */
+    /** Returns a status with one of the codes that gRPC accepts from call credentials. */
     private static Status refusal(Status status) {
       return switch (status.getCode()) {
         case UNAVAILABLE, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, CANCELLED, UNKNOWN -> status;
@@ -191,7 +191,7 @@ public final class Login {
     }
   }
 
-  /** Puts the token on one request, as soon as there is one. */
+  /** Adds the token to one request as soon as it is available. */
   private static final class Credentials extends CallCredentials {
     private final Member member;
     private final Channel channel;
@@ -223,7 +223,7 @@ public final class Login {
     }
   }
 
-  /** A request with a token; if that is void, it ends as one that may be repeated. */
+  /** Wraps a request so that an invalid token causes a retryable failure. */
   private final class CallWithToken<Q, A> extends SimpleForwardingClientCall<Q, A> {
     private final Credentials credentials;
 
@@ -258,7 +258,7 @@ public final class Login {
           headers);
     }
 
-    /** Members refuse a watch by a message, since its stream may carry others. */
+    /** Members reject a watch with a message, because its stream may carry other watches. */
     private static boolean isRefusedWatch(Object message) {
       return message instanceof WatchResponse answer
           && answer.getCanceled()

@@ -21,8 +21,8 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves a host name to one of the members behind it, always the same as long as the name stands
- * for the same addresses. gRPC asks again whenever a connection fails. Any thread.
+ * Resolves a host name to one of the members behind it, always the same as long as the name
+ * resolves to the same addresses. gRPC asks again whenever a connection fails. Any thread.
  */
 final class MemberResolver extends NameResolverProvider {
   private static final String SCHEME = "dns";
@@ -35,9 +35,9 @@ final class MemberResolver extends NameResolverProvider {
   private final IntConsumer counted;
 
   /**
-   * Makes a resolver that answers with the member of this number, counted from 0 and round again.
+   * Creates a resolver for the member with this index, which starts at 0 and wraps around.
    *
-   * @param counted told how many members the name stands for, on gRPC's thread
+   * @param counted receives the number of members behind the name, on gRPC's thread
    */
   MemberResolver(int number, IntConsumer counted) {
     this.number = number;
@@ -46,7 +46,7 @@ final class MemberResolver extends NameResolverProvider {
 
   /** Returns the target of a channel to a host and port. */
   static String target(String address) {
-    // What brackets an IPv6 address may not stand in the path of a URI.
+    // The brackets of an IPv6 address are not allowed in a URI path.
     return SCHEME + ":///" + address.replace("%", "%25").replace("[", "%5B").replace("]", "%5D");
   }
 
@@ -128,8 +128,8 @@ final class MemberResolver extends NameResolverProvider {
   }
 
   /**
-   * Returns for how many members the addresses stand: each may have one of either family. One, if
-   * they are not plain addresses but a proxy's.
+   * Counts the members behind the addresses; each may have one address per IP family. Returns 1 for
+   * proxied addresses.
    */
   static int members(List<EquivalentAddressGroup> all) {
     int ipv6 = 0;

@@ -13,7 +13,7 @@ final class OutageLog {
 
   private final AtomicBoolean isOut = new AtomicBoolean();
 
-  /** Notes that a request found no member that answers. */
+  /** Records that no member responded to a request. */
   void unanswered(String problem) {
     if (isOut.compareAndSet(false, true)) {
       LOG.warn("the cluster does not answer: {}", problem);

@@ -9,18 +9,17 @@ import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 
 /**
- * One stream of renewals over gRPC: how they are written and their answers read is up to the kinds
- * of it. Called on the owner thread; what gRPC tells on its own thread is handed over there, many
- * answers at a time.
+ * Manages one gRPC stream of renewals; subclasses encode the requests and decode the responses.
+ * Called on the owner thread; responses pass from gRPC's thread to it in batches.
  *
- * @param <Q> a message with renewals
- * @param <A> a message with answers
+ * @param <Q> the request message
+ * @param <A> the response message
  */
 abstract class RenewalCall<Q, A> {
-  /** No more than one renewal is in flight for each lease, so this is bound enough. */
+  /** No more than one renewal is in flight for each lease, so this bound is sufficient. */
   private static final int ANSWERS_AT_ONCE = Integer.MAX_VALUE;
 
-  /** Hears of a call, on the owner thread. */
+  /** Receives a call's events on the owner thread. */
   interface Hearer {
     void writable();
 
@@ -62,7 +61,7 @@ abstract class RenewalCall<Q, A> {
     call.cancel("no longer needed", null);
   }
 
-  /** What gRPC tells, on its own thread. */
+  /** Receives stream events on gRPC's thread. */
   private final class Answers extends ClientCall.Listener<A> {
     private ArrayDeque<A> waiting = new ArrayDeque<>();
 

@@ -10,10 +10,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The stream of renewals over gRPC: in batches where the member takes them, else one by one as etcd
- * has it. Members are asked, not known: a member that refuses batches is given single renewals on
- * the same connection at once, one round trip later, and is asked again when the stream to it ends,
- * since it may come back as another version. Confined to the owner thread.
+ * Streams renewals over gRPC, in batches if the member supports them, otherwise one by one as in
+ * etcd. If a member rejects batches, single renewals follow on the same connection one round trip
+ * later. Support is probed again after that stream ends, because the member may restart with
+ * another version. Confined to the owner thread.
  */
 public final class RenewalStream implements KeepAliveEngine.Stream {
   private static final Logger LOG = LoggerFactory.getLogger(RenewalStream.class);
@@ -30,14 +30,14 @@ public final class RenewalStream implements KeepAliveEngine.Stream {
     this.owner = owner;
   }
 
-  /** Names who hears of the stream; before the first is opened. */
+  /** Sets the stream's listener. Must be called before the first stream opens. */
   public void reportTo(KeepAliveEngine hearer) {
     engine = hearer;
   }
 
   private KeepAliveEngine engine() {
     if (engine == null) {
-      throw new IllegalStateException("nobody hears of the stream");
+      throw new IllegalStateException("the renewal stream has no listener");
     }
     return engine;
   }
@@ -113,7 +113,7 @@ public final class RenewalStream implements KeepAliveEngine.Stream {
       }
     }
 
-    /** Unimplemented from a server that has no batches, or whatever a proxy in front of it says. */
+    /** UNIMPLEMENTED from a server without batches, or the error of a proxy in front of it. */
     private boolean isRefusal(Status status) {
       return !status.isOk() && !Failures.isTransient(status);
     }

@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One watch, from stream to stream: it knows the next revision it has not told, and goes on there.
- * The next message is fetched when the listener has heard the one before.
+ * Resumes one watch on each new stream, from the next undelivered revision. Fetches the next
+ * message after the listener has handled the previous one.
  *
  * <p>State is confined to the owner thread.
  */
@@ -51,7 +51,7 @@ final class ResumedWatch implements Watcher {
   private final Consumer<ResumedWatch> closed;
   private final EventQueue<Told> events;
 
-  /** Completes when it is certain from which revision on this tells, or that it will not. */
+  /** Completes when the start revision is known, or the watch will never start. */
   private final CompletableFuture<Void> begun = new CompletableFuture<>();
 
   private long nextRevision;
@@ -60,7 +60,7 @@ final class ResumedWatch implements Watcher {
   private @Nullable Endpoint endpoint;
   private @Nullable Incoming incoming;
 
-  /** An event, and the stream to ask for more once it was told. */
+  /** Holds an event and the stream to request more from after its delivery. */
   private record Told(WatchEvent event, @Nullable Incoming from) {}
 
   ResumedWatch(
@@ -99,14 +99,14 @@ final class ResumedWatch implements Watcher {
   }
 
   /**
-   * Waits until it is certain from which revision on this tells. When no member says so in time, or
-   * the thread is interrupted, this begins later.
+   * Waits until the start revision is known. After a timeout or an interrupt, the watch starts
+   * later.
    */
   void awaitBegin(Duration most) {
     try {
       Void unused = begun.get(most.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
-      LOG.warn("no member has begun a watch yet: changes until then are not told");
+      LOG.warn("no member has created the watch yet: changes until then are not reported");
     } catch (ExecutionException e) {
       throw new IllegalStateException(e.getCause());
     } catch (InterruptedException e) {
@@ -157,7 +157,7 @@ final class ResumedWatch implements Watcher {
       return;
     }
     if (message.getCreated() && nextRevision == 0) {
-      // From now on means from here on, whatever happens to this stream.
+      // Pins the start revision, so that a new stream resumes from it.
       nextRevision = message.getHeader().getRevision() + 1;
       boolean unused = begun.complete(null);
     }
@@ -196,14 +196,14 @@ final class ResumedWatch implements Watcher {
     LOG.debug("a stream of a watch ended: {}", status);
     if (endpoint != null) {
       Endpoint left = endpoint;
-      // Not told of its own leaving.
+      // Cleared first, so that this watch does not react to its own failover.
       endpoint = null;
       endpoints.leave(left);
     }
     reopen();
   }
 
-  /** Goes on elsewhere if this watch is at a member that others found silent. Any thread. */
+  /** Fails over if this watch uses a member that other calls found unresponsive. Any thread. */
   void leave(Endpoint left) {
     owner.execute(
         () -> {
@@ -239,7 +239,7 @@ final class ResumedWatch implements Watcher {
     }
   }
 
-  /** Ends this for good. The client watches for itself, too, and then only the log tells. */
+  /** Ends the watch permanently. For the client's internal watches, the log is the only report. */
   private void refused(String reason) {
     LOG.warn("the cluster refuses to watch {}: {}", range.from(), reason);
     end(reason);
@@ -260,7 +260,7 @@ final class ResumedWatch implements Watcher {
     owner.execute(() -> end("closed"));
   }
 
-  /** What gRPC tells of one stream, on its own thread. */
+  /** Receives one stream's events on gRPC's thread. */
   private final class Incoming extends ClientCall.Listener<WatchResponse> {
     private final ClientCall<WatchRequest, WatchResponse> call;
 

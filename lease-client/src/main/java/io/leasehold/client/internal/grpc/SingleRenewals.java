@@ -7,7 +7,7 @@ import io.leasehold.client.internal.keepalive.DeadlineRule;
 import io.leasehold.client.internal.keepalive.KeepAliveEngine;
 import java.util.concurrent.Executor;
 
-/** Renewals as etcd has them: a message for each lease. */
+/** Renews leases as etcd does, with one message per lease. */
 final class SingleRenewals extends RenewalCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> {
   private final KeepAliveEngine engine;
   private final long number;

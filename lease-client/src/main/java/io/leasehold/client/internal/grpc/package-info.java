@@ -1,6 +1,6 @@
 /**
- * The etcd v3 interface over gRPC: the only package that knows of it. Everything that leaves it is
- * a type of the client's own.
+ * Calls the etcd v3 API over gRPC; no other package depends on it. Exposes only the client's own
+ * types.
  */
 @NullMarked
 package io.leasehold.client.internal.grpc;

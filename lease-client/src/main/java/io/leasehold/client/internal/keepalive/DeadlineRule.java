@@ -3,20 +3,17 @@ package io.leasehold.client.internal.keepalive;
 import java.time.Duration;
 
 /**
- * The arithmetic of the client's deadlines.
+ * Computes the client's lease deadlines.
  *
- * <p>The cluster ends a lease no earlier than TTL after a renewal was sent, by its own clocks. The
- * client stops believing a margin earlier, since its clock may run slower than theirs. So it knows
- * that the lease may be lost before anybody else can have it.
+ * <p>The cluster expires a lease no earlier than one TTL after a renewal was sent, by its own
+ * clocks. The client's deadline is earlier by a margin, because its clock may run slower. So it
+ * knows that the lease may be lost before another client can take over.
  *
- * @param driftShare by how much the rates of two clocks may differ, as a share: 0.01 is far more
- *     than hardware shows
+ * @param driftShare the fraction by which two clock rates may differ; 0.01 far exceeds hardware
+ *     drift
  */
 public record DeadlineRule(double driftShare) {
-  /**
-   * Covers that two instants are never read at once, and what the clock does not notice of a
-   * suspension.
-   */
+  /** Covers the gap between two clock readings, and suspension time that the clock misses. */
   static final long MARGIN_MIN_NANOS = Duration.ofMillis(30).toNanos();
 
   /** Longer than any process runs; keeps instants comparable by subtraction. */
@@ -44,7 +41,7 @@ public record DeadlineRule(double driftShare) {
     return Duration.ofMillis(Math.min(ttlMillis, TTL_MAX_SECONDS * 1000)).toNanos();
   }
 
-  /** Returns for how long a lease may be believed in, from when its renewal was sent. */
+  /** Returns for how long a lease counts as valid, from when its renewal was sent. */
   public long validNanos(long ttlNanos) {
     return ttlNanos - Math.max(MARGIN_MIN_NANOS, (long) (ttlNanos * driftShare));
   }

@@ -16,70 +16,74 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which lease is renewed when, and what is believed of it.
+ * Schedules lease renewals and tracks the state of each lease.
  *
  * <p>One stream carries the renewals of all leases, at most one in flight for each. A renewal is
- * sent a third of the TTL after the one before it, a little earlier by chance, and counts from when
- * it was <em>sent</em>. A stream that fails, or is silent although answers are due, is replaced by
- * one to another member, which carries all that was in flight again, the shortest deadline first.
- * How many leases travel in one message is the stream's business.
+ * sent a third of the TTL after the one before it, less a random jitter, and counts from when it
+ * was <em>sent</em>. A stream that fails, or is silent although responses are due, is replaced by
+ * one to another member, which resends all renewals in flight, the shortest deadline first. The
+ * stream decides how many leases share a message.
  *
  * <p>Confined to the owner thread. Reads the clock once for each call. Nothing here blocks or
  * throws.
  */
 public final class KeepAliveEngine {
-  /** The stream of renewals. Whoever implements it reports with the number of the stream. */
+  /** Carries renewals. Implementations include the stream's number in each report. */
   public interface Stream {
-    /** Opens stream {@code number}, to the next member if the last one did not do. */
+    /** Opens stream {@code number}, to the next member if the last one failed. */
     void open(long number, boolean isElsewhere);
 
     /** Returns whether a renewal would leave at once. */
     boolean isReady();
 
     /**
-     * Sends a renewal, or gathers it until {@link #flush}.
+     * Sends a renewal, or buffers it until {@link #flush}.
      *
-     * @param ttlNanos the lease's TTL as the last answer had it; {@link #TTL_UNKNOWN} when none did
+     * @param ttlNanos the lease's TTL from the last response; {@link #TTL_UNKNOWN} if no response
+     *     gave it
      */
     void renew(long leaseId, long ttlNanos);
 
     /** Sends what was gathered. */
     void flush();
 
-    /** Ends the stream; nothing is reported of it any more. */
+    /** Closes the stream; it reports no further events. */
     void close();
   }
 
-  /** Wakes the engine by {@link #wake} at an instant, instead of what was asked before. */
+  /** Calls {@link #wake} at an instant, replacing any earlier schedule. */
   public interface Alarm {
     void setAt(long nanos);
   }
 
-  /** Hears the events of all leases, on the owner thread. */
+  /** Receives the events of all leases, on the owner thread. */
   public interface Audience {
     void tell(Kept kept, LeaseEvent event);
   }
 
-  /** Stands for the TTL of a lease that has to be learnt. */
+  /** Marks a lease whose TTL is not known yet. */
   public static final long TTL_UNKNOWN = 0;
 
-  /** How soon a renewal is asked for again that the cluster could not decide in time. */
+  /** Delay before retrying a renewal that the cluster could not decide in time. */
   private static final long AGAIN_NANOS = Duration.ofMillis(50).toNanos();
 
-  /** Answers that stay out this long, at most, make a stream suspect. */
+  /** The longest wait for responses before a stream is suspected of failure. */
   private static final long SILENCE_MAX_NANOS = Duration.ofSeconds(3).toNanos();
 
   /** A leader under load may take this long to answer. */
   private static final long SILENCE_MIN_NANOS = Duration.ofMillis(250).toNanos();
 
-  /** So much of the shortest TTL may pass in silence; leaves room for two more members. */
+  /**
+   * The fraction of the shortest TTL allowed without a response; leaves time to try two more
+   * members.
+   */
   private static final int SILENCE_SHARE_OF_TTL = 4;
 
   private static final long REOPEN_FIRST_NANOS = Duration.ofMillis(20).toNanos();
   private static final long REOPEN_MAX_NANOS = Duration.ofMillis(500).toNanos();
   private static final int REOPEN_DOUBLINGS_MAX = 5;
 
-  /** Renewals come up to this share of their interval early, so that they spread. */
+  /** Renewals are sent up to this fraction of their interval early, to spread the load. */
   private static final double JITTER_SHARE = 0.2;
 
   /** Waking this much late means that the process was paused, and its sockets with it. */
@@ -98,8 +102,8 @@ public final class KeepAliveEngine {
   private final ArrayDeque<Kept> ready = new ArrayDeque<>();
 
   /**
-   * Leases that were given up while a renewal was in flight whose answer may come yet. Whoever
-   * keeps such a lease next waits for it: it tells of a time before anything was sent for them.
+   * Leases dropped with a renewal still in flight. The next subscriber to such a lease waits for
+   * that response, because it predates the subscriber's own renewals.
    */
   private final Set<Long> answersAwaited = new HashSet<>();
 
@@ -179,10 +183,11 @@ public final class KeepAliveEngine {
   }
 
   /**
-   * Takes the answer that a lease was renewed.
+   * Handles a successful renewal.
    *
-   * @param ttlNanos for how long it lives, at least, from when the renewal was sent
-   * @param isExact whether that is the lease's own TTL, and not one of other leases too
+   * @param ttlNanos the lease's minimum lifetime from when the renewal was sent
+   * @param isExact whether that is the lease's own TTL, rather than a bound shared with other
+   *     leases
    */
   public void renewed(long number, long leaseId, long ttlNanos, boolean isExact) {
     long now = clock.nanoTime();
@@ -209,19 +214,19 @@ public final class KeepAliveEngine {
     setAlarm(now);
   }
 
-  /** Takes the answer that there is no such lease. */
+  /** Handles a response that the lease does not exist. */
   public void notFound(long number, long leaseId) {
     long now = clock.nanoTime();
     Kept kept = answered(number, leaseId, now);
     if (kept != null) {
-      // The cluster ends nothing early, so somebody did.
+      // The cluster never expires a lease early, so it was revoked.
       boolean isEarly = kept.isConfirmed() && !kept.isLost(now);
       lose(kept, isEarly ? LossReason.REVOKED : LossReason.EXPIRED);
       closeIdleStream();
     }
   }
 
-  /** Takes the answer that nothing can be said of a lease yet; it is asked for again soon. */
+  /** Handles an undecided renewal, which is retried soon. */
   public void undecided(long number, long leaseId) {
     long now = clock.nanoTime();
     Kept kept = answered(number, leaseId, now);
@@ -232,7 +237,7 @@ public final class KeepAliveEngine {
     }
   }
 
-  /** Notes an answer; returns the lease if the answer is one to the renewal in flight. */
+  /** Records a response; returns the lease if the response matches its renewal in flight. */
   private @Nullable Kept answered(long number, long leaseId, long now) {
     if (number != streamNumber || !isOpen) {
       return null;
@@ -256,7 +261,7 @@ public final class KeepAliveEngine {
     return kept;
   }
 
-  /** Sends nothing more for somebody, and remembers if an answer may come yet. */
+  /** Stops renewing a lease, and records whether a response is still outstanding. */
   private void letGo(Kept kept) {
     kept.isQueued = false;
     if (kept.isInFlight) {
@@ -286,8 +291,8 @@ public final class KeepAliveEngine {
   }
 
   /**
-   * Notes that a member cannot take renewals in the way in which a stream carries them. The stream
-   * to it is opened again at once, in another way, and carries again what was in flight.
+   * Handles a member that does not support the stream's renewal protocol. Reopens the stream to it
+   * at once with another protocol, and resends the renewals in flight.
    */
   public void unsupported(long number) {
     if (number == streamNumber && isOpen) {
@@ -303,7 +308,7 @@ public final class KeepAliveEngine {
   public void wake() {
     long now = clock.nanoTime();
     if (isAlarmSet && now - alarmNanos > STALL_NANOS) {
-      // What arrived during the pause has not been read yet.
+      // Responses that arrived during the pause have not been read yet.
       progressNanos += now - alarmNanos;
     }
     isAlarmSet = false;
@@ -320,7 +325,7 @@ public final class KeepAliveEngine {
     setAlarm(now);
   }
 
-  /** Gives all leases up as {@link LossReason#CLOSED}, and takes no more. */
+  /** Marks all leases lost with {@link LossReason#CLOSED}, and accepts no more. */
   public void close() {
     isClosed = true;
     for (Kept kept : List.copyOf(leases.values())) {
@@ -329,7 +334,7 @@ public final class KeepAliveEngine {
     closeIdleStream();
   }
 
-  /** Judges a lease, queues its renewal if that is due, and finds when to look again. */
+  /** Updates a lease's state, queues its renewal if due, and schedules the next check. */
   private void attend(Kept kept, long now) {
     if (kept.isLost(now)) {
       lose(kept, kept.reasonOfSilence());
@@ -343,7 +348,7 @@ public final class KeepAliveEngine {
     }
     if (!kept.isInFlight && !kept.isQueued && now - kept.nextSendNanos >= 0) {
       if (inFlight == 0 && ready.isEmpty()) {
-        // Silence counts from when there is something to be heard of.
+        // The silence timeout starts only when a response is outstanding.
         progressNanos = now;
       }
       kept.isQueued = true;
@@ -359,7 +364,7 @@ public final class KeepAliveEngine {
     wheel.put(kept, due);
   }
 
-  /** A stream that answers others but not this lease is no good to it. */
+  /** Abandons a stream that responds for other leases but not for this one. */
   private void giveUpStreamThatForgot(Kept kept, long now) {
     if (isOpen && kept.isInFlight && now - kept.sentNanos > silenceNanos()) {
       stream.close();

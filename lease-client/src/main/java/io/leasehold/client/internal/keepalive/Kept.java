@@ -6,12 +6,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One lease that is kept alive.
+ * Holds the state of one lease that is kept alive.
  *
- * <p>The deadline is one word that any thread may read and judge by the clock. Whoever finds it
- * passed makes it {@link #LOST} by compare-and-set, and from then on no renewal can set another: a
- * lease that anybody was told to be lost is never alive again. Everything else is confined to the
- * owner thread.
+ * <p>The deadline is a single word that any thread may compare with the clock. A thread that finds
+ * it passed sets it to {@link #LOST} by compare-and-set, and no renewal can change it after that. A
+ * lease reported as lost therefore stays lost. Everything else is confined to the owner thread.
  */
 public final class Kept extends AtomicLong {
   private static final long serialVersionUID = 1;
@@ -34,16 +33,16 @@ public final class Kept extends AtomicLong {
   boolean isTtlKnown;
   boolean isInFlight;
 
-  /** Whether what is in flight was sent for those who kept the lease before. */
+  /** Whether the renewal in flight was sent for the lease's previous subscribers. */
   boolean isAnothersInFlight;
 
   boolean isQueued;
   private volatile boolean isAtRisk;
 
-  /** Who hears of this lease; replaced, never changed, under the lock of {@link KeptLeases}. */
+  /** The lease's subscribers; copy-on-write under the lock of {@link KeptLeases}. */
   private transient volatile Subscription[] subscriptions = {};
 
-  // The place in the wheel.
+  // The position in the timing wheel.
   transient @Nullable Kept previous;
   transient @Nullable Kept next;
   int slot = NOWHERE;
@@ -64,7 +63,7 @@ public final class Kept extends AtomicLong {
     return kept;
   }
 
-  /** Returns a lease of which nothing is known; it is lost unless it is renewed by an instant. */
+  /** Returns an unconfirmed lease; it is lost unless it is renewed by an instant. */
   public static Kept unconfirmed(long id, long nowNanos, long untilNanos) {
     Kept kept = new Kept(id, untilNanos);
     kept.ttlNanos = untilNanos - nowNanos;
@@ -90,7 +89,7 @@ public final class Kept extends AtomicLong {
     subscriptions = all;
   }
 
-  /** Returns what may be believed of the lease at an instant. Any thread. */
+  /** Returns the lease's state at an instant. Any thread. */
   public LeaseState state(long nowNanos) {
     if (isLost(nowNanos)) {
       return LeaseState.LOST;
@@ -98,7 +97,7 @@ public final class Kept extends AtomicLong {
     return nowNanos - riskNanos >= 0 ? LeaseState.AT_RISK : LeaseState.ALIVE;
   }
 
-  /** Returns whether the lease is lost, which it stays. Any thread. */
+  /** Returns whether the lease is lost, which is final. Any thread. */
   public boolean isLost(long nowNanos) {
     while (true) {
       long until = get();
@@ -114,13 +113,13 @@ public final class Kept extends AtomicLong {
     }
   }
 
-  /** Returns for how long the lease is certainly held yet. Any thread. */
+  /** Returns how long the lease is still guaranteed to last. Any thread. */
   public long remainingNanos(long nowNanos) {
     long until = get();
     return until == LOST || !isConfirmed ? 0 : Math.max(0, until - nowNanos);
   }
 
-  /** Returns until when the lease is believed in; the given instant if it is lost. */
+  /** Returns the lease's local deadline, or the given instant if it is lost. */
   long untilNanos(long nowNanos) {
     long until = get();
     return until == LOST ? nowNanos : until;
@@ -135,7 +134,7 @@ public final class Kept extends AtomicLong {
     return known == null ? reasonOfSilence() : known;
   }
 
-  /** Without risk seen before, this process cannot have run. */
+  /** If the lease was never seen at risk, this process must have been paused. */
   LossReason reasonOfSilence() {
     return isAtRisk ? LossReason.UNREACHABLE : LossReason.EXPIRED;
   }
@@ -156,7 +155,7 @@ public final class Kept extends AtomicLong {
     return riskNanos;
   }
 
-  /** Takes the answer to the renewal in flight; false if the lease was lost meanwhile. */
+  /** Handles the response to the renewal in flight; false if the lease was lost meanwhile. */
   boolean renewed(long ttl, DeadlineRule rule, long nowNanos) {
     long until = instant(sentNanos + rule.validNanos(ttl));
     if (nowNanos - until >= 0) {
@@ -164,7 +163,7 @@ public final class Kept extends AtomicLong {
       return false;
     }
     long before = get();
-    // Nobody but the owner thread sets an instant, so the exchange fails only if it was lost.
+    // Only the owner thread sets a deadline, so the exchange fails only if the lease was lost.
     if (before == LOST || nowNanos - before >= 0 || !compareAndSet(before, until)) {
       set(LOST);
       return false;

@@ -15,11 +15,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Who keeps which lease: several users may keep one lease alive, and it is renewed once for all of
- * them. Any thread; what is decided is handed to the engine on the owner thread.
+ * Tracks the subscribers of each kept lease, so that it is renewed once for all of them. Any
+ * thread; changes pass to the engine on the owner thread.
  */
 public final class KeptLeases implements KeepAliveEngine.Audience {
-  /** How long the first answer may take for a lease of which nothing is known. */
+  /** Timeout of the first renewal of an unconfirmed lease. */
   static final Duration FIRST_ANSWER_MAX = Duration.ofSeconds(5);
 
   private final MonotonicClock clock;
@@ -55,7 +55,7 @@ public final class KeptLeases implements KeepAliveEngine.Audience {
     return subscribe(Kept.confirmed(lease.id(), ttl, sent, rule), listener, executor);
   }
 
-  /** Keeps a lease of which only the ID is known. */
+  /** Keeps a lease alive, given only its ID. */
   public KeptLease keep(long id, LeaseListener listener) {
     long now = clock.nanoTime();
     return subscribe(
@@ -83,7 +83,7 @@ public final class KeptLeases implements KeepAliveEngine.Audience {
     return subscription;
   }
 
-  /** Takes a subscription out; false if it is out already. */
+  /** Removes a subscription; false if it was already removed. */
   synchronized boolean unsubscribe(Subscription subscription) {
     Kept kept = subscription.kept();
     Subscription[] before = kept.subscriptions();

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What happened to renewals, for whoever counts. Written by the owner thread, read by any. */
+/** Counts renewals and their outcomes. Written by the owner thread, read by any. */
 public final class RenewalCounters {
   private volatile int kept;
   private final LongAdder sent = new LongAdder();

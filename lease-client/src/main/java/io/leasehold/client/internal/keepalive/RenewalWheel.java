@@ -6,17 +6,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A timing wheel of leases by when they next need attention. What falls into one tick comes up
- * together, so that renewals travel packed.
+ * Schedules leases on a timing wheel by their next check. Leases in one tick fire together, so that
+ * renewals are batched.
  *
- * <p>Entries are never handed out before they are due, except those further off than one turn: they
- * come up once a turn, and the caller puts them back. Each operation takes constant time. Instants
- * are nanoseconds of one clock. Confined to the owner thread.
+ * <p>Entries never fire early, unless they are more than one rotation away: those fire once per
+ * rotation, and the caller reinserts them. Each operation takes constant time. Instants are
+ * nanoseconds of one clock. Confined to the owner thread.
  */
 final class RenewalWheel {
   static final long TICK_NANOS = Duration.ofMillis(10).toNanos();
 
-  /** One turn is 20 s: most renewals are due within it. */
+  /** One rotation is 20 s: most renewals are due within it. */
   static final int SLOTS = 2048;
 
   private final Kept[] heads = new Kept[SLOTS];
@@ -34,7 +34,7 @@ final class RenewalWheel {
     return occupied.isEmpty();
   }
 
-  /** Puts a lease where it comes up at an instant, from wherever it was. */
+  /** Schedules a lease for an instant, replacing its previous schedule. */
   void put(Kept kept, long dueNanos) {
     remove(kept);
     long sinceOrigin = Math.max(0, dueNanos - originNanos);
@@ -73,7 +73,9 @@ final class RenewalWheel {
     kept.slot = Kept.NOWHERE;
   }
 
-  /** Takes out what is due at an instant and hands it over; the receiver may put it back. */
+  /**
+   * Removes the leases due at an instant and passes them to the receiver, which may reinsert them.
+   */
   void advance(long nowNanos, Consumer<Kept> due) {
     long target = (nowNanos - originNanos) / TICK_NANOS;
     if (target - cursor > SLOTS) {

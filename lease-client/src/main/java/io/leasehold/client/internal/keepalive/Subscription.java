@@ -17,18 +17,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One user's share in a kept lease: the handle that was returned, and the listener's events.
+ * Represents one caller's handle on a kept lease, and delivers events to its listener.
  *
- * <p>Events wait in a short queue for an executor. When a listener is slow, renewals are left out,
- * and of changes of state the newest are kept; nobody waits for it.
+ * <p>Events wait in a short queue for an executor. For a slow listener, renewals are dropped and
+ * the newest state changes are kept; no thread waits for it.
  */
 final class Subscription implements KeptLease {
   private static final Logger LOG = LoggerFactory.getLogger(Subscription.class);
 
-  /** Beyond this many waiting events the listener is slow, and is told of no renewals. */
+  /** Beyond this many waiting events the listener is slow, and receives no renewal events. */
   static final int RENEWALS_WAITING_MAX = 8;
 
-  /** The listener did not run for many changes of state: it hears of the last ones. */
+  /** A listener that falls behind by many state changes receives only the latest ones. */
   static final int EVENTS_WAITING_MAX = 16;
 
   private final Kept kept;
@@ -90,7 +90,7 @@ final class Subscription implements KeptLease {
     }
   }
 
-  /** Leaves an event for the listener. Never blocks for long. */
+  /** Queues an event for the listener. Never blocks for long. */
   void tell(LeaseEvent event) {
     synchronized (this) {
       if (isOver) {
@@ -122,7 +122,7 @@ final class Subscription implements KeptLease {
       try {
         listener.on(event);
       } catch (RuntimeException | Error e) {
-        // An error, too, must not keep it from hearing of what comes next.
+        // Even an Error must not stop the delivery of later events.
         LOG.warn("a listener of lease {} failed", Long.toHexString(kept.id()), e);
       }
     }

@@ -1,6 +1,6 @@
 package io.leasehold.client.internal.time;
 
-/** Where random numbers come from. Any thread may draw. */
+/** Supplies random numbers for jitter. Any thread. */
 @FunctionalInterface
 public interface JitterSource {
   /** Returns a number from 0, inclusive, to 1, exclusive. */

@@ -1,8 +1,8 @@
 package io.leasehold.client.internal.time;
 
 /**
- * A monotonic clock of this process, which goes on while the machine is suspended. Values are
- * compared by subtraction. Any thread may read it.
+ * Provides this process's monotonic time, which keeps advancing while the machine is suspended.
+ * Values are compared by subtraction. Any thread may read it.
  */
 @FunctionalInterface
 public interface MonotonicClock {

@@ -2,7 +2,7 @@ package io.leasehold.client.internal.time;
 
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Numbers to spread load by, nothing that has to be secret: the one place that makes them. */
+/** Generates non-cryptographic random numbers for spreading load; no other class does. */
 public final class SystemJitterSource implements JitterSource {
   @Override
   public double nextShare() {

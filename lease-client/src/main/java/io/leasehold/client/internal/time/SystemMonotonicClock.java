@@ -4,12 +4,12 @@ import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
 /**
- * Reads {@link System#nanoTime}, and adds the time for which that stood still because the machine
- * was suspended. The one clock of all clients in this process.
+ * Reads {@link System#nanoTime} and adds the time that it missed while the machine was suspended.
+ * All clients in this process share this clock.
  *
- * <p>The uptime of the machine tells that time. To read it takes some microseconds, so it is read
- * when the wall clock has moved against the monotonic one, as it does in a suspension, and four
- * times a second. Where it is not told, nothing is added. Any thread.
+ * <p>The missed time comes from the machine's uptime, which takes some microseconds to read. It is
+ * therefore read four times a second, and whenever the wall clock shifts against the monotonic
+ * clock, as in a suspension. If the uptime is unavailable, nothing is added. Any thread.
  */
 public final class SystemMonotonicClock implements MonotonicClock {
   /** For a wall clock that was set back by just the length of a suspension. */
@@ -20,7 +20,7 @@ public final class SystemMonotonicClock implements MonotonicClock {
 
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
-  /** A reading during which the thread was stopped is made again, so often. */
+  /** The maximum number of attempts when the thread is paused during a reading. */
   private static final int READINGS_MAX = 3;
 
   private static final long READING_NANOS_MAX = 1_000_000L;
@@ -35,14 +35,14 @@ public final class SystemMonotonicClock implements MonotonicClock {
   private volatile Look last;
 
   /**
-   * What was seen when the uptime was read last.
+   * Holds the latest uptime sample.
    *
    * @param atNanos when, on the monotonic clock
    * @param wallAheadNanos by how much the wall clock was ahead of the monotonic one
-   * @param missedNanos how long the monotonic clock has stood still in all, or a little more
+   * @param missedNanos how long the monotonic clock was stopped in total, or a little more
    * @param leastNanos by how much the uptime is ahead of the monotonic clock, at least
    * @param mostNanos the same, at most
-   * @param isTrusted whether the uptime tells time
+   * @param isTrusted whether the uptime is reliable
    */
   private record Look(
       long atNanos,
@@ -83,10 +83,11 @@ public final class SystemMonotonicClock implements MonotonicClock {
     Look before = last;
     Look now = look(before.missedNanos);
     if (!now.isTrusted || now.mostNanos - before.leastNanos < -Uptime.STEP_NANOS) {
-      // Time that goes back, or stands still, is none: the file is masked, or a container's own.
+      // An uptime that goes backwards or stops is invalid: the file is masked or
+      // container-specific.
       now = withoutUptime(now);
     } else if (now.leastNanos - before.mostNanos > Uptime.STEP_NANOS) {
-      // Counted generously: a lease may be given up too early, but not too late.
+      // Overestimates: a lease may be given up too early, but not too late.
       now = missing(now, now.mostNanos - before.leastNanos);
     } else {
       now = narrowed(now, before);
@@ -96,7 +97,7 @@ public final class SystemMonotonicClock implements MonotonicClock {
   }
 
   private Look look(long missedNanos) {
-    // Read first: a suspension after it shows the next time.
+    // Read first, so that the next reading detects any later suspension.
     long at = monotonic.getAsLong();
     long wallAhead = wallMillis.getAsLong() * NANOS_PER_MILLI - at;
     long begun = at;
@@ -133,7 +134,7 @@ public final class SystemMonotonicClock implements MonotonicClock {
         true);
   }
 
-  /** The difference is the same as before, and now known from two readings. */
+  /** The offset is unchanged; two readings narrow its bounds. */
   private static Look narrowed(Look look, Look before) {
     return new Look(
         look.atNanos,

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  * {@code /proc/uptime}. Any thread.
  */
 final class Uptime {
-  /** The file is not there, or says something else. */
+  /** The file is missing or malformed. */
   static final long UNKNOWN = -1;
 
-  /** Linux writes hundredths of a second, and leaves out what is below. */
+  /** Linux truncates the uptime to hundredths of a second. */
   static final long STEP_NANOS = 10_000_000L;
 
   private static final int DECIMALS = 2;

@@ -1,4 +1,4 @@
-/** Where clocks and random numbers enter the client: one class each. */
+/** Provides the client's clocks and random numbers, with one class per source. */
 @NullMarked
 package io.leasehold.client.internal.time;
 

@@ -18,7 +18,7 @@ final class EndpointSelectorTest {
   private final EndpointSelector selector =
       new EndpointSelector(List.of(A, B, C), 1, () -> nowNanos);
 
-  /** Leaves so many members one after the other, and returns who came next each time. */
+  /** Fails over the given number of times, and returns the member selected each time. */
   private String left(int times) {
     List<String> next = new ArrayList<>();
     for (int i = 0; i < times; i++) {
@@ -36,7 +36,7 @@ final class EndpointSelectorTest {
   }
 
   @Test
-  void whatWasLearnedComesAfterWhatWasTold() {
+  void discoveredEndpointsComeAfterConfiguredOnes() {
     selector.addDiscovered(X);
     selector.addDiscovered(Y);
     assertThat(selector.size()).isEqualTo(5);

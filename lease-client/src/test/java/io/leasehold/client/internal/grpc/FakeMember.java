@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** A member that renews leases, one by one and, if it is told to, in batches. */
+/** Simulates a member that renews leases one by one and, optionally, in batches. */
 final class FakeMember implements AutoCloseable {
   private static final long BIND_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
@@ -35,7 +35,7 @@ final class FakeMember implements AutoCloseable {
   /** TTL of each lease, in seconds; what is not here does not exist. */
   final Map<Long, Long> ttlSeconds = new ConcurrentHashMap<>();
 
-  /** Leases of which it says the next time that it cannot tell. */
+  /** Leases whose next renewal is reported as undecided. */
   final Set<Long> undecidedOnce = ConcurrentHashMap.newKeySet();
 
   final List<RenewBatchRequest> batches = new CopyOnWriteArrayList<>();
@@ -65,8 +65,8 @@ final class FakeMember implements AutoCloseable {
   }
 
   /**
-   * Whoever tries to connect while nobody listens takes a port of the same range for it, and may
-   * take this very one.
+   * A client that connects while nothing listens takes an ephemeral port from the same range,
+   * possibly this one.
    */
   private static Server startOn(NettyServerBuilder builder) throws IOException {
     long startNanos = System.nanoTime();

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a client with a user's name and password sends, to a member that checks tokens. */
+/** Tests what a client with a user name and password sends to a member that checks tokens. */
 @Timeout(60)
 final class LoginTest {
   private static final Metadata.Key<String> TOKEN =
@@ -258,7 +258,7 @@ final class LoginTest {
   }
 
   @Test
-  void whereNobodyHasToLogInRequestsGoWithoutTokenUntilSomebodyDoes() {
+  void requestsCarryNoTokenUntilAuthIsEnabled() {
     isEnabled = false;
     try (LeaseClient client = client("right")) {
       put(client);

@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Several members behind one address, each connection leading to another of them. */
+/** Tests several members behind one address, where each connection reaches a different member. */
 @Timeout(60)
 final class LoneAddressTest {
   @Test
@@ -63,7 +63,7 @@ final class LoneAddressTest {
     }
   }
 
-  /** Leads its first connection to one port and all others to another. */
+  /** Forwards its first connection to one port and all others to another. */
   private static final class Balancer implements AutoCloseable {
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();

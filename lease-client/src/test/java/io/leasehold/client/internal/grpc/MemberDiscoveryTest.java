@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A client that was told of one member, before several on ports of this process. */
+/** Tests member discovery by a client configured with only one of several in-process members. */
 @Timeout(60)
 final class MemberDiscoveryTest {
   private static final long CLUSTER = 7;
@@ -154,7 +154,7 @@ final class MemberDiscoveryTest {
   }
 
   @Test
-  void aClientGoesOnAtMembersThatItWasNotToldOf() throws Exception {
+  void aClientFailsOverToDiscoveredMembers() throws Exception {
     String second = member(2, CLUSTER, false);
     String learner = member(3, CLUSTER, true);
     String stranger = member(4, CLUSTER + 1, false);
@@ -170,7 +170,7 @@ final class MemberDiscoveryTest {
     assertThat(endpoints.isKnown(stranger)).isFalse();
     assertThat(endpoints.all()).hasSize(1);
 
-    // The first time it connects anew, since others may be behind the same address.
+    // It first reconnects, because other members may be behind the same address.
     endpoints.leave(endpoints.current());
     endpoints.leave(endpoints.current());
     assertThat(endpoints.current().address()).isEqualTo(second);

@@ -54,7 +54,7 @@ final class MemberResolverTest {
   }
 
   @Test
-  void whatAProxyResolvesIsLeftToIt() {
+  void proxiedAddressesAreLeftToTheProxy() {
     List<EquivalentAddressGroup> unresolved =
         List.of(
             new EquivalentAddressGroup(InetSocketAddress.createUnresolved("a", 1)),

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.event.Level;
 
-/** What is logged of a cluster that does not answer. */
+/** Tests what the client logs when the cluster does not respond. */
 @Timeout(60)
 final class OutageLogTest {
   @Test
@@ -36,7 +36,7 @@ final class OutageLogTest {
   }
 
   @Test
-  void aCandidateBeforeADeadAddressIsHeardOf() throws Exception {
+  void aCandidateLogsAnUnreachableAddress() throws Exception {
     try (FakeMember member = new FakeMember();
         LeaseClient client =
             LeaseClient.builder(member.endpoint()).requestTimeout(Duration.ofSeconds(1)).build();

@@ -36,7 +36,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a caller is told of requests that ended with a status, by a member that had them all. */
+/**
+ * Tests how error statuses are reported to the caller, using a member that receives every request.
+ */
 @Timeout(60)
 final class RefusalTest {
   private static final Bytes KEY = Bytes.of("k");
@@ -92,7 +94,7 @@ final class RefusalTest {
   }
 
   @Test
-  void whatNoMemberSaidIsNoRefusal() {
+  void anErrorNotFromAMemberIsNotARejection() {
     List<Status> ends =
         List.of(
             Status.RESOURCE_EXHAUSTED.withDescription(
@@ -115,7 +117,7 @@ final class RefusalTest {
   }
 
   @Test
-  void whatAMemberRefusedInItsOwnWordsDidNotHappen() {
+  void aRequestExplicitlyRejectedByAMemberHadNoEffect() {
     List<Status> refusals =
         List.of(
             Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: mvcc: database space exceeded"),
@@ -132,7 +134,7 @@ final class RefusalTest {
   }
 
   @Test
-  void whatAMemberTurnedAwayIsAskedForAgain() {
+  void aTemporarilyRejectedRequestIsRetried() {
     statuses.add(Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests"));
     put();
     assertThat(asked).hasValue(2);
@@ -159,7 +161,7 @@ final class RefusalTest {
   }
 
   @Test
-  void whoCannotBeReachedIsNamedWithTheReasonAndLogsNothing() {
+  void anUnreachableMemberIsNamedWithTheReasonAndNothingIsLogged() {
     Queue<String> logged = new ConcurrentLinkedQueue<>();
     Handler handler =
         new Handler() {

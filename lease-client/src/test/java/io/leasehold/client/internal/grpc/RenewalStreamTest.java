@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A client beside a member that takes batches, or does not, over a real connection. */
+/** Tests renewals over a real connection, against members with and without batch support. */
 @Timeout(60)
 final class RenewalStreamTest {
   private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -84,7 +84,7 @@ final class RenewalStreamTest {
 
   @Test
   void leasesOfOneTtlTravelTogether() throws Exception {
-    // Nobody is there yet, so all wait for the stream.
+    // No member listens yet, so all renewals wait for the stream.
     List<KeptLease> leases = keepDue(1, 5000, 90);
     leases.addAll(keepDue(5001, 8000, 60));
     member.start(true);
@@ -119,7 +119,7 @@ final class RenewalStreamTest {
   }
 
   @Test
-  void whatABatchRefusesIsLostAndWhatItCannotDecideIsAskedForAgain() throws Exception {
+  void rejectedLeasesInABatchAreLostAndUndecidedOnesAreRetried() throws Exception {
     List<KeptLease> leases = keepDue(1, 100, 60);
     member.ttlSeconds.remove(7L);
     member.undecidedOnce.add(8L);
@@ -135,7 +135,7 @@ final class RenewalStreamTest {
   }
 
   @Test
-  void aTtlThatIsNotTheOneBelievedInIsTheShortestForAllAndThenLearntAnew() throws Exception {
+  void anUnexpectedTtlIsALowerBoundForAllAndIsThenLearnedAgain() throws Exception {
     List<KeptLease> leases = keepDue(1, 3, 60);
     member.ttlSeconds.put(2L, 3L);
     member.start(true);

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Watches of what changes from now on. */
+/** Tests watches that start at the current revision. */
 @Timeout(60)
 final class WatchBeginTest {
   private final AtomicInteger begun = new AtomicInteger();

@@ -131,7 +131,7 @@ final class KeepAliveEngineTest {
   }
 
   @Test
-  void aRecoveryFromRiskIsTold() {
+  void aRecoveryFromRiskIsReported() {
     world.isAnswering = false;
     KeptLease lease = world.keep(1, TTL);
     world.run(Duration.ofMillis(6500));
@@ -254,7 +254,7 @@ final class KeepAliveEngineTest {
   }
 
   @Test
-  void aListenerThatDoesNotReturnMissesRenewalsAndHoldsUpNobody() {
+  void aBlockedListenerMissesRenewalsAndDelaysNothing() {
     Deque<Runnable> held = new ArrayDeque<>();
     world.callbackExecutor = held::add;
     KeptLease lease = world.keep(1, TTL);
@@ -269,7 +269,7 @@ final class KeepAliveEngineTest {
   }
 
   @Test
-  void aListenerThatFailsBadlyHearsOfWhatComesNext() {
+  void aListenerThatThrowsAnErrorReceivesLaterEvents() {
     List<LeaseEvent> heard = new ArrayList<>();
     KeptLease lease =
         world.kept.keep(
@@ -363,7 +363,7 @@ final class KeepAliveEngineTest {
   }
 
   @Test
-  void aTtlThatIsCommonToOthersTooIsLearntAnew() {
+  void aTtlSharedWithOtherLeasesIsLearnedAgain() {
     world.isBatching = true;
     world.keep(1, TTL);
     world.keep(2, Duration.ofSeconds(3));

@@ -16,8 +16,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's engine, its stream and the cluster's clock of leases on virtual time. The cluster ends
- * leases exactly when their TTL is over, by its own clock.
+ * Runs a keepalive engine against a simulated stream and cluster on virtual time. The cluster
+ * expires leases exactly at their TTL, by its own clock.
  */
 final class World implements KeepAliveEngine.Stream, KeepAliveEngine.Alarm {
   private static final long FAR = Long.MAX_VALUE / 4;

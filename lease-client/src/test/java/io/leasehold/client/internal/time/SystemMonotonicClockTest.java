@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The clock of leases on a machine that is suspended, made up. */
+/** Tests the lease clock across simulated machine suspensions. */
 final class SystemMonotonicClockTest {
   private static final long MILLI = 1_000_000L;
 
@@ -121,7 +121,7 @@ final class SystemMonotonicClockTest {
   }
 
   @Test
-  void theUptimeIsReadAnewEachTime() throws Exception {
+  void theUptimeIsReadAgainEachTime() throws Exception {
     Path file = Files.writeString(directory.resolve("uptime"), "435.03 260.71\n");
     Uptime uptime = Uptime.of(file);
     assertThat(uptime.nanos()).isEqualTo(435_030 * MILLI);
