@@ -1,5 +1,5 @@
 /**
- * The domain of Leasehold: leases, the keys that hang on them, the commands that change both, the
+ * Implements Leasehold's domain: leases, their attached keys, the commands that change both, the
  * state machine that applies the commands, and the lessor that decides when a lease ends.
  *
  * <p>Depends on the JDK alone. Storage, time and the replicated log come in through the small

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a user has the permissions that a request requires. Commands are checked while
- * they are applied, reads behind their barrier, and renewals when they arrive. Stateless; any
+ * they are applied, reads after their read barrier, and renewals when they arrive. Stateless; any
  * thread.
  */
 public final class AccessRules {
@@ -24,12 +24,12 @@ public final class AccessRules {
      */
     long ownerOf(long leaseId);
 
-    /** Returns the first key at or behind {@code from} that is attached to a lease, or null. */
+    /** Returns the first key at or after {@code from} that is attached to a lease, or null. */
     @Nullable Bytes nextAttached(long leaseId, Bytes from);
   }
 
   /**
-   * Returns why a user may not do something; null when nothing stands against it.
+   * Returns why a user is denied; null if allowed.
    *
    * @param user empty when the request names none
    */
@@ -44,7 +44,7 @@ public final class AccessRules {
     return null;
   }
 
-  /** As {@link #decide(AuthState, String, List, Leases)}, for one right. */
+  /** As {@link #decide(AuthState, String, List, Leases)}, for one permission. */
   public static @Nullable Denial decide(
       AuthState auth, String user, RequiredPermission need, Leases leases) {
     if (auth.mode() == AuthMode.OFF) {
@@ -91,10 +91,10 @@ public final class AccessRules {
   }
 
   /**
-   * Tells whether all keys of a lease may be read or written. Looks at one key for each range that
-   * may be, however many keys the lease has.
+   * Returns whether all keys of a lease may be read or written. Checks one key per permitted range,
+   * however many keys the lease has.
    *
-   * @param withoutKeys the answer when the lease has no keys
+   * @param withoutKeys the result when the lease has no keys
    */
   private static boolean coversKeys(
       EffectivePermissions rights, Verb verb, long leaseId, Leases leases, boolean withoutKeys) {

@@ -6,10 +6,10 @@ import io.leasehold.core.key.Bytes;
 public sealed interface AuthChange {
 
   /**
-   * Lets users log in, and has rights checked.
+   * Enables login and permission checks.
    *
    * @param mode not {@link AuthMode#OFF}
-   * @param tokenKey random; taken if there is no secret for tokens yet
+   * @param tokenKey random; used if there is no token secret yet
    */
   record Enable(AuthMode mode, Bytes tokenKey) implements AuthChange {
     public Enable {
@@ -25,14 +25,14 @@ public sealed interface AuthChange {
   /**
    * Adds a user without roles.
    *
-   * @param passwordHash by bcrypt; empty when no password lets the user in
+   * @param passwordHash bcrypt hash; empty if the user cannot log in with a password
    */
   record AddUser(String name, String passwordHash) implements AuthChange {}
 
   /** Removes a user, whose tokens become void. */
   record DeleteUser(String name) implements AuthChange {}
 
-  /** Gives a user another password, and makes its tokens void. */
+  /** Changes a user's password, and invalidates the user's tokens. */
   record ChangePassword(String name, String passwordHash) implements AuthChange {}
 
   /** Gives a user a role. */
@@ -44,13 +44,13 @@ public sealed interface AuthChange {
   /** Adds a role without permissions. */
   record AddRole(String name) implements AuthChange {}
 
-  /** Removes a role, and takes it from all users. */
+  /** Removes a role, and revokes it from all users. */
   record DeleteRole(String name) implements AuthChange {}
 
   /** Gives a role a permission, in place of one for the same range. */
   record GrantPermission(String role, Permission permission) implements AuthChange {}
 
-  /** Takes a permission from a role, named by its key and its range end. */
+  /** Revokes a role's permission, identified by its key and range end. */
   record RevokePermission(String role, Bytes key, Bytes rangeEnd) implements AuthChange {}
 
   /** Sets a limit, in place of one for the same subject. */

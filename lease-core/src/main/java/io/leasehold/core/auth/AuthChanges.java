@@ -13,7 +13,7 @@ import java.util.TreeSet;
 public final class AuthChanges {
   private AuthChanges() {}
 
-  /** What a change came to: the state that it left, and what its client is told. */
+  /** Holds the result of a change: the new state, and the response for the client. */
   public record Applied(AuthState state, AuthResult result) {}
 
   /** Returns what a change makes of a state. */
@@ -23,7 +23,10 @@ public final class AuthChanges {
     return new Applied(result == AuthResult.DONE ? draft.finished() : before, result);
   }
 
-  /** A state in the making. The collections are copies: the state before is in use elsewhere. */
+  /**
+   * Builds the next state. The collections are copies, since the previous state is in use
+   * elsewhere.
+   */
   private static final class Draft {
     private final TreeMap<String, User> users;
     private final TreeMap<String, Role> roles;
@@ -107,7 +110,7 @@ public final class AuthChanges {
       return AuthResult.DONE;
     }
 
-    /** Tells whether something must stay, lest nobody could administer the cluster any more. */
+    /** Returns whether removing something would leave the cluster without an administrator. */
     private boolean isNeeded(String userOrRole) {
       return mode == AuthMode.ON && userOrRole.equals(User.ROOT);
     }

@@ -1,10 +1,10 @@
 package io.leasehold.core.auth;
 
-/** Says what becomes of requests without the rights that they need. */
+/** Selects how requests that lack the required permissions are handled. */
 public enum AuthMode {
-  /** Rights are not looked at, and nobody can log in. */
+  /** Permissions are not checked, and login is disabled. */
   OFF,
-  /** They are carried out and reported. Users can log in. */
+  /** Requests without permission are executed and reported. Users can log in. */
   REPORT_ONLY,
   /** They are refused. */
   ON

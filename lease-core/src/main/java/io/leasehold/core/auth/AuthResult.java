@@ -5,9 +5,9 @@ public enum AuthResult {
   DONE,
   /** All is as it was asked for already. */
   UNCHANGED,
-  /** Rights cannot be checked before there is a user root. */
+  /** Permission checks cannot be enabled until the root user exists. */
   NO_ROOT_USER,
-  /** Rights cannot be checked before the user root has the role root. */
+  /** Permission checks cannot be enabled until the root user has the root role. */
   NO_ROOT_ROLE,
   NO_USER_NAME,
   NO_ROLE_NAME,
@@ -15,10 +15,10 @@ public enum AuthResult {
   USER_NOT_FOUND,
   ROLE_EXISTS,
   ROLE_NOT_FOUND,
-  /** The user does not have the role that was to be taken from it. */
+  /** The user does not have the role to be revoked. */
   ROLE_NOT_GRANTED,
-  /** The role does not have the permission that was to be taken from it. */
+  /** The role does not have the permission to be revoked. */
   PERMISSION_NOT_GRANTED,
-  /** It would take the last way in from the administrator, or permit something for no key. */
+  /** The change would lock out the administrator, or grant a permission that covers no key. */
   INVALID
 }

@@ -11,12 +11,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds users, roles, limits and whether rights are checked, as of one position in the log.
+ * Holds users, roles, limits and whether permissions are checked, as of one position in the log.
  *
- * <p>Immutable: {@link AuthChanges} makes another one of it. Any thread.
+ * <p>Immutable: {@link AuthChanges} derives new states from it. Any thread.
  */
 public final class AuthState {
-  /** That of a cluster in which nothing was ever changed. */
+  /** The state of a cluster before any change. */
   public static final AuthState INITIAL =
       new AuthState(
           AuthMode.OFF,
@@ -35,10 +35,10 @@ public final class AuthState {
   final NavigableMap<String, Role> roles;
   final NavigableSet<Limit> limits;
 
-  /** What was worked out of users so far: most have no request under way. */
+  /** Effective permissions, computed on demand, since most users have no active request. */
   private final ConcurrentHashMap<String, EffectivePermissions> rights = new ConcurrentHashMap<>();
 
-  /** The collections belong to this state from now on. */
+  /** Takes ownership of the collections. */
   AuthState(
       AuthMode mode,
       long revision,
@@ -75,12 +75,12 @@ public final class AuthState {
     return mode;
   }
 
-  /** Returns how many changes there were, and one more: etcd counts so. */
+  /** Returns the number of changes plus one, as in etcd. */
   public long revision() {
     return revision;
   }
 
-  /** Returns the secret that tokens are signed with; empty while nobody can log in. */
+  /** Returns the secret that tokens are signed with; empty while login is disabled. */
   public Bytes tokenKey() {
     return tokenKey;
   }
@@ -109,7 +109,7 @@ public final class AuthState {
   }
 
   /**
-   * Returns how much a user may take, {@link Long#MAX_VALUE} when there is no limit.
+   * Returns a user's limit, {@link Long#MAX_VALUE} when there is no limit.
    *
    * @param kind one that limits users
    */

@@ -4,6 +4,6 @@ package io.leasehold.core.auth;
 public enum Denial {
   /** It names no user. */
   NO_USER,
-  /** Its user lacks a right, or does not exist. */
+  /** The user lacks a permission, or does not exist. */
   NO_RIGHT
 }

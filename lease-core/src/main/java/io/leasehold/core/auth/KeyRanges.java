@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Holds ranges of keys, joined where they touch. Immutable. */
+/** Holds key ranges, merging those that overlap or are adjacent. Immutable. */
 final class KeyRanges {
   private final TreeMap<Bytes, KeyRange> byFirst = new TreeMap<>();
 
@@ -25,7 +25,9 @@ final class KeyRanges {
     }
   }
 
-  /** Tells whether the second, which does not begin earlier, leaves no gap behind the first. */
+  /**
+   * Returns whether the second range, which does not start earlier, overlaps or adjoins the first.
+   */
   private static boolean touch(KeyRange first, KeyRange second) {
     Bytes end = first.end();
     return end == null || second.first().compareTo(end) <= 0;
@@ -46,7 +48,7 @@ final class KeyRanges {
     return candidate != null && candidate.getValue().contains(key) ? candidate.getValue() : null;
   }
 
-  /** Tells whether every key that can be in a range is in these. */
+  /** Returns whether these ranges fully cover the given range. */
   boolean cover(KeyRange range) {
     KeyRange around = containing(range.first());
     if (around == null) {

@@ -4,7 +4,7 @@ import io.leasehold.core.key.Bytes;
 import java.util.Comparator;
 
 /**
- * Bounds what one user, or all keys with one prefix, may take.
+ * Limits the resource use of one user or one key prefix.
  *
  * @param subject a user's name, or empty for each user without a limit of that kind; or a prefix
  * @param most the greatest number allowed
@@ -21,7 +21,7 @@ public record Limit(Kind kind, Bytes subject, long most) {
     USER_LEASES,
     /** Watchers that the user has at one member. */
     USER_WATCHERS,
-    /** Requests in a second that the user sends to one member, renewals aside. */
+    /** Requests per second from the user to one member, excluding renewals. */
     USER_REQUESTS,
     /** Keys with the prefix. */
     PREFIX_KEYS

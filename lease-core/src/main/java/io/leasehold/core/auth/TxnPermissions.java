@@ -15,8 +15,8 @@ public final class TxnPermissions {
   private TxnPermissions() {}
 
   /**
-   * Returns the rights that a transaction needs, in the order of its operations. One without any
-   * needs a user all the same.
+   * Returns the permissions that a transaction requires, in operation order. An empty transaction
+   * still requires a user.
    */
   public static List<RequiredPermission> of(Txn txn) {
     List<RequiredPermission> needs = new ArrayList<>();

@@ -5,16 +5,16 @@ import java.util.List;
 /**
  * Describes a user: its name, password hash and roles.
  *
- * @param passwordHash by bcrypt; empty when no password lets the user in
+ * @param passwordHash bcrypt hash; empty if the user cannot log in with a password
  * @param roles names of roles, in order
- * @param passwordRevision the auth revision at which the user was added or got this password: a
- *     token from before it is void
- * @param id the auth revision at which the user was added: tells it from earlier users of the name,
- *     and names the owner of a lease
+ * @param passwordRevision the auth revision at which the user was added or got this password: older
+ *     tokens are invalid
+ * @param id the auth revision at which the user was added: distinguishes it from earlier users of
+ *     the same name, and names the owner of a lease
  */
 public record User(
     String name, String passwordHash, List<String> roles, long passwordRevision, long id) {
-  /** The user without which rights cannot be switched on. */
+  /** The user that must exist before permission checks can be enabled. */
   public static final String ROOT = "root";
 
   /** An ID that no user has. */

@@ -1,12 +1,12 @@
 package io.leasehold.core.command;
 
 /**
- * Lists the alarms that a member can raise, as in etcd. An alarm counts for the whole cluster until
- * it is ended.
+ * Lists the alarms that a member can raise, as in etcd. An alarm applies to the whole cluster until
+ * it is disarmed.
  */
 public enum Alarm {
-  /** The quota for the state is used up: nothing that adds to it is taken. */
+  /** The storage quota is exhausted: requests that add data are rejected. */
   NO_SPACE,
-  /** Members were found to differ: nothing is served until somebody has looked. */
+  /** Members' states differ: no request is served until an operator intervenes. */
   CORRUPT
 }

@@ -7,10 +7,10 @@ package io.leasehold.core.command;
  * @param address where the client connected from; empty when it is not known
  */
 public record ClientIdentity(String user, String address) {
-  /** Stands for no client, or for one that is not known: it has no rights. */
+  /** Stands for no client, or for one that is not known: it has no permissions. */
   public static final ClientIdentity NONE = new ClientIdentity("", "");
 
-  /** Stands for a member that acts on its own account: it needs no rights. */
+  /** Stands for a member acting on its own behalf, which needs no permissions. */
   public static final ClientIdentity MEMBER = new ClientIdentity("", "member");
 
   /** Returns the address without the port. */

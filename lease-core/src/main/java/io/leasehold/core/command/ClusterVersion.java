@@ -27,9 +27,9 @@ public final class ClusterVersion {
   public static final int MEMBER_CHANGES = 2;
 
   /**
-   * Log schema 6, in which an entry tells when it was appended, a grant describes the holder, and a
-   * term begins with the name of its leader; rows of the state that say who holds a lease, and what
-   * has happened to leases, keys and members.
+   * Log schema 6, in which an entry records when it was appended, a grant describes the holder, and
+   * a term begins with the name of its leader; rows of the state that say who holds a lease, and
+   * what has happened to leases, keys and members.
    */
   public static final int EVENTS = 3;
 

@@ -13,13 +13,13 @@ import java.util.List;
  */
 public sealed interface Command {
 
-  /** The term of proposers whose commands hold in any term. */
+  /** The fence term of commands that are valid in any term. */
   long NOT_FENCED = 0;
 
   /** Longest time to live: 9 000 000 000 s, as in etcd. */
   long TTL_MAX_MILLIS = 9_000_000_000L * 1000;
 
-  /** How far lease time can come, with room for a lease that begins then: 270 years. */
+  /** The maximum lease time, leaving room for a lease that starts then: 270 years. */
   long TIME_MAX_MILLIS = 8_500_000_000L * 1000;
 
   /**
@@ -46,18 +46,19 @@ public sealed interface Command {
       }
     }
 
-    /** Creates a lease whose holder says nothing about itself. */
+    /** Creates a lease without a holder description. */
     public Grant(long leaseId, long ttlMillis) {
       this(leaseId, ttlMillis, Description.NONE);
     }
   }
 
   /**
-   * Ends leases. IDs that name no lease are passed over, so that repeating a revoke is harmless.
+   * Ends leases. Unknown IDs are ignored, so that repeating a revoke is harmless.
    *
    * @param leaseIds at least one and at most {@link #IDS_MAX}
-   * @param cause who asked
-   * @param fenceTerm takes effect only in an entry of this term; {@link #NOT_FENCED} holds in any
+   * @param cause client request or expiry
+   * @param fenceTerm takes effect only in an entry of this term; {@link #NOT_FENCED} applies in any
+   *     term
    */
   record Revoke(LeaseIds leaseIds, RevokeCause cause, long fenceTerm) implements Command {
     public Revoke {
@@ -72,13 +73,13 @@ public sealed interface Command {
   }
 
   /**
-   * Records how far lease time has come, and how much time leases have left at that moment; a
-   * remaining time of 0 clears the record, so that the full TTL counts again. What was recorded of
-   * a lease before goes on to shrink as lease time goes on, without being repeated.
+   * Records the current lease time, and the remaining time of leases at that moment. A remaining
+   * time of 0 clears the checkpoint and restores the full TTL. Earlier checkpoints keep counting
+   * down with lease time, without being repeated.
    *
-   * @param leaseIds at most {@link #IDS_MAX}; none when only lease time is to be recorded
+   * @param leaseIds at most {@link #IDS_MAX}; none to record only lease time
    * @param remainingMillis one value for each ID, in the same order
-   * @param timeMillis for how long leaders have kept leases, in sum; 0 stands for what is on record
+   * @param timeMillis the total time for which leaders have kept leases; 0 for the recorded value
    * @param fenceTerm takes effect only in an entry of this term
    */
   record Checkpoint(LeaseIds leaseIds, Millis remainingMillis, long timeMillis, long fenceTerm)
@@ -104,8 +105,8 @@ public sealed interface Command {
    * Binds a member's name to the identity of its data directory and publishes its addresses.
    *
    * @param name the member's name
-   * @param identity random, made when the data directory was; tells a member from an impostor with
-   *     its name
+   * @param identity random, created with the data directory; distinguishes a member from an
+   *     impostor with its name
    * @param clientUrls where clients reach it
    * @param peerUrl where the other members reach it; empty in entries before log schema 4
    * @param replace true when the operator said that the former identity is gone for good
@@ -139,23 +140,23 @@ public sealed interface Command {
     }
   }
 
-  /** Changes who the members are. Needs {@link ClusterVersion#MEMBER_CHANGES}. */
+  /** Changes the cluster membership. Needs {@link ClusterVersion#MEMBER_CHANGES}. */
   record ChangeMembers(MemberChange change) implements Command {}
 
   /** Reads and changes keys in one step. */
   record Transact(Txn txn) implements Command {}
 
   /**
-   * Lets go of the history of keys before a revision.
+   * Compacts the history of keys before a revision.
    *
    * @param revision above the last compaction and not above the newest revision, or it is refused
    */
   record Compact(long revision) implements Command {}
 
   /**
-   * Raises or ends an alarm of a member.
+   * Raises or disarms a member's alarm.
    *
-   * @param memberId the member; 0 ends the alarm of all members
+   * @param memberId the member; 0 disarms the alarm for all members
    */
   record SetAlarm(long memberId, Alarm alarm, boolean raised) implements Command {
     public SetAlarm {
@@ -165,14 +166,14 @@ public sealed interface Command {
     }
   }
 
-  /** Changes users, roles, limits, or whether rights are checked. */
+  /** Changes users, roles, limits, or whether permissions are checked. */
   record ChangeAuth(AuthChange change) implements Command {}
 
   /**
-   * Ends a restoration: lets the revision of the key space rise above all that the saved cluster
-   * can have reached. Changes nothing when the state was not restored, or that is done already.
+   * Completes a restore by raising the revision above any that the original cluster can have
+   * reached. Does nothing if no restore is pending.
    *
-   * @param revision the next change gets the one after it
+   * @param revision the next change gets the revision after it
    */
   record CompleteRestore(long revision) implements Command {}
 

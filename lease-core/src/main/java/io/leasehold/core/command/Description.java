@@ -5,13 +5,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Describes the holder of a lease in its own words, for people who look for it.
+ * Holds the name and labels that a lease holder sends, so that operators can identify it.
  *
  * @param name what the holder calls itself; empty for no name
  * @param labels such as {@code host}, {@code process} and {@code service}
  */
 public record Description(String name, SortedMap<String, String> labels) {
-  /** Letters of a name, of a label, and of its value. */
+  /** Maximum number of characters in a name, a label and a label's value. */
   public static final int LETTERS_MAX = 128;
 
   public static final int LABELS_MAX = 8;

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * Carries a command through the log together with the request that it serves.
  *
- * <p>Applying uses the command, and the client's user for what it may do (rule S10).
+ * <p>Applying uses the command, and the client's user for permission checks (rule S10).
  *
  * @param request {@link RequestId#NONE} for commands of the lessor and of members
  * @param client {@link ClientIdentity#NONE} when it is not known

@@ -34,11 +34,11 @@ public sealed interface Outcome {
   /** The member's identity is on record. */
   record MemberRegistered(String name) implements Outcome {}
 
-  /** Another identity is on record under that name; nothing was changed. */
+  /** Another identity is registered under that name; nothing was changed. */
   record MemberConflict(String name, String knownIdentity) implements Outcome {}
 
   /**
-   * The change of members is on record; Raft's configuration follows it.
+   * The membership change is recorded; Raft's configuration follows it.
    *
    * @param memberId the member it is about; 0 for all
    */
@@ -47,7 +47,7 @@ public sealed interface Outcome {
   /**
    * A change of members, or a registration, was refused; nothing was changed.
    *
-   * @param memberId the member that stands against it, or that is missing
+   * @param memberId the conflicting or missing member
    */
   record MemberRefused(MemberRefusal why, long memberId) implements Outcome {}
 
@@ -62,15 +62,15 @@ public sealed interface Outcome {
   record Compacted(long compactedRevision, long revision) implements Outcome {}
 
   /**
-   * A command was refused for what the key space, an alarm, or the rights of its client say;
-   * nothing of it took effect.
+   * A command was refused because of the key space, an alarm, or its client's permissions; nothing
+   * of it took effect.
    *
    * @param revision revision of the key space
    */
   record KeysRefused(KeyRefusal why, long revision) implements Outcome {}
 
   /**
-   * A change of users, roles, limits, or of whether rights are checked, was looked at.
+   * A change of users, roles, limits, or of whether permissions are checked, was processed.
    *
    * @param authRevision see {@link io.leasehold.core.auth.AuthState#revision}
    */
@@ -79,7 +79,7 @@ public sealed interface Outcome {
   /** The alarm is as the command asked. */
   record AlarmSet(boolean changed) implements Outcome {}
 
-  /** The state is not, or no longer, one that has just been restored. */
+  /** No restore is pending: it has been completed, or there was none. */
   record RestoreCompleted(long revision) implements Outcome {}
 
   /** The cluster has this version now, which may be higher than the command asked for. */

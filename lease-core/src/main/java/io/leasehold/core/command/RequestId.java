@@ -3,7 +3,7 @@ package io.leasehold.core.command;
 /**
  * Identifies the request of a client across all members.
  *
- * @param member ID of the member that was asked
+ * @param member ID of the member that received the request
  * @param start random number that this member drew when its process started
  * @param number counts the requests of that process
  */

@@ -4,6 +4,6 @@ package io.leasehold.core.command;
 public enum RevokeCause {
   /** A client. */
   REQUESTED,
-  /** The lessor, because nobody renewed it. */
+  /** The lessor expired the lease because it was not renewed. */
   EXPIRED
 }

@@ -1,4 +1,7 @@
-/** What the log carries and what applying it answers. Immutable values; no thread of their own. */
+/**
+ * Defines the commands in the log and the outcomes of applying them. Immutable values; no thread of
+ * their own.
+ */
 @NullMarked
 package io.leasehold.core.command;
 

@@ -5,7 +5,7 @@ import io.leasehold.core.key.Attachment;
 import io.leasehold.core.lease.Holder;
 import java.util.List;
 
-/** Something that happened to a lease, a key that hangs on one, or the cluster. */
+/** Describes something that happened to a lease, an attached key, or the cluster. */
 public sealed interface ClusterEvent {
 
   /** A lease was granted. */
@@ -26,14 +26,14 @@ public sealed interface ClusterEvent {
     }
   }
 
-  /** A key was attached to a lease: somebody holds it, or waits in the queue of a lock. */
+  /** A key was attached to a lease: a client holds it, or waits in the queue of a lock. */
   record KeyAttached(long leaseId, Holder holder, Attachment key) implements ClusterEvent {}
 
   /**
-   * A key was taken from a lease that lives on.
+   * A key was detached from a lease that is still alive.
    *
    * @param cause {@link EndCause#DELETED} or {@link EndCause#OVERWRITTEN}
-   * @param by who did that; the holder itself when it gives back a lock
+   * @param by who did that; the holder itself when it releases a lock
    */
   record KeyDetached(long leaseId, Holder holder, Attachment key, EndCause cause, ClientIdentity by)
       implements ClusterEvent {}
@@ -41,16 +41,16 @@ public sealed interface ClusterEvent {
   /** A member has begun to lead. */
   record LeaderChanged(long term, String leader) implements ClusterEvent {}
 
-  /** A member has joined the cluster, or is reached elsewhere now. */
+  /** A member has joined the cluster or changed its address. */
   record MemberRegistered(String member, String peerUrl) implements ClusterEvent {}
 
   /** A member has left the cluster. */
   record MemberLeft(String member) implements ClusterEvent {}
 
   /**
-   * The cluster goes on with the state of a backup. Leases that were granted later are gone.
+   * The cluster was restored from a backup. Leases granted after the backup are gone.
    *
-   * <p>Does not say when the backup was made: of a file of etcd, each member may know another time.
+   * <p>Omits the backup's time: for an etcd snapshot, it may differ between members.
    */
   record StateRestored() implements ClusterEvent {}
 }

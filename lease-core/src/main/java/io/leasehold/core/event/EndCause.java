@@ -1,12 +1,15 @@
 package io.leasehold.core.event;
 
-/** Says why a lease, or its hold on a key, has ended. */
+/** Lists the reasons why a lease ends or a key is detached from it. */
 public enum EndCause {
   /** The lease was not renewed in time. */
   EXPIRED(1),
   /** A client revoked the lease. */
   REVOKED(2),
-  /** A client deleted the key, and the lease lived on: so locks are given back, and broken. */
+  /**
+   * A client deleted the key while the lease stayed alive. This is how locks are released or
+   * broken.
+   */
   DELETED(3),
   /** A client wrote the key for another lease, or for none. */
   OVERWRITTEN(4),

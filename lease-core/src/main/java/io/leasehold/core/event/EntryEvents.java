@@ -12,7 +12,8 @@ import java.util.List;
  * @param revision of the keys after the entry
  * @param kept events that are part of the replicated state; empty for none
  * @param passing events that are streamed and not stored; empty for none
- * @param ended leases that have ended, as objects: they know who renewed them through this member
+ * @param ended leases that have ended, as objects: they record which client renewed them through
+ *     this member
  * @param keysDeleted keys that were deleted while their leases live on
  * @param keysOverwritten keys that were written without their leases
  * @param isRestore whether the entry completed a restore from a backup

@@ -1,11 +1,11 @@
 package io.leasehold.core.event;
 
 /**
- * Names the marks by which {@link EventReader} understands what {@link EventRecorder} writes. The
- * records outlive the version that wrote them: no mark is ever given another meaning.
+ * Defines the tags that {@link EventRecorder} writes and {@link EventReader} reads. Records outlive
+ * the version that wrote them, so a tag never changes its meaning.
  */
 final class EventFormat {
-  /** Begins each record, which goes on with the time of its entry. */
+  /** Starts each record, followed by the time of its entry. */
   static final int VERSION = 1;
 
   static final int LEASE_GRANTED = 1;
@@ -17,10 +17,10 @@ final class EventFormat {
   static final int MEMBER_LEFT = 7;
   static final int STATE_RESTORED = 8;
 
-  /** Stands before the events of one entry, in a record of several. */
+  /** Precedes the events of each entry in a merged record. */
   static final int ENTRY = 9;
 
-  /** Stands before each item of a list, and behind the last. */
+  /** Precedes each item of a list, and follows the last. */
   static final int NEXT = 1;
 
   static final int LAST = 0;

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Decodes the events that {@link EventRecorder} has recorded of an entry, or {@link MergedEvents}
- * has put together. One thread, one record.
+ * Decodes events written by {@link EventRecorder} or merged by {@link MergedEvents}. Each instance
+ * reads one record, on one thread.
  */
 public final class EventReader {
   private final ByteBuffer in;

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records what the commands of a log entry do to leases and their keys. Apply thread.
  *
- * <p>What it writes depends on the entry and the replicated state alone (rule S10). Ends by the
- * thousand are appended to one array, without an object for each.
+ * <p>What it writes depends on the entry and the replicated state alone (rule S10). Thousands of
+ * leases may end at once, so their events are appended to one array, without an object for each.
  */
 public final class EventRecorder implements AttachmentListener {
-  /** Keys detached in one entry that are recorded. More are only counted. */
+  /** Maximum number of detached keys recorded per entry. The rest are only counted. */
   static final int DETACHED_MAX = 4096;
 
   private final LeaseTable leases;
@@ -39,7 +39,7 @@ public final class EventRecorder implements AttachmentListener {
   }
 
   /**
-   * Begins with the events of another entry.
+   * Starts recording the next entry.
    *
    * @param entryMillis when its commands were proposed
    * @param isToRecord false while members may not understand the records
@@ -57,7 +57,7 @@ public final class EventRecorder implements AttachmentListener {
     ended.clear();
   }
 
-  /** Returns what happened in the entry; null when that was nothing. */
+  /** Returns the entry's events; null if there are none. */
   public @Nullable EntryEvents entryEnds(long revision) {
     return ordinal == 0
         ? null
@@ -72,7 +72,7 @@ public final class EventRecorder implements AttachmentListener {
             isRestore);
   }
 
-  /** Begins with a command that this client has asked for. */
+  /** Starts recording a command requested by this client. */
   public void commandBegins(ClientIdentity newClient) {
     client = newClient;
   }
@@ -197,7 +197,7 @@ public final class EventRecorder implements AttachmentListener {
     }
   }
 
-  /** Records that the cluster goes on with the state of a backup. */
+  /** Records that the cluster was restored from a backup. */
   public void restored() {
     if (isRecording) {
       isRestore = true;
@@ -205,7 +205,10 @@ public final class EventRecorder implements AttachmentListener {
     }
   }
 
-  /** Begins an event, with its number in the entry; a list of ends has that of its first. */
+  /**
+   * Starts an event with its ordinal in the entry; a list of ended leases has the ordinal of its
+   * first item.
+   */
   private void begin(EventWriter writer, int mark) {
     if (writer.length() == 0) {
       writer.putByte(EventFormat.VERSION);

@@ -10,19 +10,19 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Encodes events into an array that grows and is used again. Small numbers take one byte, and a
- * holder that was named before two at most. One thread.
+ * Encodes events into a growable, reusable array. A small number takes one byte, and a repeated
+ * holder at most two. One thread.
  */
 final class EventWriter {
   /** Holders that may be referred to by their position. */
   static final int HOLDERS_MAX = 64;
 
-  /** What stands for a holder: one of whom nothing is known, one who is described next. */
+  /** Tags for a holder that is unknown, or whose description follows. */
   static final int HOLDER_UNKNOWN = 0;
 
   static final int HOLDER_NEW = 1;
 
-  /** What is added to the position of a holder. */
+  /** Offset added to the position of a holder that was already written. */
   static final int HOLDER_KNOWN = 2;
 
   private static final int CAPACITY_INITIAL = 256;
@@ -54,7 +54,7 @@ final class EventWriter {
     bytes[length++] = (byte) value;
   }
 
-  /** Writes a number, in fewer bytes the smaller it is; never negative. */
+  /** Writes a non-negative number in a variable-length encoding. */
   void putNumber(long value) {
     reserve(NUMBER_BYTES_MAX);
     long rest = value;
@@ -109,7 +109,7 @@ final class EventWriter {
       putByte(HOLDER_UNKNOWN);
       return;
     }
-    // Leases that end together most often have the holder of the one before.
+    // Leases that end together usually have the same holder as the previous one.
     int position = holders.lastIndexOf(holder);
     if (position >= 0) {
       putByte(HOLDER_KNOWN + position);

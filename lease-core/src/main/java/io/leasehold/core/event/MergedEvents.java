@@ -9,7 +9,7 @@ import java.util.Collection;
  * one entry. Stateless.
  */
 public final class MergedEvents {
-  /** Where the first mark is in a record: behind the layout's version and a time. */
+  /** Offset of the first tag in a record, after the format version and the time. */
   private static final int FIRST_MARK_AT = 1 + Long.BYTES;
 
   private MergedEvents() {}

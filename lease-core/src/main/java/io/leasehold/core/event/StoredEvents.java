@@ -3,7 +3,7 @@ package io.leasehold.core.event;
 import io.leasehold.core.key.Bytes;
 
 /**
- * Holds what was recorded of a log entry.
+ * Holds the encoded events of a log entry.
  *
  * @param index of the entry
  * @param record see {@link EventReader}

@@ -1,7 +1,7 @@
 package io.leasehold.core.event;
 
 /**
- * An event with its time and place in the log.
+ * Holds an event with its time and log position.
  *
  * @param timeMillis when its command was proposed, in milliseconds since 1970 by the clock of the
  *     leader of that time

@@ -1,6 +1,6 @@
 /**
- * Records what happens to leases, locks and members while the log is applied, so that people can
- * ask for it later. Nothing that the cluster does depends on these records.
+ * Records what happens to leases, locks and members while the log is applied, so that operators can
+ * query it later. Nothing that the cluster does depends on these records.
  */
 @NullMarked
 package io.leasehold.core.event;

@@ -1,8 +1,8 @@
 package io.leasehold.core.key;
 
-/** Bounds the memory that answers take. An implementation says which threads may use it. */
+/** Limits the memory used by responses. Each implementation documents which threads may use it. */
 public interface AnswerBudget {
-  /** Bytes that a key takes in memory beyond its name and its value, with what points to it. */
+  /** Memory overhead of a key beyond its name and value, including references to it. */
   int KEY_OVERHEAD_BYTES = 256;
 
   /** A budget that is never spent. */
@@ -17,13 +17,13 @@ public interface AnswerBudget {
         public void giveBack(long bytes) {}
       };
 
-  /** Takes room for so many bytes; returns false when there is none, and then takes nothing. */
+  /** Reserves bytes; returns false and reserves nothing if they exceed the budget. */
   boolean take(long bytes);
 
-  /** Gives back what was taken and is needed no longer. */
+  /** Releases reserved bytes that are no longer needed. */
   void giveBack(long bytes);
 
-  /** Returns what a key takes in memory, roughly, with its value as far as it is there. */
+  /** Returns the approximate memory size of a key, including its value if loaded. */
   static long sizeOf(VersionedKeyValue keyValue) {
     return KEY_OVERHEAD_BYTES + keyValue.key().length() + (long) keyValue.value().length();
   }

@@ -12,10 +12,10 @@ import java.util.Arrays;
  * @param value the beginning of the value that the key had then
  */
 public record Attachment(Bytes key, long createRevision, long sinceMillis, Bytes value) {
-  /** How much of a value is on record: a host, a name, an address. */
+  /** Maximum recorded length of a value: enough for a host, a name or an address. */
   public static final int VALUE_BYTES_MAX = 64;
 
-  /** Returns the description of a key of which nothing is on record. */
+  /** Returns an attachment without recorded details. */
   public static Attachment of(Bytes key) {
     return new Attachment(key, 0, 0, Bytes.EMPTY);
   }
@@ -31,7 +31,7 @@ public record Attachment(Bytes key, long createRevision, long sinceMillis, Bytes
         : Bytes.wrap(Arrays.copyOf(value.array(), VALUE_BYTES_MAX));
   }
 
-  /** Tells whether anything but the key is on record. */
+  /** Returns whether anything besides the key is recorded. */
   public boolean isDescribed() {
     return createRevision != 0;
   }

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * Holds the bytes of a key or a value, immutable and ordered as unsigned bytes. Wraps the array it
- * is given; whoever hands one over changes it no more, and nobody changes one it was handed.
+ * Holds the bytes of a key or a value, immutable and ordered as unsigned bytes. Does not copy:
+ * callers must not modify an array that they pass in or receive.
  */
 public final class Bytes implements Comparable<Bytes> {
   private static final int SHOWN_MAX = 256;
@@ -68,8 +68,7 @@ public final class Bytes implements Comparable<Bytes> {
   }
 
   /**
-   * Returns the beginning, for people: printable ASCII as it is and the rest as hexadecimal
-   * escapes.
+   * Returns a human-readable prefix: printable ASCII as it is and the rest as hexadecimal escapes.
    */
   @Override
   public String toString() {

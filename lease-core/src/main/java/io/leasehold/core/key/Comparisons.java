@@ -3,11 +3,11 @@ package io.leasehold.core.key;
 import io.leasehold.core.key.Comparison.Target;
 import java.util.List;
 
-/** Decides whether comparisons hold. */
+/** Evaluates the comparisons of a transaction. */
 final class Comparisons {
   private Comparisons() {}
 
-  /** Tells whether all of them hold of the newest keys in a view. */
+  /** Returns whether all comparisons hold at the view's latest revision. */
   static boolean hold(RangeView view, List<Comparison> comparisons) {
     for (Comparison comparison : comparisons) {
       if (!holds(view, comparison)) {

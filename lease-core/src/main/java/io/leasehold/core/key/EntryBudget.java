@@ -1,9 +1,9 @@
 package io.leasehold.core.key;
 
 /**
- * Bounds what the transactions of one log entry may read, change and answer. Every member spends it
- * in the same way, so all refuse the same ones: an entry that needed more memory than a member has
- * would end each of them, and again each time it is applied anew. Used by the apply thread.
+ * Limits the memory that one log entry's transactions may use for reads, changes and responses.
+ * Accounting is deterministic, so all members reject the same transactions. An entry that exhausted
+ * memory would crash every member, and again on each replay. Used by the apply thread.
  */
 final class EntryBudget implements AnswerBudget {
   /** Bytes for one entry: an eighth of the heap that a member is given by default. */
@@ -21,7 +21,7 @@ final class EntryBudget implements AnswerBudget {
     return spent;
   }
 
-  /** Puts back to what {@link #spent} was before a transaction that was refused. */
+  /** Resets {@link #spent} to its value before a rejected transaction. */
   void revert(long spentBefore) {
     spent = spentBefore;
   }

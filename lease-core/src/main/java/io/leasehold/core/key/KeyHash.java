@@ -10,7 +10,7 @@ import java.nio.ByteOrder;
  * since values may be long. Not for defence against forgery.
  */
 final class KeyHash {
-  /** Tells the kinds of links in the chain apart. */
+  /** Distinguishes the kinds of links in the hash chain. */
   private static final long PUT = 1;
 
   private static final long DELETED = 2;
@@ -33,7 +33,7 @@ final class KeyHash {
     return add(add(add(hash, DELETED), event.key()), event.revision());
   }
 
-  /** Which keys there were follows from the links before this one. */
+  /** Earlier links in the chain already determine which keys were attached. */
   static long deletedAttached(long hash, long revision, long leaseId) {
     return add(add(add(hash, DELETED_ATTACHED), revision), leaseId);
   }

@@ -4,7 +4,7 @@ import java.util.List;
 
 /** Observes changes of keys as they are applied. Called on the apply thread; must not block. */
 public interface KeyListener {
-  /** Hears nothing. */
+  /** Ignores all changes. */
   KeyListener NONE =
       new KeyListener() {
         @Override
@@ -25,19 +25,20 @@ public interface KeyListener {
 
   /**
    * The keys attached to a lease were deleted at {@code revision}, and there are so many that they
-   * are not named: called instead of {@link #changed} for this revision. History tells which.
+   * are not listed: called instead of {@link #changed} for this revision. The keys can be read from
+   * history.
    */
   void deletedAttached(long revision, long leaseId);
 
   /** History before {@code revision} is gone. */
   void compacted(long revision);
 
-  /** The revision has risen to this one without a change. Told after {@link #compacted}. */
+  /** The revision has risen to this one without a change. Called after {@link #compacted}. */
   default void skippedTo(long revision) {}
 
   /**
-   * The key space was replaced by another, now at {@code revision}, and its changes were not told:
-   * whoever follows it must look again. Told in the order of the other calls.
+   * The key space was replaced by one at {@code revision} without reporting the changes, so the
+   * listener must read it again. Called in order with the other methods.
    */
   default void reset(long revision) {}
 }

@@ -3,10 +3,10 @@ package io.leasehold.core.key;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a range of keys, from its first key to before its end.
+ * Describes a half-open range of keys.
  *
- * @param first the first key meant
- * @param end the first key no longer meant; null when there is none
+ * @param first the first key, inclusive
+ * @param end the end, exclusive; null if unbounded
  */
 public record KeyRange(Bytes first, @Nullable Bytes end) {
 

@@ -10,13 +10,13 @@ public enum KeyRefusal {
   COMPACTED,
   /** The revision asked for has not come yet. */
   FUTURE_REVISION,
-  /** It reads, changes or answers more than a member has memory for. */
+  /** The command's reads, changes or response exceed a member's memory budget. */
   TOO_LARGE,
-  /** As {@link #TOO_LARGE}, but only together with what came in the same log entry. */
+  /** As {@link #TOO_LARGE}, but only together with other commands in the same log entry. */
   TOO_MUCH_AT_ONCE,
   /** An alarm says that the quota is used up; deleting is still possible. */
   NO_SPACE,
-  /** An alarm says that members differ; nothing that a client asks for is carried out. */
+  /** An alarm reports that members differ; all client requests are rejected. */
   CORRUPT,
   /** Rights are checked, and it names no user. */
   NO_USER,

@@ -10,20 +10,20 @@ import org.jspecify.annotations.Nullable;
  * Applies puts, deletes and transactions to the keys, and deletes the keys of ended leases. Owns no
  * state of its own: everything is in the {@link KeyStore}.
  *
- * <p>Confined to the apply thread. A command is checked and worked out in memory first, and written
- * in one go when nothing can be refused any more, so that a refused one leaves no trace.
+ * <p>Confined to the apply thread. A command is checked and evaluated in memory first, and written
+ * only once it cannot be rejected, so a rejected command leaves no trace.
  */
 public final class KeySpace {
   /**
-   * Keys of a lease that its end deletes one by one. More are deleted without naming them: each
-   * takes some microseconds on the apply thread, and everybody else waits for that. Part of what
-   * members agree upon: the hash of the key space tells which way was taken.
+   * Maximum number of keys deleted individually when a lease ends. More are deleted in bulk, since
+   * each blocks the apply thread for a few microseconds. Must be equal on all members: the key
+   * space hash depends on the method used.
    */
   public static final int DELETED_ONE_BY_ONE_MAX = 256;
 
   /**
-   * Keys detached by one transaction of which the record is read, so that it can be reported. Each
-   * takes a look at the disk; giving back a lock detaches one.
+   * Maximum number of detached keys per transaction whose attachment record is read for reporting.
+   * Each costs a disk read; releasing a lock detaches one.
    */
   private static final int DESCRIBED_MAX = 16;
 
@@ -36,13 +36,13 @@ public final class KeySpace {
   private PrefixLimits limits = PrefixLimits.NONE;
   private AttachmentListener attachments = AttachmentListener.NONE;
 
-  /** When the commands of this entry were proposed; 0 when that is not to be on record. */
+  /** When the commands of this entry were proposed; 0 when that must not be recorded. */
   private long entryMillis;
 
   /** Keys that this transaction has detached so far. */
   private int detached;
 
-  /** What deleting the keys of leases took in this entry: it is bounded by nothing. */
+  /** Bytes used in this entry to delete the keys of ended leases; not limited. */
   private long bytesTakenByEnds;
 
   /**
@@ -55,7 +55,7 @@ public final class KeySpace {
   /**
    * As the other constructor.
    *
-   * @param leaseGotKey told of a lease whenever a key is attached to it
+   * @param leaseGotKey called with a lease whenever a key is attached to it
    * @param deletedOneByOneMax the same on all members, see {@link #DELETED_ONE_BY_ONE_MAX}
    */
   public KeySpace(
@@ -72,10 +72,10 @@ public final class KeySpace {
   }
 
   /**
-   * Answers a transaction that only reads. Any thread that has a view to itself.
+   * Runs a read-only transaction. Any thread with exclusive use of the view.
    *
    * @param txn one that {@link Txn#isReadOnly}
-   * @param budget has to have room for the answer
+   * @param budget must have room for the response
    */
   public static TxnAnswer read(RangeView view, Txn txn, AnswerBudget budget) {
     if (!txn.isReadOnly()) {
@@ -84,7 +84,7 @@ public final class KeySpace {
     return new TxnRun(view, KeySpace::hasNoLeases, budget).run(txn);
   }
 
-  /** What does not write names no lease that would have to exist. */
+  /** A read-only transaction refers to no lease that must exist. */
   private static boolean hasNoLeases(long leaseId) {
     return false;
   }
@@ -104,16 +104,16 @@ public final class KeySpace {
     attachments = newListener;
   }
 
-  /** Begins with the commands of another log entry, of which the time is not on record. */
+  /** Starts the next log entry, without recording its time. */
   public void entryBegins() {
     entryBegins(0);
   }
 
   /**
-   * Begins with the commands of another log entry, which share a bound on the memory they need.
+   * Starts the next log entry, whose commands share one memory budget.
    *
-   * @param timeMillis when they were proposed, to be on record with the keys that they attach to
-   *     leases; 0 for no record
+   * @param timeMillis when they were proposed, recorded with the keys that they attach to leases; 0
+   *     for no record
    */
   public void entryBegins(long timeMillis) {
     budget.startOver();
@@ -126,7 +126,7 @@ public final class KeySpace {
     return budget.spent() + bytesTakenByEnds;
   }
 
-  /** Sets how many keys there may be from now on. More that are there already may stay. */
+  /** Sets the limits on the number of keys. Existing keys above a limit are kept. */
   public void limit(PrefixLimits most) {
     limits = most;
   }
@@ -205,8 +205,8 @@ public final class KeySpace {
 
   /**
    * Deletes the keys that are attached to a lease which ends: in order of keys, at one new
-   * revision, or at none when there are no keys (rule S7). Reads no key but its name, and of many
-   * not even that.
+   * revision, or at none when there are no keys (rule S7). Reads only key names, and not even those
+   * for a bulk deletion.
    */
   public void leaseEnded(long leaseId) {
     KeyView now = store.pending();
@@ -236,9 +236,9 @@ public final class KeySpace {
   }
 
   /**
-   * Lets go of history before a revision.
+   * Compacts history before a revision.
    *
-   * @return null when that was done, else why not
+   * @return null on success, otherwise the reason for the rejection
    */
   public @Nullable KeyRefusal compact(long revision) {
     KeyView now = store.pending();
@@ -254,7 +254,7 @@ public final class KeySpace {
     return null;
   }
 
-  /** Lets the revision rise without a change, and lets go of all history before it. */
+  /** Raises the revision without a change, and compacts all history before it. */
   public void skipTo(long revision) {
     store.skipTo(revision);
     store.putKeysHash(KeyHash.compacted(store.keysHash(), revision));

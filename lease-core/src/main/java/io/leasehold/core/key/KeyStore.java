@@ -14,14 +14,14 @@ import java.util.function.LongConsumer;
 public interface KeyStore {
   /**
    * Returns the key space with everything that was written so far, committed or not. The view
-   * follows later writes; a visit does not promise to see those made while it runs, nor one to
-   * history to see it as of one moment.
+   * reflects later writes. An iteration may miss writes made while it runs, and one over history
+   * may not see a single point in time.
    */
   KeyView pending();
 
   /**
-   * Writes one revision: what each change makes of its key, and the changes themselves for whoever
-   * reads history. Changes come one for each key; sorting them by key makes writing cheaper.
+   * Writes one revision: the new state of each key, and the changes themselves for readers of
+   * history. There is one change per key; sorting them by key makes writing cheaper.
    *
    * @param revision one more than the last
    */
@@ -38,23 +38,23 @@ public interface KeyStore {
   }
 
   /**
-   * Learns that the keys of a range will be visited soon, to be deleted.
+   * Hints that the keys of a range will soon be read for deletion.
    *
-   * @param wantsValues whether with their values
+   * @param wantsValues whether their values will be read too
    */
   default void willDelete(KeyRange range, boolean wantsValues) {}
 
   /**
-   * Notes that a key existed before the last revision though it came to be at this one: a
+   * Notes that a key existed before the last revision although it was created at that revision: a
    * transaction deleted it and put it again.
    */
   default void recreated(Bytes key) {}
 
   /**
    * Writes one revision at which all keys that are attached to a lease are deleted and detached, in
-   * order of keys, without naming them: for more keys than {@link #write} should be given at once.
-   * What is on disk may follow later, in the background; readers see no difference. It is known by
-   * the lease in a key's newest version, as of the end, that the key went with it.
+   * order of keys, without listing them: for more keys than {@link #write} should be given at once.
+   * Rows on disk may be deleted later, in the background; readers see no difference. A key counts
+   * as deleted if its newest version named the lease when the lease ended.
    *
    * @param revision one more than the last
    * @param leaseId a lease with at least one key
@@ -64,12 +64,12 @@ public interface KeyStore {
   /** Notes that a key is attached to a lease. */
   void attach(long leaseId, Bytes key);
 
-  /** As {@link #attach(long, Bytes)}, with what is to be on record about it. */
+  /** As {@link #attach(long, Bytes)}, with details to record. */
   default void attach(long leaseId, Attachment attachment) {
     attach(leaseId, attachment.key());
   }
 
-  /** Returns what is on record about a key that is attached to a lease. */
+  /** Returns the recorded details of a key that is attached to a lease. */
   default Attachment attachment(long leaseId, Bytes key) {
     return Attachment.of(key);
   }
@@ -82,25 +82,24 @@ public interface KeyStore {
 
   /**
    * Visits the leases to which a key is attached, and maybe others, in no particular order. Used
-   * once, when the state is opened: nothing is written that is not committed.
+   * once, when the state is opened: there are no uncommitted writes then.
    */
   void forEachLeaseWithKeys(LongConsumer visitor);
 
-  /** Returns the hash that was last noted; 0 when none ever was. */
+  /** Returns the last stored hash; 0 if there is none. */
   long keysHash();
 
-  /** Notes the hash of everything that was ever written (rule S10). */
+  /** Stores the hash of everything that was ever written (rule S10). */
   void putKeysHash(long hash);
 
   /**
-   * Lets go of history: of each key only the version that is current at {@code revision}, and what
-   * is newer, is needed from now on. The compacted revision counts at once; what is on disk goes
-   * later, in the background.
+   * Compacts history, keeping each key's version at {@code revision} and newer ones. The compacted
+   * revision takes effect at once; rows on disk are deleted later, in the background.
    */
   void compact(long revision);
 
   /**
-   * Lets the revision rise at once, as if there had been changes that are all compacted.
+   * Raises the revision at once, as if there had been changes that are all compacted.
    *
    * @param revision above the last
    */

@@ -14,14 +14,14 @@ public interface KeyView extends RangeView {
   /** Visits the keys attached to a lease in this view's newest revision, in order of keys. */
   void forEachAttached(long leaseId, Visitor<Bytes> visitor);
 
-  /** As {@link #forEachAttached}, with what is on record about each key. */
+  /** As {@link #forEachAttached}, with the recorded details of each key. */
   default void forEachAttachment(long leaseId, Visitor<Attachment> visitor) {
     forEachAttached(leaseId, key -> visitor.visit(Attachment.of(key)));
   }
 
   /**
-   * Returns the first key at or behind {@code from} that is attached to a lease in this view's
-   * newest revision, or null. Storage passes over the keys before it without reading them.
+   * Returns the first key at or after {@code from} that is attached to a lease in this view's
+   * newest revision, or null. Storage skips the keys before it without reading them.
    */
   default @Nullable Bytes nextAttached(long leaseId, Bytes from) {
     AtomicReference<@Nullable Bytes> next = new AtomicReference<>();
@@ -37,7 +37,7 @@ public interface KeyView extends RangeView {
     return next.get();
   }
 
-  /** Hears of one item, and tells whether to go on. */
+  /** Receives one item, and returns whether to continue. */
   @FunctionalInterface
   interface Visitor<T> {
     boolean visit(T item);

@@ -3,8 +3,8 @@ package io.leasehold.core.key;
 import java.util.List;
 
 /**
- * Bounds how many keys there are with certain prefixes. Counts only when a transaction adds keys to
- * one of them. Immutable.
+ * Limits the number of keys under given prefixes. Counts only when a transaction adds keys to one
+ * of them. Immutable.
  *
  * @param limits in no particular order
  */
@@ -19,7 +19,7 @@ public record PrefixLimits(List<PrefixLimit> limits) {
     limits = List.copyOf(limits);
   }
 
-  /** Tells whether a transaction may take effect, as far as these limits go. */
+  /** Returns whether these limits allow a transaction. */
   boolean admit(RangeView before, TxnChanges changes) {
     for (PrefixLimit limit : limits) {
       long[] added = {0};

@@ -11,7 +11,7 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers range queries, for transactions and for reads. Any thread that has a view to itself.
+ * Answers range queries, for transactions and for reads. Any thread with exclusive use of the view.
  *
  * <p>A query with a limit keeps no more keys in memory than the limit says, whatever it sorts by,
  * and none keeps more than its budget.
@@ -20,7 +20,7 @@ public final class RangeQueries {
   private RangeQueries() {}
 
   /**
-   * Tells why a query cannot be answered from a view.
+   * Returns why a query cannot be answered from a view.
    *
    * @return null when it can
    */
@@ -35,7 +35,7 @@ public final class RangeQueries {
   }
 
   /**
-   * Answers a query for which {@link #refusal} found nothing against it.
+   * Answers a query that passed {@link #refusal}.
    *
    * @param budget has to have room for the keys that are kept
    * @return null when the budget does not suffice
@@ -56,7 +56,7 @@ public final class RangeQueries {
   }
 
   /**
-   * Visits the keys of a range; of one key without looking for others.
+   * Visits the keys of a range; a single key is looked up directly.
    *
    * @param wantsValues false for a visitor that does not look at values
    */
@@ -117,7 +117,7 @@ public final class RangeQueries {
       AnswerBudget budget) {
     boolean sortsValues = query.sortTarget() == SortTarget.VALUE;
     Found found = new Found();
-    // The last of those kept is on top, to be dropped when one comes that goes before it.
+    // The key that sorts last is on top, to be dropped when an earlier one arrives.
     PriorityQueue<VersionedKeyValue> kept = new PriorityQueue<>(order.reversed());
     visit(
         view,

@@ -38,7 +38,7 @@ public record RangeQuery(
     DESCEND
   }
 
-  /** Returns the question for everything in a range, newest revision, in order of keys. */
+  /** Returns the query for everything in a range, newest revision, in order of keys. */
   public static RangeQuery all(KeyRange range) {
     return new RangeQuery(range, 0, 0, SortTarget.KEY, SortOrder.NONE, 0, 0, 0, 0, false, false);
   }

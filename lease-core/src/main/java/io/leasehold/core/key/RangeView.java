@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Provides keys by name and revision, to answer a {@link RangeQuery}. Revisions asked for lie
- * between {@link #compactedRevision()} and {@link #revision()}, both included; the caller sees to
+ * between {@link #compactedRevision()} and {@link #revision()}, both included; the caller ensures
  * that.
  *
  * <p>Visits end early when the visitor returns false. Used by one thread at a time. Methods throw

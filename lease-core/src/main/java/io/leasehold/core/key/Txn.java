@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * outermost one began, as in etcd.
  */
 public record Txn(List<Comparison> comparisons, List<TxnOp> success, List<TxnOp> failure) {
-  /** Does not hold of any key, nor of none: versions are not negative. */
+  /** False for every key, including a missing one: versions are never negative. */
   private static final Comparison NEVER =
       new Comparison(
           KeyRange.single(Bytes.wrap(new byte[1])),
@@ -34,8 +34,8 @@ public record Txn(List<Comparison> comparisons, List<TxnOp> success, List<TxnOp>
   }
 
   /**
-   * Returns a transaction that changes nothing, and from which members learn that a range will be
-   * deleted: so they can read its keys before all writes wait for that.
+   * Returns a transaction that changes nothing but announces a range deletion, so that members can
+   * prefetch the keys before the deletion blocks all writes.
    */
   public static Txn announcing(TxnOp.DeleteRange deletion) {
     return new Txn(List.of(NEVER), List.of(deletion), List.of());
@@ -43,7 +43,7 @@ public record Txn(List<Comparison> comparisons, List<TxnOp> success, List<TxnOp>
 
   /**
    * Returns the deletion that this is {@link #announcing}, null if it is another transaction. A
-   * client may have sent it, so it says nothing about rights.
+   * client may have sent it, so it says nothing about permissions.
    */
   public TxnOp.@Nullable DeleteRange announced() {
     boolean doesNothing =

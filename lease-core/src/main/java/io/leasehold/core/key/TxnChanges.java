@@ -33,7 +33,7 @@ final class TxnChanges implements RangeView {
   private record Deletion(KeyRange range, List<VersionedKeyValue> keys) {}
 
   /**
-   * What the transaction made of a key.
+   * Describes the transaction's change to one key.
    *
    * @param existed whether there was such a key before
    * @param leaseBefore the lease it was attached to then, 0 for none
@@ -72,25 +72,25 @@ final class TxnChanges implements RangeView {
   }
 
   /**
-   * Notes what a key is from now on.
+   * Records a key's new version.
    *
-   * @param previous what {@link #get} answered for it; the value does not matter
+   * @param previous what {@link #get} returned for it; the value does not matter
    */
   void put(@Nullable VersionedKeyValue previous, VersionedKeyValue now) {
     change(now.key(), previous, now);
   }
 
   /**
-   * Notes that a key is gone.
+   * Records the deletion of a key.
    *
-   * @param previous what {@link #get} answered for it; the value does not matter
+   * @param previous what {@link #get} returned for it; the value does not matter
    */
   void delete(VersionedKeyValue previous) {
     change(previous.key(), previous, null);
   }
 
   /**
-   * Notes that all keys of a range are gone.
+   * Records the deletion of all keys in a range.
    *
    * @param previous what {@link #forEachWithoutValue} visited in it
    */
@@ -107,7 +107,10 @@ final class TxnChanges implements RangeView {
     return only == null ? null : only.range();
   }
 
-  /** Treats the first deletion as any change, since it is not alone any more or is looked at. */
+  /**
+   * Expands the first range deletion into per-key changes, because another change or a read
+   * follows.
+   */
   private void spread() {
     Deletion first = only;
     if (first != null) {
@@ -242,7 +245,7 @@ final class TxnChanges implements RangeView {
         : changes.subMap(range.first(), true, range.end(), false);
   }
 
-  /** Visits old keys and changed ones in one order of keys. */
+  /** Merges existing and changed keys in key order. */
   private static final class Merge implements KeyView.Visitor<VersionedKeyValue> {
     private final Iterator<Map.Entry<Bytes, Change>> changed;
     private final KeyView.Visitor<VersionedKeyValue> visitor;

@@ -12,7 +12,7 @@ public sealed interface TxnOp {
    * @param leaseId the lease to attach it to, 0 for none
    * @param keepsValue leave the value the key has; there must be one
    * @param keepsLease leave the lease the key has; there must be a key
-   * @param wantsPrevious answer what the key was before
+   * @param wantsPrevious return the previous version
    */
   record Put(
       Bytes key,

@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 public sealed interface TxnOpResult {
 
   /**
-   * Keys.
+   * Holds the result of a range read.
    *
-   * @param keyValues what was asked for, filtered, sorted and cut
-   * @param count how many keys the range has, whatever filters and limit
+   * @param keyValues the requested keys, filtered, sorted and limited
+   * @param count the number of keys in the range, ignoring filters and limit
    * @param more whether the limit cut keys off
    */
   record Range(List<VersionedKeyValue> keyValues, long count, boolean more) implements TxnOpResult {

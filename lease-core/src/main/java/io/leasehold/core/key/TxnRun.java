@@ -7,8 +7,8 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one transaction without writing anything: works out the answer and the changes, or why it is
- * refused. What no branch that runs asks for is not checked.
+ * Evaluates one transaction without writing: computes its response and changes, or why it is
+ * rejected. Branches that do not run are not checked.
  */
 final class TxnRun {
   private final RangeView before;
@@ -18,7 +18,7 @@ final class TxnRun {
   private @Nullable KeyRefusal refusal;
 
   /**
-   * @param budget has to have room for what is answered and what is changed
+   * @param budget must have room for the response and the changes
    */
   TxnRun(RangeView before, LongPredicate leaseExists, AnswerBudget budget) {
     this.before = before;

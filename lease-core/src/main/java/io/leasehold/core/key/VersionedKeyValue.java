@@ -3,7 +3,7 @@ package io.leasehold.core.key;
 /**
  * Holds one version of a key, with its value, its revisions and its lease.
  *
- * @param createRevision revision at which the key last came to be
+ * @param createRevision revision at which the key was last created
  * @param modRevision revision of this version
  * @param version 1 for the version that created the key, one more with each put
  * @param leaseId the lease it is attached to, 0 for none
@@ -12,8 +12,8 @@ public record VersionedKeyValue(
     Bytes key, Bytes value, long createRevision, long modRevision, long version, long leaseId) {
 
   /**
-   * Tells whether the key came to be at the revision of this version. The number of the version
-   * does not tell: a transaction that writes a new key twice leaves version 2.
+   * Returns whether the key was created at this version's revision. The version number does not
+   * show this: a transaction that writes a new key twice leaves version 2.
    */
   public boolean isCreation() {
     return createRevision == modRevision;

@@ -4,9 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Names the holder of a lease, and the client that renewed it last through this member. Shared by
- * all leases of which both are true, so that a lease needs one reference for the two.
+ * all leases with the same pair, so that a lease needs one reference for the two.
  *
  * @param holder part of the replicated state
- * @param renewer known to this member alone; null when nobody renewed the lease here
+ * @param renewer known to this member alone; null when the lease was not renewed here
  */
 record Contact(Holder holder, @Nullable Renewer renewer) {}

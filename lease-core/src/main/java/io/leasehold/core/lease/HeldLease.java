@@ -3,11 +3,11 @@ package io.leasehold.core.lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lease of which it is known who holds it, and who renewed it last through this member: 8 bytes
- * larger than one without.
+ * Extends a lease with its holder and the client that last renewed it through this member, at a
+ * cost of 8 bytes.
  *
- * <p>A renewal stores a number, and a reference when the client is another than before. Both fields
- * are plain: a reader may see one of them a moment earlier than the other.
+ * <p>A renewal stores a number, and a reference if the client has changed. Neither field is
+ * volatile: a reader may see one update slightly before the other.
  */
 public final class HeldLease extends Lease {
   private Contact contact;

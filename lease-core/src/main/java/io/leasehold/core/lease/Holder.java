@@ -9,7 +9,7 @@ import io.leasehold.core.command.Description;
  * <p>Immutable. One object serves all leases of a client, since there may be millions.
  */
 public final class Holder {
-  /** Stands for a holder of whom nothing is on record. */
+  /** Stands for an unknown holder. */
   public static final Holder UNKNOWN = new Holder("", User.NO_ID, "", Description.NONE);
 
   private final String user;
@@ -18,7 +18,7 @@ public final class Holder {
   private final Description description;
   private final int hash;
 
-  /** For leases that nobody has renewed through this member. */
+  /** For leases that were not renewed through this member. */
   private final Contact contact = new Contact(this, null);
 
   /**
@@ -32,19 +32,19 @@ public final class Holder {
     this.userId = userId;
     this.host = host;
     this.description = description;
-    // Part of what members compare: made of nothing that differs from one JVM to the next.
+    // Members compare this hash, so it uses nothing that differs between JVMs.
     this.hash =
         ((user.hashCode() * 31 + Long.hashCode(userId)) * 31 + host.hashCode()) * 31 * 31
             + description.name().hashCode() * 31
             + description.labels().hashCode();
   }
 
-  /** Returns a holder of whom nothing but the ID of its user is on record. */
+  /** Returns a holder known only by its user ID. */
   public static Holder ofUser(long userId) {
     return userId == User.NO_ID ? UNKNOWN : new Holder("", userId, "", Description.NONE);
   }
 
-  /** Returns the name of the user, for people: a later user may have the same. */
+  /** Returns the user name, for display: a later user may have the same name. */
   public String user() {
     return user;
   }
@@ -66,7 +66,7 @@ public final class Holder {
     return contact;
   }
 
-  /** Tells whether nothing but the ID of a user is on record, or not even that. */
+  /** Returns whether at most the user ID is recorded. */
   public boolean isOnlyUserId() {
     return user.isEmpty() && host.isEmpty() && description.isEmpty();
   }

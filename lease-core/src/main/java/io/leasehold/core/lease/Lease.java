@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds a lease in memory: its replicated record and, on the leader, its deadline.
  *
- * <p>The record (ID, TTL, the end by its checkpoint) is written by the apply thread. The deadline
- * is one volatile word that the lessor and the renewing threads change by compare-and-set, so that
- * a renewal, the decision to end the lease and the decision to checkpoint it exclude each other
+ * <p>The record (ID, TTL, checkpointed expiry) is written by the apply thread. The deadline is one
+ * volatile word that the lessor and the renewing threads change by compare-and-set, so that a
+ * renewal, the decision to end the lease and the decision to checkpoint it exclude each other
  * without a lock.
  *
  * <p>Size on a 64-bit JVM with compressed references: 40 bytes, which is why the TTL is in two
@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
  */
 public class Lease {
   /*
-   * The word: nanoseconds of the leader's clock with the three lowest bits used as flags. A deadline is rounded up to
-   * a multiple of 8 ns, never down (rule S1).
+   * The deadline word: nanoseconds of the leader's clock with the three lowest bits used as flags.
+   * A deadline is rounded up to a multiple of 8 ns, never down (rule S1).
    */
   private static final long FLAGS = 7;
 
   /** A revoke of this lease is being proposed: renewals wait for its outcome. */
   private static final long ENDING = 1;
 
-  /** A checkpoint is on record or on its way: a renewal must clear it through the log (rule S5). */
+  /** A checkpoint is recorded or in flight: a renewal must clear it through the log (rule S5). */
   private static final long CHECKPOINTED = 2;
 
   /** No deadline: this member's lessor has not scheduled the lease, or the lease is gone. */
@@ -42,8 +42,9 @@ public class Lease {
   private static final long INHERITED_WORD = UNSCHEDULED;
 
   /*
-   * The packed field, written by the apply thread alone: the lowest bits hold the end, those above the part
-   * of the TTL for which the field of its own is too narrow, and one tells whether keys were ever attached.
+   * The packed field, written only by the apply thread. The lowest bits hold the checkpointed
+   * expiry, the next hold the TTL bits that do not fit in the TTL field, and one bit records
+   * whether keys were ever attached.
    */
   private static final int MILLIS_BITS = 44;
 
@@ -101,7 +102,7 @@ public class Lease {
     return holder().userId();
   }
 
-  /** Returns who was granted the lease, as far as that is on record. */
+  /** Returns the lease's holder, as far as it is recorded. */
   public Holder holder() {
     return Holder.UNKNOWN;
   }
@@ -114,12 +115,12 @@ public class Lease {
    */
   public void renewed(Renewer by, int at) {}
 
-  /** Returns who renewed the lease last through this member; null for nobody that is known. */
+  /** Returns the client that last renewed the lease through this member; null if none is known. */
   public @Nullable Renewer renewer() {
     return null;
   }
 
-  /** Returns when that was; meaningful only when there is a {@link #renewer}. */
+  /** Returns the time of that renewal; meaningful only when there is a {@link #renewer}. */
   public int renewedAt() {
     return 0;
   }
@@ -138,8 +139,8 @@ public class Lease {
   }
 
   /**
-   * Returns the moment of lease time ({@link LeaseTable#timeMillis}) at which the lease ends by its
-   * checkpoint; 0 when none is on record.
+   * Returns the checkpointed expiry in lease time ({@link LeaseTable#timeMillis}); 0 without a
+   * checkpoint.
    */
   public final long endMillis() {
     return packed & END_MASK;
@@ -158,10 +159,10 @@ public class Lease {
   }
 
   /**
-   * Returns what a new leader would have to go by: what is left until the end by the checkpoint,
-   * nothing at worst, else the full TTL.
+   * Returns the remaining time that a new leader would use: the time until the checkpointed expiry,
+   * at least 0, or the full TTL without a checkpoint.
    *
-   * @param timeMillis how far lease time has come
+   * @param timeMillis the current lease time
    */
   public final long replicatedRemainingNanos(long timeMillis) {
     long now = packed;
@@ -169,16 +170,16 @@ public class Lease {
     return (end == 0 ? ttlMillis(now) : Math.max(0, end - timeMillis)) * 1_000_000;
   }
 
-  /** Apply thread only, through the {@link LeaseTable}, which counts those with an end. */
+  /** Apply thread only, through the {@link LeaseTable}, which counts checkpointed leases. */
   final void recordEnd(long millis) {
     packed = (packed & ~END_MASK) | endInRange(millis);
   }
 
-  // The word. Reading and judging happen on one value of it, so it is handed around.
+  // The deadline word is passed by value, so that all checks use the same read.
 
   /**
-   * Returns the current word, to be judged with the static methods and changed with {@link
-   * #compareAndSetWord}.
+   * Returns the current deadline word, to be inspected with the static methods and changed with
+   * {@link #compareAndSetWord}.
    */
   public final long word() {
     return word;
@@ -188,7 +189,7 @@ public class Lease {
     return WORD.compareAndSet(this, expected, update);
   }
 
-  /** Sets the deadline without regard to what was there. Apply thread only. */
+  /** Sets the deadline unconditionally. Apply thread only. */
   public final void schedule(long deadlineNanos, boolean checkpointed) {
     word = wordOf(deadlineNanos, checkpointed);
   }
@@ -204,7 +205,7 @@ public class Lease {
     word = GONE_WORD;
   }
 
-  /** Keeps a lessor from taking this new lease for an inherited one. Apply thread only. */
+  /** Keeps a lessor from mistaking this new lease for an inherited one. Apply thread only. */
   public final void beginGrant() {
     word = GRANTING_WORD;
   }
@@ -273,7 +274,7 @@ public class Lease {
     return rounded - deadlineNanos(word) <= 0 ? word : rounded | (word & FLAGS);
   }
 
-  /** Returns the word without the mark of a checkpoint. */
+  /** Returns the word without the checkpoint flag. */
   public static long cleared(long word) {
     return word & ~CHECKPOINTED;
   }

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * moment {@link #put} returns, and may for a moment still be handed one that was removed; such a
  * lease is marked gone.
  *
- * <p>With them goes <i>lease time</i>: for how long leaders have kept leases, as far as the log
- * knows. Ends by checkpoints are moments of it, so that recording how far it has come brings all of
- * them nearer at once.
+ * <p>The table also holds <i>lease time</i>: how long leaders have kept leases, according to the
+ * log. Checkpointed expiries are in lease time, so advancing it ages all checkpointed leases at
+ * once.
  */
 public final class LeaseTable {
   private static final int SEGMENT_BITS = 8;
@@ -29,18 +29,18 @@ public final class LeaseTable {
   private static final double LOAD_MAX = 0.7;
 
   /**
-   * By how much a segment grows. Slots that wait for leases cost as much as those that have one:
-   * with this there are about 7 bytes of them to a lease, and no segment has more than 9.
+   * Growth factor of a segment. Empty slots cost as much as used ones: this factor gives about 7
+   * bytes of slots per lease, and at most 9 in any segment.
    */
   private static final double GROWTH = 1.5;
 
-  /** What a rebuilt segment has room for at least, as a multiple of what is in it. */
+  /** Minimum capacity of a rebuilt segment, as a multiple of its size. */
   private static final double ROOM_MIN = 1.2;
 
-  /** A segment is rebuilt smaller when so few of its slots hold a lease. */
+  /** A segment shrinks at this load factor. */
   private static final double LOAD_MIN = LOAD_MAX / GROWTH / 4;
 
-  /** Stands where a lease was removed, so that probes go on past it. */
+  /** Marks the slot of a removed lease, so that probing continues past it. */
   private static final Lease TOMBSTONE = new Lease(0, 1, 0);
 
   private static final VarHandle SLOT = MethodHandles.arrayElementVarHandle(Lease[].class);
@@ -52,7 +52,7 @@ public final class LeaseTable {
   private long deadlineGeneration;
 
   public LeaseTable() {
-    // Segments fill evenly: would they have the same capacities, they would all grow at once.
+    // Segments fill evenly, so with equal capacities they would all grow at once.
     for (int i = 0; i < SEGMENTS; i++) {
       segments[i] = new Segment(SEGMENT_CAPACITY_MIN * Math.pow(GROWTH, (double) i / SEGMENTS));
     }
@@ -69,7 +69,7 @@ public final class LeaseTable {
     return size;
   }
 
-  /** Returns how many references the table has room for: what it costs beside the leases. */
+  /** Returns the number of slots, which is the table's memory overhead. */
   public long capacity() {
     long capacity = 0;
     for (Segment segment : segments) {
@@ -99,7 +99,7 @@ public final class LeaseTable {
     return removed;
   }
 
-  /** Removes every lease, and puts lease time back to its beginning. Apply thread only. */
+  /** Removes every lease, and resets lease time. Apply thread only. */
   public void clear() {
     for (Segment segment : segments) {
       segment.clear();
@@ -109,26 +109,23 @@ public final class LeaseTable {
     timeMillis = 0;
   }
 
-  /** Returns how far lease time has come, in milliseconds. Any thread. */
+  /** Returns the current lease time, in milliseconds. Any thread. */
   public long timeMillis() {
     return timeMillis;
   }
 
-  /** Lets lease time come so far; it never goes back. Apply thread only. */
+  /** Advances lease time to the given value; it never decreases. Apply thread only. */
   public void timeReaches(long millis) {
     timeMillis = Math.max(timeMillis, millis);
   }
 
-  /**
-   * Returns how many leases have an end by a checkpoint, for which it matters how far lease time
-   * has come. Any thread.
-   */
+  /** Returns the number of checkpointed leases, whose expiry depends on lease time. Any thread. */
   public long ageing() {
     return ageing;
   }
 
   /**
-   * Records when a lease of this table ends by its checkpoint, in lease time; 0 for no checkpoint.
+   * Records the checkpointed expiry of a lease in this table, in lease time; 0 for no checkpoint.
    * Apply thread only.
    */
   @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
@@ -181,7 +178,7 @@ public final class LeaseTable {
     private int used;
 
     /**
-     * @param capacityMin what all its capacities are multiples of, by powers of {@link #GROWTH}
+     * @param capacityMin the base capacity; every capacity is this times a power of {@link #GROWTH}
      */
     Segment(double capacityMin) {
       this.capacityMin = capacityMin;
@@ -272,7 +269,7 @@ public final class LeaseTable {
       SLOT.setRelease(into, i, lease);
     }
 
-    /** Scales the lower half of the hash, of which the segment took no part, to the capacity. */
+    /** Scales the lower half of the hash, which segment selection does not use, to the capacity. */
     private static int first(Lease[] slots, long hash) {
       return (int) (((hash & 0xffff_ffffL) * slots.length) >>> Integer.SIZE);
     }

@@ -10,21 +10,19 @@ import org.jspecify.annotations.Nullable;
  * subclass.
  */
 public class Renewer {
-  /** What one step of {@link #moment} stands for: after 497 days it begins anew. */
+  /** The resolution of {@link #moment}, which wraps around after 497 days. */
   private static final long MOMENT_NANOS = 10_000_000;
 
   private final ClientIdentity client;
 
-  /** Of the leases that were renewed last; a client most often has one description for all. */
+  /** Cached from the most recently renewed leases; a client usually has one description for all. */
   private volatile @Nullable Contact latest;
 
   public Renewer(ClientIdentity client) {
     this.client = client;
   }
 
-  /**
-   * Returns the moment that a lease remembers of a renewal, from the clock by which leases last.
-   */
+  /** Converts a reading of the lease clock to the timestamp that a lease stores for a renewal. */
   public static int moment(long nowNanos) {
     return (int) (nowNanos / MOMENT_NANOS);
   }

@@ -1,6 +1,6 @@
 /**
- * Leases in memory: the record and the table of those alive. One writer, the apply thread; any
- * reader.
+ * Holds leases in memory: the lease record and the table of live leases. One writer, the apply
+ * thread; any reader.
  */
 @NullMarked
 package io.leasehold.core.lease;

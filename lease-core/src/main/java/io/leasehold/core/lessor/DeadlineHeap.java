@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.NoSuchElementException;
 
 /**
- * Orders leases by the instant at which they are to be judged next.
+ * Orders leases by the time of their next check.
  *
  * <p>This is a min-heap whose keys are corrected lazily: a renewal does not touch the heap, and an
  * entry whose lease was renewed is given its new key when it reaches the top. Four children a node,
@@ -70,8 +70,8 @@ final class DeadlineHeap {
   }
 
   /**
-   * Adds an entry without regard to order; {@link #restoreOrder} must follow before anything else
-   * is asked.
+   * Adds an entry without regard to order; {@link #restoreOrder} must follow before any other
+   * operation.
    */
   void append(long keyNanos, Lease lease) {
     int chunk = size >> CHUNK_BITS;
@@ -169,8 +169,8 @@ final class DeadlineHeap {
   }
 
   /**
-   * Gives chunks back, except one spare, so that a heap that breathes around a boundary does not
-   * thrash.
+   * Releases unused chunks except one, so that a heap whose size fluctuates around a chunk boundary
+   * does not thrash.
    */
   private void releaseSpareChunks() {
     int spare = (size >> CHUNK_BITS) + 2;

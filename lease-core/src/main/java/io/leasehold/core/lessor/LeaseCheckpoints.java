@@ -21,8 +21,8 @@ import java.util.function.LongConsumer;
  * renewed.
  *
  * <p>A lease that is not renewed for an interval gets a checkpoint, so that a new leader does not
- * give it its whole TTL again (rule S2). From then on lease time makes the record smaller: one
- * command now and then does it for all leases, however many.
+ * give it its whole TTL again (rule S2). From then on the checkpoint counts down with lease time,
+ * which one periodic command advances for all leases.
  *
  * <p>A renewal of a lease with a checkpoint is acknowledged once the clearing is committed (rule
  * S5).
@@ -30,17 +30,17 @@ import java.util.function.LongConsumer;
  * <p>Confined to the owner thread.
  */
 final class LeaseCheckpoints {
-  /** How soon a lease is judged again when too many checkpoints are in flight. */
+  /** How soon a lease is checked again when too many checkpoints are in flight. */
   static final long RETRY_NANOS = 10_000_000;
 
   /**
-   * The time between two such leases when there are many of them: a little less than the log takes
-   * for a checkpoint. Millions of leases that were due again together would keep the owner thread
-   * from everything else, and never get through.
+   * The spacing between retries when many leases wait: slightly less than the log takes per
+   * checkpoint. Millions of leases due at once would monopolize the owner thread and never get
+   * through.
    */
   private static final long RETRY_SPACING_NANOS = 4_000;
 
-  /** How soon a checkpoint is looked at again, to repeat it if it was not applied. */
+  /** Delay before a checkpoint is verified, and retried if it was not applied. */
   private static final long CONFIRM_NANOS = 1_000_000_000;
 
   /** Stands for the lease time on record: clearing a checkpoint does not change it. */
@@ -57,10 +57,10 @@ final class LeaseCheckpoints {
 
   private int checkpointsInFlight;
 
-  /** When the last of the leases that wait for room for their checkpoint is judged again. */
+  /** When the last of the leases that wait for room for their checkpoint is checked again. */
   private long lastRetryAt;
 
-  /** Lease time when this lessor was promoted, and the instant from which it goes on from there. */
+  /** Lease time at this lessor's promotion, and the instant at which it resumes. */
   private long timeAtPromotionMillis;
 
   private long timeGoesOnAtNanos;
@@ -85,9 +85,9 @@ final class LeaseCheckpoints {
   // Lease time
 
   /**
-   * Begins to count lease time, from what is on record. Apply thread, before the first tick.
+   * Resumes lease time from the recorded value. Apply thread, before the first tick.
    *
-   * @param goesOnAtNanos when the extra time is over that each lease was given
+   * @param goesOnAtNanos the end of the grace period that each lease was given
    */
   void promoted(long goesOnAtNanos) {
     timeAtPromotionMillis = context.leases.timeMillis();
@@ -95,16 +95,16 @@ final class LeaseCheckpoints {
   }
 
   /**
-   * Returns how far lease time has come, never too far: what is left of a lease at that moment is
-   * never less than what it has in truth.
+   * Returns the current lease time, never overestimated, so a remaining time derived from it is
+   * never less than the real one.
    */
   private long leaseTimeMillis(long nowNanos) {
     return timeAtPromotionMillis + Math.max(0, nowNanos - timeGoesOnAtNanos) / 1_000_000;
   }
 
   /**
-   * Returns the last instant up to now at which {@link #leaseTimeMillis} of now was true to the
-   * nanosecond, or now when it stands still: what a lease has left is counted from there.
+   * Returns the latest instant at which the current {@link #leaseTimeMillis} was exact to the
+   * nanosecond, or now if lease time is paused. Remaining times are counted from this instant.
    */
   private long leaseTimeInstant(long nowNanos) {
     return nowNanos - Math.max(0, nowNanos - timeGoesOnAtNanos) % 1_000_000;
@@ -150,7 +150,7 @@ final class LeaseCheckpoints {
     return dueAt(lease, deadlineNanos) - nowNanos <= 0 && !clearings.contains(lease.id());
   }
 
-  /** Makes room in the next command, and tells whether the log takes another checkpoint now. */
+  /** Makes room in the next command, and returns whether the log accepts another checkpoint now. */
   boolean hasRoom(long nowNanos) {
     if (size == leaseIds.length) {
       propose(nowNanos);
@@ -158,7 +158,7 @@ final class LeaseCheckpoints {
     return checkpointsInFlight < context.config.checkpointsInFlightMax();
   }
 
-  /** Returns when to judge a lease again for which there was no room. */
+  /** Returns when to retry a lease whose checkpoint did not fit. */
   long nextRetryAt(long nowNanos) {
     long soonest = nowNanos + RETRY_NANOS;
     long afterTheLast = lastRetryAt + RETRY_SPACING_NANOS;
@@ -166,7 +166,7 @@ final class LeaseCheckpoints {
     return lastRetryAt;
   }
 
-  /** Returns when to judge a lease again whose checkpoint was taken now. */
+  /** Returns when to verify a checkpoint taken now. */
   long confirmAt(long nowNanos) {
     return nowNanos + Math.min(context.config.checkpointIntervalNanos(), CONFIRM_NANOS);
   }
@@ -201,12 +201,12 @@ final class LeaseCheckpoints {
             context.observer.checkpointed(count, lateness);
           }
           // Otherwise the leases keep their mark, which only costs the next renewal a clearing, and
-          // they are still due when they are judged again.
+          // they are still due when they are checked again.
         });
   }
 
   /**
-   * @param nowNanos when the times that are left were computed
+   * @param nowNanos when the remaining times were computed
    */
   private void propose(
       LeaseIds ids, Millis remaining, long nowNanos, Consumer<Boolean> whenAnswered) {
@@ -270,7 +270,10 @@ final class LeaseCheckpoints {
     }
   }
 
-  /** Proposes the clearings that renewals wait for, unless too many are in flight. */
+  /**
+   * Proposes the commands that clear checkpoints for waiting renewals, unless too many are in
+   * flight.
+   */
   void proposeClearings() {
     if (clearings.inFlight.size() >= context.config.checkpointsInFlightMax()) {
       return;
@@ -290,7 +293,7 @@ final class LeaseCheckpoints {
     return clearings.waitingRenewals;
   }
 
-  /** Fails every renewal that waits for a clearing, at demotion. */
+  /** Fails every renewal that waits for a checkpoint to be cleared, at demotion. */
   void failRenewals() {
     clearings.takeGathered();
     List.copyOf(clearings.inFlight).forEach(this::fail);

@@ -27,7 +27,7 @@ final class LeaseExpiry {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
 
   /**
-   * How soon a revoke that the log refused is proposed again: at once would only add to the
+   * Delay before retrying a revoke that the log rejected: an immediate retry would add to the
    * overload.
    */
   private static final long REPEAT_NANOS = 10_000_000;
@@ -35,7 +35,7 @@ final class LeaseExpiry {
   /** A lease that is marked as ending, and the deadline that it had. */
   private record Expired(Lease lease, long deadlineNanos) {}
 
-  /** Leases that were renewed last before a pause was noticed do not end until then. */
+  /** Postpones the expiry of leases that were last renewed before a pause was detected. */
   private record Hold(long noticedNanos, long untilNanos) {}
 
   private final LessorContext context;
@@ -43,7 +43,7 @@ final class LeaseExpiry {
   /** Leases for the next command. */
   private final ArrayDeque<Expired> expired = new ArrayDeque<>();
 
-  /** Leases whose revoke was refused, or is of unknown fate. */
+  /** Leases whose revoke was rejected or has an unknown outcome. */
   private final ArrayDeque<Expired> unsettled = new ArrayDeque<>();
 
   private long repeatAtNanos;
@@ -55,9 +55,9 @@ final class LeaseExpiry {
   private long tokensFilledNanos;
 
   /**
-   * Holds that last, oldest first. A later one replaces those that end no later, so each ends
-   * before the one before it; they fit into one another, hence no more than the longest hold has
-   * thresholds.
+   * Active postponements, oldest first. A new one replaces those that end no later, so each ends
+   * before its predecessor. They nest, so their number is at most the longest postponement divided
+   * by the stall threshold.
    */
   private final ArrayDeque<Hold> holds = new ArrayDeque<>();
 
@@ -83,12 +83,12 @@ final class LeaseExpiry {
     return expired.size();
   }
 
-  /** Ensures the end of a marked lease for which a revoke of unknown fate was proposed. */
+  /** Ensures that a marked lease ends when its revoke has an unknown outcome. */
   void ensureEnd(Lease lease) {
     unsettled.add(new Expired(lease, context.clock.nanoTime()));
   }
 
-  /** Proposes the end of the leases that were added. */
+  /** Proposes the revoke of the leases that were added. */
   void propose() {
     if (!expired.isEmpty()) {
       proposeNext(expired);
@@ -96,7 +96,7 @@ final class LeaseExpiry {
   }
 
   /**
-   * Proposes again what the log refused, and what may not have been applied.
+   * Retries revokes that the log rejected or that may not have been applied.
    *
    * @param isBeingRevoked tells whether a client's revoke of a lease with this ID is pending
    */
@@ -197,7 +197,7 @@ final class LeaseExpiry {
   }
 
   /**
-   * Returns until when a lease may not end that was renewed last at {@code renewedNanos}; {@code
+   * Returns the earliest allowed expiry of a lease last renewed at {@code renewedNanos}; {@code
    * nowNanos} when it may end at once. A lease renewed since a pause was noticed has proved that
    * its client gets through.
    */

@@ -8,7 +8,7 @@ import java.util.function.LongConsumer;
  *
  * <p>A lease whose deadline has passed is marked and handed to {@link LeaseExpiry}; one that needs
  * a checkpoint is marked and handed to {@link LeaseCheckpoints}. A renewal leaves the schedule
- * alone: its lease is judged at the old time, and scheduled anew. A lease may be judged too early,
+ * alone: its lease is checked at the old time and rescheduled. A lease may be checked too early,
  * never too late.
  *
  * <p>Confined to the owner thread.
@@ -21,8 +21,8 @@ final class LeaseScheduler {
   private static final int REMOVE_ENDED_MIN = 4096;
 
   /**
-   * Leases judged in one tick, some milliseconds: when more are due at once, messages and the
-   * answers of the log are taken in between.
+   * Maximum leases checked per tick, a few milliseconds of work. When more are due, messages and
+   * proposal results are handled in between.
    */
   static final int JUDGED_PER_TICK_MAX = 8_192;
 
@@ -60,8 +60,8 @@ final class LeaseScheduler {
   long nextRunAt(long nowNanos, long latestNanos) {
     long latest =
         context.leases.ageing() > 0 ? earlier(latestNanos, checkpoints.timeDueAt()) : latestNanos;
-    // Without room for a revoke, the answer to one in flight wakes the owner thread; a rate has
-    // filled up by the next tick.
+    // If no revoke can be proposed now, the result of one in flight wakes the owner thread; a rate
+    // limit refills by the next tick.
     if (!heap.isEmpty() && expiry.sizeLimit(nowNanos) > 0) {
       latest = earlier(latest, heap.topKey());
     }
@@ -97,8 +97,8 @@ final class LeaseScheduler {
   }
 
   /**
-   * Judges the lease at the top of the heap, and removes it or gives it its next key. A lease that
-   * is renewed this instant stays at the top: the compare-and-set fails, and it is judged again.
+   * Checks the lease at the top of the heap, and removes it or gives it its next key. A lease that
+   * is renewed this instant stays at the top: the compare-and-set fails, and it is checked again.
    */
   private void judgeTop(long nowNanos, LongConsumer unscheduled) {
     Lease lease = heap.top();
@@ -146,7 +146,7 @@ final class LeaseScheduler {
     }
   }
 
-  /** Returns when to judge the lease next: at its deadline, or when a checkpoint is due. */
+  /** Returns when to check the lease next: at its deadline, or when a checkpoint is due. */
   private long judgeAt(Lease lease, long deadlineNanos, long nowNanos) {
     long at = earlier(checkpoints.dueAt(lease, deadlineNanos), deadlineNanos);
     // When its checkpoint is cleared, at whatever moment from now on, the next one is due an
@@ -156,7 +156,7 @@ final class LeaseScheduler {
         : earlier(at, nowNanos + context.config.checkpointIntervalNanos());
   }
 
-  /** Returns when to judge the lease next if a client renews it at once, for a checkpoint too. */
+  /** Returns when to check the lease next if a client renews it at once, for a checkpoint too. */
   private long judgeAtIfRenewed(Lease lease, long nowNanos) {
     return nowNanos + Math.min(lease.ttlNanos(), context.config.checkpointIntervalNanos());
   }

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * replicated.
  *
  * <p>Threads: the <i>apply thread</i> promotes, demotes and reports applied changes; the <i>owner
- * thread</i> alone calls {@link #tick} and has the schedule and all proposals to itself; <i>any
- * thread</i> renews, which is a table look-up and one compare-and-set on the lease, without a lock.
- * Other threads reach the owner thread through its inbox.
+ * thread</i> alone calls {@link #tick} and owns the schedule and all proposals; <i>any thread</i>
+ * renews, which is a table look-up and one compare-and-set on the lease, without a lock. Other
+ * threads reach the owner thread through its inbox.
  *
  * <p>Instants are nanoseconds of the clock handed in and mean nothing outside this term.
  */
@@ -48,19 +48,19 @@ public final class Lessor implements LeaseChangeListener {
    */
 
   /**
-   * Answer of {@link #renew} and {@link #remainingMillis}: there is no such lease as far as this
-   * member has applied. Final only behind a read barrier.
+   * Result of {@link #renew} and {@link #remainingMillis}: there is no such lease as far as this
+   * member has applied. Final only after a read barrier.
    */
   public static final long NOT_FOUND = -1;
 
   /**
-   * Answer of {@link #renew} and {@link #remainingMillis}: the lease is being ended or has a
-   * checkpoint, so the log has to answer first; or it was granted this instant. A renewal goes on
+   * Result of {@link #renew} and {@link #remainingMillis}: the lease is being ended or has a
+   * checkpoint, so the log has to answer first; or it was granted this instant. A renewal continues
    * with {@link #renewThroughLog}.
    */
   public static final long WAITS_FOR_LOG = -2;
 
-  /** Answer of {@link #renew} and {@link #remainingMillis}: this lessor's term is over. */
+  /** Result of {@link #renew} and {@link #remainingMillis}: this lessor's term is over. */
   public static final long NOT_LEADING = -3;
 
   /** How soon a postponed message runs again. */
@@ -100,10 +100,10 @@ public final class Lessor implements LeaseChangeListener {
   // ---------------------------------------------------------------- apply thread
 
   /**
-   * Begins the term, without visiting a lease. Each live lease gets what the replicated state says
-   * is left of it, and one election timeout more, since the former leader may have acknowledged
-   * renewals up to the moment it fell silent. Once, after the former lessor of the table was
-   * demoted and before any other thread sees this one.
+   * Begins the term, without visiting a lease. Each live lease gets its replicated remaining time
+   * plus one election timeout, since the former leader may have acknowledged renewals up to the
+   * moment it fell silent. Called once, after the former lessor of the table was demoted and before
+   * any other thread sees this one.
    */
   public void promote() {
     long now = context.clock.nanoTime();
@@ -113,7 +113,7 @@ public final class Lessor implements LeaseChangeListener {
     expiry.tickPlanned(now + context.config.tickMaxNanos());
   }
 
-  /** Ends this lessor and removes its deadlines. The next tick fails what waits. */
+  /** Ends this lessor and removes its deadlines. The next tick fails all pending requests. */
   public void demote() {
     context.demote();
     context.leases.forgetDeadlines();
@@ -139,7 +139,7 @@ public final class Lessor implements LeaseChangeListener {
 
   @Override
   public void checkpointed(List<Lease> changed) {
-    // The lease itself carries its new end; it is scheduled anew when it is judged next.
+    // The lease carries its new expiry; it is rescheduled at its next check.
   }
 
   // ---------------------------------------------------------------- any thread
@@ -149,7 +149,7 @@ public final class Lessor implements LeaseChangeListener {
    *
    * <p>A positive answer may be acknowledged only once this member is known to have led {@link
    * #term()} at some moment after this method returned (rule S6). {@link #NOT_FOUND} is final only
-   * behind a read barrier.
+   * after a read barrier.
    *
    * @return the TTL in milliseconds; or {@link #NOT_FOUND}, {@link #WAITS_FOR_LOG} or {@link
    *     #NOT_LEADING}, which are negative
@@ -212,8 +212,8 @@ public final class Lessor implements LeaseChangeListener {
   }
 
   /**
-   * Returns the time a lease has left, with the same duties as {@link #renew} before it may be told
-   * to a client.
+   * Returns the time a lease has left, which may be sent to a client only under the same conditions
+   * as for {@link #renew}.
    *
    * @return milliseconds, never negative and never above the TTL; or {@link #NOT_FOUND}, {@link
    *     #WAITS_FOR_LOG} while the lease is being ended (ask again after {@link #whenSettled}), or
@@ -261,7 +261,10 @@ public final class Lessor implements LeaseChangeListener {
         () -> callback.complete(new ProposalResult.Rejected(ProposalResult.Rejection.NOT_LEADER)));
   }
 
-  /** Ends a lease as {@link #revoke(LoggedCommand, CommandLog.Callback)} does, for no request. */
+  /**
+   * Ends a lease as {@link #revoke(LoggedCommand, CommandLog.Callback)} does, without a client
+   * request.
+   */
   public void revoke(long leaseId, CommandLog.Callback callback) {
     Command revoke =
         new Command.Revoke(LeaseIds.of(leaseId), RevokeCause.REQUESTED, Command.NOT_FENCED);
@@ -276,8 +279,8 @@ public final class Lessor implements LeaseChangeListener {
   // ---------------------------------------------------------------- owner thread
 
   /**
-   * Does what is due, and returns when to call it again at the latest. Called once more after
-   * {@link #demote}, it fails what waits; the owner thread need not call again.
+   * Runs the work that is due, and returns when to call it again at the latest. Called once more
+   * after {@link #demote}, it fails all pending requests; the owner thread need not call again.
    */
   public long tick(long nowNanos) {
     long latest = nowNanos + context.config.tickMaxNanos();
@@ -307,7 +310,7 @@ public final class Lessor implements LeaseChangeListener {
   }
 
   private void failWaiting() {
-    // Whatever a message asks for, it finds the lessor demoted and fails.
+    // Every remaining message finds the lessor demoted and fails.
     context.runMessages();
     revokes.clear();
     context.notifyAllWaiters();

@@ -3,16 +3,15 @@ package io.leasehold.core.lessor;
 /**
  * Holds the settings of a lessor.
  *
- * @param electionTimeoutNanos every deadline is put off by this much at promotion: a renewal may
+ * @param electionTimeoutNanos every deadline is postponed by this much at promotion: a renewal may
  *     have been acknowledged up to the moment the former leader fell silent
  * @param checkpointIntervalNanos a lease not renewed for this long has its remaining time recorded;
- *     so often is lease time, while there are such leases
+ *     lease time is recorded at the same interval while there are such leases
  * @param revokeBatchMax leases in one revoke command
- * @param revokesInFlightMax revoke commands by expiry under way at once; what bounds how much of
- *     the log expiry may take
+ * @param revokesInFlightMax expiry revoke commands in flight; bounds expiry's share of the log
  * @param revokeRatePerSecond leases ended by expiry in a second; 0 means no limit
  * @param checkpointBatchMax leases in one checkpoint command
- * @param checkpointsInFlightMax checkpoint commands under way at once
+ * @param checkpointsInFlightMax checkpoint commands in flight
  * @param tickMaxNanos the owner thread calls {@link Lessor#tick} at least this often
  * @param stallThresholdNanos a tick that comes later than planned by more than this counts as a
  *     stall (rule S8)
@@ -37,9 +36,7 @@ public record LessorConfig(
    */
   private static final long TICK_MAX_NANOS = 250_000_000;
 
-  /**
-   * Time in which clients whose connections broke are back, by the pauses between their attempts.
-   */
+  /** Time that disconnected clients need to reconnect, given their retry backoff. */
   private static final long RECONNECT_NANOS = 3_000_000_000L;
 
   /**
@@ -52,8 +49,8 @@ public record LessorConfig(
         // A command of 1 000 IDs is 8 KiB in the log and about a millisecond to apply: far below a
         // heartbeat.
         1000,
-        // Two under way keep the log busy while one is being fsynced; more only queue up before
-        // renewals' clears.
+        // Two in flight keep the log busy during an fsync; more would only delay renewals that
+        // clear checkpoints.
         4,
         0,
         1000,

@@ -67,7 +67,9 @@ final class LessorContext {
     wakeUp.run();
   }
 
-  /** Hands a message to the owner thread, or runs {@code otherwise} when there is none any more. */
+  /**
+   * Hands a message to the owner thread, or runs {@code otherwise} when that thread has finished.
+   */
   void post(Runnable message, Runnable otherwise) {
     if (demoted) {
       otherwise.run();
@@ -82,7 +84,7 @@ final class LessorContext {
     wakeUp.run();
   }
 
-  /** Hands an answer of the log to the owner thread. After demotion nobody needs it. */
+  /** Passes a proposal result to the owner thread. It is not needed after demotion. */
   void postAnswer(Runnable message) {
     inbox.add(message);
     wakeUp.run();
@@ -101,7 +103,7 @@ final class LessorContext {
     return !inbox.isEmpty();
   }
 
-  /** Puts a message off to the next tick. Owner thread only. */
+  /** Postpones a message to the next tick. Owner thread only. */
   void postpone(Runnable message) {
     postponed.add(message);
   }

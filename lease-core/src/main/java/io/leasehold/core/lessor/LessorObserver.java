@@ -17,7 +17,7 @@ public interface LessorObserver {
   /** A revoke by expiry was refused because another term had begun. */
   void fencedOff(int count);
 
-  /** Hears nothing. */
+  /** Ignores all calls. */
   LessorObserver NONE =
       new LessorObserver() {
         @Override

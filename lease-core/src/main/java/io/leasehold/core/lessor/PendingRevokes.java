@@ -32,7 +32,7 @@ final class PendingRevokes {
      */
     final @Nullable Lease expired;
 
-    /** Whether a revoke of unknown fate may still end the lease. */
+    /** Whether a revoke with an unknown outcome may still end the lease. */
     boolean mayStillApply;
 
     /** Whether the schedule has dropped the lease meanwhile. */
@@ -82,7 +82,8 @@ final class PendingRevokes {
       return;
     }
     long leaseId = ((Command.Revoke) command.command()).leaseIds().get(0);
-    // Announced before the look-up: the grant of a lease that is not found sees the announcement.
+    // Registered before the look-up: if the lease is not found, its grant will see the pending
+    // revoke.
     announced.add(leaseId);
     Lease lease = context.lease(leaseId);
     if (lease != null && isBeingGranted(lease.word())) {
@@ -137,7 +138,7 @@ final class PendingRevokes {
       return;
     }
     if (isBeingGranted(lease.word())) {
-      // The grant may have seen the announcement, and then sets the mark.
+      // The grant may have seen the pending revoke, and then sets the mark.
       context.postpone(() -> decideMark(leaseId, revokes));
     } else if (!revokes.mayStillApply) {
       if (lease != revokes.expired) {

@@ -9,7 +9,7 @@ import io.leasehold.core.command.Command;
  *     serves its renewal
  */
 public record TtlBounds(long minMillis) {
-  /** Answer of {@link #effectiveMillis} to a request above the maximum. */
+  /** Result of {@link #effectiveMillis} for a request above the maximum. */
   public static final long TOO_LARGE = -1;
 
   private static final long TTL_MAX_SECONDS = Command.TTL_MAX_MILLIS / 1000;

@@ -1,4 +1,4 @@
-/** The leader's volatile half: deadlines, expiry and checkpoints of one leadership term. */
+/** Manages the leader's volatile state: deadlines, expiry and checkpoints of one term. */
 @NullMarked
 package io.leasehold.core.lessor;
 

@@ -9,7 +9,7 @@ public sealed interface ProposalResult {
    * The command was committed and applied by this member.
    *
    * @param index log index of the entry that carried the command
-   * @param outcome what applying it answered
+   * @param outcome the result of applying it
    */
   record Applied(long index, Outcome outcome) implements ProposalResult {}
 
@@ -17,8 +17,8 @@ public sealed interface ProposalResult {
   record Rejected(Rejection reason) implements ProposalResult {}
 
   /**
-   * Nobody here knows whether the command was, or will be, applied: leadership was lost or the
-   * member stopped while it was under way.
+   * The command may or may not be applied: leadership was lost or the member stopped while it was
+   * in flight.
    */
   record Unknown(String why) implements ProposalResult {}
 

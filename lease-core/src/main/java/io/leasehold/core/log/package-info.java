@@ -1,4 +1,4 @@
-/** The port through which the domain proposes commands to the replicated log. */
+/** Defines the interface through which the domain proposes commands to the replicated log. */
 @NullMarked
 package io.leasehold.core.log;
 

@@ -6,12 +6,12 @@ import java.util.List;
  * Describes a change of the members of the cluster.
  *
  * <p>It states what Raft's configuration is to become. The leader changes that configuration
- * afterwards, one step at a time, and records the end with {@link Joined} or {@link Left}; a new
- * leader goes on from what is on record.
+ * afterwards, one step at a time, and records completion with {@link Joined} or {@link Left}; a new
+ * leader resumes from the recorded state.
  */
 public sealed interface MemberChange {
 
-  /** Records the members that formed the cluster. Changes nothing once any are on record. */
+  /** Records the founding members. Does nothing if any members are already recorded. */
   record Found(List<Membership> members) implements MemberChange {
     public Found {
       members = List.copyOf(members);
@@ -24,7 +24,7 @@ public sealed interface MemberChange {
   /**
    * Adds a member. Repeating it changes nothing.
    *
-   * @param id random, so that no member ever has that of another
+   * @param id random, so that no two members ever share an ID
    * @param isLearner whether the member stays without a vote until it is promoted
    * @param replacedId a voter that loses its vote in the step in which this member gets one; 0 for
    *     none
@@ -36,12 +36,12 @@ public sealed interface MemberChange {
         throw new IllegalArgumentException("a member has an ID and addresses");
       }
       if (isLearner && replacedId != 0) {
-        throw new IllegalArgumentException("a learner takes nobody's vote");
+        throw new IllegalArgumentException("a learner cannot replace a voter");
       }
     }
   }
 
-  /** Gives a learner a vote as soon as its log is level. */
+  /** Promotes a learner to voter as soon as its log has caught up. */
   record Promote(long id) implements MemberChange {}
 
   /** Records where the other members reach a member. */

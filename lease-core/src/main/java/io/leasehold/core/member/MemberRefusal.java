@@ -14,8 +14,8 @@ public enum MemberRefusal {
   NOT_A_LEARNER,
   /** Only a voter can be replaced. */
   NOT_A_VOTER,
-  /** Another member is taking its place. */
+  /** Another member is replacing it. */
   BEING_REPLACED,
-  /** Without the member nobody would vote. */
+  /** The member is the last voter. */
   LAST_VOTER
 }

@@ -1,14 +1,14 @@
 package io.leasehold.core.member;
 
 /**
- * Says how a member belongs to the cluster.
+ * Describes a member's ID, addresses and role in the cluster.
  *
  * @param id under which clients know the member; never 0
  * @param name empty until the member has started for the first time
  * @param raftAddress the name under which Raft knows the member, in the form of an address; never
  *     changes
  * @param peerUrl where the other members reach it, unless it has registered another URL since
- * @param replacedId the member in whose place it votes, or is to vote; 0 for none
+ * @param replacedId the voter that it has replaced or will replace; 0 for none
  */
 public record Membership(
     long id, String name, String raftAddress, String peerUrl, Role role, long replacedId) {
@@ -17,12 +17,12 @@ public record Membership(
   public enum Role {
     /** Receives the log and has no vote. */
     LEARNER,
-    /** A learner that gets a vote as soon as its log is level. */
+    /** A learner that becomes a voter as soon as its log has caught up. */
     JOINING,
     VOTER,
     /** Is being taken out of Raft's configuration. */
     LEAVING,
-    /** Was taken out, and never returns: a member that is added again gets another ID. */
+    /** Removed permanently: a member that is added again gets a new ID. */
     REMOVED
   }
 
@@ -37,7 +37,7 @@ public record Membership(
     return new Membership(id, name, raftAddress, peerUrl, Role.VOTER, 0);
   }
 
-  /** Tells whether the member belongs to the cluster, or is still being taken out of it. */
+  /** Returns whether the member belongs to the cluster, or is still being removed. */
   public boolean isPresent() {
     return role != Role.REMOVED;
   }
@@ -59,7 +59,7 @@ public record Membership(
     return new Membership(id, name, raftAddress, peerUrl, newRole, replacedId);
   }
 
-  /** Returns what is left of a member that was taken out: its ID, so that it stays refused. */
+  /** Returns the tombstone of a removed member: its ID, so that it is still rejected. */
   public Membership removed() {
     return new Membership(id, "", raftAddress, "", Role.REMOVED, 0);
   }

@@ -1,4 +1,4 @@
-/** What a member of the cluster is, and how that can change. Values without behaviour. */
+/** Describes cluster members and membership changes. Values without behaviour. */
 @NullMarked
 package io.leasehold.core.member;
 

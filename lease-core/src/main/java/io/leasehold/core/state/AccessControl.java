@@ -49,7 +49,7 @@ final class AccessControl implements AccessRules.Leases {
     return auth;
   }
 
-  /** Reads the state anew; {@link #newLease} follows for each lease. */
+  /** Reloads the state; {@link #newLease} follows for each lease. */
   void reload() {
     owned.clear();
     holders.clear();
@@ -96,7 +96,7 @@ final class AccessControl implements AccessRules.Leases {
     return new Outcome.AuthAnswered(applied.result(), auth.revision());
   }
 
-  /** Returns the limits that count, for keys with certain prefixes. */
+  /** Returns the key prefix limits in effect. */
   List<Limit> keyLimits() {
     return auth.mode() == AuthMode.ON
         ? auth.limits().stream().filter(limit -> limit.kind() == Limit.Kind.PREFIX_KEYS).toList()

@@ -16,7 +16,9 @@ public final class CommandPermissions {
 
   private CommandPermissions() {}
 
-  /** Returns the rights that a command needs; none for what only members propose. */
+  /**
+   * Returns the permissions that a command requires; none for commands that only members propose.
+   */
   public static List<RequiredPermission> of(Command command) {
     if (command instanceof Command.Grant) {
       return USER;
@@ -39,7 +41,7 @@ public final class CommandPermissions {
     throw new IllegalStateException("no rule for " + command);
   }
 
-  /** Tells whether the leader proposes a change on its own account. */
+  /** Returns whether the leader proposes a change on its own behalf. */
   private static boolean isOfMembers(MemberChange change) {
     return change instanceof MemberChange.Found
         || change instanceof MemberChange.Joined

@@ -11,19 +11,19 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Keeps the last events of each name when the {@link EventLog} gives up the rest, so that many ends
- * of leases do not take a quiet lock's history away.
+ * Keeps the latest events per name when the {@link EventLog} discards the rest, so that mass expiry
+ * does not erase a rarely used lock's history.
  *
- * <p>They are merged into records of many entries, which stand before all others. What becomes of
- * them depends on the records alone (rule S10). Apply thread.
+ * <p>They are merged into multi-entry records, which precede all other records. The result depends
+ * only on the records (rule S10). Apply thread.
  */
 final class EarlierEvents {
   /** At least 80,000 ends of locks. */
   static final long BYTES_MAX = 16 << 20;
 
   /**
-   * What is left once there are more. So much less that an event is seldom read again before it is
-   * deleted, however many names there are.
+   * The size to trim to once the limit is exceeded. Low enough that an event is seldom reread
+   * before it is deleted, however many names there are.
    */
   private static final long BYTES_LEFT = 8 << 20;
 
@@ -55,7 +55,7 @@ final class EarlierEvents {
     return hash;
   }
 
-  /** Counts a record that the store has, behind all others. */
+  /** Accounts for a stored record that follows all others. */
   void count(long index, Bytes record) {
     records.addLast(counted(index, record));
   }
@@ -70,7 +70,7 @@ final class EarlierEvents {
     return stored;
   }
 
-  /** Deletes the events of some entries, which are next in order, but for the last of each name. */
+  /** Deletes the events of the next range of entries, except the latest for each name. */
   void takeOver(long fromIndex, long beforeIndex) {
     long from = fromIndex;
     Stored last = records.peekLast();
@@ -98,7 +98,8 @@ final class EarlierEvents {
   }
 
   /**
-   * Selects the last of each name from all records, and deletes the oldest if that is too little.
+   * Keeps only the latest events per name across all records, and deletes the oldest if that frees
+   * too little.
    */
   private void reduce() {
     List<Stored> all = List.copyOf(records);

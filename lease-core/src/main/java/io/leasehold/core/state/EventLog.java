@@ -7,27 +7,27 @@ import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps recorded events in the {@link StateStore}, and of the oldest only the last of each name
- * when there are too many.
+ * Stores events in the {@link StateStore}. When there are too many, trims the oldest to the latest
+ * few per name.
  *
  * <p>Events are kept for a day, up to {@link #ALL_BYTES_MAX}, and for longer while they are few.
  * What is deleted depends on the records alone, so that members agree on it (rule S10). Apply
  * thread.
  */
 final class EventLog {
-  /** For so long events are kept unless there are very many. */
+  /** How long events are kept, unless there are too many. */
   static final long KEPT_MILLIS = TimeUnit.DAYS.toMillis(1);
 
-  /** Three hundred thousand ends of locks, or three million of leases without keys. */
+  /** Room for the end events of 300,000 locks, or of three million leases without keys. */
   static final long ALL_BYTES_MAX = 28 << 20;
 
-  /** Events never take more, however many there are at once. */
+  /** The hard limit on the size of events, even in a burst. */
   static final long BYTES_MAX = 32 << 20;
 
-  /** Below it even events that are older than a day all stay. */
+  /** Below this size, all events are kept, even those older than a day. */
   static final long OLD_BYTES_MAX = 8 << 20;
 
-  /** Records are given up in segments that end when they have so many bytes, */
+  /** Records are discarded in segments that end when they have so many bytes, */
   private static final long SEGMENT_BYTES = 1 << 20;
 
   /** or span so much time. */
@@ -66,7 +66,7 @@ final class EventLog {
     this.earlier = new EarlierEvents(store);
   }
 
-  /** Reads anew how much there is. */
+  /** Reloads the size of the stored events. */
   void reload() {
     earlier.clear();
     segments.clear();
@@ -116,7 +116,10 @@ final class EventLog {
     hash += ofRecord;
   }
 
-  /** Reduces one segment with each record while there is room, so that no entry waits for many. */
+  /**
+   * Trims one segment per added record while there is room, so that no entry waits for many
+   * segments.
+   */
   private void reduceOldest(long nowMillis) {
     boolean isOld = nowMillis - segments.element().lastMillis > KEPT_MILLIS;
     if (segments.size() > 1 && bytes + earlier.bytes() > (isOld ? OLD_BYTES_MAX : ALL_BYTES_MAX)) {

@@ -21,7 +21,7 @@ final class Holders {
     shared.clear();
   }
 
-  /** Returns the object that stands for a holder, which has one lease more. */
+  /** Returns the shared instance of a holder, and increments its lease count. */
   Holder add(Holder holder) {
     Shared known = shared.computeIfAbsent(holder, Shared::new);
     known.leases++;

@@ -12,17 +12,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Selects the last events of each name: of each lock, election, service and kind of change to the
- * cluster. To be given later events first. One thread.
+ * Selects the latest events per name: per lock, election, service and kind of cluster change. Pass
+ * newer events first. One thread.
  *
- * <p>Ends of leases without keys have no name. Those who left a queue before its head did not hold
- * anything. Neither is selected.
+ * <p>Skips the ends of leases without keys, which have no name, and waiters that left a queue
+ * before its head, which never held the lock.
  */
 final class LastOfEachName {
   /** Events of one name that are selected. */
   static final int EVENTS_MAX = 20;
 
-  /** By the name, or by the class of an event of the cluster. */
+  /** Keyed by name, or by class for cluster events. */
   private final Map<Object, Tally> tallies = new HashMap<>();
 
   private static final class Tally {
@@ -33,9 +33,9 @@ final class LastOfEachName {
   }
 
   /**
-   * Returns those that are among the last of their names, in order.
+   * Returns the events that are among the latest for their names, in order.
    *
-   * @param events in order, all of them before those of the calls before
+   * @param events in order, all older than those of previous calls
    */
   Collection<TimedEvent> select(List<TimedEvent> events) {
     ArrayDeque<TimedEvent> selected = new ArrayDeque<>();

@@ -12,6 +12,6 @@ public interface LeaseChangeListener {
 
   void revoked(List<Lease> leases);
 
-  /** The end by a checkpoint of these leases was recorded or cleared. */
+  /** The checkpoints of these leases were recorded or cleared. */
   void checkpointed(List<Lease> leases);
 }

@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Owns the table of live leases, the register of members, the alarms and the cluster's version,
  * and writes them through to the {@link StateStore}; keys are the {@link KeySpace}'s, and what
  * clients may do is decided by {@link AccessControl}. Confined to the apply thread. Reads no clock:
- * what an instant means is the listener's business (rule S10). Every command that the log can carry
- * has an outcome; an exception means that the storage failed or that there is a bug, and the member
- * must stop.
+ * only the listener interprets time (rule S10). Every command that the log can carry has an
+ * outcome; an exception means that the storage failed or that there is a bug, and the member must
+ * stop.
  */
 public final class LeaseStateMachine {
   private final LeaseTable leases = new LeaseTable();
@@ -53,13 +53,16 @@ public final class LeaseStateMachine {
   private final EventLog eventLog;
   private @Nullable EntryEvents events;
 
-  /** The last entry that was applied, as far as its proposer told. */
+  /** The index of the last applied entry, if the caller supplied one. */
   private long lastIndex;
 
   private int clusterVersion = ClusterVersion.NONE;
   private @Nullable RestoreMarker restoration;
 
-  /** Hash of everything but the keys: the sum over all records, so that a change costs no more. */
+  /**
+   * Hash of everything but the keys: the sum over all records, so that it can be updated
+   * incrementally.
+   */
   private long hash;
 
   /**
@@ -71,7 +74,7 @@ public final class LeaseStateMachine {
   }
 
   /**
-   * As the other constructor, for tests of what becomes of leases with many keys.
+   * As the other constructor, for tests of leases with many keys.
    *
    * @param deletedOneByOneMax see {@link KeySpace#DELETED_ONE_BY_ONE_MAX}
    */
@@ -97,7 +100,7 @@ public final class LeaseStateMachine {
     keys.observeAttachments(recorder);
   }
 
-  /** Reads the state anew from the store, after it was opened or replaced by a snapshot. */
+  /** Reloads the state from the store, after it was opened or replaced by a snapshot. */
   public void reload() {
     leases.forEach(Lease::markGone);
     leases.clear();
@@ -143,8 +146,8 @@ public final class LeaseStateMachine {
    * @param index of the entry; higher than that of the one before
    * @param entryTerm term of the entry
    * @param timeMillis when the entry was proposed, in milliseconds since 1970 by the leader's
-   *     clock. Goes into the records that people read, and decides nothing
-   * @return what became of each
+   *     clock. Recorded for information only; affects no decision
+   * @return the outcome of each command
    */
   public List<Outcome> apply(
       long index, long entryTerm, long timeMillis, List<LoggedCommand> commands) {
@@ -187,7 +190,7 @@ public final class LeaseStateMachine {
     return apply(entryTerm, LoggedCommand.of(command));
   }
 
-  /** Returns what happened in the last entry that was applied; null when that was nothing. */
+  /** Returns the events of the last applied entry; null if there were none. */
   public @Nullable EntryEvents events() {
     return events;
   }
@@ -252,14 +255,14 @@ public final class LeaseStateMachine {
   }
 
   /**
-   * Returns who belongs to the cluster and who did, in order of IDs: the same list until it
-   * changes. Empty until the members that formed the cluster are on record.
+   * Returns current and former members in ID order: the same list until it changes. Empty until the
+   * founding members are recorded.
    */
   public List<Membership> memberships() {
     return members.memberships();
   }
 
-  /** Returns the alarms that nobody has ended, in order of alarms and then of members. */
+  /** Returns the active alarms, in order of alarms and then of members. */
   public List<AlarmRecord> alarms() {
     return List.copyOf(alarms);
   }
@@ -270,8 +273,8 @@ public final class LeaseStateMachine {
   }
 
   /**
-   * Returns what is left to do since the state was restored from a backup, before clients are
-   * served; null for nothing.
+   * Returns the pending restore that must complete before clients are served; null if there is
+   * none.
    */
   public @Nullable RestoreMarker restoration() {
     return restoration;
@@ -299,8 +302,8 @@ public final class LeaseStateMachine {
     Lease lease = access.newLease(grant.leaseId(), grant.ttlMillis(), 0, holder, isRecording);
     store.putLease(lease.id(), lease.ttlMillis(), 0, lease.holder());
     hash += RecordHash.of(lease);
-    // In the table first: whoever looks for it there and does not find it can rely on the listener
-    // being told later (see PendingRevokes). Until then the lease has no deadline.
+    // Insert first: a thread that does not find the lease in the table can rely on the listener
+    // being notified later (see PendingRevokes). Until then the lease has no deadline.
     lease.beginGrant();
     leases.put(lease);
     recorder.granted(lease);
@@ -313,7 +316,7 @@ public final class LeaseStateMachine {
     if (isFencedOff(revoke.fenceTerm(), entryTerm)) {
       return new Outcome.Fenced(revoke.fenceTerm(), entryTerm);
     }
-    // What expires ends all the same: its keys are somebody's locks.
+    // Expired leases end despite alarms, since their keys are clients' locks.
     KeyRefusal why = revoke.cause() == RevokeCause.EXPIRED ? null : refusal(false);
     if (why != null) {
       return refused(why);
@@ -332,7 +335,7 @@ public final class LeaseStateMachine {
         store.deleteLease(lease.id());
         access.ended(lease);
         if (lease.mayHaveKeys()) {
-          keys.leaseEnded(lease.id()); // looks for them on disk, which most leases can be spared
+          keys.leaseEnded(lease.id()); // a disk look-up, which most leases can skip
         }
         lease.markGone();
         ended.add(lease);
@@ -351,7 +354,7 @@ public final class LeaseStateMachine {
       return new Outcome.Fenced(checkpoint.fenceTerm(), entryTerm);
     }
     timeReaches(checkpoint.timeMillis());
-    // What a leader computed is left at the moment that it names, which may be long ago by now.
+    // Remaining times are relative to the command's lease time, which may be long past.
     long timeMillis = checkpoint.timeMillis() == 0 ? leases.timeMillis() : checkpoint.timeMillis();
     LeaseIds ids = checkpoint.leaseIds();
     List<Lease> changed = new ArrayList<>(ids.size());
@@ -501,7 +504,7 @@ public final class LeaseStateMachine {
   }
 
   /**
-   * Tells which alarm stands against what a client asks for.
+   * Returns the alarm that blocks a client's request, if any.
    *
    * @param addsToState whether it may make the state larger
    */

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies changes of members, and records the addresses that members register.
  *
- * <p>Until the members that formed the cluster are on record, which needs cluster version 2, any
- * name may register. Confined to the apply thread.
+ * <p>Until the founding members are recorded, which needs cluster version 2, any name may register.
+ * Confined to the apply thread.
  */
 final class MemberTable {
   private final StateStore store;
@@ -28,7 +28,7 @@ final class MemberTable {
     this.store = store;
   }
 
-  /** Reads the state anew. */
+  /** Reloads the state. */
   void reload() {
     records.clear();
     memberships.clear();
@@ -60,12 +60,12 @@ final class MemberTable {
     return recordList;
   }
 
-  /** Returns who belongs to the cluster, in order of IDs: the same list until it changes. */
+  /** Returns the memberships, in order of IDs: the same list until it changes. */
   List<Membership> memberships() {
     return membershipList;
   }
 
-  /** Tells whether a member was taken out of the cluster. */
+  /** Returns whether a member was removed from the cluster. */
   boolean wasRemoved(long memberId) {
     Membership membership = memberships.get(memberId);
     return membership != null && !membership.isPresent();
@@ -98,7 +98,7 @@ final class MemberTable {
     return register.memberId() == 0 ? named(register.name()) : present(register.memberId());
   }
 
-  /** Tells whether a member may go by a name: its own, or for its first start one that is free. */
+  /** Returns whether a member may use a name: its own, or an unused one on its first start. */
   private boolean isFreeFor(Membership member, String name) {
     return member.name().isEmpty() ? named(name) == null : member.name().equals(name);
   }

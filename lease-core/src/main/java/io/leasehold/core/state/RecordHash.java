@@ -17,7 +17,7 @@ import java.nio.ByteOrder;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Hashes of the records whose sum members compare (rule S10). Stateless. */
+/** Hashes state records; members compare the sum of these hashes (rule S10). Stateless. */
 final class RecordHash {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -35,7 +35,7 @@ final class RecordHash {
     return holder.isOnlyUserId() ? h : spread(h ^ holder.hashCode());
   }
 
-  /** Of the events of an entry. Reads eight bytes at once, since there may be very many. */
+  /** Hashes the events of an entry. Reads eight bytes at once, since there may be very many. */
   static long of(long index, Bytes events) {
     byte[] array = events.array();
     long h = spread(index ^ 0x6576656eL);
@@ -50,12 +50,14 @@ final class RecordHash {
     return spread(h);
   }
 
-  /** Of lease time; its beginning counts for nothing, as with members that did not know it yet. */
+  /**
+   * Hashes lease time. Its initial value adds nothing, to match members that predate lease time.
+   */
   static long ofTime(long timeMillis) {
     return timeMillis == 0 ? 0 : spread(spread(timeMillis) ^ 0x74696d65L);
   }
 
-  /** An address that is not on record counts for nothing, as with members that know of none. */
+  /** A missing address adds nothing, to match members that record no addresses. */
   static long of(MemberRecord member) {
     long peer = member.peerUrl().isEmpty() ? 0 : spread(member.peerUrl().hashCode());
     return spread(
@@ -65,7 +67,7 @@ final class RecordHash {
   static long of(Membership member) {
     long h = spread(member.id() ^ 0x6a6f696eL);
     h = spread(h ^ member.replacedId());
-    // Not the hash of the role: that of a constant differs from one process to the next.
+    // Not the role's hashCode: that of an enum constant differs between processes.
     return spread(
         h
             ^ Objects.hash(
@@ -76,19 +78,19 @@ final class RecordHash {
     return spread(spread(alarm.memberId()) ^ alarm.alarm().name().hashCode() ^ 0x616c726dL);
   }
 
-  /** A cluster without a version counts for nothing, as with members that know of none. */
+  /** A missing cluster version adds nothing, to match members that predate versions. */
   static long ofClusterVersion(int version) {
     return version == ClusterVersion.NONE ? 0 : spread(spread(version) ^ 0x76657273L);
   }
 
-  /** A state that was not restored counts for nothing, as with members that know of no backups. */
+  /** A state that was not restored adds nothing, to match members that predate backups. */
   static long of(@Nullable RestoreMarker restoration) {
     return restoration == null
         ? 0
         : spread(spread(restoration.savedMillis()) ^ restoration.bump() ^ 0x72657374L);
   }
 
-  /** What was never changed counts for nothing, as with members that know of no users. */
+  /** The initial auth state adds nothing, to match members that predate users. */
   static long of(AuthState auth) {
     if (auth.revision() == AuthState.INITIAL.revision() && auth.mode() == AuthMode.OFF) {
       return 0;
@@ -102,7 +104,7 @@ final class RecordHash {
     for (Role role : auth.roles()) {
       h = spread(h ^ role.name().hashCode());
       for (Permission permission : role.permissions()) {
-        // Not the hash of the record: that of a constant differs from one process to the next.
+        // Not the record's hashCode: that of an enum constant differs between processes.
         h = spread(h ^ permission.kind().name().hashCode());
         h = spread(h ^ Objects.hash(permission.key(), permission.rangeEnd()));
       }

@@ -3,14 +3,14 @@ package io.leasehold.core.state;
 /**
  * Marks a state as restored from a backup, whose revision must rise before clients are served.
  *
- * <p>Fencing tokens are revisions. The cluster that was saved went on to give them out after the
- * backup, so the restored one begins above all that it can have reached.
+ * <p>Fencing tokens are revisions. The original cluster kept issuing them after the backup, so the
+ * restored one begins above all that it can have reached.
  *
  * @param savedMillis when the backup was made, in milliseconds since 1970
  * @param bump by how much the revision rises; 0 to have it computed from the age of the backup
  */
 public record RestoreMarker(long savedMillis, long bump) {
-  /** More revisions than a cluster makes while clocks differ and a backup is written. */
+  /** More revisions than a cluster creates during clock skew and the writing of a backup. */
   private static final long BUMP_MIN = 1_000_000_000;
 
   /** More revisions than a cluster makes in a second. */
@@ -24,10 +24,10 @@ public record RestoreMarker(long savedMillis, long bump) {
   }
 
   /**
-   * Returns the revision from which the restored cluster goes on.
+   * Returns the revision from which the restored cluster continues.
    *
    * @param savedRevision the one in the backup
-   * @param nowMillis the time of day
+   * @param nowMillis the wall-clock time
    */
   public long revisionAfter(long savedRevision, long nowMillis) {
     long ageSeconds = Math.max(0, nowMillis - savedMillis) / 1000 + 1;

@@ -20,13 +20,13 @@ public interface StateStore {
   /**
    * Writes a lease.
    *
-   * @param endMillis when it ends by its checkpoint, in lease time; 0 when no checkpoint holds
+   * @param endMillis its checkpointed expiry, in lease time; 0 without a checkpoint
    * @param holder has the ID of the user that the lease belongs to
    */
   void putLease(long leaseId, long ttlMillis, long endMillis, Holder holder);
 
   /**
-   * Writes a lease of whose holder nothing but a user is on record.
+   * Writes a lease whose holder is known only by user ID.
    *
    * @param owner ID of the user, or {@link User#NO_ID}
    */
@@ -46,12 +46,11 @@ public interface StateStore {
    */
   default void putEvents(long index, Bytes record) {}
 
-  /** Deletes the events of the entries from one index to before another. */
+  /** Deletes the events in a half-open range of log indexes. */
   default void deleteEvents(long fromIndex, long beforeIndex) {}
 
   /**
-   * Returns the events of the entries from one index to before another, in order, as they were
-   * written last: also since the last commit.
+   * Returns the events in a half-open range of log indexes, in order, including uncommitted writes.
    */
   default List<StoredEvents> events(long fromIndex, long beforeIndex) {
     return List.of();
@@ -60,10 +59,10 @@ public interface StateStore {
   /** Calls the visitor for the events of each entry that has some, in order. */
   default void forEachEvents(EventsVisitor visitor) {}
 
-  /** Writes how far lease time has come, in milliseconds. */
+  /** Writes the current lease time, in milliseconds. */
   void putLeaseTime(long millis);
 
-  /** Returns how far lease time had come; 0 when it was never written. */
+  /** Returns the stored lease time; 0 if it was never written. */
   long leaseTimeMillis();
 
   /** Writes the version of the cluster. */
@@ -85,7 +84,7 @@ public interface StateStore {
 
   void deleteAlarm(AlarmRecord alarm);
 
-  /** Returns what is left to do since the state was restored from a backup; null for nothing. */
+  /** Returns the pending restore from a backup; null if there is none. */
   default @Nullable RestoreMarker restoration() {
     return null;
   }
@@ -94,9 +93,9 @@ public interface StateStore {
   default void endRestoration() {}
 
   /**
-   * Writes what a change has made of users, roles and limits.
+   * Writes the changed users, roles and limits.
    *
-   * @param before what was written last
+   * @param before the state that was written last
    */
   void putAuth(AuthState before, AuthState now);
 

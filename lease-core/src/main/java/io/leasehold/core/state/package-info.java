@@ -1,4 +1,6 @@
-/** The deterministic state machine and the port to its storage. Confined to the apply thread. */
+/**
+ * Contains the deterministic state machine and its storage interface. Confined to the apply thread.
+ */
 @NullMarked
 package io.leasehold.core.state;
 

@@ -1,4 +1,4 @@
-/** Time as an argument: the one interface through which the domain meets a clock. */
+/** Defines the only interface through which the domain reads a clock. */
 @NullMarked
 package io.leasehold.core.time;
 

@@ -93,7 +93,7 @@ final class AccessRulesTest {
   }
 
   @Test
-  void whoNamesNobodyAndWhoIsNobodyAreRefused() {
+  void anonymousAndUnknownUsersAreDenied() {
     AuthState auth = with(permission(Permission.Kind.READ_WRITE, "a", OPEN_END));
     RequiredPermission need = keys(Verb.READ, "a", NO_END);
     assertThat(AccessRules.decide(auth, "", need, leases)).isEqualTo(Denial.NO_USER);

@@ -40,7 +40,7 @@ final class AuthChangesTest {
   }
 
   @Test
-  void rightsAreCheckedOnlyOnceSomebodyMayAdministerThem() {
+  void permissionChecksRequireAnAdministrator() {
     assertThat(enable(AuthMode.ON)).isEqualTo(AuthResult.NO_ROOT_USER);
     apply(new AuthChange.AddUser("root", "hash"));
     assertThat(enable(AuthMode.ON)).isEqualTo(AuthResult.NO_ROOT_ROLE);
@@ -124,7 +124,7 @@ final class AuthChangesTest {
   }
 
   @Test
-  void theOwnLimitOfAUserCountsBeforeThatOfEverybody() {
+  void aUsersOwnLimitOverridesTheDefault() {
     assertThat(state.limitOf(Limit.Kind.USER_LEASES, "a")).isEqualTo(Long.MAX_VALUE);
     apply(new AuthChange.SetLimit(new Limit(Limit.Kind.USER_LEASES, Bytes.EMPTY, 10)));
     apply(new AuthChange.SetLimit(new Limit(Limit.Kind.USER_LEASES, Bytes.utf8("a"), 20)));

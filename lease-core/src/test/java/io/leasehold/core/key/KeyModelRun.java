@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The real state machine on some store against {@link NaiveMachine}, under random commands. For
- * every implementation of {@link KeyStore} to be run on.
+ * Compares the real state machine on a given store with {@link NaiveMachine}, under random
+ * commands. Run it on every {@link KeyStore} implementation.
  */
 public final class KeyModelRun {
   private static final KeyRange ALL = KeyRange.prefix(Bytes.EMPTY);

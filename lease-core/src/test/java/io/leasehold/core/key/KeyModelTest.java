@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Random commands on the store in memory. {@code -Dkeys.seed} repeats a run, {@code -Dkeys.runs}
- * and {@code -Dkeys.commands} make it longer.
+ * Tests the in-memory store against the model with random commands. {@code -Dkeys.seed} repeats a
+ * run, {@code -Dkeys.runs} and {@code -Dkeys.commands} make it longer.
  */
 class KeyModelTest {
   private static final int RUNS = Integer.getInteger("keys.runs", 30);

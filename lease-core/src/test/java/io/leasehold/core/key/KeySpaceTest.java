@@ -39,7 +39,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void keyThatComesBackStartsAnew() {
+  void recreatedKeyStartsAsNew() {
     put("k", "v");
     put("k", "v");
     run(delete("k"));
@@ -347,7 +347,7 @@ class KeySpaceTest {
     run(put("k", "v", 0), range(ALL));
     assertThat(keys.bytesTaken()).isGreaterThan(EntryBudget.BYTES / 2);
     assertRefused(KeyRefusal.TOO_MUCH_AT_ONCE, put("k", "w", 0), range(ALL));
-    // What was refused took nothing from those that come after it.
+    // A rejected command uses none of the budget of later ones.
     run(put("k", "x", 0));
     keys.entryBegins();
     run(put("k", "y", 0), range(ALL));
@@ -439,7 +439,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void changesAreToldInTheOrderOfTheOperations() {
+  void changesAreReportedInOperationOrder() {
     put("b", "v");
     put("d", "v");
     heard.clear();
@@ -459,7 +459,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void keyThatIsDeletedAndPutInOneTransactionStartsAnew() {
+  void keyDeletedAndPutInOneTransactionStartsAsNew() {
     run(put("k", "v", 1));
     run(delete("k"), put("k", "w", 2));
     assertThat(get("k")).isEqualTo(new VersionedKeyValue(b("k"), b("w"), 3, 3, 1, 2));

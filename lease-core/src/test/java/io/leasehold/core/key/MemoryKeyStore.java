@@ -9,9 +9,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key store that forgets when the JVM ends, and its own view. Refuses whatever the contract of
- * {@link KeyStore} and {@link RangeView} does not allow. Confined to one thread; other threads are
- * given a {@link #copy}.
+ * Stores keys in memory, and serves as its own view. Rejects calls that the contract of {@link
+ * KeyStore} and {@link RangeView} does not allow. Confined to one thread; other threads are given a
+ * {@link #copy}.
  */
 public final class MemoryKeyStore implements KeyStore, KeyView {
   /** Of each key its changes by revision, as far as they are needed. */

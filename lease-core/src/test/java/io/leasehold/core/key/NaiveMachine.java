@@ -16,8 +16,8 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a key space is, written down as simply as possible: a whole map of keys for each revision.
- * Everything else is worked out from these maps when somebody asks.
+ * Models the key space as simply as possible, with a full map of keys per revision. Everything else
+ * is computed from these maps on demand.
  */
 final class NaiveMachine {
   /** The maps by revision; those of the revisions 0 and 1 are empty. */

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Commands on few keys and few leases, so that they get in each other's way; among them such as no
- * server would let through. Always the same for the same seed.
+ * Generates conflicting commands on a few keys and leases, including some that a server would
+ * reject. Deterministic for a seed.
  */
 public final class RandomCommands {
   public static final long TERM = 1;

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The deletion of a range, which is kept apart as long as nothing else is changed. */
+/** Tests range deletion, which is tracked separately while it is the transaction's only change. */
 class TxnChangesTest {
   private static final KeyRange DELETED = KeyRange.prefix(Bytes.utf8("d/"));
   private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
@@ -61,7 +61,7 @@ class TxnChangesTest {
   }
 
   @Test
-  void whatFollowsInTheTransactionSeesIt() {
+  void laterOperationsSeeTheDeletion() {
     assertThat(changes.count(ALL, OWN)).isEqualTo(1);
     assertThat(changes.count(ALL, PUT)).isEqualTo(3);
     List<VersionedKeyValue> left = new ArrayList<>();
@@ -70,7 +70,7 @@ class TxnChangesTest {
   }
 
   @Test
-  void aChangeAfterItIsToldAfterIt() {
+  void aLaterChangeIsReportedAfterTheDeletion() {
     VersionedKeyValue again = keyValue("d/1", OWN, 0);
     VersionedKeyValue fresh = keyValue("a", OWN, 0);
     changes.put(null, again);

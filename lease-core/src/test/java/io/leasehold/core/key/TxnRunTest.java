@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What a transaction reads of the keys that it names. */
+/** Tests which data a transaction reads for the keys that it names. */
 class TxnRunTest {
   private static final Bytes KEY = Bytes.utf8("k");
   private static final Bytes VALUE = Bytes.utf8("new");

@@ -43,7 +43,7 @@ class LeaseTest {
   }
 
   @Test
-  void whatIsOnRecordShrinksWithLeaseTimeToNothing() {
+  void checkpointedTimeCountsDownToZeroWithLeaseTime() {
     lease.recordEnd(12_000);
     assertThat(lease.replicatedRemainingNanos(10_000)).isEqualTo(2_000_000_000L);
     assertThat(lease.replicatedRemainingNanos(12_000)).isZero();

@@ -4,7 +4,7 @@ import io.leasehold.core.time.NanoClock;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A clock that moves when told to. */
+/** Provides a clock that the test advances manually. */
 final class FakeClock implements NanoClock {
   private final AtomicLong nanos;
 

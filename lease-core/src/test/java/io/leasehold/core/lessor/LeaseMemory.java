@@ -34,7 +34,7 @@ public final class LeaseMemory {
     System.out.println(measure(count));
   }
 
-  /** What was measured: bytes a lease in all, and of those in the table of IDs. */
+  /** Holds the measured bytes per lease: in total, and in the ID table. */
   record Figures(int leases, double bytesPerLease, double tableBytesPerLease) {
     double withoutTable() {
       return bytesPerLease - tableBytesPerLease;

@@ -6,7 +6,7 @@ import io.leasehold.core.command.ClusterVersion;
 import org.junit.jupiter.api.Test;
 
 class LeaseMemoryTest {
-  /** Of them 8 are for who holds the lease, and who renewed it last. */
+  /** 8 of these bytes are for the holder and the last renewer. */
   @Test
   void liveLeaseCostsAtMost72Bytes() {
     LeaseMemory.measure(50_000); // class loading and growth of the heap are not what is measured

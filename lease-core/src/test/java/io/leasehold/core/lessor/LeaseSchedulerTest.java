@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Schedules more leases than the log takes at once. */
+/** Tests scheduling more leases than the log accepts at once. */
 class LeaseSchedulerTest {
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration INTERVAL = Duration.ofSeconds(5);

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * A state machine, a lessor and a log whose answers the test gives by hand: everything happens on
- * the test's thread, when the test says so.
+ * Connects a state machine and a lessor to a log whose results the test supplies. Everything runs
+ * on the test thread, under its control.
  */
 final class LessorBench implements LessorObserver {
   static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);

@@ -7,7 +7,7 @@ import io.leasehold.core.lessor.LessorBench.SlowRenewal;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** What is left of a lease on record: checkpoints, their clearing, and lease time. */
+/** Tests recording and clearing checkpoints, and lease time. */
 class LessorCheckpointTest {
   private static final Duration LONG_TTL = Duration.ofSeconds(60);
   private static final Duration TICK = Duration.ofMillis(100);

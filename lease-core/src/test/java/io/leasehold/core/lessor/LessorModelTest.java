@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The real lessor and state machine against {@link NaiveLessor}, under random commands, with a log
- * that commits, refuses and loses proposals at random. {@code -Dmodel.seed} repeats a run.
+ * Tests the real lessor and state machine against {@link NaiveLessor}, under random commands, with
+ * a log that commits, refuses and loses proposals at random. {@code -Dmodel.seed} repeats a run.
  */
 class LessorModelTest {
   private static final int COMMANDS = Integer.getInteger("model.commands", 100_000);

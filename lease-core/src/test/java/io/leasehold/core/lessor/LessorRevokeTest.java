@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Revokes on request, and what renewals see of them. */
+/** Tests client revokes and their effect on renewals. */
 class LessorRevokeTest {
   private static final Duration TTL = Duration.ofSeconds(4);
   private static final Duration LONG_TTL = Duration.ofSeconds(60);

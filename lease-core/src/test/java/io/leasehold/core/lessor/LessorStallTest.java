@@ -6,7 +6,7 @@ import io.leasehold.core.command.Command;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** What the lessor does after it was paused (rule S8). */
+/** Tests the lessor's behaviour after a pause (rule S8). */
 class LessorStallTest {
   private static final Duration TTL = Duration.ofSeconds(4);
   private static final Duration LONG_TTL = Duration.ofSeconds(60);

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Deadlines: when a lease ends, how ends are proposed, and what a term begins and ends with. */
+/** Tests lease deadlines, the proposal of expiries, and promotion and demotion. */
 class LessorTest {
   private static final Duration TTL = Duration.ofSeconds(4);
   private static final Duration LONG_TTL = Duration.ofSeconds(60);
@@ -152,7 +152,7 @@ class LessorTest {
   }
 
   @Test
-  void demotionTellsWhoeverWaits() {
+  void demotionNotifiesWaiters() {
     bench.grant(1, LONG_TTL);
     bench.pass(LessorBench.CHECKPOINT_INTERVAL.plus(TICK));
     bench.commitAll();

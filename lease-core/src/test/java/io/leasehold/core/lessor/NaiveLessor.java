@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a lessor must do, said in the simplest way: a map of leases that is gone through from end to
- * end, no heap, no marks in one word. Judges what the real lessor proposes and answers.
+ * Models a lessor as simply as possible: a fully scanned map of leases, without heap or packed
+ * flags. Checks the real lessor's proposals and results.
  */
 final class NaiveLessor {
   /** A lease as the log and the clients know it. */
@@ -123,7 +123,7 @@ final class NaiveLessor {
     }
   }
 
-  /** The lessor learned that a requested revoke was refused, or that nobody knows. */
+  /** The lessor learned that a requested revoke was refused, or that its outcome is unknown. */
   void notRevoked(long id, boolean inDoubt) {
     Lease lease = leases.get(id);
     if (lease != null) {

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What everybody saw, and the rules held against it after every event. Times are true time; {@code
- * rho} bounds how far the rate of a member's clock is off.
+ * Records all observations in a simulation, and checks the rules against them after every event.
+ * Times are true time; {@code rho} bounds the drift rate of a member's clock.
  */
 final class Ledger {
   /** How often what must happen in a good run has happened. */
@@ -120,7 +120,7 @@ final class Ledger {
     checkPromiseIsOnRecord(id, life);
   }
 
-  /** Whoever becomes leader now and goes by the record keeps the promise (rule S5). */
+  /** A new leader that uses the replicated state must keep the promised deadline (rule S5). */
   private void checkPromiseIsOnRecord(long id, Life life) {
     long remaining =
         life.endMillis == 0
@@ -166,7 +166,7 @@ final class Ledger {
     }
   }
 
-  /** Somebody who asked at {@code sentNanos} was told that these leases live, and no others. */
+  /** A request sent at {@code sentNanos} listed exactly these leases as alive. */
   void listed(LeaseTable leases, long sentNanos) {
     coverage.count("lists");
     leases.forEach(lease -> seenAlive(lease.id(), sentNanos));
@@ -178,7 +178,7 @@ final class Ledger {
         });
   }
 
-  /** Somebody was told that the lease is alive, without promise for the future. */
+  /** A client observed the lease as alive, with no promise for the future. */
   void seenAlive(long id, long sentNanos) {
     Life life = lives.get(id);
     if (life.endedAt >= 0 && sentNanos > life.endedAt) {
@@ -257,7 +257,7 @@ final class Ledger {
     checkHash(member, entry.index, hash);
   }
 
-  /** A clearing that is committed renews the lease, whether or not anybody is told so. */
+  /** Clearing a checkpoint renews the lease on commit, whether or not a client is notified. */
   private void checkpointed(Command.Checkpoint checkpoint) {
     if (checkpoint.timeMillis() > timeMillis) {
       timeMillis = checkpoint.timeMillis();

@@ -4,8 +4,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * A client that takes one lease after the other, renews it more or less well, and some day stops or
- * revokes it.
+ * Simulates a client that takes one lease at a time, renews it with varying reliability, and
+ * eventually abandons or revokes it.
  */
 final class SimClient {
   private static final long[] TTLS_MILLIS = {2000, 3000, 5000, 8000, 12_000, 30_000};
@@ -99,8 +99,8 @@ final class SimClient {
   }
 
   /**
-   * Asks after a lease that may have ended: nobody may say that it lives, or renew it, once it was
-   * seen to have ended.
+   * Queries a lease that may have ended. Once its end was observed, no member may report it alive
+   * or renew it.
    */
   private void lookAround(long id) {
     BiConsumer<Consumer<Consumer<SimServer.Answer>>, Consumer<Long>> ask =

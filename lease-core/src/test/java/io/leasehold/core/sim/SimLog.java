@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A model of the replicated log: one leader and term at a time, entries committed in order after a
- * delay, some of the uncommitted ones lost when the leader changes, and proposers left in doubt
- * about the rest.
+ * Models the replicated log: one leader and term at a time, with entries committed in order after a
+ * delay. A leader change loses some uncommitted entries, and leaves the outcome of the rest unknown
+ * to proposers.
  */
 final class SimLog {
   /** An entry. {@code proposerTerm} is the term whose lessor decided it, 0 when it holds in any. */
@@ -146,7 +146,7 @@ final class SimLog {
         world.between(World.MILLI, 25 * World.MILLI), () -> commitUpTo(entry.index, inTerm));
   }
 
-  /** A deposed leader may be told at once, or be left in doubt. */
+  /** A deposed leader may get an immediate rejection or an unknown outcome. */
   private void refuse(SimMember proposer, boolean inDoubt, CommandLog.Callback callback) {
     int life = proposer.life();
     ProposalResult result =
@@ -179,8 +179,8 @@ final class SimLog {
   }
 
   /**
-   * Begins a term. Some of the uncommitted entries survive, in their order; whoever proposed any of
-   * them is left in doubt.
+   * Begins a term. Some of the uncommitted entries survive, in their order; the proposers of all
+   * uncommitted entries get an unknown outcome.
    */
   void elect(SimMember elected) {
     long survivors = committed + world.random.nextInt((int) (last() - committed) + 1);

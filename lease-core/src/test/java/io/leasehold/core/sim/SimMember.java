@@ -16,8 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One member: the real state machine and, while it believes to lead, the real lessor, on a clock of
- * its own.
+ * Simulates one member with its own clock, the real state machine and, while it considers itself
+ * leader, the real lessor.
  */
 final class SimMember {
   private static final long WAKE_NANOS = 10_000;

@@ -15,11 +15,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * What a server does around the lessor before it answers: leadership checks, barriers, retries
- * against the new leader.
+ * Simulates the server's request handling around the lessor: leadership checks, barriers and
+ * retries against the new leader.
  */
 final class SimServer {
-  /** What a client is told. */
+  /** The response to a client. */
   enum Answer {
     OK,
     GONE,

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One run: everything about it follows from its seed. Throws {@link SimulationFailure} when a rule
+ * Runs one simulation, fully determined by its seed. Throws {@link SimulationFailure} when a rule
  * is broken.
  */
 final class Simulation {
@@ -102,7 +102,7 @@ final class Simulation {
     }
   }
 
-  /** Somebody lists the leases, through whichever member. */
+  /** A client lists the leases through any member. */
   private void lookAtList() {
     if (world.now() > CHAOS) {
       return;

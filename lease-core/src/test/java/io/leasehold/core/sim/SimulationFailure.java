@@ -1,6 +1,6 @@
 package io.leasehold.core.sim;
 
-/** A rule was broken in the simulation. */
+/** Reports a rule violation in the simulation. */
 public final class SimulationFailure extends RuntimeException {
   private static final long serialVersionUID = 1;
   private final String rule;

@@ -1,7 +1,8 @@
 package io.leasehold.core.sim;
 
 /**
- * The core as it is, and deliberately broken ways to use it, each of which the checks must catch.
+ * Lists the simulation variants: the correct core, and deliberately broken uses of it that the
+ * checks must catch.
  */
 public enum Variant {
   CORRECT,
@@ -21,7 +22,7 @@ public enum Variant {
   NO_TIMERS_AFTER_ELECTION,
   /** A renewal whose clearing failed is acknowledged all the same. */
   FAILED_CLEAR_ACKNOWLEDGES,
-  /** "No such lease" is told without a read barrier. */
+  /** "No such lease" is returned without a read barrier. */
   NOT_FOUND_WITHOUT_BARRIER,
   /** A lessor that was paused expires first and serves later. */
   STALL_NOT_COMPENSATED,
@@ -35,7 +36,7 @@ public enum Variant {
   SNAPSHOT_FORGETS_CHECKPOINTS,
   /** No checkpoint is ever taken: each new leader gives every lease its full TTL again. */
   NO_CHECKPOINTS,
-  /** Nobody tells the log how far lease time has come: what is on record never shrinks. */
+  /** Lease time is never written to the log, so checkpoints never count down. */
   LEASE_TIME_NOT_RECORDED,
   /** Lease time runs twice as fast as time. */
   LEASE_TIME_AHEAD,

@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.PriorityQueue;
 import java.util.Random;
 
-/** True time, the events to come, the dice, and the trace of one simulation. */
+/** Holds one simulation's true time, event queue, random generator and trace. */
 final class World {
   static final long MILLI = 1_000_000;
   static final long SECOND = 1_000_000_000;

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
-/** When there are too many events, the last of each name stay, and members agree which. */
+/** Tests that trimming keeps the latest events per name, identically on all members. */
 class EventLogTest {
   private static final long NOON = 1_800_000_000_000L;
   private static final long MINUTE = TimeUnit.MINUTES.toMillis(1);

@@ -247,7 +247,7 @@ class LeaseStateMachineTest {
   }
 
   @Test
-  void alarmStandsUntilTheLastMemberThatRaisedItIsHeardOf() {
+  void alarmStaysActiveUntilDisarmedForEveryMemberThatRaisedIt() {
     assertThat(machine.apply(1, raise(5, Alarm.NO_SPACE))).isEqualTo(new Outcome.AlarmSet(true));
     assertThat(machine.apply(1, raise(5, Alarm.NO_SPACE))).isEqualTo(new Outcome.AlarmSet(false));
     machine.apply(1, raise(-3, Alarm.NO_SPACE));

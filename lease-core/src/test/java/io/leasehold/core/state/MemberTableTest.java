@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Members that are added, promoted, replaced and removed, as the state machine applies it. */
+/** Tests how the state machine adds, promotes, replaces and removes members. */
 class MemberTableTest {
   private static final long A = 1;
   private static final long B = 2;

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A state store that forgets when the JVM ends, with the keys that go with it. */
+/** Stores the replicated state, including its keys, in memory. */
 public final class MemoryStore implements StateStore {
   private record Stored(long ttlMillis, long endMillis, Holder holder) {}
 

@@ -34,7 +34,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What happens to leases and their keys is on record, the same on all members. */
+/** Tests that lease and key events are recorded identically on all members. */
 class RecordedEventsTest {
   private static final long NOON = 1_800_000_000_000L;
   private static final ClientIdentity WEB = new ClientIdentity("", "10.0.0.3:4711");
@@ -284,7 +284,7 @@ class RecordedEventsTest {
   }
 
   @Test
-  void membersThatReadTheStateAnewAgreeWithThoseThatAppliedIt() {
+  void membersThatReloadTheStateAgreeWithThoseThatAppliedIt() {
     apply(1, WEB, new Command.Grant(5, 10_000, WEB_3));
     apply(2, ADMIN, new Command.Grant(6, 10_000));
     apply(3, WEB, put("locks/a/5", "hello", 5));

@@ -27,7 +27,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Commands of clients are refused where they are applied, whichever way they came. */
+/** Tests that permissions are enforced when a client's command is applied, however it arrived. */
 final class RightsTest {
   private static final LeaseChangeListener NOBODY =
       new LeaseChangeListener() {
@@ -148,7 +148,7 @@ final class RightsTest {
   }
 
   @Test
-  void whoIsAddedAgainDoesNotOwnWhatAnEarlierUserOfTheNameOwned() {
+  void recreatedUserDoesNotInheritOwnership() {
     change(new AuthChange.SetLimit(new Limit(Limit.Kind.USER_LEASES, Bytes.EMPTY, 1)));
     by("a", new Command.Grant(1, 5000));
     change(new AuthChange.DeleteUser("a"));
@@ -183,7 +183,7 @@ final class RightsTest {
   }
 
   @Test
-  void reportingRefusesNobody() {
+  void reportModeDeniesNoRequest() {
     change(new AuthChange.Enable(AuthMode.REPORT_ONLY, Bytes.utf8("secret")));
     assertThat(by("", put("b/1", 0))).isInstanceOf(Outcome.Transacted.class);
   }
