@@ -30,7 +30,7 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * What the apply thread does with an entry: decode it, apply it, write it through to RocksDB and
+ * Measures the apply thread's work per entry: decode it, apply it, write it through to RocksDB and
  * commit. Every entry of grants is followed by one that revokes them, so that the state stays
  * small.
  */
@@ -72,7 +72,7 @@ public class ApplyBenchmark {
     revoke = EntryCodec.encode(List.of(LoggedCommand.of(revokeAll)));
   }
 
-  /** Two entries: so many grants, and one revoke of all of them. */
+  /** Applies two entries: one with the grants, and one that revokes them all. */
   @Benchmark
   public long grantAndRevoke() throws CorruptEntryException {
     int outcomes = apply(grants) + apply(revoke);

@@ -20,17 +20,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's state machine and its lessor, with a log that keeps what is proposed until it is told
- * to commit it. One thread.
+ * Provides a leader's state machine and lessor, with a log that holds proposals until the benchmark
+ * commits them. Single-threaded.
  */
 final class LeadingLessor implements LeaseChangeListener {
   static final long TERM = 1;
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
-  /** So long that checkpoints are none of the benchmark's business. */
+  /** Long enough that checkpoints do not affect the benchmark. */
   private static final Duration CHECKPOINT_INTERVAL = Duration.ofHours(1);
 
-  /** Spreads numbers over all IDs, as those that members choose are. */
+  /** Spreads numbers over the whole ID space, like member-generated IDs. */
   private static final long GOLDEN = 0x9e3779b97f4a7c15L;
 
   private static final int TICK_EVERY = 1000;
@@ -48,7 +48,7 @@ final class LeadingLessor implements LeaseChangeListener {
     promote();
   }
 
-  /** Begins to lead anew, with the leases there are. */
+  /** Becomes leader again, with the existing leases. */
   void promote() {
     if (lessor != null) {
       lessor.demote();
@@ -94,7 +94,7 @@ final class LeadingLessor implements LeaseChangeListener {
     return machine.apply(TERM, commands.stream().map(LoggedCommand::of).toList());
   }
 
-  /** Applies what the lessor proposed, and returns how many commands that were. */
+  /** Applies what the lessor proposed, and returns the number of commands. */
   int commit() {
     List<Proposal> committed = List.copyOf(proposed);
     proposed.clear();
@@ -108,7 +108,7 @@ final class LeadingLessor implements LeaseChangeListener {
   Lessor lessor() {
     Lessor current = lessor;
     if (current == null) {
-      throw new IllegalStateException("nobody was promoted");
+      throw new IllegalStateException("the member was not promoted");
     }
     return current;
   }

@@ -27,7 +27,7 @@ import org.openjdk.jmh.annotations.Warmup;
 public class LeaseSchedulerBenchmark {
   private static final Duration TTL = Duration.ofSeconds(30);
 
-  /** As seldom as a leader that has nothing else to do. */
+  /** The tick interval of an idle leader. */
   private static final Duration TICK = Duration.ofMillis(100);
 
   @Param("100000")
@@ -61,7 +61,7 @@ public class LeaseSchedulerBenchmark {
     return commands;
   }
 
-  /** All leases come up and are found to have been renewed. */
+  /** All leases become due and are found to have been renewed. */
   @Benchmark
   public long putOffAll() {
     Duration passed = Duration.ZERO;

@@ -16,7 +16,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** The table of leases by ID. */
+/** Measures operations on the table of leases by ID. */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Fork(1)
@@ -55,7 +55,7 @@ public class LeaseTableBenchmark {
     return table.get(LeadingLessor.id(-next));
   }
 
-  /** A lease goes and comes back, so that the table stays as it is. */
+  /** Removes and reinserts a lease, so that the table stays unchanged. */
   @Benchmark
   public @Nullable Lease removeAndPut() {
     next = next == leases ? 1 : next + 1;

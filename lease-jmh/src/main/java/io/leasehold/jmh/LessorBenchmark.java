@@ -16,7 +16,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** A renewal, which a leader does in memory. */
+/** Measures a leader's in-memory lease renewal. */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Fork(1)
@@ -30,7 +30,7 @@ public class LessorBenchmark {
   /** Each renewal is a little later than the one before, as by a clock. */
   private static final long STEP_NANOS = 100;
 
-  /** How many leases there are: in the processor's caches, and not. */
+  /** Lease counts that do and do not fit in the CPU caches. */
   @Param({"10000", "1000000"})
   int leases;
 
@@ -46,7 +46,7 @@ public class LessorBenchmark {
     nowNanos = leading.nowNanos();
   }
 
-  /** One lease after the other, as they lie in no order in memory. */
+  /** Renews leases in turn; they are scattered in memory. */
   @Benchmark
   public long renewHit() {
     next = next == leases ? 1 : next + 1;

@@ -8,7 +8,7 @@ import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.StateStore;
 import java.util.function.Consumer;
 
-/** Keeps nothing, so that only what is in memory is measured. */
+/** Discards all writes, so that only in-memory work is measured. */
 final class NoStore implements StateStore {
   @Override
   public void putLease(long leaseId, long ttlMillis, long endMillis, Holder holder) {}

@@ -1,6 +1,6 @@
 /**
- * Micro-benchmarks of what a member does most. Each state is one made with the core's own classes,
- * on one thread, with a clock that stands where the benchmark puts it.
+ * Measures a member's hot paths with microbenchmarks. Each state uses the core's own classes, on
+ * one thread, with a clock that the benchmark controls.
  */
 @NullMarked
 package io.leasehold.jmh;
