@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds members to a cluster and removes them, through etcd's interface. A step that was interrupted
- * can be taken again: a member is known by its peer port, whatever has become of it.
+ * can be retried: a member is identified by its peer port, regardless of its state.
  */
 final class ClusterResizer {
   private static final long CALL_SECONDS_MAX = 30;
@@ -24,7 +24,7 @@ final class ClusterResizer {
     this.members = members;
   }
 
-  /** Has the cluster take a member, which does not run yet. */
+  /** Adds a member that is not running yet. */
   void add(LaunchedMember added) throws LaunchException {
     if (find(added) == null) {
       String url = (LocalTls.ofCluster() == null ? "http" : "https") + "://" + peer(added);
@@ -33,7 +33,7 @@ final class ClusterResizer {
     }
   }
 
-  /** Takes a member out of the cluster, whether or not it runs. */
+  /** Removes a member, whether or not it is running. */
   void remove(LaunchedMember removed) throws LaunchException {
     var known = find(removed);
     if (known != null) {
@@ -42,7 +42,7 @@ final class ClusterResizer {
     }
   }
 
-  /** Waits until a member that was added has caught up and votes, and says so. */
+  /** Waits until an added member has caught up and is a voter, and reports it. */
   void awaitVote(LaunchedMember added, long secondsMax, PrintStream out) throws LaunchException {
     long startNanos = System.nanoTime();
     while (System.nanoTime() - startNanos < TimeUnit.SECONDS.toNanos(secondsMax)) {
@@ -84,7 +84,7 @@ final class ClusterResizer {
     T on(ClusterGrpc.ClusterBlockingStub stub);
   }
 
-  /** Asks a member that stays: one that is removed may not hear the end of it. */
+  /** Sends the request to a remaining member: the removed one may never learn the outcome. */
   private <T> T ask(LaunchedMember changed, Call<T> call) throws LaunchException {
     MemberClient asked = members.currentLeader(Main.LEADER_SECONDS_MAX);
     if (asked.member().equals(changed)) {

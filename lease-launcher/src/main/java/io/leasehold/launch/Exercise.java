@@ -15,15 +15,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Takes the first member down the paths that requests take, as a follower and as the leader, so
- * that its JVM can be told to remember them: which classes it needs, and, where it remembers that
- * too, which methods are worth compiling.
+ * Runs a training workload on the first member, as follower and as leader. Its JVM can then record
+ * the classes it needs and, where supported, the methods worth compiling.
  */
 final class Exercise {
   private static final long LEADER_SECONDS_MAX = 120;
   private static final int HTTP_MILLIS_MAX = 5000;
 
-  /** As many as keep a member of two processors at work, with requests that share log entries. */
+  /** Enough to keep a two-CPU member busy with requests that share log entries. */
   private static final int CLIENTS = 8;
 
   private final Members members;
@@ -33,9 +32,9 @@ final class Exercise {
   }
 
   /**
-   * Runs.
+   * Runs the workload.
    *
-   * @param seconds how long in each of the first member's roles
+   * @param seconds duration for each of the first member's roles
    */
   void run(int seconds) throws LaunchException {
     MemberClient leader = members.awaitLeader(LEADER_SECONDS_MAX);
@@ -51,7 +50,7 @@ final class Exercise {
     askForHealth(first);
   }
 
-  /** Has clients of all members make requests of all kinds. */
+  /** Sends requests of all kinds to all members. */
   private void load(int seconds) throws LaunchException {
     long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);

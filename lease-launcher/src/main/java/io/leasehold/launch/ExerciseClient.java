@@ -21,7 +21,7 @@ import io.leasehold.api.v3lockpb.LockRequest;
 import io.leasehold.api.v3lockpb.UnlockRequest;
 import java.util.concurrent.TimeUnit;
 
-/** One client of an {@link Exercise}: a lease, what is done with it, and its end, over and over. */
+/** Runs one client of an {@link Exercise}: repeatedly grants a lease, uses it and ends it. */
 final class ExerciseClient {
   private static final long TTL_SECONDS = 60;
   private static final long CALL_SECONDS_MAX = 20;
@@ -32,7 +32,7 @@ final class ExerciseClient {
   private final ByteString lock;
 
   /**
-   * @param number every two of them want the same lock
+   * @param number the client's index; each pair of clients contends for one lock
    */
   ExerciseClient(MemberClient member, int number) {
     this.member = member;
@@ -40,7 +40,7 @@ final class ExerciseClient {
     this.lock = ByteString.copyFromUtf8("exercise-lock/" + number / 2);
   }
 
-  /** Makes requests until {@link System#nanoTime} has reached an end. */
+  /** Makes requests until {@link System#nanoTime} has reached the deadline. */
   void run(long endNanos) throws LaunchException {
     CancellableContext watching = Context.current().withCancellation();
     try {

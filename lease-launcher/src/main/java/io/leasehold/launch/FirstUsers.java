@@ -17,14 +17,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Adds the users for whom {@link LocalTls} has made certificates, and has rights checked. Does
- * nothing where rights are checked already.
+ * Adds the users for which {@link LocalTls} created certificates, and enables auth. Does nothing if
+ * auth is already enabled.
  */
 final class FirstUsers {
   /** Named by the certificate of the launcher itself. */
   static final String ROOT = "root";
 
-  /** May read and write the keys below its name. */
+  /** May read and write the keys prefixed with its name. */
   static final String APP = "app";
 
   private static final long CALL_SECONDS_MAX = 20;
@@ -39,7 +39,7 @@ final class FirstUsers {
     if (calls().authStatus(AuthStatusRequest.getDefaultInstance()).getEnabled()) {
       return;
     }
-    // An attempt before this one may have come half way.
+    // An earlier attempt may have partly succeeded.
     List<String> users = calls().userList(AuthUserListRequest.getDefaultInstance()).getUsersList();
     List<String> roles = calls().roleList(AuthRoleListRequest.getDefaultInstance()).getRolesList();
     if (!roles.contains(APP)) {

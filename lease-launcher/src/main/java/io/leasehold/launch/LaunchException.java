@@ -1,6 +1,6 @@
 package io.leasehold.launch;
 
-/** What was asked for did not come about; the message is one line for the operator. */
+/** Signals that a launcher command failed, with a one-line message for the operator. */
 final class LaunchException extends Exception {
   private static final long serialVersionUID = 1;
 

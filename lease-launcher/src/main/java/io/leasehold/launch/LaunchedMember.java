@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A member as the launcher script names it: {@code NAME=CLIENT_PORT=PID}.
+ * Describes a member as the launcher script names it: {@code NAME=CLIENT_PORT=PID}.
  *
  * @param pid 0 when it does not run
  * @param isFrozen stopped by a signal, so it cannot answer

@@ -21,8 +21,8 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the certificates of a cluster on this machine, and speaks TLS to its members. The script
- * knows the names of the files.
+ * Creates a local cluster's certificates and configures TLS connections to its members. The script
+ * depends on the file names.
  */
 final class LocalTls {
   /** Set by the script to the directory of the files, when the cluster has one. */
@@ -38,15 +38,15 @@ final class LocalTls {
     this.directory = directory;
   }
 
-  /** Returns the TLS of the cluster that this run is about; null if it speaks plain text. */
+  /** Returns the current cluster's TLS configuration; null if it uses plain text. */
   static @Nullable LocalTls ofCluster() {
     String directory = System.getProperty(DIRECTORY, "");
     return directory.isEmpty() ? null : new LocalTls(Path.of(directory));
   }
 
   /**
-   * Makes certificates for members and for the {@link FirstUsers}, and the first time an authority
-   * that vouches for them.
+   * Creates certificates for members and the {@link FirstUsers} and, on first use, the CA that
+   * signs them.
    */
   static void make(Path directory) throws LaunchException {
     Instant notBefore = new SystemInstantSource().instant().minus(CLOCK_JUMP);
@@ -103,7 +103,7 @@ final class LocalTls {
     }
   }
 
-  /** Returns what a request for a page of a member needs. */
+  /** Returns the TLS configuration for HTTP requests to a member. */
   SSLContext forHttp() {
     try {
       return ClientTls.context(directory.resolve("ca.pem"), null, null, complaint -> {});

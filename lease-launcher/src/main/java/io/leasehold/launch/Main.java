@@ -9,29 +9,28 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What the launcher script calls.
+ * Runs the helper commands of the launcher script.
  *
  * <ul>
- *   <li>{@code ports PORT...}: are they free
- *   <li>{@code free-ports COUNT}: print the first of so many free ports in a row
- *   <li>{@code certificates DIRECTORY}: make those of a local cluster
+ *   <li>{@code ports PORT...}: check that they are free
+ *   <li>{@code free-ports COUNT}: print the first of COUNT consecutive free ports
+ *   <li>{@code certificates DIRECTORY}: create certificates for a local cluster
  *   <li>{@code prove SECONDS MEMBER...}: wait for a leader, then grant, renew and revoke a lease
- *   <li>{@code close MEMBER...}: add users, and have rights checked
+ *   <li>{@code close MEMBER...}: add users and enable auth
  *   <li>{@code await SECONDS NAME MEMBER...}: wait until a member has caught up, if there can be a
  *       leader
- *   <li>{@code add NAME MEMBER...}: have the cluster take a member that is about to start
+ *   <li>{@code add NAME MEMBER...}: add a member that is about to start
  *   <li>{@code joined SECONDS NAME MEMBER...}: wait until a member that was added votes
- *   <li>{@code remove NAME MEMBER...}: take a member out of the cluster
+ *   <li>{@code remove NAME MEMBER...}: remove a member from the cluster
  *   <li>{@code leader MEMBER...}: print the leader's name
- *   <li>{@code status MEMBER...}: print one line a member
- *   <li>{@code exercise SECONDS MEMBER...}: take members through what members do, so long in each
- *       role
+ *   <li>{@code status MEMBER...}: print one line per member
+ *   <li>{@code exercise SECONDS MEMBER...}: run a training workload for SECONDS in each role
  * </ul>
  *
  * <p>Exit code 0 only when it worked; otherwise one line on standard error says why not.
  */
 public final class Main {
-  /** A few elections, and a leader that answers late. */
+  /** Allows for a few elections and a slow leader. */
   static final long LEADER_SECONDS_MAX = 15;
 
   private Main() {}
@@ -69,7 +68,7 @@ public final class Main {
       case "close" -> {
         try (Members members = new Members(LaunchedMember.listOf(words))) {
           new FirstUsers(members.currentLeader(LEADER_SECONDS_MAX)).add();
-          System.out.println("  whoever has no user is refused");
+          System.out.println("  clients without a user are rejected");
         }
       }
       case "await" ->

@@ -21,11 +21,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** A connection to one member. Calls block for at most their deadline. */
+/** Sends requests to one member. Calls block for at most their deadline. */
 final class MemberClient implements AutoCloseable {
   private static final long CALL_SECONDS_MAX = 10;
 
-  /** Members of a busy machine answer late, and all are asked at once. */
+  /** Members on a busy machine respond slowly, and all are queried concurrently. */
   private static final long STATUS_MILLIS_MAX = 5000;
 
   private final LaunchedMember member;
@@ -48,12 +48,12 @@ final class MemberClient implements AutoCloseable {
     return channel;
   }
 
-  /** Returns what the member says of itself, or null when it does not answer. */
+  /** Returns the member's status, or null if it does not respond. */
   @Nullable StatusResponse status() {
     return askStatus().join().orElse(null);
   }
 
-  /** Asks what the member says of itself; ends with nothing when it does not answer. */
+  /** Requests the member's status; completes without a value if it does not respond. */
   CompletableFuture<Optional<StatusResponse>> askStatus() {
     CompletableFuture<Optional<StatusResponse>> answer = new CompletableFuture<>();
     MaintenanceGrpc.newStub(channel)

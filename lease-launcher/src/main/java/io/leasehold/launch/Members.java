@@ -11,11 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Connections to the members of a cluster. */
+/** Holds connections to a cluster's members and queries their status. */
 final class Members implements AutoCloseable {
   private static final long POLL_MILLIS = 100;
 
-  /** So long a member may take to open its port when too few others run to make it a voter. */
+  /** How long a member may take to open its port when too few others run to make it a voter. */
   private static final long ALONE_SECONDS_MAX = 20;
 
   private final List<MemberClient> clients = new ArrayList<>();
@@ -40,8 +40,8 @@ final class Members implements AutoCloseable {
   }
 
   /**
-   * Asks all members at once what they say of themselves; those that do not answer are left out. A
-   * member counts by its port: it may have been started after its process was looked up.
+   * Requests all members' statuses concurrently, omitting those that do not respond. A member is
+   * detected by its port: it may have started after its process was looked up.
    */
   Map<MemberClient, StatusResponse> statuses() {
     Map<MemberClient, CompletableFuture<Optional<StatusResponse>>> asked = new LinkedHashMap<>();
@@ -56,13 +56,13 @@ final class Members implements AutoCloseable {
     return answers;
   }
 
-  /** Returns the member that leads, as it says itself, or null when none does. */
+  /** Returns the member that reports itself as leader, or null if none does. */
   private static @Nullable MemberClient leader(Map<MemberClient, StatusResponse> answers) {
     MemberClient leader = null;
     long leaderTerm = -1;
     for (Map.Entry<MemberClient, StatusResponse> answer : answers.entrySet()) {
       StatusResponse status = answer.getValue();
-      // A deposed leader may not have heard of it yet: the highest term counts.
+      // A deposed leader may not know it yet: the highest term wins.
       if (isLeader(status) && status.getRaftTerm() > leaderTerm) {
         leader = answer.getKey();
         leaderTerm = status.getRaftTerm();
@@ -106,10 +106,10 @@ final class Members implements AutoCloseable {
 
   /**
    * Waits until every running member answers and follows one leader, and returns the leader.
-   * Members that exited are left out while a majority runs, and so are those that do not answer
-   * when the time is over.
+   * Members that exited are left out while a majority runs, and so are those that have not
+   * responded by the timeout.
    *
-   * @throws LaunchException when a majority exited, or nobody leads when the time is over
+   * @throws LaunchException when a majority exited, or there is no leader by the timeout
    */
   MemberClient awaitLeader(long secondsMax) throws LaunchException {
     long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(secondsMax);
@@ -168,10 +168,9 @@ final class Members implements AutoCloseable {
   }
 
   /**
-   * Waits until one member answers and has applied what the leader had applied when asked first.
+   * Waits until one member responds and reaches the applied index that the leader first reported.
    *
-   * @return what the member says of itself; nothing if it runs, but so few others do that there can
-   *     be no leader
+   * @return the member's status; nothing if it is running but too few others are to elect a leader
    */
   Optional<StatusResponse> awaitCaughtUp(MemberClient client, long secondsMax)
       throws LaunchException {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** Tells whether ports of the loopback address are free, and who holds one that is not. */
+/** Checks whether loopback ports are free, and finds the process that uses an occupied one. */
 final class Ports {
   private static final Path PROC = Path.of("/proc");
   private static final String LISTENING = "0A";
@@ -36,7 +36,7 @@ final class Ports {
     }
   }
 
-  /** Returns the first of some free ports in a row, below those that systems lend to clients. */
+  /** Returns the first of several consecutive free ports below the ephemeral range. */
   static int findFree(int count) throws LaunchException {
     int free = 0;
     int port = FIRST_TRIED + (int) (ProcessHandle.current().pid() % TRIED_MAX);
@@ -61,7 +61,7 @@ final class Ports {
     }
   }
 
-  /** Returns " by pid N (command)" where the system tells, else nothing. */
+  /** Returns " by pid N (command)" if the OS reports it, else nothing. */
   private static String holder(int port) {
     List<String> inodes = new ArrayList<>(listeners("tcp", port));
     inodes.addAll(listeners("tcp6", port));
@@ -84,7 +84,7 @@ final class Ports {
           .map(f -> "socket:[" + f[9] + "]")
           .toList();
     } catch (IOException | RuntimeException e) {
-      // No such table on this system: nobody can be named.
+      // No such table on this system, so the process cannot be identified.
       return List.of();
     }
   }

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
-/** Shows that a cluster works: a lease is granted, renewed through a follower and revoked. */
+/** Smoke-tests a cluster: grants a lease, renews it through a follower and revokes it. */
 final class Proof {
   private static final long TTL_SECONDS = 10;
 
@@ -26,7 +26,7 @@ final class Proof {
         "  %-52s %8.1f s%n",
         leader.member().name() + " leads",
         since(startNanos) / 1000);
-    // A majority is enough: who does not answer is named, and the others go on.
+    // A majority is enough: report unresponsive members and continue with the rest.
     Set<MemberClient> serving = members.statuses().keySet();
     for (MemberClient client : members.clients()) {
       if (client.member().isRunning() && !serving.contains(client)) {

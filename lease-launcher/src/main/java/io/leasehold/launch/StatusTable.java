@@ -12,7 +12,7 @@ import java.util.Map;
 import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 
-/** Prints one line a member. */
+/** Prints one status line per member. */
 final class StatusTable {
   private static final int HTTP_MILLIS_MAX = 1500;
   private static final int HTTP_OK = 200;

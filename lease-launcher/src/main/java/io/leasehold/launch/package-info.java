@@ -1,6 +1,7 @@
 /**
- * What the launcher script cannot do in shell: are ports free, does the cluster lead, serve and
- * answer. Entry class: {@link io.leasehold.launch.Main}. A short-lived process with one thread.
+ * Implements what the launcher script cannot do in shell: checking that ports are free and that the
+ * cluster has a leader and serves requests. Entry class: {@link io.leasehold.launch.Main}. A
+ * short-lived process with one thread.
  */
 @NullMarked
 package io.leasehold.launch;

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What members on ports of this process are asked for when members come and go. */
+/** Tests the requests sent to in-process members when members are added and removed. */
 @Timeout(60)
 final class ClusterResizerTest {
   private static final long RUNS = ProcessHandle.current().pid();

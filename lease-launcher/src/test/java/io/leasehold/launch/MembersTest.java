@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Which member leads, and which one is waited for, as members on ports of this process say. */
+/** Tests finding the leader and waiting for members, against in-process members. */
 @Timeout(60)
 final class MembersTest {
   private static final long RUNS = ProcessHandle.current().pid();
@@ -37,7 +37,7 @@ final class MembersTest {
     servers.forEach(Server::shutdownNow);
   }
 
-  /** Says who leads, from one answer to the next; the last one holds on. */
+  /** Reports a scripted sequence of leaders, one per response, and then repeats the last. */
   private static final class Voter extends MaintenanceGrpc.MaintenanceImplBase {
     private final long id;
     private final long[] leaders;
@@ -88,7 +88,7 @@ final class MembersTest {
   }
 
   @Test
-  void whereNoMemberRunsNobodyIsWaitedFor() throws Exception {
+  void doesNotWaitIfNoMemberIsRunning() throws Exception {
     try (Members members = new Members(List.of(down(1), down(2), down(3)))) {
       assertThatThrownBy(() -> members.currentLeader(SECONDS_MAX))
           .isInstanceOf(LaunchException.class)
