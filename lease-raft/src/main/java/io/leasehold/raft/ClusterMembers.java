@@ -16,17 +16,16 @@ public interface ClusterMembers {
    * Returns a change that adds a member, under an ID that no member has had.
    *
    * @param isLearner whether it stays without a vote until it is promoted
-   * @param replacedId the voter in whose place it is to vote; 0 for none
+   * @param replacedId the voter that it replaces; 0 for none
    */
   MemberChange.Add adding(String peerUrl, boolean isLearner, long replacedId);
 
   /**
-   * Makes a change through the leader, and answers once it is complete and applied here. A member
-   * that is added or replaces another has only been put on record then: it joins as soon as it has
-   * started and caught up.
+   * Makes a change through the leader, and responds once it is complete and applied here. An added
+   * or replacing member is only recorded at that point: it joins once it has started and caught up.
    *
-   * @param client whose rights count
-   * @param isForced makes the change even if too few members are left that answer
+   * @param client the client whose permissions are checked
+   * @param isForced makes the change even if too few responsive members remain
    */
   void change(
       MemberChange change, ClientIdentity client, boolean isForced, Consumer<ChangeResult> done);
@@ -38,7 +37,7 @@ public interface ClusterMembers {
    * @param peerUrl where the other members reach it
    * @param clientUrls where clients reach it; none until it has started for the first time
    * @param isLearner whether it has no vote
-   * @param replacedId the member in whose place it votes, or is to vote; 0 for none
+   * @param replacedId the voter that it has replaced or will replace; 0 for none
    */
   record Member(
       long id,
@@ -53,7 +52,7 @@ public interface ClusterMembers {
   }
 
   /**
-   * What became of a change.
+   * The result of a change.
    *
    * @param detail one line for the operator; empty if there is nothing to say
    * @param memberId the member that was changed; 0 if none was
@@ -74,7 +73,7 @@ public interface ClusterMembers {
     /** Too few members would be left that answer. */
     UNHEALTHY,
     NO_RIGHT,
-    /** Some members run a release that does not know such changes. */
+    /** Some members run a release that does not support membership changes. */
     TOO_EARLY,
     /** Refused for what the detail says. */
     REFUSED,

@@ -10,17 +10,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses connections to a port when its clients would take the files or the memory that the member
- * itself needs. A client that is refused finds another member; a member that cannot write has to
- * stop.
+ * Rejects connections to a port when clients would use up the file descriptors or memory that the
+ * member needs. A rejected client finds another member; a member that cannot write must stop.
  *
- * <p>Stands in the pipeline of what listens. Any thread.
+ * <p>Installed in the server channel's pipeline. Any thread.
  */
 @Sharable
 public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
 
-  /** What an idle connection takes of the heap and beside it, at the most. */
+  /** The maximum heap and off-heap memory of an idle connection. */
   private static final long CONNECTION_BYTES = 64 * 1024;
 
   /** Idle connections may take this part of the heap. */
@@ -33,7 +32,7 @@ public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
   private final AtomicInteger connections = new AtomicInteger();
 
   /**
-   * @param port what the port is called in the log
+   * @param port the port's name in log messages
    */
   ConnectionLimit(String port, OpenFiles files, long heapBytes, LogThrottle throttle) {
     this.port = port;

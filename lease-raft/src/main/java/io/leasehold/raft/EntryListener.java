@@ -10,9 +10,9 @@ import java.util.List;
  */
 public interface EntryListener {
   /**
-   * An entry was applied, and what it changed can be read. No entry of an earlier term follows.
+   * An entry was applied, and its changes are readable. No entry of an earlier term follows.
    *
-   * @param outcomes what each command answered, in order
+   * @param outcomes the result of each command, in order
    */
   void applied(long term, List<LoggedCommand> commands, List<Outcome> outcomes);
 

@@ -11,11 +11,10 @@ import io.leasehold.raft.time.WallClock;
  * Provides a member with its clocks, its random numbers and the routes to other members. Any
  * thread.
  *
- * @param clock by which members hear or do not hear from one another, and calls time out
- * @param leaseClock by which leases last. It never goes backwards; it may run ahead of the other,
- *     or stand still for a while and catch up, since no instant of one is compared with one of the
- *     other
- * @param wallClock by which the tokens of users run out
+ * @param clock times failure detection between members and call timeouts
+ * @param leaseClock times leases. It never goes backwards. It may run ahead of {@code clock}, or
+ *     pause and catch up, since their instants are never compared
+ * @param wallClock times the expiry of auth tokens
  */
 public record Environment(
     NanoClock clock,
@@ -24,7 +23,7 @@ public record Environment(
     RandomSource random,
     PeerRoutes routes) {
 
-  /** Returns an environment with the machine's time of day. */
+  /** Returns an environment with the system's wall clock. */
   public Environment(
       NanoClock clock, NanoClock leaseClock, RandomSource random, PeerRoutes routes) {
     this(clock, leaseClock, new SystemWallClock(), random, routes);

@@ -6,7 +6,7 @@ package io.leasehold.raft;
  */
 @FunctionalInterface
 public interface FatalErrorHandler {
-  /** Part of the line with which other members refuse a removed one. */
+  /** Part of the message with which other members reject a removed member. */
   String REMOVED = " was removed from the cluster for good";
 
   /**
@@ -16,7 +16,7 @@ public interface FatalErrorHandler {
    */
   void fail(String line);
 
-  /** Tells whether a line says that this member was removed, so that no restart helps. */
+  /** Returns whether a message reports that this member was removed, so a restart cannot help. */
   static boolean isRemoval(String line) {
     return line.contains(REMOVED);
   }

@@ -4,10 +4,11 @@ import io.leasehold.core.time.NanoClock;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits a log message that clients can cause to one a minute, and counts the others. Any thread.
+ * Limits a client-triggered log message to one per minute, and counts the suppressed ones. Any
+ * thread.
  */
 public final class LogThrottle {
-  /** The answer of {@link #next} when nothing is to be logged. */
+  /** Returned by {@link #next} when the message is suppressed. */
   public static final long SILENT = -1;
 
   private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -21,7 +22,7 @@ public final class LogThrottle {
     this.clock = clock;
   }
 
-  /** Returns how many lines were held back before the one to be logged now, or {@link #SILENT}. */
+  /** Returns how many messages were suppressed before the one to log now, or {@link #SILENT}. */
   public synchronized long next() {
     long nowNanos = clock.nanoTime();
     if (!isFirst && nowNanos - lastNanos < INTERVAL_NANOS) {

@@ -20,12 +20,12 @@ public final class NativeLoops {
   private NativeLoops() {}
 
   /**
-   * Returns a new group of event loops, which its caller shuts down.
+   * Returns a new event loop group, which the caller shuts down.
    *
-   * @param name what its threads, which are daemons, are called
-   * @param threads how many; 0 for two a processor
+   * @param name the name of its daemon threads
+   * @param threads the thread count; 0 for two per processor
    */
-  @SuppressWarnings("deprecation") // gRPC's shaded Netty is of 4.1 and 4.2 habits at once
+  @SuppressWarnings("deprecation") // gRPC's shaded Netty mixes 4.1 and 4.2 conventions
   public static EventLoopGroup group(String name, int threads) {
     DefaultThreadFactory threadFactory = new DefaultThreadFactory(name, true);
     return IS_EPOLL
@@ -33,7 +33,9 @@ public final class NativeLoops {
         : new NioEventLoopGroup(threads, threadFactory);
   }
 
-  /** Returns a maker of what listens on such loops and accepts what the limit lets in. */
+  /**
+   * Returns a factory of server channels for these loops that accept connections up to the limit.
+   */
   public static ChannelFactory<ServerChannel> serverChannels(ConnectionLimit limit) {
     return () -> {
       ServerChannel channel =

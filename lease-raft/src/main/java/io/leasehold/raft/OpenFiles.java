@@ -10,13 +10,13 @@ import java.util.function.LongSupplier;
  * Reserves file descriptors for storage, because a member whose storage cannot open a file must
  * stop.
  *
- * <p>To count files takes longer the more there are, so that connections are counted here and the
- * files only when room seems to be short. Any thread.
+ * <p>Counting open files gets slower as they grow, so this counts connections, and counts files
+ * only near the limit. Any thread.
  */
 public final class OpenFiles {
   /**
-   * What clients never get: the tables that both databases may have open, and some for snapshots,
-   * logs and the other members.
+   * File descriptors withheld from clients: for the table files of both databases, snapshots, logs
+   * and peer connections.
    */
   static final int RESERVED = 448;
 
@@ -32,8 +32,8 @@ public final class OpenFiles {
   private long countedNanos;
 
   /**
-   * @param open counts the files that are open
-   * @param max how many may be
+   * @param open counts the open files
+   * @param max the limit on open files
    */
   OpenFiles(NanoClock clock, LongSupplier open, long max) {
     this.clock = clock;
@@ -43,7 +43,7 @@ public final class OpenFiles {
     this.countedNanos = clock.nanoTime();
   }
 
-  /** Returns those of this process; without a limit where the system has none that can be read. */
+  /** Returns the instance for this process; unlimited if the system has no readable limit. */
   public static OpenFiles ofProcess(NanoClock clock) {
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
       return new OpenFiles(
@@ -52,13 +52,13 @@ public final class OpenFiles {
     return new OpenFiles(clock, () -> 0, Long.MAX_VALUE);
   }
 
-  /** Returns whether a client may have the file that it has just opened. */
+  /** Returns whether a client may keep the file descriptor that it just opened. */
   synchronized boolean mayKeepOneMore() {
     estimate++;
     if (estimate <= clientsMax) {
       return true;
     }
-    // Some have been closed since the last count, maybe.
+    // Some files may have been closed since the last count.
     long nowNanos = clock.nanoTime();
     if (nowNanos - countedNanos >= COUNT_INTERVAL_NANOS) {
       countedNanos = nowNanos;

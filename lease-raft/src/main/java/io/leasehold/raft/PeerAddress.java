@@ -3,7 +3,7 @@ package io.leasehold.raft;
 /**
  * Holds the host and port of a member's peer port.
  *
- * @param host name or address, an IPv6 address without brackets; names are resolved anew for each
+ * @param host name or address, an IPv6 address without brackets; names are resolved again for each
  *     connection, so that a member may move
  */
 public record PeerAddress(String host, int port) {
@@ -22,9 +22,9 @@ public record PeerAddress(String host, int port) {
   }
 
   /**
-   * Reads what {@link #toString} has written.
+   * Parses the output of {@link #toString}.
    *
-   * @throws IllegalArgumentException if the text is no host with a port
+   * @throws IllegalArgumentException if the text is not a host and port
    */
   public static PeerAddress parse(String text) {
     int colon = text.lastIndexOf(':');
@@ -35,9 +35,9 @@ public record PeerAddress(String host, int port) {
   }
 
   /**
-   * Reads what {@link #url} has written.
+   * Parses the output of {@link #url}.
    *
-   * @throws IllegalArgumentException if the text is no such URL
+   * @throws IllegalArgumentException if the text is not such a URL
    */
   public static PeerAddress ofUrl(String url) {
     if (!url.startsWith(SCHEME)) {
@@ -46,7 +46,7 @@ public record PeerAddress(String host, int port) {
     return parse(url.substring(SCHEME.length()));
   }
 
-  /** Returns the address as members put it on record. */
+  /** Returns the address as the URL stored in member records. */
   public String url() {
     return SCHEME + this;
   }

@@ -14,11 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the address at which each member's peer port is reached now. A member may be known by
- * several: the one in this member's settings, the one that the cluster has on record, and the one
- * that the member itself named when it last called. The newest comes first; one that does not lead
- * to the member goes behind the others. An address that a third member reports is the second
- * choice. Any thread; never blocks.
+ * Resolves the current peer address of each member. A member may have several: the one configured
+ * here, the one recorded by the cluster, and the one it announced in its last call. The newest is
+ * tried first; an address that fails moves to the end. An address reported by a third member is
+ * tried second. Any thread; never blocks.
  */
 final class PeerAddressBook implements PeerRoutes {
   /** Addresses kept of one member. */
@@ -26,7 +25,7 @@ final class PeerAddressBook implements PeerRoutes {
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerAddressBook.class);
 
-  /** What is known of one member. Guarded by the book. */
+  /** The known addresses of one member. Guarded by the address book. */
   private static final class Entry {
     private final PeerAddress raftAddress;
     private final PeerAddress configured;
@@ -34,7 +33,7 @@ final class PeerAddressBook implements PeerRoutes {
     private String recordedUrl = "";
     private String announcedUrl = "";
 
-    /** The newest URL that the member itself or its record named; empty when there is none. */
+    /** The newest URL announced by the member or found in its record; empty if there is none. */
     private String newestUrl = "";
 
     Entry(PeerAddress raftAddress, PeerAddress configured) {
@@ -55,12 +54,12 @@ final class PeerAddressBook implements PeerRoutes {
   private final Map<PeerAddress, Entry> entries = new HashMap<>();
 
   /**
-   * Makes the book of one member.
+   * Creates the address book of one member.
    *
-   * @param configured where the settings say that each member is, by name
-   * @param roster knows how Raft knows each member
-   * @param ways which way connections to an address are made
-   * @param records what the cluster has on record of its members; must not block
+   * @param configured the configured address of each member, by name
+   * @param roster maps members to their Raft addresses
+   * @param ways routes connections to an address
+   * @param records supplies the cluster's member records; must not block
    */
   PeerAddressBook(
       Map<String, PeerAddress> configured,
@@ -73,7 +72,7 @@ final class PeerAddressBook implements PeerRoutes {
     this.records = records;
   }
 
-  /** Returns what is known of the member that Raft knows by an address; null for no member. */
+  /** Returns the entry for a Raft address; null if no member has that address. */
   private @Nullable Entry entry(PeerAddress raftAddress) {
     Entry known = entries.get(raftAddress);
     if (known == null) {
@@ -110,13 +109,14 @@ final class PeerAddressBook implements PeerRoutes {
   @Override
   public synchronized void notReached(PeerAddress peer, PeerAddress tried) {
     Entry entry = entry(peer);
-    // Several connections to one member fail together: only the first of them turns the page.
+    // Several connections to one member fail together: only the first failure advances to the next
+    // address.
     if (entry != null && entry.addresses.size() > 1 && ways.toward(entry.first()).equals(tried)) {
       entry.addresses.addLast(entry.addresses.removeFirst());
     }
   }
 
-  /** Notes where a member said that it is, when it called. */
+  /** Records the address that a member announced in a call. */
   synchronized void announced(String name, String url) {
     Entry entry = entryOf(name);
     if (entry != null && !url.equals(entry.announcedUrl)) {
@@ -126,8 +126,8 @@ final class PeerAddressBook implements PeerRoutes {
   }
 
   /**
-   * Notes where a third member says that a member is. That may be out of date, so it is tried only
-   * after the address that is first now.
+   * Records an address reported by a third member. It may be stale, so it is tried only after the
+   * current first address.
    */
   synchronized void reported(String name, String url) {
     Entry entry = entryOf(name);
@@ -142,8 +142,8 @@ final class PeerAddressBook implements PeerRoutes {
   }
 
   /**
-   * Returns the newest URL that members or their records have named, by name. Members that are only
-   * known from the settings are not among them.
+   * Returns the newest announced or recorded URL of each member, by name. Omits members known only
+   * from the settings.
    */
   synchronized Map<String, String> peerUrls() {
     Map<String, String> urls = new HashMap<>();
@@ -176,7 +176,7 @@ final class PeerAddressBook implements PeerRoutes {
     }
   }
 
-  /** Returns where the record says that a member is; one that never started has none of its own. */
+  /** Returns a member's recorded URL; a member that never started has none of its own. */
   private String recordedUrl(Membership member) {
     if (member.name().isEmpty()) {
       return member.peerUrl();
@@ -190,8 +190,8 @@ final class PeerAddressBook implements PeerRoutes {
   }
 
   /**
-   * Adds the address that a member had when the cluster was formed. The record of a member that
-   * moves names it until the member has registered again, so the settings come first.
+   * Adds the address that a member had when the cluster was formed. A moved member's record keeps
+   * that address until the member registers again, so the settings take precedence.
    */
   private static void keepAsLast(Entry entry, PeerAddress address) {
     if (!entry.addresses.contains(address)) {

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Holds the connections to other members, one each, for everything but Raft. They are made when
- * they are first used, and closed once the member has left the cluster. Any thread.
+ * Holds one connection to each other member for non-Raft traffic. A connection opens on first use
+ * and closes when its member leaves the cluster. Any thread.
  */
 final class PeerChannels implements PeerNetwork, AutoCloseable {
   private final Roster roster;
@@ -23,7 +23,7 @@ final class PeerChannels implements PeerNetwork, AutoCloseable {
   private final ClientInterceptor identity;
   private final PeerTls tls;
 
-  /** By the address that Raft has for the member. Guarded by itself. */
+  /** Keyed by the member's Raft address. Guarded by itself. */
   private final Map<PeerAddress, PeerConnection> connections = new HashMap<>();
 
   private boolean isClosed;
@@ -80,10 +80,7 @@ final class PeerChannels implements PeerNetwork, AutoCloseable {
     return names;
   }
 
-  /**
-   * Makes connections that failed try again now, instead of after gRPC's growing pauses. To be
-   * called every now and then.
-   */
+  /** Retries failed connections now, skipping gRPC's backoff. Call periodically. */
   void hurry() {
     List<PeerConnection> current;
     synchronized (connections) {

@@ -14,8 +14,8 @@ import io.leasehold.raft.jraft.rpc.PeerChannel;
 import io.leasehold.raft.tls.PeerTls;
 
 /**
- * Connects to the peer port of one member, at another of its addresses when one does not lead to
- * it. Any thread.
+ * Connects to one member's peer port, and fails over to the member's next address when one does not
+ * reach it. Any thread.
  */
 final class PeerConnection extends Channel implements AutoCloseable {
   private record Dialled(PeerAddress address, ManagedChannel channel) {}
@@ -26,15 +26,18 @@ final class PeerConnection extends Channel implements AutoCloseable {
   private final PeerTls tls;
   private volatile Dialled dialled;
 
-  /** Whether the member at the address has refused a call, as one does that is not meant. */
+  /**
+   * Whether the member at this address rejected a call, as it does when the call is meant for
+   * another member.
+   */
   private volatile boolean isRefused;
 
   private boolean isClosed;
 
   /**
-   * Makes a connection that is opened when it is first used.
+   * Creates a connection that opens on first use.
    *
-   * @param peer how Raft knows the member
+   * @param peer the member's Raft address
    */
   PeerConnection(PeerAddress peer, PeerRoutes routes, ClientInterceptor identity, PeerTls tls) {
     this.peer = peer;
@@ -49,8 +52,8 @@ final class PeerConnection extends Channel implements AutoCloseable {
   }
 
   /**
-   * Makes a connection that failed try again now, instead of after gRPC's growing pauses, and at
-   * the member's next address if it has one. To be called every now and then.
+   * Retries a failed connection now, skipping gRPC's backoff, at the member's next address if it
+   * has one. Call periodically.
    */
   synchronized void hurry() {
     if (isClosed) {

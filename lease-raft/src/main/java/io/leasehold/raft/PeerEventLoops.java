@@ -5,11 +5,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Provides the event loops for the connections between members. Entries and the answers to them are
- * handled on these, under JRaft's locks. So a member's own calls that are not entries go through
- * the loops that all of the JVM shares: JRaft waits for some of them with such a lock held. It does
- * so, too, for the link that carries entries to be accepted, though never for longer than its
- * connect timeout. Any thread.
+ * Provides the event loops for connections between members. Entries and their responses are handled
+ * on these loops, under JRaft's locks. Other outgoing calls therefore use the JVM's shared loops:
+ * JRaft waits for some of them while holding such a lock. It also holds one while waiting for a
+ * replication link to be accepted, for at most its connect timeout. Any thread.
  */
 final class PeerEventLoops implements AutoCloseable {
   /** A member has a handful of connections from each of the few others. */
@@ -31,12 +30,12 @@ final class PeerEventLoops implements AutoCloseable {
     return server;
   }
 
-  /** Returns the loop of the links that carry this member's entries to the others. */
+  /** Returns the loop for this member's outgoing replication links. */
   EventLoopGroup links() {
     return links;
   }
 
-  /** Stops the loops, after whatever used them was closed. Does not wait for it. */
+  /** Stops the loops without waiting. Call after their users are closed. */
   @Override
   public void close() {
     for (EventLoopGroup group : List.of(acceptor, server, links)) {

@@ -7,7 +7,7 @@ import java.util.Set;
 public interface PeerNetwork {
   /**
    * Returns a connection to the named member, shared by all callers; it connects when first used
-   * and again after it broke. Calls to a member that is not on record here fail as unavailable.
+   * and again after it broke. Calls to a member that is unknown here fail as unavailable.
    */
   Channel channel(String memberName);
 

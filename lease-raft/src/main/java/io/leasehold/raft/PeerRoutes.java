@@ -1,9 +1,9 @@
 package io.leasehold.raft;
 
 /**
- * Finds the address to connect to for a member. Raft knows each member by the address that it had
- * when the cluster was formed; where its peer port is now, and whether a tunnel or a relay leads
- * there, is for the routes to say. Any thread.
+ * Finds the address to connect to for a member. Raft identifies each member by its address when the
+ * cluster was formed. Routes map that to its current peer port, possibly through a tunnel or relay.
+ * Any thread.
  */
 @FunctionalInterface
 public interface PeerRoutes {
@@ -14,8 +14,8 @@ public interface PeerRoutes {
   PeerAddress toward(PeerAddress peer);
 
   /**
-   * Notes that a member was not reached where {@link #toward} said, so that the next answer is
-   * another address if the member has one.
+   * Records that the address from {@link #toward} did not reach the member, so the next call
+   * returns another address if there is one.
    */
   default void notReached(PeerAddress peer, PeerAddress tried) {}
 }

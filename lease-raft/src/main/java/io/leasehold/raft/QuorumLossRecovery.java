@@ -35,7 +35,7 @@ public final class QuorumLossRecovery implements AutoCloseable {
   private final long appliedIndex;
   private final List<MemberRecord> members = new ArrayList<>();
 
-  /** How Raft knows each member that votes, and this one, by name. */
+  /** The Raft addresses of the voters and of this member, by name. */
   private final SortedMap<String, PeerAddress> raftAddresses = new TreeMap<>();
 
   private QuorumLossRecovery(
@@ -57,7 +57,7 @@ public final class QuorumLossRecovery implements AutoCloseable {
     }
   }
 
-  /** Tells whether a recovery was cut off while the data were being moved. */
+  /** Returns whether a recovery was interrupted while moving the data. */
   public static boolean isUnfinished(Path dataDirectory) {
     return RestoredFolder.isBeingMoved(dataDirectory.toAbsolutePath().normalize());
   }
@@ -72,7 +72,7 @@ public final class QuorumLossRecovery implements AutoCloseable {
     }
   }
 
-  /** Opens the data of a member, which must not run. */
+  /** Opens the data of a member, which must be stopped. */
   public static QuorumLossRecovery open(Path dataDirectory) throws RaftStartException {
     DataDirectory directory;
     try {
@@ -110,7 +110,7 @@ public final class QuorumLossRecovery implements AutoCloseable {
     return raftAddresses.keySet();
   }
 
-  /** Returns what is on record about the members, in order of names. */
+  /** Returns the member records, sorted by name. */
   public List<MemberRecord> members() {
     return List.copyOf(members);
   }
@@ -153,8 +153,8 @@ public final class QuorumLossRecovery implements AutoCloseable {
   }
 
   /**
-   * Lets this member begin a new cluster with a state, as the only one that votes. The others join
-   * without data. It is started with the settings that it had.
+   * Bootstraps a new cluster from a state, with this member as the only voter. The other members
+   * join without data. This member restarts with its existing settings.
    *
    * @param origin see {@link RestoredMember#origin}
    */

@@ -54,8 +54,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Starts and stops the Raft engine of one member: data directory, peer port, Raft node and replica.
  *
- * <p>{@link #start} blocks until the node has been started, which for a member that is new to a
- * cluster may take until enough of the others are there. Any thread.
+ * <p>{@link #start} blocks until the node has started. A new member may have to wait until enough
+ * other members are up. Any thread.
  */
 public final class RaftMember implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftMember.class);
@@ -65,7 +65,7 @@ public final class RaftMember implements AutoCloseable {
   private static final int HURRY_MILLIS = 200;
   private static final int PERMIT_KEEP_ALIVE_SECONDS = 5;
 
-  /** A machine that is gone ends no stream, and its member may be about to start elsewhere. */
+  /** A dead machine does not close its streams, and its member may be about to start elsewhere. */
   private static final int KEEP_ALIVE_SECONDS = 10;
 
   private static final int KEEP_ALIVE_TIMEOUT_SECONDS = 5;
@@ -130,7 +130,7 @@ public final class RaftMember implements AutoCloseable {
     }
   }
 
-  /** Starts a member under its identity. The settings say where the members are now. */
+  /** Starts a member under its identity. The settings give the members' current addresses. */
   private static RaftMember start(
       RaftMemberConfig config,
       MemberIdentity member,
@@ -173,7 +173,8 @@ public final class RaftMember implements AutoCloseable {
     RaftMember running = null;
     try {
       directory.space().awaitRoom(timer);
-      // Before the directory has an identity: without this file only the first addresses are good.
+      // Written before the directory's identity: without this file only the initial addresses are
+      // valid.
       ClusterFile.write(directory.root(), member);
       long electionNanos = config.electionTimeoutMillis() * 1_000_000L;
       VoteGate gate = new VoteGate(clock, VoteWindow.longest(electionNanos), electionNanos);
@@ -198,8 +199,7 @@ public final class RaftMember implements AutoCloseable {
               observer,
               fatal);
       started.set(replica);
-      // A member that was admitted before cannot say whether it holds anything until its log is
-      // open.
+      // A previously admitted member cannot report whether it has data until its log is open.
       boolean newDirectory = directory.isFresh();
       Supplier<@Nullable Boolean> fresh =
           () -> (newDirectory || replica.isStarted()) ? (Boolean) replica.isFresh() : null;
@@ -300,25 +300,24 @@ public final class RaftMember implements AutoCloseable {
     return channels;
   }
 
-  /** Returns the number that names the cluster; never 0. */
+  /** Returns the cluster ID; never 0. */
   public long clusterId() {
     return roster.own().cluster().id();
   }
 
-  /** Returns the number that names a member; 0 if there is none of that name. */
+  /** Returns a member's ID; 0 if no member has that name. */
   public long memberId(String name) {
     return roster.idOf(name);
   }
 
-  /** Returns who the members are, and what changes that. */
+  /** Returns the interface for listing and changing members. */
   public ClusterMembers members() {
     return members;
   }
 
   /**
-   * Hands leadership over if it is held, waiting at most {@code handOver} for the successor, and
-   * stops; when that is zero, stops at once and hands nothing over. The peer port is free again
-   * afterwards. Blocks.
+   * Transfers leadership if held, waits at most {@code handOver} for the successor, and stops. If
+   * that is zero, stops at once without a transfer. Releases the peer port. Blocks.
    */
   public void close(Duration handOver) {
     confirming.interrupt();
@@ -426,12 +425,11 @@ public final class RaftMember implements AutoCloseable {
   }
 
   /**
-   * Refuses a caller that does not understand the cluster's version; a caller that means another
-   * member, which had this one's address before; a caller that was removed; and a caller whose data
-   * directory is in use at another address, too. It also refuses a caller of an unknown name, or
-   * one that goes by the name of another, unless the caller has more of the log than this member
-   * has applied: then the record may be out of date here, and the caller may be the one to bring it
-   * up to date.
+   * Rejects a caller that does not support the cluster version, addresses a member that formerly
+   * had this address, was removed, or has a data directory also in use at another address. Also
+   * rejects a caller with an unknown name or another member's name, unless its log is ahead of this
+   * member's applied index. In that case the local record may be stale, and the caller may be the
+   * one to update it.
    */
   private static @Nullable String objection(
       Roster roster, JraftReplica replica, RaftLinkService links, PeerIdentity.Caller caller) {

@@ -15,18 +15,18 @@ import java.util.TreeMap;
  * @param listenPeer the address to bind for peers
  * @param initialCluster where each member's peer port is reached, by name; the same on all members
  *     when the cluster is formed
- * @param clusterToken keeps clusters with the same addresses apart
+ * @param clusterToken distinguishes clusters with the same addresses
  * @param clientUrls where this member's clients reach it
- * @param heartbeatMillis how often a leader lets followers hear from it
+ * @param heartbeatMillis the leader's heartbeat interval
  * @param electionTimeoutMillis how long a follower waits for the leader; at least five heartbeats
- * @param checkpointIntervalMillis how much a leader change may at most add to the life of a lease,
- *     beside the election
+ * @param checkpointIntervalMillis the most that a leader change may extend a lease, excluding the
+ *     election
  * @param snapshotEntries entries between two snapshots
- * @param revokeRatePerSecond leases that expiry may end in a second; 0 means no limit
- * @param usesLeaderLease whether leadership that was proven counts for a moment; otherwise each
- *     answer waits for a proof of its own
- * @param replace whether this member's former data is gone for good and a new identity may take its
- *     place
+ * @param revokeRatePerSecond expired leases that may be revoked per second; 0 means no limit
+ * @param usesLeaderLease whether proven leadership stays valid for a short time; otherwise each
+ *     response waits for its own proof
+ * @param replace whether this member's former data is permanently lost and a new identity may
+ *     replace it
  */
 public record RaftMemberConfig(
     String name,
@@ -44,7 +44,7 @@ public record RaftMemberConfig(
     boolean usesLeaderLease,
     boolean replace) {
 
-  /** A vote must not be lost to a few late heartbeats. */
+  /** A few late heartbeats must not cause an election. */
   private static final int HEARTBEATS_PER_ELECTION_MIN = 5;
 
   /** Whether the cluster is about to be formed, or exists. */

@@ -47,22 +47,22 @@ public interface Replica extends CommandLog, AutoCloseable {
   void onLeadershipChange(Consumer<Leadership> listener);
 
   /**
-   * Tells whether this member certainly led {@code term} at some moment within this call (rule S6).
-   * False means "not known": ask for {@link #leaderBarrier}. Costs a clock read and two volatile
-   * reads.
+   * Returns whether this member certainly led {@code term} at some moment within this call (rule
+   * S6). False means "not known": ask for {@link #leaderBarrier}. Costs a clock read and two
+   * volatile reads.
    */
   boolean isCertainlyLeader(long term);
 
   /**
-   * Answers true once this member is known to have led {@code term} at some moment after this call,
-   * false when that cannot be said. All calls in flight share rounds.
+   * Calls back with true once this member is known to have led {@code term} at some moment after
+   * this call, or false if that cannot be confirmed. Concurrent calls share heartbeat rounds.
    */
   void leaderBarrier(long term, Consumer<Boolean> done);
 
   /**
-   * Answers once this member has applied everything that was committed anywhere before this call,
-   * so that a read of local state is linearizable; false when that cannot be established (no
-   * leader, time-out). All calls in flight share rounds.
+   * Calls back once this member has applied everything that was committed anywhere before this
+   * call, so that a read of local state is linearizable; false when that cannot be established (no
+   * leader, timeout). Concurrent calls share rounds.
    */
   void readBarrier(Consumer<Boolean> done);
 
@@ -78,63 +78,60 @@ public interface Replica extends CommandLog, AutoCloseable {
   KeyReading openKeys();
 
   /**
-   * Returns how many keys a range has here, roughly: of few it may be none. Reads nothing from the
-   * disk.
+   * Estimates the number of keys in a range; may return 0 if there are few. Does not read the disk.
    */
   default long keysAbout(KeyRange range) {
     return 0;
   }
 
   /**
-   * Calls back once this member has read the keys of a range whose deletion was announced and
-   * applied here, at once if it does not do so.
+   * Calls back once this member has prefetched the keys of a range whose deletion was announced and
+   * applied here; at once if it is not prefetching them.
    */
   default void whenReadAhead(KeyRange range, Runnable done) {
     done.run();
   }
 
   /**
-   * Tells this listener of all changes of keys from now on, in order, in place of any before it:
-   * after the change is committed, so that {@link #openKeys} shows it, and before its proposer is
-   * answered. On the apply thread, so it must only take note.
+   * Sets the listener for key changes, replacing any previous one. It is notified in order, after
+   * the change is committed and visible to {@link #openKeys}, and before the proposer gets its
+   * response. It runs on the apply thread, so it must only record the change.
    */
   void onKeyChange(KeyListener listener);
 
-  /** Tells this listener of all entries that are applied from now on, in place of any before it. */
+  /** Sets the listener for applied entries, replacing any previous one. */
   void onApply(EntryListener listener);
 
   /**
-   * Tells this listener what happens in the entries that are applied from now on, in place of any
-   * before it: after the entry is committed. On the apply thread, so it must only take note.
+   * Sets the listener for the events of applied entries, replacing any previous one. It is notified
+   * after the entry is committed, on the apply thread, so it must only record the events.
    */
   void onEvents(Consumer<EntryEvents> listener);
 
   /**
-   * Returns what was recorded of entries, the newest first, as applied here. Reads the disk.
+   * Returns the event records of entries applied here, newest first. Reads the disk.
    *
-   * @param beforeIndex of entries before this one alone
-   * @param bytesMax no more than that, unless a single record has more
+   * @param beforeIndex exclusive upper bound on the entry index
+   * @param bytesMax the size limit, unless a single record exceeds it
    */
   List<StoredEvents> eventsBefore(long beforeIndex, int bytesMax);
 
   /**
-   * Calls back with true once this member has deleted all that the compaction at {@code revision}
-   * gave up, at once if so already; with false when it stops first. The compaction must have been
-   * applied here.
+   * Calls back with true once this member has deleted all history compacted at {@code revision}, at
+   * once if it already has; with false if it stops first. The compaction must have been applied
+   * here.
    */
   void whenScrubbed(long revision, Consumer<Boolean> done);
 
-  /**
-   * Returns what the cluster has on record about its members, in order of names, as applied here.
-   */
+  /** Returns the member records as applied here, sorted by name. */
   List<MemberRecord> members();
 
   /** Returns the alarms that are raised, in order, as applied here. */
   List<AlarmRecord> alarms();
 
   /**
-   * Returns the users, roles and limits as applied here. A reader of keys asks after it has opened
-   * its view: then it gets the rights that hold for what it reads, or later ones.
+   * Returns the users, roles and limits as applied here. A reader calls this after opening its key
+   * view, so the permissions are at least as recent as the view.
    */
   AuthState auth();
 
@@ -153,53 +150,55 @@ public interface Replica extends CommandLog, AutoCloseable {
    */
   List<String> answeringVoters();
 
-  /** Returns the hash of the state as applied here, without waiting for anybody. */
+  /** Returns the hash of the state as applied here, without waiting. */
   default long stateHash() {
     return status().stateHash();
   }
 
-  /** Returns the revision of the key space as applied by this member. Cheap: asked per renewal. */
+  /** Returns the revision of the key space as applied by this member. Cheap: called per renewal. */
   default long revision() {
     return status().revision();
   }
 
-  /** Returns figures for status, metrics and tests, all of one moment. */
+  /** Returns a point-in-time status, for status calls, metrics and tests. */
   Status status();
 
   /** Returns the last entry that this member holds, committed or not. Reads the disk. */
   LogPosition lastEntry();
 
-  /** Returns figures of storage and proposals for metrics, by name. */
+  /** Returns storage and proposal metrics, by name. */
   Map<String, Long> figures();
 
   /**
-   * Writes this member's state anew without what was deleted, so that it takes less space. Blocks
-   * for as long as that takes; commits and reads go on meanwhile. Ends early when the state is
-   * replaced or closed. Fails with a {@link io.leasehold.core.state.StateStoreException} when the
-   * disk has no room for the state once more.
+   * Rewrites this member's state to reclaim the space of deleted data. Blocks until done; commits
+   * and reads continue. Ends early when the state is replaced or closed. Fails with a {@link
+   * io.leasehold.core.state.StateStoreException} when the disk has no room for a second copy of the
+   * state.
    */
   void defragment();
 
   /**
    * Copies the state as applied by this member, for a backup; to be closed by the caller. Blocks
-   * for as long as that takes; commits and reads go on meanwhile. Fails with a {@link
-   * io.leasehold.core.state.StateStoreException} when the disk has no room for the state once more.
+   * until done; commits and reads continue. Fails with a {@link
+   * io.leasehold.core.state.StateStoreException} when the disk has no room for a second copy of the
+   * state.
    */
   StateCopy copyState();
 
   /**
-   * Starts to hand leadership to the named member; returns false when this one does not lead or
-   * cannot. The other may still not get it, when it is down or too far behind.
+   * Starts a leadership transfer to the named member; returns false if this member is not the
+   * leader or cannot transfer. The transfer may still fail if the target is down or too far behind.
    */
   boolean transferLeadership(String member);
 
-  /** Starts to hand leadership to another member; does nothing when this one does not lead. */
+  /**
+   * Starts a leadership transfer to another member; does nothing if this member is not the leader.
+   */
   void transferLeadership();
 
   /**
-   * Hands leadership over if it is held, waits until another member leads or {@code handOver}
-   * passed, and stops; when that is zero, stops at once and hands nothing over. The state stays on
-   * disk. Blocks.
+   * Transfers leadership if held, waits at most {@code handOver} for a new leader, and stops. If
+   * that is zero, stops at once without a transfer. The state stays on disk. Blocks.
    */
   void close(Duration handOver);
 
@@ -207,8 +206,8 @@ public interface Replica extends CommandLog, AutoCloseable {
   void close();
 
   /**
-   * The place of an entry in the log. Of two logs, the one whose last entry has the higher term, or
-   * in the same term the higher index, holds all that was committed in either.
+   * The position of an entry in the log. Of two logs, the one whose last entry has the higher term,
+   * or in the same term the higher index, holds all that was committed in either.
    */
   record LogPosition(long term, long index) {}
 
@@ -217,12 +216,12 @@ public interface Replica extends CommandLog, AutoCloseable {
    *
    * @param term the current Raft term
    * @param leader name of the leader, or null when none is known
-   * @param isLeader whether this member leads; it may be about to learn otherwise
+   * @param isLeader whether this member leads; may be stale
    */
   record Leadership(long term, @Nullable String leader, boolean isLeader) {}
 
   /**
-   * Figures of one moment.
+   * A point-in-time status.
    *
    * @param stateHash hash of the replicated state at {@code appliedIndex}
    * @param revision revision of the key space at {@code appliedIndex}

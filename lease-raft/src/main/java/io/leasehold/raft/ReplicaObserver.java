@@ -8,8 +8,8 @@ public interface ReplicaObserver extends LessorObserver {
   void applied(long nanos);
 
   /**
-   * This member leads and has set the deadlines of all leases; it took the apply thread {@code
-   * nanos} since Raft had told it so.
+   * This member became leader and has set all lease deadlines; that took the apply thread {@code
+   * nanos} from Raft's notification.
    */
   void promoted(long nanos);
 }

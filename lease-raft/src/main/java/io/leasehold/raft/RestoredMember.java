@@ -25,14 +25,15 @@ import java.util.stream.Stream;
 import org.apache.commons.io.FileUtils;
 
 /**
- * Says which member of which cluster begins with the state of a backup, and makes its data
- * directory. The cluster is another one than the saved: members of that cannot take part.
+ * Describes a member restored from a backup, and creates its data directory. The restored cluster
+ * is a new one: members of the original cannot join it.
  *
  * @param name the member's name, one of those in {@code members}
- * @param members where each member's peer port is reached, by name
- * @param token keeps clusters with the same members apart
- * @param origin differs with each backup, so that members whose states differ do not meet
- * @param voters names of those that vote from the start; the others join without data
+ * @param members each member's peer address, by name
+ * @param token distinguishes clusters with the same members
+ * @param origin differs for each backup, so that members with different states cannot form a
+ *     cluster
+ * @param voters names of the initial voters; the other members join without data
  */
 public record RestoredMember(
     Path dataDirectory,
@@ -52,15 +53,15 @@ public record RestoredMember(
   }
 
   /**
-   * Returns the ID that would follow from the token and the members alone. When it is that of the
-   * saved cluster, settings cannot tell the two apart.
+   * Returns the cluster ID derived from the token and members alone. If it equals the original
+   * cluster's ID, the settings cannot distinguish the two clusters.
    */
   public long clusterIdBySettings() {
     return ClusterIdentity.ofNew(token, members).id();
   }
 
   /**
-   * Makes the data directory, which must be empty or not exist. Leaves nothing behind when it
+   * Creates the data directory, which must be empty or not exist. Leaves nothing behind when it
    * fails. Blocks.
    *
    * @throws RaftStartException if it fails; the message is one line that says why
@@ -88,7 +89,7 @@ public record RestoredMember(
                     RaftSeed.TERM));
         ClusterFile.write(root, MemberIdentity.ofFounder(cluster, name));
         directory.markStarted();
-        // Last: without an identity, what is there is nobody's.
+        // Written last: without an identity, the data belongs to no member.
         directory.establish();
         directory.requireClusterVersion(
             Math.max(source.moment().clusterVersion(), ClusterVersion.REQUEST_IDS));
@@ -121,14 +122,14 @@ public record RestoredMember(
     return !file.endsWith(RestoredFolder.LOST_AND_FOUND);
   }
 
-  /** Deletes what was made of a directory that was empty. */
+  /** Deletes everything created in a directory that was empty. */
   private static void empty(Path root) {
     try (Stream<Path> files = Files.list(root)) {
       for (Path file : files.filter(RestoredMember::isData).toList()) {
         FileUtils.forceDelete(file.toFile());
       }
     } catch (IOException e) {
-      // What fails here failed before, and that is reported.
+      // The earlier failure is the one that gets reported.
     }
   }
 }

@@ -11,8 +11,8 @@ import java.util.concurrent.ForkJoinPool;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fails every call as unavailable. Stands for a member that is not on record: one that has just
- * left the cluster, or that this member will only read of in the log that it is catching up with.
+ * Fails every call to an unknown member as unavailable. That member has just left the cluster, or
+ * was added by log entries that this member has not applied yet.
  */
 final class UnknownMemberChannel extends Channel {
   private final String name;

@@ -23,14 +23,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A copy of a data directory that is started at another address. */
+/** Tests starting a copy of a data directory at another address. */
 @Timeout(90)
 class CopiedMemberTest {
   @TempDir Path root;
 
   @Test
   void aCopyOfARunningMemberIsRefusedUntilTheMemberHasStopped() throws IOException {
-    // Once the copy is taken for the member, the others connect to where it says that it is.
+    // Once the copy is accepted as the member, other members connect to its announced address.
     try (ServerSocket elsewhere = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
       PeerAddress copy = new PeerAddress("localhost", elsewhere.getLocalPort());

@@ -2,7 +2,7 @@ package io.leasehold.raft;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Counts what it hears of applying and promoting, and passes over the rest. */
+/** Counts apply and promotion notifications, and ignores the rest. */
 public final class CountingObserver implements ReplicaObserver {
   private final AtomicInteger applies = new AtomicInteger();
   private final AtomicInteger promotions = new AtomicInteger();

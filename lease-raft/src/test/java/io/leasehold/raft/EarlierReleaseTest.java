@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member of a release without cluster versions, among members of this one. */
+/** Tests a member of a release without cluster versions in a cluster of the current release. */
 @Timeout(90)
 class EarlierReleaseTest {
   private static final String WHY =

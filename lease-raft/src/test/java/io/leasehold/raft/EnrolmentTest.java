@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who may be a member, and what becomes of one that lost its data. */
+/** Tests the admission of members, and the handling of a member that lost its data. */
 @Timeout(90)
 class EnrolmentTest {
   @TempDir Path root;
@@ -55,7 +55,7 @@ class EnrolmentTest {
   @Test
   void aWrongAddressAtAFirstStartIsForgottenOnceItIsCorrected() throws Exception {
     try (LocalCluster cluster = new LocalCluster(root, 3, 100_000)) {
-      // What a first member leaves that was stopped while it waited for the others.
+      // The files left by a first member that was stopped while waiting for the other members.
       ClusterIdentity wrong =
           ClusterIdentity.ofNew(
               "test",
@@ -116,7 +116,7 @@ class EnrolmentTest {
       assertThat(cluster.replica(wiped).leases().size()).isEqualTo(60);
       assertThat(cluster.fatalLines()).isEmpty();
 
-      // It counts again: with one of the others gone there is a majority only with it.
+      // It votes again: with another member down, the majority depends on it.
       String other =
           cluster.names().stream()
               .filter(name -> !name.equals(wiped) && !name.equals(cluster.awaitLeader()))

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Keys on real members: the same everywhere, after restarts and snapshots too. */
+/**
+ * Tests that keys are identical on all members of a real cluster, including after restarts and
+ * snapshots.
+ */
 @Timeout(90)
 class KeysTest {
   private static final int LONGEST_VALUE_BYTES = 3 << 19;
@@ -143,7 +146,7 @@ class KeysTest {
         Txn.of(new TxnOp.Put(Bytes.utf8(key), value, leaseId, false, false, false)));
   }
 
-  /** Notes what it is told, and whether that could not be read yet. */
+  /** Records notifications, and whether any arrived before its change was readable. */
   private static final class Heard implements KeyListener {
     private final Replica replica;
     private final ConcurrentLinkedQueue<String> told = new ConcurrentLinkedQueue<>();

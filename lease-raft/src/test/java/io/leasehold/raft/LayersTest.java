@@ -7,7 +7,10 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/** Rules inside this module; those between modules are checked where all are on the class path. */
+/**
+ * Tests the layering rules inside this module. Rules between modules are checked where all are on
+ * the class path.
+ */
 final class LayersTest {
   private final JavaClasses classes =
       new ClassFileImporter()

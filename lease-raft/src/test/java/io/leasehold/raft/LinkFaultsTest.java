@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Links that break, stall and come back. */
+/** Tests peer links that break, stall and recover. */
 @Timeout(120)
 class LinkFaultsTest {
   private static final int FAULTS = 24;
@@ -27,12 +27,13 @@ class LinkFaultsTest {
   @TempDir Path root;
 
   @Test
-  void aLeaderThatNobodyReachesIsReplacedAndFollowsOnceHealed() {
+  void unreachableLeaderIsReplacedAndFollowsOnceHealed() {
     try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
       String former = cluster.awaitLeader();
       Replica replica = cluster.replica(former);
       long term = replica.leadership().term();
-      // Nothing that others send arrives; what it says still does, except on what was open before.
+      // The member receives nothing; its own messages still arrive, except on previously open
+      // connections.
       cluster.names().stream()
           .filter(name -> !name.equals(former))
           .forEach(name -> cluster.link(name).stall());
@@ -51,7 +52,7 @@ class LinkFaultsTest {
   }
 
   @Test
-  void leaderThatHearsNothingForAnElectionTimeoutLeadsOn() {
+  void leaderKeepsLeadingAfterOneElectionTimeoutOfSilence() {
     try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
       Replica replica = cluster.replica(cluster.awaitLeader());
       long stalledNanos = System.nanoTime();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that are added to a running cluster, removed from it, and replaced. */
+/** Tests adding, removing and replacing members in a running cluster. */
 @Timeout(180)
 class MemberChangesTest {
   @TempDir Path root;
@@ -139,14 +139,14 @@ class MemberChangesTest {
     }
   }
 
-  /** JRaft starts no election timer in a learner: without one nobody would lead here. */
+  /** JRaft starts no election timer in a learner: without one no member would lead here. */
   @Test
   void learnerThatRestartedStandsForElectionOnceItVotes() {
     try (LocalCluster cluster = LocalCluster.started(root, 2, 100_000)) {
       cluster.join("n3", true, null);
       cluster.stop("n3");
       MemberChange promote = new MemberChange.Promote(cluster.memberId("n3"));
-      // The leader hears of its end a moment later.
+      // The leader detects a moment later that it has stopped.
       Await.until(
           "the learner is missed",
           LocalCluster.PATIENCE,
@@ -197,7 +197,7 @@ class MemberChangesTest {
   }
 
   @Test
-  void memberThatNobodyAddedIsToldHowThatIsDone() {
+  void memberThatWasNotAddedGetsInstructions() {
     try (LocalCluster cluster = LocalCluster.started(root, 1, 100_000)) {
       cluster.giveAddress("n2");
       assertThatThrownBy(

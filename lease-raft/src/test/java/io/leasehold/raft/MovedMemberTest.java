@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that come back at another address, with their data. */
+/** Tests members that restart at another address with their data. */
 @Timeout(180)
 class MovedMemberTest {
   @TempDir Path root;
 
   @Test
-  void aMemberThatMovedIsPutOnRecordAndFoundByMembersThatWereNotTold() {
+  void movedMemberIsRecordedAndFoundByMembersWithOldSettings() {
     try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);
       long clusterId = cluster.member("n1").clusterId();
@@ -94,7 +94,7 @@ class MovedMemberTest {
   }
 
   @Test
-  void allMembersMayMoveAtOnceWhenAllAreTold() {
+  void allMembersMayMoveAtOnceWhenAllAreReconfigured() {
     try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);
       cluster.grant(1);
@@ -122,7 +122,7 @@ class MovedMemberTest {
       cluster.grantEach(1, 10);
       cluster.stop("n3");
       cluster.wipe("n3");
-      // Nothing tells it where the first member was when the cluster was formed.
+      // It does not know the first member's initial address.
       cluster.tell("n3", "n1", address);
       assertThatThrownBy(() -> cluster.start("n3"))
           .hasMessageContaining("formed at other addresses")

@@ -35,7 +35,7 @@ final class OpenFilesTest {
   }
 
   @Test
-  void whatWasClosedIsFreeAgain() {
+  void closedFilesAreAvailableAgain() {
     OpenFiles files = files(1024);
     accepted(files);
     open.addAndGet(-50);
@@ -44,7 +44,7 @@ final class OpenFilesTest {
   }
 
   @Test
-  void whatStorageOpensCounts() {
+  void filesOpenedByStorageAreCounted() {
     OpenFiles files = files(1024);
     accepted(files);
     open.addAndGet(-50);

@@ -71,7 +71,7 @@ class PeerAddressBookTest {
   }
 
   @Test
-  void whatIsSaidAgainIsNoNews() {
+  void repeatedAddressChangesNothing() {
     book.announced("n1", ANNOUNCED.url());
     book.notReached(RAFT, ANNOUNCED);
     book.announced("n1", ANNOUNCED.url());
@@ -90,7 +90,7 @@ class PeerAddressBookTest {
   }
 
   @Test
-  void whatAThirdMemberReportsIsTheSecondChoice() {
+  void addressReportedByAThirdMemberIsTriedSecond() {
     record(RECORDED);
     assertThat(book.toward(RAFT)).isEqualTo(RECORDED);
     book.reported("n1", ANNOUNCED.url());
@@ -146,7 +146,7 @@ class PeerAddressBookTest {
   }
 
   @Test
-  void whatIsNoAddressIsPassedOver() {
+  void invalidAddressIsIgnored() {
     book.announced("n1", "http://no-port");
     book.announced("n1", "nonsense");
     book.announced("stranger", ANNOUNCED.url());

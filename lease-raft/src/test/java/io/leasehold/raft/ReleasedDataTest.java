@@ -44,8 +44,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Data directories of three members of a release without cluster versions, as {@code
- * scripts/released-data} has left them.
+ * Tests the data directories of three members of a release without cluster versions, as generated
+ * by {@code scripts/released-data}.
  */
 @Timeout(180)
 class ReleasedDataTest {
@@ -121,7 +121,10 @@ class ReleasedDataTest {
     }
   }
 
-  /** One member that was started too early must not end the others, which may be the majority. */
+  /**
+   * One member that was started too early must not stop the other members, which may be the
+   * majority.
+   */
   @Test
   void memberOfTheFormerReleaseIsPutOffUntilTheClusterHasAVersion() throws Exception {
     try (LocalCluster cluster = new LocalCluster(root, NAMES.size(), 100_000)) {
@@ -143,8 +146,8 @@ class ReleasedDataTest {
   }
 
   /**
-   * Does what a first start with the former addresses does. Members of this test have others: their
-   * ports may be taken by now.
+   * Simulates a first start with the original addresses. This test's members use different ones,
+   * since the original ports may be in use.
    */
   private void rememberFirstAddresses() throws Exception {
     Map<String, PeerAddress> first = new TreeMap<>();

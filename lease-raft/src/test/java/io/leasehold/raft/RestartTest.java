@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that stop, come back, fall behind and move. */
+/** Tests members that stop, restart, fall behind and move. */
 @Timeout(90)
 class RestartTest {
   @TempDir Path root;
@@ -52,7 +52,7 @@ class RestartTest {
       for (String name : cluster.names()) {
         assertThat(cluster.replica(name).leases().size()).isEqualTo(50);
         assertThat(cluster.replica(name).revision()).isEqualTo(before.revision());
-        // On record since then is only who led.
+        // Only leader changes have been recorded since then.
         assertThat(events(cluster.replica(name)))
             .endsWith(eventsBefore.toArray(StoredEvents[]::new));
         assertThat(cluster.replica(name).status().appliedIndex())
@@ -68,7 +68,7 @@ class RestartTest {
   }
 
   @Test
-  void aMemberThatHasHeardOfNoLeaderYetKnowsItsTerm() {
+  void memberKnowsItsTermBeforeItKnowsALeader() {
     try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
       cluster.grant(1);
       cluster.awaitSameState();

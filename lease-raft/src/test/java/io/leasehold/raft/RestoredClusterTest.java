@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clusters that begin with the state of another one. */
+/** Tests clusters restored from the state of another cluster. */
 @Timeout(180)
 class RestoredClusterTest {
   private static final RandomSource RANDOM = new Random(7)::nextLong;
@@ -103,7 +103,7 @@ class RestoredClusterTest {
   }
 
   @Test
-  void survivorBeginsAnewWithItsWholeLogAndTheOthersJoinEmpty() throws Exception {
+  void survivorStartsANewClusterWithItsWholeLogAndOtherMembersJoinEmpty() throws Exception {
     try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);
       cluster.grant(LEASE);
@@ -135,7 +135,8 @@ class RestoredClusterTest {
       assertThat(cluster.replica("n1").voters()).containsExactly("n1");
       assertThat(put(cluster, Bytes.utf8("next"), 0)).isGreaterThan(BUMP_MIN);
 
-      // A member of the former cluster finds out and stops; it disturbs nobody.
+      // A member of the former cluster detects the mismatch and stops without disrupting the new
+      // cluster.
       long term = cluster.replica("n1").leadership().term();
       cluster.start("n2");
       Await.until(

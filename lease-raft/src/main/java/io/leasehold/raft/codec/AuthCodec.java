@@ -34,7 +34,7 @@ import java.util.List;
 public final class AuthCodec {
   private AuthCodec() {}
 
-  /** Whether rights are checked, and what goes with it. */
+  /** Whether permissions are checked, and the related settings. */
   public record Settings(AuthMode mode, long revision, Bytes tokenKey) {}
 
   // ---------------------------------------------------------------- the state

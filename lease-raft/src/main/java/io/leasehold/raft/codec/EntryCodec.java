@@ -42,15 +42,15 @@ public final class EntryCodec {
   /** The highest schema that is read. */
   static final int SCHEMA = 6;
 
-  /** The schema of changes of members that describe no holder and no moment. */
+  /** The schema of membership changes that carry no holder and no timestamp. */
   private static final int SCHEMA_OF_MEMBER_CHANGES = 5;
 
-  /** The schema of entries that every member of a cluster with a version can read. */
+  /** The schema that every member can read once the cluster has a version. */
   private static final int SCHEMA_OF_ALL = 4;
 
   /**
-   * Messages within messages that are read: protobuf's own limit counts an entry's frame too, and
-   * so would refuse here, for good, what a client was allowed to send.
+   * The maximum message nesting depth. Protobuf's default limit also counts the entry's envelope,
+   * so it would permanently reject a request that a client was allowed to send.
    */
   private static final int NESTING_MAX = 1000;
 
@@ -59,13 +59,13 @@ public final class EntryCodec {
   private EntryCodec() {}
 
   /**
-   * Holds what an entry carries.
+   * Holds the contents of an entry.
    *
    * @param timeMillis when it was appended, in milliseconds since 1970; 0 when that is not known
    */
   public record LoggedEntry(long timeMillis, List<LoggedCommand> commands) {}
 
-  /** Returns the entry that carries the commands, in order, without the time. */
+  /** Returns the entry that carries the commands, in order, without a timestamp. */
   public static ByteBuffer encode(List<LoggedCommand> commands) {
     return encode(0, commands);
   }
@@ -87,7 +87,10 @@ public final class EntryCodec {
     return ByteBuffer.wrap(entry.build().toByteArray());
   }
 
-  /** Returns the lowest schema that has all of it: members of an earlier release read it. */
+  /**
+   * Returns the lowest schema that can represent the entry, so that members of an earlier release
+   * can read it.
+   */
   private static int schema(long timeMillis, List<LoggedCommand> commands) {
     int schema = timeMillis == 0 ? SCHEMA_OF_ALL : SCHEMA;
     for (int i = 0; i < commands.size() && schema < SCHEMA; i++) {
@@ -116,7 +119,7 @@ public final class EntryCodec {
   public static LoggedEntry read(ByteBuffer bytes) throws CorruptEntryException {
     EntryRecord entry;
     try {
-      // Keys and values stay where they are until they are copied once, into the command.
+      // Keys and values are copied only once, into the command.
       CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes.duplicate()).newCodedInput();
       in.enableAliasing(true);
       in.setRecursionLimit(NESTING_MAX);
@@ -338,7 +341,7 @@ public final class EntryCodec {
     return new Command.SetAlarm(record.getMemberId(), alarm, record.getRaised());
   }
 
-  /** A member that does not understand the version stops here, before it meets what needs it. */
+  /** A member that does not support the version stops here, before any entry that requires it. */
   private static Command setClusterVersion(SetClusterVersionRecord record)
       throws CorruptEntryException {
     requireKnownFields(record);
@@ -348,12 +351,12 @@ public final class EntryCodec {
     return new Command.SetClusterVersion(record.getVersion(), record.getLeader());
   }
 
-  /** Returns what to throw at a word that this version does not know. */
+  /** Returns the exception for a value that this version does not know. */
   static CorruptEntryException newer(String named) {
     return new CorruptEntryException(NEWER_VERSION + ": it names " + named);
   }
 
-  /** A field passed over here but obeyed by a newer member would make the two differ. */
+  /** A field ignored here but applied by a newer member would make their states diverge. */
   static void requireKnownFields(Message message) throws CorruptEntryException {
     if (!message.getUnknownFields().asMap().isEmpty()) {
       throw new CorruptEntryException(

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Translates between changes of members and their messages, in log entries and between members.
+ * Converts membership changes to and from the messages used in log entries and between members.
  * Stateless; any thread.
  */
 public final class MemberCodec {

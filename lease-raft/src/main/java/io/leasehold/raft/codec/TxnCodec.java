@@ -27,7 +27,7 @@ import java.util.List;
 
 /**
  * Translates between transactions and their records in the log. Keys and values are wrapped, not
- * copied, on the way in, and copied once on the way out. Stateless; any thread.
+ * copied, when encoding, and copied once when decoding. Stateless; any thread.
  */
 final class TxnCodec {
   private TxnCodec() {}

@@ -1,4 +1,4 @@
-/** Commands as bytes of the replicated log, and back. Stateless. */
+/** Encodes and decodes the commands of the replicated log. Stateless. */
 @NullMarked
 package io.leasehold.raft.codec;
 

@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs callbacks once a log index has been applied. Any thread waits; the apply thread reports, and
- * pays nothing when nobody waits.
+ * Runs callbacks once a log index has been applied. Any thread may register a callback. The apply
+ * thread reports progress, at no cost when there are no waiters.
  */
 final class AppliedWaiters {
   private static final Logger LOG = LoggerFactory.getLogger(AppliedWaiters.class);
@@ -50,7 +50,7 @@ final class AppliedWaiters {
         waiter.run();
       } catch (RuntimeException e) {
         // Its own affair: the state is applied.
-        LOG.error("whoever waited for index {} failed", index, e);
+        LOG.error("a callback waiting for index {} failed", index, e);
       }
     }
   }

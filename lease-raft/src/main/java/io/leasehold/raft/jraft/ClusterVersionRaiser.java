@@ -18,11 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises the version of the cluster to the one of this release as soon as every member understands
- * it. Until then each member can go back to the release before.
+ * Raises the cluster version to this release's version once every member supports it. Until then
+ * any member can be downgraded to the previous release.
  *
- * <p>Only the leader does so. A member that is not connected counts as one that does not understand
- * it. A timer looks; the proposal is made on the executor.
+ * <p>Runs only on the leader. A disconnected member counts as not supporting the version. A timer
+ * checks; the executor proposes.
  */
 final class ClusterVersionRaiser {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterVersionRaiser.class);

@@ -15,15 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notifies followers at once when entries are committed. JRaft tells them with the next entries or
- * the next heartbeat, so that on an idle cluster a change would reach them, and whoever waits for
- * it there, only a heartbeat interval later.
+ * Notifies followers as soon as entries are committed. JRaft sends the commit index only with the
+ * next entries or heartbeat, so on an idle cluster followers and their clients would see a change a
+ * heartbeat interval late.
  *
- * <p>A notice is a heartbeat that nobody answers: answers would cost more threads their sleep than
- * the entry did. It speaks only of entries that the follower has acknowledged, so the slower
- * follower gets its notice when it has stored what the faster ones had committed without it, and a
- * follower that stores nothing gets none. Nor is any sent where commands wait for the next entry,
- * which goes out as soon as one before it is applied. Any thread; nothing blocks the caller.
+ * <p>A notice is a heartbeat without a response: responses would wake more threads than the entry
+ * did. It covers only entries that the follower has acknowledged. A slow follower is therefore
+ * notified once it has stored the committed entries, and a follower that stores nothing is never
+ * notified. No notice is sent while commands are queued for the next entry, which is sent as soon
+ * as an earlier one is applied. Any thread; never blocks the caller.
  */
 final class CommitIndexNotifier implements AppendListener {
   private static final Logger LOG = LoggerFactory.getLogger(CommitIndexNotifier.class);
@@ -38,16 +38,15 @@ final class CommitIndexNotifier implements AppendListener {
   private volatile Map<Endpoint, Follower> followers = Map.of();
   private volatile Led led = new Led(0, NONE, 0);
 
-  /** Entries that had been appended when the last commit was heard of. Apply thread. */
+  /** Entries that had been appended when the last commit was observed. Apply thread. */
   private long appendedBefore;
 
   /**
-   * A term that this member leads or led, and what was committed in it. One value, so that whoever
-   * was held up over a change of the term tells what was true in the one it names: with an index of
-   * another term a follower that knows nothing of that one would take an entry for committed that
-   * never was.
+   * A term that this member leads or led, and its commit index. They form one value, so a thread
+   * delayed across a term change still sends a consistent pair. An index from another term could
+   * make a follower unaware of that term commit an entry that was never committed.
    *
-   * @param firstIndex this entry, and all from it to the committed one, are of that term
+   * @param firstIndex all entries from this index to the commit index belong to the term
    */
   private record Led(long term, long firstIndex, long committedIndex) {
     Led with(long index) {
@@ -56,9 +55,9 @@ final class CommitIndexNotifier implements AppendListener {
   }
 
   /**
-   * @param self what followers know this member by
-   * @param horizon moves on with what followers are told
-   * @param proposals what the next entries come from
+   * @param self the ID by which followers know this member
+   * @param horizon advanced to each index sent to followers
+   * @param proposals the source of the next entries
    */
   CommitIndexNotifier(PeerId self, ObservableCommitIndex horizon, ProposalBatcher proposals) {
     this.self = self;
@@ -71,7 +70,7 @@ final class CommitIndexNotifier implements AppendListener {
     replicators = by;
   }
 
-  /** Notes who the other voters are. */
+  /** Sets the other voters. */
   void followersAre(Collection<PeerId> peers) {
     followers =
         peers.stream()
@@ -81,19 +80,19 @@ final class CommitIndexNotifier implements AppendListener {
                     follower -> follower.peer.getEndpoint(), Function.identity()));
   }
 
-  /** Begins a term as leader; forgets what was known of followers in another. Apply thread. */
+  /** Begins a term as leader and discards follower progress from other terms. Apply thread. */
   void startOver(long term) {
     led = new Led(term, NONE, 0);
     followers.values().forEach(Follower::startOver);
   }
 
   /**
-   * Entries are committed and about to be applied. Followers learn of it now only if a client of
-   * theirs waits for that: else this member's own are answered first, from whom followers that wake
-   * up would take the processor. Apply thread, on the leader.
+   * Entries are committed and about to be applied. Followers are notified now only if one of their
+   * clients is waiting. Otherwise local clients get their responses first, since waking followers
+   * would compete for CPU time. Apply thread, on the leader.
    *
    * @param index an entry that is committed
-   * @param term that entry's
+   * @param term that entry's term
    * @param isAwaited whether another member has a client that waits for that entry
    */
   void committed(long index, long term, boolean isAwaited) {
@@ -109,11 +108,11 @@ final class CommitIndexNotifier implements AppendListener {
    * {@link #committed}.
    *
    * @param index the last of them
-   * @param term that entry's
+   * @param term that entry's term
    */
   void applied(long index, long term) {
     note(index, term);
-    // What was appended since then, or is about to be, tells of it.
+    // Entries appended since then, or about to be, carry the commit index.
     if (proposals.appended() == appendedBefore && proposals.queued() == 0) {
       followers.values().forEach(Follower::tellIfDue);
     }
@@ -188,7 +187,7 @@ final class CommitIndexNotifier implements AppendListener {
       long due;
       synchronized (this) {
         due = Math.min(storedIndex, inTerm.committedIndex());
-        // Of an entry before the term's first it is not known here which term it is of.
+        // The term of an entry before this term's first entry is unknown here.
         if (by == null || due <= toldIndex || due < inTerm.firstIndex()) {
           return;
         }
@@ -198,7 +197,7 @@ final class CommitIndexNotifier implements AppendListener {
       try {
         by.sendOneWay(peer, notice(inTerm.term(), due));
       } catch (RuntimeException e) {
-        // No reason for the apply thread to stop: the next notice or heartbeat says it.
+        // Not fatal for the apply thread: the next notice or heartbeat carries the index.
         LOG.warn("no notice to {}", peer, e);
         lost();
       }

@@ -8,13 +8,13 @@ import java.util.List;
 /**
  * Postpones notifications of key changes until the changes are committed and can be read.
  *
- * <p>Apply thread, but for {@link #listener}.
+ * <p>Apply thread, except for {@link #listener}.
  */
 final class CommittedKeyChanges implements KeyListener {
   private final List<Runnable> held = new ArrayList<>();
   private volatile KeyListener listener = KeyListener.NONE;
 
-  /** Hands on to this listener from now on. Any thread. */
+  /** Sets the listener that receives the changes. Any thread. */
   void listener(KeyListener newListener) {
     listener = newListener;
   }

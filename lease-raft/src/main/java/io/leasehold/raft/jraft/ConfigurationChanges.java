@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Changes Raft's configuration while this member leads, one change at a time.
  *
- * <p>A change of voters is one joint change. From before it until it is applied, this member proves
- * its leadership by majorities of both configurations. Callers may have to wait for JRaft's locks;
- * callbacks run on JRaft's threads.
+ * <p>A voter change uses joint consensus. From before it starts until it is applied, this member
+ * proves its leadership by majorities of both configurations. Callers may have to wait for JRaft's
+ * locks; callbacks run on JRaft's threads.
  */
 final class ConfigurationChanges implements VoterChanges {
   private final Supplier<@Nullable Node> node;
@@ -28,8 +28,8 @@ final class ConfigurationChanges implements VoterChanges {
   private final AtomicBoolean isBusy = new AtomicBoolean();
 
   /**
-   * @param node gives nothing while the member does not take part
-   * @param votersChanged passes on what the voters are now
+   * @param node supplies no node while this member is not participating in Raft
+   * @param votersChanged publishes the current voters
    */
   ConfigurationChanges(Supplier<@Nullable Node> node, Voters voters, Runnable votersChanged) {
     this.node = node;
@@ -37,7 +37,7 @@ final class ConfigurationChanges implements VoterChanges {
     this.votersChanged = votersChanged;
   }
 
-  /** Tells whether a change is under way that this member has begun. */
+  /** Returns whether a change started by this member is in progress. */
   boolean isBusy() {
     return isBusy.get();
   }
@@ -65,8 +65,9 @@ final class ConfigurationChanges implements VoterChanges {
   /**
    * Changes the configuration.
    *
-   * @param edit makes the next configuration of the current one
-   * @param done told null once it is applied, else why that is not known
+   * @param edit derives the next configuration from the current one
+   * @param done receives null once the change is applied, otherwise the reason it could not be
+   *     confirmed
    */
   void change(Edit edit, Consumer<@Nullable String> done) {
     Node current = node.get();
@@ -92,7 +93,7 @@ final class ConfigurationChanges implements VoterChanges {
     try {
       current.changePeers(next, status -> ended(status, done));
     } catch (IllegalArgumentException e) {
-      // JRaft takes no configuration in which a member is both a voter and a learner.
+      // JRaft rejects a configuration in which a member is both a voter and a learner.
       ended(new Status(RaftError.EINVAL, "%s", String.valueOf(e.getMessage())), done);
     }
   }
@@ -106,7 +107,7 @@ final class ConfigurationChanges implements VoterChanges {
     done.accept(status.isOk() ? null : String.valueOf(status.getErrorMsg()));
   }
 
-  /** Of other failures nobody knows whether the next leader completes the change. */
+  /** After any other failure, the next leader may or may not complete the change. */
   private static boolean hasChangedNothing(Status status) {
     return status.getCode() == RaftError.ECATCHUP.getNumber()
         || status.getCode() == RaftError.EINVAL.getNumber();

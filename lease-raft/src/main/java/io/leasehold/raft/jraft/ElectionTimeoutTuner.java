@@ -18,48 +18,48 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shortens the time without a leader. JRaft's election timer runs on without regard to heartbeats
- * and only looks, each time it fires, whether the leader has been silent for long enough, so that
- * up to two election timeouts and the random delay pass before anybody stands. This sets the timer
- * anew, so that members stand one after the other, and sets it back once there is a leader:
+ * Shortens the time without a leader by adjusting JRaft's election timer. Heartbeats do not reset
+ * that timer: it only checks, each time it fires, how long the leader has been silent. Up to two
+ * election timeouts plus the random delay can therefore pass before an election. This class resets
+ * the timer so that members campaign in turn, and restores it once there is a leader:
  *
  * <ul>
- *   <li>When the leader's connections have ended, its process has died: the first member stands as
- *       soon as the {@link VoteWindow} that the leader named is over.
- *   <li>When the leader is only silent, it may be collecting garbage. It keeps its leadership for
+ *   <li>If the leader's connections have closed, its process has died. The first member campaigns
+ *       as soon as the leader's {@link VoteWindow} ends.
+ *   <li>If the leader is only silent, it may be in garbage collection. It keeps its leadership for
  *       the longest window.
  * </ul>
  *
- * <p>When elections fail again and again, on machines so busy that a round of votes takes longer
- * than the little by which chance parts the candidates, it lets chance part them further: the
- * random delay, which lengthens the wait for votes too, doubles until there is a leader.
+ * <p>On overloaded machines a voting round can outlast the random delay between candidates, and
+ * elections fail repeatedly. The delay, which also extends the wait for votes, then doubles until
+ * there is a leader.
  *
- * <p>Nothing here is a matter of safety: the {@link VoteGate} decides when a vote may be given.
+ * <p>Safety does not depend on this class: {@link VoteGate} decides when a vote may be granted.
  *
- * <p>Confined to the timer's threads by its lock, which is held while JRaft's lock is waited for;
- * nobody waits for this one on a path that matters.
+ * <p>Confined to the timer's threads by its lock, which is held while waiting for JRaft's lock. No
+ * critical path waits for this lock.
  */
 final class ElectionTimeoutTuner {
   private static final Logger LOG = LoggerFactory.getLogger(ElectionTimeoutTuner.class);
 
-  /** Checks of the leader's silence in an election timeout. */
+  /** How often the leader's silence is checked per election timeout. */
   private static final int CHECKS_PER_ELECTION = 20;
 
   /** Silence, as a share of the election timeout, after which the leader is suspected. */
   private static final double SUSPICION_SHARE = 0.3;
 
-  /** Time for the others to be ready to vote too, before the first member stands. */
+  /** Time for the other voters to become ready to vote before the first member campaigns. */
   private static final double MARGIN_SHARE = 0.02;
 
   /**
-   * How much later each further member stands: two that stand at once split the votes, which costs
+   * The delay between successive candidates. Simultaneous candidates split the vote, which costs
    * another timeout. An election takes a tenth of this.
    */
   private static final double STAGGER_SHARE = 0.25;
 
   private static final double JITTER_SHARE = 0.01;
 
-  /** Election timeouts without a leader after which the random delay doubles, each time anew. */
+  /** The random delay doubles each time this many election timeouts pass without a leader. */
   private static final int TIMEOUTS_PER_DOUBLING = 3;
 
   private static final double DELAY_SHARE_MAX = 4;
@@ -78,7 +78,10 @@ final class ElectionTimeoutTuner {
   private boolean hasty;
   private long hastySinceNanos;
 
-  /** While hasty: the window after which members stand, and the term in which that began. */
+  /**
+   * While the timer is shortened: the window after which members campaign, and the term in which it
+   * was shortened.
+   */
   private int windowMillis;
 
   private long hastyTerm;
@@ -128,7 +131,9 @@ final class ElectionTimeoutTuner {
     return (int) ((nanos + 999_999) / 1_000_000);
   }
 
-  /** Notes that the leader's connections to this member have ended. Any thread; does not block. */
+  /**
+   * Records that the leader's connections to this member have closed. Any thread; does not block.
+   */
   void leaderCutOff() {
     try {
       timer.execute(this::hurryUnlessLeading);
@@ -143,7 +148,7 @@ final class ElectionTimeoutTuner {
     }
   }
 
-  /** Looks at the leader's silence; on the timer's threads. */
+  /** Checks how long the leader has been silent. Timer threads. */
   synchronized void check() {
     Leadership now = leadership.get();
     spread(now.leader() == null && !now.isLeader());
@@ -153,7 +158,8 @@ final class ElectionTimeoutTuner {
       if (now.isLeader() || (now.leader() != null && heardSince)) {
         relax();
       } else if (windowMillis < longestWindowMillis && isEarlyTurnOver()) {
-        // A new leader needs time to be heard, or the others do not agree that the last has gone.
+        // Either a new leader's first message is still to come, or other members consider the old
+        // leader alive.
         hasty = false;
         hurry(longestWindowMillis);
       }
@@ -179,7 +185,7 @@ final class ElectionTimeoutTuner {
     }
   }
 
-  /** Returns the random delay's upper end: longer, the longer there has been no leader. */
+  /** Returns the upper bound of the random delay, which grows with the time without a leader. */
   private int delayMillis() {
     double share = RaftSettings.ELECTION_DELAY_SHARE;
     if (leaderless) {
@@ -213,13 +219,13 @@ final class ElectionTimeoutTuner {
    * Sets JRaft's election timer.
    *
    * @param silenceMillis for how long a leader must have been silent before this member votes for
-   *     another, whatever its own turn is
+   *     another, regardless of its own turn to campaign
    */
   private void setTimer(int timeoutMillis, int silenceMillis, double delayShare) {
     if (node != null) {
       RaftOptions options = node.getRaftOptions();
-      // The delay counts at the moment the timer is set: this once, members stand in turn. Should
-      // two collide all the same, chance has to part them, as ever.
+      // The delay is read when the timer is set, so members campaign in turn this once. If two
+      // still collide, the usual random delay separates them.
       options.setMaxElectionDelayMs(RaftSettings.delay(electionTimeoutMillis, delayShare));
       node.resetElectionTimeoutMs(timeoutMillis);
       node.getOptions().setElectionTimeoutMs(silenceMillis);
@@ -227,7 +233,7 @@ final class ElectionTimeoutTuner {
     }
   }
 
-  /** Returns this member's place among the voters that are left, in order of names. */
+  /** Returns this member's position among the remaining voters, sorted by name. */
   private int rank() {
     String leader = leadership.get().leader();
     if (leader != null) {

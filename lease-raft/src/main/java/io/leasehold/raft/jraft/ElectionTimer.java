@@ -6,11 +6,10 @@ import com.alipay.sofa.jraft.util.RepeatedTimer;
 import java.lang.reflect.Field;
 
 /**
- * Starts the election timer of a member that gets a vote.
+ * Starts the election timer of a learner that becomes a voter.
  *
- * <p>JRaft starts no timer in a member that is a learner when it starts, and does not when the
- * learner becomes a voter. Such a voter would never stand, not even if it alone had the whole log.
- * Stateless; any thread.
+ * <p>JRaft starts no timer on a member that starts as a learner, even after its promotion. Such a
+ * voter would never campaign, even if it alone had the whole log. Stateless; any thread.
  */
 final class ElectionTimer {
   private ElectionTimer() {}

@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends entries to JRaft's log, and says of each whether it was applied, certainly not appended,
- * or neither. Any thread.
+ * Appends entries to JRaft's log and reports each outcome: applied, definitely not appended, or
+ * unknown. Any thread.
  */
 final class EntryAppender implements EntryLog {
   private volatile @Nullable Node node;
@@ -39,7 +39,10 @@ final class EntryAppender implements EntryLog {
     current.apply(task);
   }
 
-  /** Waits for one entry. JRaft runs it once; the apply thread first hands over the outcomes. */
+  /**
+   * The completion callback of one entry. JRaft runs it once, after the apply thread has set the
+   * outcomes.
+   */
   static final class Appended implements Closure {
     private final Callback done;
     private long index;
@@ -59,7 +62,7 @@ final class EntryAppender implements EntryLog {
       if (status.isOk()) {
         done.applied(index, outcomes);
       } else if (status.getRaftError() == RaftError.EBUSY) {
-        // The ring or the log is full, or leadership is being handed over: refused before
+        // The ring buffer or the log is full, or leadership is being transferred: rejected before
         // appending.
         done.rejected(isTransfer(status) ? Rejection.NOT_LEADER : Rejection.OVERLOADED);
       } else if (status.getRaftError() == RaftError.EPERM && isRefusedByTerm(status)) {
@@ -74,8 +77,8 @@ final class EntryAppender implements EntryLog {
     }
 
     /**
-     * EPERM also tells of entries that were appended before leadership was lost; those have another
-     * text.
+     * EPERM is also reported for entries appended before leadership was lost, but with a different
+     * message.
      */
     private static boolean isRefusedByTerm(Status status) {
       String text = String.valueOf(status.getErrorMsg());

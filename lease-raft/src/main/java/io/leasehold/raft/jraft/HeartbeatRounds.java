@@ -24,16 +24,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Proves leadership by rounds of heartbeats that a majority of voters answers (Raft dissertation,
- * section 6.4). While the voters change, it takes a majority of the former and one of the next.
- * Calls share rounds. Any thread; nothing blocks the caller.
+ * section 6.4). While the voters change, it needs majorities of both the old and the new
+ * configuration. Calls share rounds. Any thread; nothing blocks the caller.
  *
- * <p>JRaft's own rounds count answers without their terms, and let the answers of two followers use
- * one place.
+ * <p>JRaft's own rounds count responses without checking their terms, and let two followers'
+ * responses share one slot.
  */
 final class HeartbeatRounds {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatRounds.class);
 
-  /** Stands for the term of a round that proved nothing. */
+  /** The term reported by a round that did not prove leadership. */
   static final long UNPROVEN = -1;
 
   private static final Round FAILED = new Round(UNPROVEN, 0, 0);
@@ -51,7 +51,9 @@ final class HeartbeatRounds {
   private final int timeoutMillis;
   private final CoalescedRounds<Round> rounds = new CoalescedRounds<>(this::run, FAILED);
 
-  /** Followers that are being sent to: one whose replicator is held up must not hold up threads. */
+  /**
+   * Followers with a send in progress, so that a stalled replicator does not block more threads.
+   */
   private final Set<PeerId> sending = ConcurrentHashMap.newKeySet();
 
   private volatile List<Electorate> electorates = List.of(new Electorate(List.of(), false));
@@ -61,8 +63,8 @@ final class HeartbeatRounds {
    * @param beginning called before each round, when the one before is over; its term is the one
    *     that this member leads, or {@link #UNPROVEN}
    * @param executor may wait for JRaft's locks
-   * @param timeoutMillis a round that has no result by then proved nothing, so that an answer that
-   *     never comes does not end all rounds
+   * @param timeoutMillis a round that has no result by then fails, so that a missing response does
+   *     not block all later rounds
    */
   HeartbeatRounds(
       Supplier<Round> beginning,
@@ -80,15 +82,15 @@ final class HeartbeatRounds {
     replicators = by;
   }
 
-  /** Notes who votes, while that does not change. */
+  /** Sets the voters when no configuration change is in progress. */
   void votersAre(List<PeerId> others, boolean isOwnIncluded) {
     votersAre(List.of(new Electorate(others, isOwnIncluded)));
   }
 
   /**
-   * Notes who votes.
+   * Sets the voters.
    *
-   * @param needed of each a majority has to answer
+   * @param needed the voter sets; a majority of each must respond
    */
   void votersAre(List<Electorate> needed) {
     electorates = List.copyOf(needed);
@@ -155,7 +157,10 @@ final class HeartbeatRounds {
     }
   }
 
-  /** One follower's answer; JRaft hands it over in two steps, so no two followers share one. */
+  /**
+   * One follower's response. JRaft delivers it in two steps, so followers must not share an
+   * instance.
+   */
   private static final class Answer extends RpcResponseClosureAdapter<AppendEntriesResponse> {
     private final PeerId from;
     private final Count count;

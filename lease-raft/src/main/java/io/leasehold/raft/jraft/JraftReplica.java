@@ -75,7 +75,7 @@ import org.slf4j.LoggerFactory;
 public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Roles {
   private static final Logger LOG = LoggerFactory.getLogger(JraftReplica.class);
 
-  /** Election timeouts that pass, at the most, between the last act of a leader and the next. */
+  /** The maximum number of election timeouts between a leader's last action and the next leader. */
   private static final int LEADERLESS_ELECTIONS = 3;
 
   private final RaftMemberConfig config;
@@ -130,13 +130,13 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
   private int directoryVersion = ClusterVersion.NONE;
 
   /**
-   * Opens the state in the data directory. {@link #start} must follow before the replica takes part
-   * in anything.
+   * Opens the state in the data directory. {@link #start} must follow before the replica
+   * participates in Raft.
    *
    * @param roster knows the members, this one among them
-   * @param clock by which members hear from one another
-   * @param leaseClock by which leases last
-   * @param wallClock tells people when something happened, and how old a backup is
+   * @param clock times failure detection between members
+   * @param leaseClock times leases
+   * @param wallClock provides event timestamps and the age of a backup
    */
   public JraftReplica(
       RaftMemberConfig config,
@@ -253,7 +253,7 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
         new SnapshotTrigger(() -> node, timer, config.snapshotEntries(), store.appliedIndex());
   }
 
-  /** Returns when an entry is appended; 0 while members of an earlier release may read it. */
+  /** Returns the timestamp for a new entry; 0 while members of an earlier release may read it. */
   private long entryMillis() {
     return clusterVersion() >= ClusterVersion.EVENTS ? wallClock.millis() : 0;
   }
@@ -263,10 +263,9 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
   }
 
   /**
-   * Returns how often the lessor takes checkpoints. What a leader change adds to the life of a
-   * lease is the age of its checkpoint at the next promotion, the time without a leader included;
-   * so that this stays within the configured interval, checkpoints are taken that much earlier, as
-   * far as the interval has room for it.
+   * Returns the lessor's checkpoint period. A leader change extends a lease by the age of its
+   * checkpoint at the next promotion, including the time without a leader. To keep that within the
+   * configured interval, checkpoints are taken that much earlier, as far as the interval allows.
    */
   private static long checkpointEveryNanos(RaftMemberConfig config) {
     long intervalMillis = config.checkpointIntervalMillis();
@@ -365,8 +364,7 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
   }
 
   /**
-   * Returns what has to be applied before clients are served; null for nothing. On the apply
-   * thread.
+   * Returns the command to apply before serving clients, or null if there is none. Apply thread.
    */
   private @Nullable Command firstCommand() {
     RestoreMarker restoration = machine.restoration();
@@ -376,7 +374,7 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
     }
     boolean isNewCluster =
         machine.clusterVersion() == ClusterVersion.NONE && machine.members().isEmpty();
-    // Members that are formed into a cluster by this release have no former one to go back to.
+    // A cluster formed by this release has no earlier release to downgrade to.
     return isNewCluster ? new Command.SetClusterVersion(ClusterVersion.NEWEST) : null;
   }
 
@@ -450,8 +448,8 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
   }
 
   /**
-   * Returns who belongs to the cluster and who did, as applied here: the same list until it
-   * changes. Empty until the members that formed the cluster are on record.
+   * Returns the current and former members as applied here; the same list until they change. Empty
+   * until the founding members are recorded.
    */
   public List<Membership> memberships() {
     return stateMachine.applied().memberships();
@@ -494,12 +492,12 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
     return voters.answering();
   }
 
-  /** Returns what changes who votes, on the leader. */
+  /** Returns the component that changes voters on the leader. */
   public VoterChanges voterChanges() {
     return membership.changes();
   }
 
-  /** Tells whether a learner has caught up with this member, if it leads. */
+  /** Returns whether a learner has caught up with this member, if it leads. */
   public boolean isLevel(Membership learner) {
     return membership.isLevel(learner);
   }
@@ -520,9 +518,8 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
   }
 
   /**
-   * Returns an index up to which this member surely has the log. Unlike {@link #status}, it never
-   * waits for JRaft's lock, so that it may be asked while other locks are held and on network
-   * threads.
+   * Returns a lower bound of this member's last log index. Unlike {@link #status}, it never waits
+   * for JRaft's lock, so it is safe on network threads and while holding other locks.
    */
   public long heldLogIndex() {
     return Math.max(logIndexAtStart, appliedIndex());
@@ -533,7 +530,7 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
     return node != null;
   }
 
-  /** Tells whether this member holds nothing of the log and knows of no leader. Takes no lock. */
+  /** Returns whether this member has an empty log and knows no leader. Takes no lock. */
   public boolean isFresh() {
     return heldLogIndex() == 0 && leadership().leader() == null;
   }
@@ -549,7 +546,7 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
         lastLogIndex = current.getLastLogIndex();
         committedIndex = current.getLastCommittedIndex();
       } catch (IllegalStateException e) {
-        // The node has failed or is stopping: what is known without it must do.
+        // The node has failed or is stopping: use the values available without it.
         LOG.debug("the node is not active", e);
       }
     }
@@ -574,7 +571,7 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
         : last;
   }
 
-  /** Returns figures of the state's storage and of the proposals under way, by name. Any thread. */
+  /** Returns metrics of the state store and in-flight proposals, by name. Any thread. */
   @Override
   public Map<String, Long> figures() {
     Map<String, Long> figures = new TreeMap<>();
@@ -634,7 +631,7 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
     }
   }
 
-  /** Tells whether a client of another member waits until that member applies a command. */
+  /** Returns whether a client of another member waits until that member applies a command. */
   private boolean isAwaitedElsewhere(LoggedCommand command) {
     long asked = command.request().member();
     return asked != RequestId.NONE.member() && asked != roster.own().id();
@@ -657,7 +654,10 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
     }
   }
 
-  /** A failure leaves a directory that an earlier release opens; the other members refuse it. */
+  /**
+   * After a failure an earlier release can still open the directory, but the other members reject
+   * it.
+   */
   private void requireVersion(int version) {
     try {
       directory.requireClusterVersion(version);
@@ -667,12 +667,12 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
     }
   }
 
-  /** Returns what is to hear of what followers are sent. */
+  /** Returns the listener for appends sent to followers. */
   public AppendListener appends() {
     return commitNotices;
   }
 
-  /** Notes what sends this member's entries to its followers, while it leads. */
+  /** Sets the component that replicates this member's entries while it leads. */
   public void replicatesBy(Replicators byJraft) {
     replicators = byJraft;
     commitNotices.sendBy(byJraft);

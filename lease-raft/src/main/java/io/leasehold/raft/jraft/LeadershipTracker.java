@@ -22,10 +22,10 @@ import org.slf4j.LoggerFactory;
  * Tracks the leader, its term and how certain that is, and holds this member's lessor while it
  * leads.
  *
- * <p>This member proves that it leads by the leader's lease while that holds, else by a round of
- * heartbeats. It renews the lease well before it runs out.
+ * <p>This member proves that it leads with the leader lease while that is valid, otherwise with a
+ * heartbeat round. It renews the leader lease well before it expires.
  *
- * <p>The apply thread reports changes, any thread asks.
+ * <p>The apply thread reports changes; any thread may query.
  */
 final class LeadershipTracker {
   private static final Logger LOG = LoggerFactory.getLogger(LeadershipTracker.class);
@@ -45,7 +45,7 @@ final class LeadershipTracker {
 
   /**
    * @param currentTerm the term this member is in, as {@link LeaderLease} has it
-   * @param leadsByNode tells whether JRaft's node leads, without waiting for its lock
+   * @param leadsByNode returns whether JRaft's node leads, without waiting for its lock
    * @param workers may wait for JRaft's locks
    */
   LeadershipTracker(
@@ -75,7 +75,7 @@ final class LeadershipTracker {
 
   Leadership leadership() {
     Leadership known = leadership;
-    // Until it hears of a leader, a member that was just started knows what it has on disk.
+    // Until it learns of a leader, a newly started member reports its persisted term.
     return known.term() == 0 ? new Leadership(currentTerm.getAsLong(), null, false) : known;
   }
 
@@ -120,8 +120,8 @@ final class LeadershipTracker {
   }
 
   /**
-   * The member that this one follows has this name on record. It was not known before if this
-   * member is still reading the log.
+   * Sets the recorded name of the current leader, which may have been unknown while this member was
+   * catching up.
    */
   void leaderIsNamed(String name) {
     Leadership known = leadership;
@@ -137,7 +137,7 @@ final class LeadershipTracker {
       try {
         listener.accept(changed);
       } catch (RuntimeException e) {
-        // A bug of its owner, and no reason to stop replication.
+        // A bug in the listener must not stop replication.
         LOG.error("a listener failed on {}", changed, e);
       }
     }
@@ -160,9 +160,9 @@ final class LeadershipTracker {
   }
 
   /**
-   * Runs a shared round. A majority that was still in {@code term} when it answered had elected
-   * nobody later when the round began; this member answers for itself by still being in that term
-   * after it.
+   * Runs a shared heartbeat round. A majority still in {@code term} when it responded had elected
+   * no later leader when the round began. This member counts itself if it is still in that term
+   * afterwards.
    */
   private void confirm(long term, Consumer<Boolean> done) {
     rounds.join(
@@ -180,7 +180,7 @@ final class LeadershipTracker {
     return ledTerm() == term && currentTerm.getAsLong() == term && leadsByNode.getAsBoolean();
   }
 
-  /** Returns the term that this member leads, as far as it has heard. */
+  /** Returns the term that this member leads, as far as it knows. */
   private long ledTerm() {
     Leadership known = leadership;
     return known.isLeader() ? known.term() : HeartbeatRounds.UNPROVEN;

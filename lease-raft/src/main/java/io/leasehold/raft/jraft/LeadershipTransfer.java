@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class LeadershipTransfer {
   private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
 
-  /** Share of the election timeout for which candidates are waited for. */
+  /** Fraction of the election timeout to wait for candidates' responses. */
   static final double ANSWER_SHARE = 0.5;
 
   private final Supplier<@Nullable Node> node;
@@ -41,11 +41,11 @@ final class LeadershipTransfer {
   private volatile @Nullable Replicators replicators;
 
   /**
-   * @param node gives nothing while the member does not take part
+   * @param node supplies no node while this member is not participating in Raft
    * @param workers may wait for JRaft's locks
    * @param answerMillis a candidate that has not answered by then counts as down
-   * @param appliedIndex what this member has applied; a candidate with a log up to there is not
-   *     compared with slower ones
+   * @param appliedIndex this member's applied index; a candidate whose log reaches it is chosen
+   *     without waiting for slower ones
    */
   LeadershipTransfer(
       Supplier<@Nullable Node> node,
@@ -125,7 +125,7 @@ final class LeadershipTransfer {
             @Override
             public void run(Status status) {
               AppendEntriesResponse response = getResponse();
-              // Not success: a heartbeat may overtake entries, and is refused then.
+              // Success is not required: a heartbeat that overtakes entries is rejected.
               boolean isAlive = status.isOk() && response != null && response.hasLastLogIndex();
               search.answered(candidate, isAlive ? response.getLastLogIndex() : Search.DOWN);
             }

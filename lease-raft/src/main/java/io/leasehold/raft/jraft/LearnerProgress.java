@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks learners how much of the log they hold. A learner is level when it holds everything that the
- * leader had applied at the question before: under load it is always a few entries behind.
+ * Polls learners for their log progress. A learner has caught up when it holds everything that the
+ * leader had applied at the previous poll: under load it is always a few entries behind.
  *
- * <p>Questions are asked by one thread at a time, which may have to wait for JRaft's locks.
+ * <p>One thread polls at a time, and may wait for JRaft's locks.
  */
 final class LearnerProgress {
   private static final Logger LOG = LoggerFactory.getLogger(LearnerProgress.class);
@@ -37,12 +37,12 @@ final class LearnerProgress {
     formerIndex = Long.MAX_VALUE;
   }
 
-  /** Returns the learners that were level when they last answered. */
+  /** Returns the learners that had caught up at their last response. */
   Set<PeerId> level() {
     return Set.copyOf(level);
   }
 
-  /** Asks these learners anew; nobody else counts as one any more. */
+  /** Polls these learners again, and stops tracking any other member. */
   void ask(Replicators replicators, Collection<PeerId> learners) {
     boolean unused = level.retainAll(new HashSet<>(learners));
     long needed = formerIndex;
@@ -66,7 +66,7 @@ final class LearnerProgress {
 
   private void answered(
       PeerId learner, long needed, Status status, @Nullable AppendEntriesResponse response) {
-    // Not success: a heartbeat may overtake entries, and is refused then.
+    // Success is not required: a heartbeat that overtakes entries is rejected.
     boolean isLevel =
         status.isOk()
             && response != null

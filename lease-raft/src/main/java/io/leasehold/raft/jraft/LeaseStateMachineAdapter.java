@@ -41,20 +41,20 @@ import org.slf4j.LoggerFactory;
  * the waiting requests.
  *
  * <p>Called by JRaft's one apply thread. An entry that cannot be read or applied stops the member:
- * passing over it would make it differ from the others. Entries that are in the store already,
- * after a restart or in a snapshot ahead of its index, are passed over.
+ * skipping it would make the state diverge. Entries that are in the store already, after a restart
+ * or in a snapshot ahead of its index, are skipped.
  */
 final class LeaseStateMachineAdapter extends StateMachineAdapter {
   /** Entries in one write to the store: bounds its batch when a long log is applied at once. */
   private static final int ENTRIES_PER_COMMIT_MAX = 256;
 
   /**
-   * Bytes of the entries in one write and of what applying them made, unless a single one has more:
-   * the batch is in memory, and so are the answers.
+   * The byte limit for one write's entries and their results, unless a single entry exceeds it.
+   * Both the batch and the responses are held in memory.
    */
   private static final long BYTES_PER_COMMIT_MAX = 8 << 20;
 
-  /** What one moment of the applied state looks like to other threads. */
+  /** A point-in-time view of the applied state, for other threads. */
   record Applied(
       long index,
       long term,
@@ -65,7 +65,7 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
       List<AlarmRecord> alarms,
       int clusterVersion) {}
 
-  /** Hears what happens to this member's role and to its log. On the apply thread. */
+  /** Observes changes to this member's role and log. Apply thread. */
   interface Roles {
     /**
      * Entries up to this one, of this term, are committed, and maybe more. None of them is applied.
@@ -74,7 +74,7 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
      */
     void entriesCommitted(long index, long term, List<LoggedCommand> commands);
 
-    /** Entries up to this one, of this term, are applied, and their proposers know. */
+    /** Entries up to this one, of this term, are applied, and their proposers are notified. */
     void entriesApplied(long index, long term);
 
     void leaderStarted(long term);
@@ -99,7 +99,7 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeaseStateMachineAdapter.class);
 
-  /** From here on a batch is worth a line: everybody who writes has waited for it. */
+  /** A batch that takes this long is logged, because it delays all writers. */
   private static final long SLOW_NANOS = 200_000_000;
 
   private final NanoClock clock;
@@ -118,15 +118,15 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
   private volatile Consumer<EntryEvents> eventListener = events -> {};
 
   /**
-   * Published before what it goes with is committed: a reader who has a view of the keys finds the
-   * rights that hold for them here, or later ones.
+   * Published before the matching state is committed, so a reader finds permissions at least as
+   * recent as its key view.
    */
   private volatile AuthState auth;
 
   /**
-   * @param keyChanges what the machine tells of changed keys
-   * @param horizon moved before readers of the store can see what was applied
-   * @param fault knows why the log failed
+   * @param keyChanges the key changes reported by the state machine
+   * @param horizon advanced before applied entries become visible to readers of the store
+   * @param fault holds the cause of a log failure
    */
   LeaseStateMachineAdapter(
       NanoClock clock,
@@ -167,12 +167,12 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
     return applied;
   }
 
-  /** Tells this listener of all entries from now on. Any thread. */
+  /** Sets the listener for applied entries. Any thread. */
   void listener(EntryListener newListener) {
     listener = newListener;
   }
 
-  /** Tells this listener what happens in entries from now on. Any thread. */
+  /** Sets the listener for the events of applied entries. Any thread. */
   void eventListener(Consumer<EntryEvents> newListener) {
     eventListener = newListener;
   }
@@ -230,7 +230,7 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
     }
   }
 
-  /** Answers those who wait for the commands of an entry, on this member. */
+  /** Responds to local callers waiting for the commands of an entry. */
   private void answer(Entry entry) {
     EntryAppender.Appended proposer = entry.proposer();
     if (proposer != null) {
@@ -250,7 +250,10 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
     }
   }
 
-  /** A listener that throws is a bug of its owner, and no reason to stop: the state is applied. */
+  /**
+   * An exception is a bug in the listener and does not stop the member: the state is already
+   * applied.
+   */
   private void notifyListener(Consumer<EntryListener> notification, long index) {
     try {
       notification.accept(listener);
@@ -293,8 +296,7 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
   public void onSnapshotSave(SnapshotWriter writer, Closure done) {
     SnapshotMeta meta = writer.getCurrentMeta();
     if (meta.getLastIncludedIndex() > store.appliedIndex()) {
-      // The last entries changed the configuration and not the state: they are applied all the
-      // same.
+      // The last entries changed only the configuration, but still count as applied.
       try {
         commit(meta.getLastIncludedIndex(), meta.getLastIncludedTerm());
       } catch (RuntimeException e) {
@@ -312,7 +314,7 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
     long before = store.appliedIndex();
     long index = reader.load().getLastIncludedIndex();
     horizon.reaches(index);
-    // Nobody may read the new keys by the rights from before.
+    // The new keys must not be readable under the old permissions.
     if (!snapshots.load(reader, index, () -> auth = store.auth())) {
       return false;
     }
@@ -334,7 +336,7 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
 
   @Override
   public void onLeaderStop(Status status) {
-    orFail(() -> roles.leaderStopped(status.isOk() ? "told so" : status.getErrorMsg()));
+    orFail(() -> roles.leaderStopped(status.isOk() ? "requested" : status.getErrorMsg()));
   }
 
   @Override
@@ -355,7 +357,7 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
                 configuration.getPeers().stream().map(LeaseStateMachineAdapter::address).toList()));
   }
 
-  /** A role half taken on would leave a member that leads and serves nobody. */
+  /** An incomplete role change would leave a leader that serves no clients. */
   private void orFail(Runnable change) {
     try {
       change.run();

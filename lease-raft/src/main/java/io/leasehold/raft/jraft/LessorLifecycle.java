@@ -24,14 +24,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates a lessor when this member becomes leader, and discards it when leadership ends. On the
- * apply thread, but for what says otherwise.
+ * apply thread, unless noted otherwise.
  */
 final class LessorLifecycle implements LeaseChangeListener {
   private static final Logger LOG = LoggerFactory.getLogger(LessorLifecycle.class);
 
   /**
-   * Begins each term. It states the lowest version that this release works with, so it changes the
-   * state only where no leader of this release has been before.
+   * The first command of each term. It sets the lowest version that this release supports, so it
+   * changes the state only if this release has never led the cluster.
    */
   private static final Command NO_OP = new Command.SetClusterVersion(ClusterVersion.REQUEST_IDS);
 
@@ -48,7 +48,10 @@ final class LessorLifecycle implements LeaseChangeListener {
   private final ReplicaObserver observer;
   private final FatalErrorHandler fatal;
 
-  /** A term led again after a failed transfer, whose lessor waits; NOT_FENCED for none. */
+  /**
+   * The term resumed after a failed transfer, whose lessor is waiting to start; NOT_FENCED for
+   * none.
+   */
   private volatile long awaitedTerm = Command.NOT_FENCED;
 
   private volatile boolean isStopped;
@@ -59,7 +62,8 @@ final class LessorLifecycle implements LeaseChangeListener {
   private @Nullable LessorThread formerDriver;
 
   /**
-   * @param firstCommand gives what has to be applied before clients are served; null for nothing
+   * @param firstCommand supplies the command to apply before serving clients, or null if there is
+   *     none
    */
   LessorLifecycle(
       LessorConfig config,
@@ -85,9 +89,9 @@ final class LessorLifecycle implements LeaseChangeListener {
   }
 
   /**
-   * This member leads.
+   * Called when this member becomes leader.
    *
-   * @return whether it led this term before, and leads on since a transfer failed
+   * @return whether it resumes the same term after a failed transfer
    */
   boolean begin(long term) {
     boolean leadsOn = term == lastLedTerm;
@@ -104,7 +108,7 @@ final class LessorLifecycle implements LeaseChangeListener {
     return leadsOn;
   }
 
-  /** This member leads no more; the reason is for the log. */
+  /** Called when this member stops leading; the reason is logged. */
   void end(String why) {
     awaitedTerm = Command.NOT_FENCED;
     if (lessor != null && driver != null) {
@@ -127,7 +131,7 @@ final class LessorLifecycle implements LeaseChangeListener {
     return lessor != null;
   }
 
-  /** Appends an entry that changes nothing, while this member leads. Any thread. */
+  /** Appends a no-op if this member leads. Any thread. */
   void proposeNoOp() {
     Lessor promoted = leadership.lessor();
     if (promoted != null) {
@@ -136,10 +140,10 @@ final class LessorLifecycle implements LeaseChangeListener {
   }
 
   /**
-   * A transfer of leadership failed and this member leads on in the same term. What its former
-   * lessor proposed carries this very term and may still be committed: a revoke by expiry must not
-   * come after a renewal that the new lessor acknowledges. So the new one waits for a command that
-   * changes nothing and comes after all of that.
+   * Resumes leadership in the same term after a failed transfer. The previous lessor's proposals
+   * carry this term and may still commit, but an expiry revoke must not follow a renewal
+   * acknowledged by the new lessor. The new lessor therefore waits for a no-op ordered after those
+   * proposals.
    */
   private void promoteAfterWhatIsUnderWay(long term, Command next) {
     awaitedTerm = term;
@@ -149,7 +153,7 @@ final class LessorLifecycle implements LeaseChangeListener {
 
   /**
    * Waits until the former lessor's thread has ended, which takes it one tick at most: it must not
-   * mark a lease, or propose its end, once the next lessor has set the deadlines.
+   * mark a lease, or propose its revoke, once the next lessor has set the deadlines.
    */
   private void awaitFormerDriver() {
     if (formerDriver != null) {
@@ -167,7 +171,7 @@ final class LessorLifecycle implements LeaseChangeListener {
             return;
           }
           if (result instanceof ProposalResult.Applied) {
-            // On the apply thread, which answers what was applied.
+            // Runs on the apply thread, which completes applied proposals.
             awaitedTerm = Command.NOT_FENCED;
             promote(term);
           } else {
@@ -200,10 +204,10 @@ final class LessorLifecycle implements LeaseChangeListener {
   }
 
   /**
-   * Appends the first entry of a term, again if the log refuses it. Readers may have to wait for
-   * it, as {@link ReadBarrier} does; and members learn from it which commands of earlier terms were
-   * not applied, while their clients may write nothing else. It names the leader, for people who
-   * ask when leadership changed, once all members can read that.
+   * Appends the first entry of a term, retrying if the log rejects it. Readers such as {@link
+   * ReadBarrier} may wait for it. It also shows members which commands of earlier terms were not
+   * applied, even if their clients write nothing else. Once all members support that, it names the
+   * leader, so operators can see when leadership changed.
    */
   private void proposeFirstEntry(long term) {
     String leader = leadership.leadership().leader();

@@ -38,7 +38,7 @@ final class LessorThread {
     wakeUp();
   }
 
-  /** Waits until the thread, which has been told to stop, has ended. */
+  /** Waits for the thread to exit after a stop request. */
   void awaitEnd() {
     Thread stopped = thread;
     if (stopped == null) {

@@ -24,9 +24,9 @@ final class MemberStorageFactory extends DefaultJRaftServiceFactory {
   private volatile @Nullable TimedLogStorage log;
 
   /**
-   * @param fault told why the log cannot be written
-   * @param raftOptions those of the node
-   * @param workers may block for as long as a snapshot takes on its way
+   * @param fault receives the cause of a log write failure
+   * @param raftOptions the node's options
+   * @param workers may block for the duration of a snapshot transfer
    */
   MemberStorageFactory(
       TermTracker terms,
@@ -52,7 +52,7 @@ final class MemberStorageFactory extends DefaultJRaftServiceFactory {
     return snapshots;
   }
 
-  /** Returns how long a write of the log takes of late, in microseconds; 0 before the first. */
+  /** Returns the recent log write latency in microseconds; 0 before the first write. */
   long logWriteMicros() {
     TimedLogStorage current = log;
     return current == null ? 0 : current.averageMicros();
@@ -76,8 +76,8 @@ final class MemberStorageFactory extends DefaultJRaftServiceFactory {
   }
 
   /**
-   * Returns the last entry in the log. Its term is 0 when the log holds none; then it begins behind
-   * the state.
+   * Returns the last entry in the log. Its term is 0 if the log is empty; the log then starts after
+   * the applied state.
    */
   LogPosition lastEntry() {
     TimedLogStorage created = log;

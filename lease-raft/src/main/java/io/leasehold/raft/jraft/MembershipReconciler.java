@@ -26,13 +26,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes Raft's configuration the one that the members on record ask for, one step at a time, while
- * this member leads. A new leader goes on where the former one stopped.
+ * Reconciles Raft's configuration with the recorded members, one step at a time, while this member
+ * leads. A new leader continues where the previous one stopped.
  *
- * <p>JRaft gives no learner a vote: it is taken out of the learners first, and then added as a
- * voter. If a leader stops between the two, the next one begins with the learner again.
+ * <p>JRaft cannot promote a learner directly, so it is removed as a learner and then added as a
+ * voter. If a leader stops in between, the next one adds it as a learner again.
  *
- * <p>A timer looks every now and then; the steps run on the executor, one after the other.
+ * <p>A timer checks periodically; the steps run serially on the executor.
  */
 final class MembershipReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipReconciler.class);
@@ -57,14 +57,14 @@ final class MembershipReconciler {
   /** Whether a member is between being a learner and being a voter. */
   private volatile boolean isPromoting;
 
-  /** The term in which {@link #progress} was asked. Guarded by the flag. */
+  /** The term in which {@link #progress} was polled. Guarded by the flag. */
   private long askedTerm;
 
   /**
-   * @param recorded returns the members that the applied state names
-   * @param node gives nothing while the member does not take part
-   * @param log takes what is put on record
-   * @param handOver lets another member lead
+   * @param recorded returns the members in the applied state
+   * @param node supplies no node while this member is not participating in Raft
+   * @param log appends membership records
+   * @param handOver transfers leadership
    * @param workers may wait for JRaft's locks
    */
   MembershipReconciler(
@@ -110,12 +110,12 @@ final class MembershipReconciler {
     }
   }
 
-  /** Tells whether a learner had caught up when it last answered this member, which leads. */
+  /** Returns whether a learner had caught up at its last response to this leader. */
   boolean isLevel(Membership learner) {
     return progress.level().contains(MembershipSteps.peer(learner));
   }
 
-  /** Looks on the executor, unless a look is under way. Any thread; does not block. */
+  /** Schedules a check on the executor unless one is in progress. Any thread; does not block. */
   void lookSoon() {
     if (leadership.lessor() == null
         || (isSteady() && !voters.isChanging())
@@ -190,15 +190,15 @@ final class MembershipReconciler {
   }
 
   /**
-   * Appends an entry that changes nothing. JRaft finds a new voter level when that answers an
-   * entry, and misses an answer that comes before it waits for one: on an idle cluster the change
-   * would not end.
+   * Appends a no-op. JRaft detects that a new voter has caught up when the voter acknowledges an
+   * entry, but misses a response that arrives before it starts waiting. On an idle cluster the
+   * change would never finish.
    */
   private void urge(long term) {
     log.propose(new Command.SetClusterVersion(clusterVersion.getAsInt()), term, result -> {});
   }
 
-  /** Tells whether all members are on record as voters: nothing is asked of JRaft then. */
+  /** Returns whether all members are recorded as voters, in which case JRaft is not queried. */
   private boolean isSteady() {
     List<Membership> members = recorded.get();
     return members.isEmpty()
@@ -232,7 +232,7 @@ final class MembershipReconciler {
     }
   }
 
-  /** JRaft knows a member as a learner or as a voter, and takes no change from one to the other. */
+  /** JRaft cannot change a member directly between learner and voter. */
   private void promote(Step.Promote promote) {
     PeerId peer = promote.peer();
     PeerId replaced = promote.replaced();

@@ -10,14 +10,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what to do next so that Raft's configuration becomes the one that the members on record
- * ask for. Values of one moment; used by one thread.
+ * Chooses the next step that moves Raft's configuration toward the recorded members. Holds
+ * point-in-time values; used by one thread.
  *
- * @param members who belongs to the cluster
- * @param voters those in Raft's configuration
- * @param learners those in Raft's configuration
- * @param answering the voters that have answered the leader lately
- * @param level the learners whose log is level with the leader's
+ * @param members the cluster's members
+ * @param voters the voters in Raft's configuration
+ * @param learners the learners in Raft's configuration
+ * @param answering the voters that responded to the leader recently
+ * @param level the learners that have caught up with the leader
  * @param own the leader
  */
 record MembershipSteps(
@@ -30,14 +30,14 @@ record MembershipSteps(
 
   /** One thing to do. */
   sealed interface Step {
-    /** Have a member receive the log without a vote. */
+    /** Adds a member as a learner. */
     record AddLearner(Membership member, PeerId peer) implements Step {}
 
     /** Stop sending the log to a learner. */
     record RemoveLearner(Membership member, PeerId peer) implements Step {}
 
     /**
-     * Give a learner a vote.
+     * Promotes a learner to voter.
      *
      * @param replaced loses its vote in the same change; null for none
      */
@@ -46,7 +46,7 @@ record MembershipSteps(
     /** Take a vote away. */
     record RemoveVoter(Membership member, PeerId peer) implements Step {}
 
-    /** Let another member lead, since this one is to lose its vote. */
+    /** Transfers leadership, because this member is about to lose its vote. */
     record HandOver(Membership member) implements Step {}
 
     /** Put on record what Raft's configuration has become. */
@@ -70,7 +70,7 @@ record MembershipSteps(
       case LEAVING -> remove(member, peer);
       case JOINING -> join(member, peer);
       case LEARNER -> isConfigured(peer) ? null : new Step.AddLearner(member, peer);
-      // A voter that has lost its data is taken out and added again by its own request.
+      // A voter that has lost its data is removed and added again at its own request.
       case VOTER, REMOVED -> null;
     };
   }
@@ -101,7 +101,7 @@ record MembershipSteps(
         : new Step.Promote(member, peer, replaced);
   }
 
-  /** Returns the voter that a member replaces; null for none, or if it votes no more. */
+  /** Returns the voter that a member replaces; null for none, or if it is no longer a voter. */
   private @Nullable PeerId replaced(Membership member) {
     for (Membership other : members) {
       if (other.id() == member.replacedId() && other.role() != Role.REMOVED) {
@@ -112,7 +112,7 @@ record MembershipSteps(
     return null;
   }
 
-  /** Tells whether enough voters answer once a learner votes, which answers itself. */
+  /** Returns whether a quorum responds after promoting a learner, which counts as responsive. */
   private boolean leavesQuorum(@Nullable PeerId replaced) {
     long left = answering.stream().filter(peer -> !peer.equals(replaced)).count();
     int size = voters.size() + (replaced == null ? 1 : 0);

@@ -22,10 +22,10 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * Stores the Raft log in RocksDB, survives being killed while the log is emptied, and notes why it
- * fails.
+ * Stores the Raft log in RocksDB, survives a crash during a log reset, and records the cause of
+ * failures.
  *
- * <p>JRaft writes from its disk thread, and reads from any.
+ * <p>JRaft writes from its disk thread and reads from any thread.
  */
 class RaftLogStorage extends RocksDBLogStorage {
   private static final String UNKNOWN = ": the log cannot be written; the reason was logged before";
@@ -99,7 +99,7 @@ class RaftLogStorage extends RocksDBLogStorage {
     return isDone;
   }
 
-  /** Writes nothing: after a failure RocksDB answers every write with its reason. */
+  /** Issues an empty write: after a failure, RocksDB rejects every write with the cause. */
   private String reasonOfWriting() {
     try (WriteBatch nothing = new WriteBatch();
         WriteOptions options = new WriteOptions()) {
@@ -113,7 +113,7 @@ class RaftLogStorage extends RocksDBLogStorage {
     }
   }
 
-  /** Opens the log once more, as JRaft did, for the sake of the exception. */
+  /** Opens the log again, as JRaft did, to capture the exception. */
   private String reasonOfOpening() {
     if (database() != null) {
       return reasonOfWriting();
@@ -139,7 +139,7 @@ class RaftLogStorage extends RocksDBLogStorage {
     }
   }
 
-  /** Returns the database, which JRaft gives to nobody; null when there is none. */
+  /** Returns the database, which JRaft does not expose; null if there is none. */
   private @Nullable RocksDB database() {
     try {
       Field field = RocksDBLogStorage.class.getDeclaredField("db");

@@ -11,11 +11,11 @@ import org.rocksdb.InfoLogLevel;
 import org.rocksdb.WALRecoveryMode;
 
 /**
- * Sets the RocksDB options of the Raft log. JRaft keeps these options in a table of the whole JVM,
- * so they are set once.
+ * Sets the RocksDB options of the Raft log. JRaft keeps these options in a JVM-wide table, so they
+ * are set once.
  *
- * <p>A damaged middle of the log is refused; only a last record that was being written when the
- * power went is dropped, which was never acknowledged.
+ * <p>Corruption in the middle of the log is an error. Only a final record torn by a power loss is
+ * dropped; it was never acknowledged.
  */
 final class RaftLogStorageOptions {
   private static final long MEMTABLE_BYTES = 16L << 20;
@@ -23,7 +23,10 @@ final class RaftLogStorageOptions {
   private static final long WAL_BYTES_MAX = 128L << 20;
   private static final int INFO_LOGS_MAX = 3;
 
-  /** Tables that are open at once; clients are refused before they take the files for them. */
+  /**
+   * The maximum number of open table files. Clients are rejected before they use these file
+   * descriptors.
+   */
   private static final int OPEN_FILES_MAX = 128;
 
   static {
@@ -57,7 +60,7 @@ final class RaftLogStorageOptions {
     }
   }
 
-  /** Sees to it that the options are set. */
+  /** Ensures that the options are set. */
   static void ensureSet() {
     // The static initialiser has run.
   }

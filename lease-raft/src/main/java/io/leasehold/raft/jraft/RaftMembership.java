@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reports voters and members, and keeps Raft's voters in line with the recorded members while this
- * member leads. Changes are reported on the apply thread; any thread may ask.
+ * member leads. Changes are reported on the apply thread; any thread may query.
  */
 final class RaftMembership {
   private static final Logger LOG = LoggerFactory.getLogger(RaftMembership.class);
@@ -40,14 +40,14 @@ final class RaftMembership {
   private final MembershipReconciler reconciler;
   private final ClusterVersionRaiser versionRaiser;
 
-  /** The members that were last passed on. Apply thread. */
+  /** The members last published. Apply thread. */
   private List<Membership> known = List.of();
 
   /**
-   * @param recorded returns the members that the applied state names
-   * @param node gives nothing while the member does not take part
-   * @param log takes what is put on record
-   * @param handOver lets another member lead
+   * @param recorded returns the members in the applied state
+   * @param node supplies no node while this member is not participating in Raft
+   * @param log appends membership records
+   * @param handOver transfers leadership
    * @param workers may wait for JRaft's locks
    */
   RaftMembership(
@@ -89,7 +89,7 @@ final class RaftMembership {
     return voters;
   }
 
-  /** Returns what changes who votes, on the leader. */
+  /** Returns the component that changes voters on the leader. */
   VoterChanges changes() {
     return changes;
   }
@@ -116,14 +116,14 @@ final class RaftMembership {
     versionRaiser.askBy(by);
   }
 
-  /** This member leads, and looks whether a former leader has left a change half done. */
+  /** On becoming leader, checks whether a previous leader left a change incomplete. */
   void leads() {
     reconciler.lookSoon();
   }
 
-  /** Has all followers replicated to again, after a transfer of leadership that failed. */
+  /** Restarts replication to all followers after a failed leadership transfer. */
   void restore(Replicators by) {
-    // Not here: it may wait for the node's lock, whose holder may wait for this thread.
+    // Not on this thread: it may wait for the node's lock, whose holder may wait for this thread.
     workers.execute(
         () -> {
           voters.others().forEach(by::restore);
@@ -136,7 +136,7 @@ final class RaftMembership {
     voters.are(addresses);
     passOnVoters();
     LOG.info("voters are {}", voters.names());
-    // Not here: it may wait for a lock whose holder waits for this thread.
+    // Not on this thread: it may wait for a lock whose holder waits for this thread.
     workers.execute(this::standIfVoter);
   }
 
@@ -147,7 +147,7 @@ final class RaftMembership {
     }
   }
 
-  /** Tells all parts who votes now, and who follows. Any thread. */
+  /** Publishes the current voters and followers to all components. Any thread. */
   void passOnVoters() {
     Set<PeerId> followers = new HashSet<>(voters.others());
     followers.addAll(learners());
@@ -155,7 +155,7 @@ final class RaftMembership {
     leadership.rounds().votersAre(voters.electorates());
   }
 
-  /** Returns the members that receive the log without a vote, but for this one. */
+  /** Returns the learners, excluding this member. */
   private List<PeerId> learners() {
     return roster.present().stream()
         .filter(member -> member.isLearner() && member.id() != roster.own().id())
@@ -164,7 +164,7 @@ final class RaftMembership {
   }
 
   /**
-   * Notes that entries were applied, and returns whether they changed who the members are. Apply
+   * Records that entries were applied, and returns whether they changed the membership. Apply
    * thread.
    */
   boolean applied() {

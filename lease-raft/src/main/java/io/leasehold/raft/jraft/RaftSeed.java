@@ -27,12 +27,12 @@ import java.util.stream.Stream;
  * <p>All members of a group are seeded alike. Stateless.
  */
 public final class RaftSeed {
-  /** Index of the last entry that the snapshot stands for, and its term. */
+  /** Index of the last entry that the snapshot covers, and its term. */
   public static final long INDEX = 1;
 
   public static final long TERM = 1;
 
-  /** The name that JRaft has for the file with the term and the vote. */
+  /** JRaft's name for the file that stores the term and vote. */
   private static final String META_FILE = "raft_meta";
 
   private RaftSeed() {}

@@ -11,26 +11,26 @@ import io.leasehold.raft.member.DataDirectory;
 
 /** Sets JRaft's options, and gives the reason for each that is not the default. */
 final class RaftSettings {
-  /** One group holds all leases; the name is on the wire, so that more may come. */
+  /** One group holds all leases; the name is on the wire, so more groups can be added. */
   static final String GROUP = "leasehold";
 
   /** Entries that JRaft keeps in memory, in bytes; followers read the last ones from there. */
   private static final long LOGS_IN_MEMORY_BYTES_MAX = 256L << 20;
 
-  /** The same as a part of the heap, which may be small in a container. */
+  /** The same limit as a fraction of the heap, which may be small in a container. */
   private static final int LOGS_IN_MEMORY_HEAP_PART = 8;
 
   /**
-   * Entries in one request to a follower, in bytes, unless a single one has more. JRaft keeps the
-   * buffers of all requests under way for the next time; with its default they are more than a
-   * small heap has.
+   * The byte limit for entries in one request to a follower, unless a single entry exceeds it.
+   * JRaft retains the buffers of all in-flight requests for reuse; with its default they exceed a
+   * small heap.
    */
   private static final int ENTRIES_PER_REQUEST_BYTES_MAX = 128 << 10;
 
   /**
-   * Requests to a follower without an answer. Each may hold an entry of the longest request, and
-   * stands in memory three times: a follower that comes back to a log of such entries must not cost
-   * the leader its heap.
+   * The maximum number of in-flight requests to a follower. Each may hold a maximum-size entry and
+   * is in memory three times. A follower catching up on such entries must not exhaust the leader's
+   * heap.
    */
   private static final int REQUESTS_IN_FLIGHT_MAX = 16;
 
@@ -39,26 +39,26 @@ final class RaftSettings {
   private static final int SNAPSHOT_INTERVAL_SECONDS = 600;
 
   /**
-   * For how long a leader keeps a snapshot for a follower that fetches it. A follower that takes
-   * longer goes on with the next one where it was.
+   * How long a leader keeps a snapshot for a follower that is fetching it. A slower follower
+   * resumes with the next snapshot.
    */
   private static final int SNAPSHOT_TIMEOUT_MILLIS = 3_600_000;
 
   /**
-   * A snapshot by time needs so many new entries to be worth it. Below the number after which one
-   * is taken anyway, or JRaft would refuse those.
+   * The number of new entries that a timed snapshot requires. It must be below the count that
+   * triggers a snapshot, or JRaft would reject those snapshots.
    */
   private static final int SNAPSHOT_MARGIN_ENTRIES_MAX = 10_000;
 
   /**
-   * Silence of the majority, as a share of the election timeout, after which a leader steps down.
-   * JRaft looks every half timeout, so that it does between this and 2; etcd's leader between 1 and
-   * 2. Nothing but the time that its clients wait for it depends on this: what a leader may do
-   * without asking is for the {@link LeadershipTracker} to say.
+   * How long a leader waits for a silent majority before stepping down, in election timeouts. JRaft
+   * checks every half timeout, so the leader steps down between this value and 2; etcd's between 1
+   * and 2. This affects only how long clients wait: {@link LeadershipTracker} decides what a leader
+   * may do without contacting a majority.
    */
   private static final double LEADER_PATIENCE_SHARE = 1.5;
 
-  /** Upper end of the random delay before an election, as a share of the election timeout. */
+  /** Upper bound of the random delay before an election, as a fraction of the election timeout. */
   static final double ELECTION_DELAY_SHARE = 0.3;
 
   private RaftSettings() {}
@@ -80,7 +80,8 @@ final class RaftSettings {
     options.setInitialConf(initial);
     options.setLogUri(directory.raftLog().toString());
     options.setRaftMetaUri(directory.raftMeta().toString());
-    // A timer of its own ticks every millisecond, work or not; a shared one sleeps until it is due.
+    // A dedicated timer ticks every millisecond even when idle; a shared one sleeps until a task is
+    // due.
     options.setSharedElectionTimer(true);
     options.setSharedVoteTimer(true);
     options.setSharedStepDownTimer(true);
@@ -98,7 +99,7 @@ final class RaftSettings {
     options.setRpcInstallSnapshotTimeout(SNAPSHOT_TIMEOUT_MILLIS);
   }
 
-  /** Returns a random delay's upper end in milliseconds; JRaft wants one above zero. */
+  /** Returns the random delay's upper bound in milliseconds; JRaft requires a positive value. */
   static int delay(int electionTimeoutMillis, double share) {
     return Math.max(1, (int) (electionTimeoutMillis * share));
   }

@@ -24,11 +24,10 @@ import org.slf4j.LoggerFactory;
  * Makes reads linearizable by Raft's read index (dissertation, section 6.4). The leader reports the
  * highest commit index that can have been observed and proves that it still leads; the reading
  * member waits until it has applied that index. While the leader has its lease, the proof costs
- * nothing, so a follower's barrier is one question to the leader. Calls share questions.
+ * nothing, so a follower's barrier is one request to the leader. Concurrent calls share requests.
  *
- * <p>A change of the configuration has an index, too, but the state machine does not always hear
- * that it was applied: so that nobody waits for such an index until the next command comes, the
- * leader puts one behind it.
+ * <p>A configuration change also has an index, but the state machine is not always notified when it
+ * is applied. The leader appends a no-op after it, so readers need not wait for the next command.
  *
  * <p>The leader of a term answers once it was promoted, and so has applied what earlier terms
  * committed. Any thread; nothing blocks.
@@ -36,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class ReadBarrier implements ReadIndexSource {
   private static final Logger LOG = LoggerFactory.getLogger(ReadBarrier.class);
 
-  /** So long the leader may be behind before it is taken to wait for nothing but a command. */
+  /** How long the leader's applied index may lag before a no-op is assumed to be needed. */
   private static final long BEHIND_MILLIS = 20;
 
   private final LeadershipTracker leadership;
@@ -53,7 +52,7 @@ final class ReadBarrier implements ReadIndexSource {
 
   /**
    * @param peers gives the address of the member with that name
-   * @param mark proposes a command that changes nothing, if this member leads
+   * @param mark proposes a no-op, if this member leads
    */
   ReadBarrier(
       LeadershipTracker leadership,
@@ -106,7 +105,7 @@ final class ReadBarrier implements ReadIndexSource {
       done.accept(UNKNOWN);
       return;
     }
-    // Read before leadership is proven: what others commit from then on is not asked for.
+    // Read before leadership is proven: the barrier need not cover later commits.
     long index = horizon.index();
     lookWhetherApplied(index);
     leadership.barrier(known.term(), isProven -> done.accept(isProven ? index : UNKNOWN));

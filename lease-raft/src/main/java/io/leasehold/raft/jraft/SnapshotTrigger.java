@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Triggers a snapshot every N applied entries, one at a time. JRaft takes some by time besides. */
+/** Triggers a snapshot every N applied entries, one at a time. JRaft also takes timed snapshots. */
 final class SnapshotTrigger {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotTrigger.class);
 
@@ -20,10 +20,10 @@ final class SnapshotTrigger {
   private final AtomicLong index = new AtomicLong();
 
   /**
-   * @param node gives nothing while the member does not take part
+   * @param node supplies no node while this member is not participating in Raft
    * @param executor may wait for JRaft's locks
-   * @param entries from one snapshot to the next
-   * @param appliedIndex what the state has at the start
+   * @param entries the number of entries between snapshots
+   * @param appliedIndex the applied index at startup
    */
   SnapshotTrigger(
       Supplier<@Nullable Node> node, Executor executor, long entries, long appliedIndex) {
@@ -33,7 +33,7 @@ final class SnapshotTrigger {
     index.set(appliedIndex);
   }
 
-  /** Returns the entry at which the last snapshot was begun. Any thread. */
+  /** Returns the index at which the last snapshot started. Any thread. */
   long index() {
     return index.get();
   }

@@ -32,9 +32,9 @@ import org.slf4j.LoggerFactory;
  * Saves and loads snapshots of the state, which are RocksDB checkpoints with a checksum for each
  * file.
  *
- * <p>Saving runs on the executor while entries go on being applied, so a snapshot may be ahead of
- * the index it is filed under; since the state carries its own applied index, the entries in
- * between are passed over when they come again. Loading runs on the apply thread.
+ * <p>Saving runs on the executor while entries are being applied, so a snapshot may be ahead of its
+ * nominal index. The state carries its own applied index, so the entries in between are skipped on
+ * replay. Loading runs on the apply thread.
  */
 final class Snapshots {
   private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
@@ -50,10 +50,10 @@ final class Snapshots {
   private final AtomicLong saved = new AtomicLong();
   private final AtomicLong loaded = new AtomicLong();
 
-  /** Of the tables in the last snapshot. Executor only. */
+  /** Checksums of the table files in the last snapshot. Executor only. */
   private Map<TableFile, String> checksums = Map.of();
 
-  /** A table of the database as the file system knows it, under whatever name. */
+  /** The file system's identity of a table file, independent of its name. */
   private record TableFile(Object fileKey, long bytes, FileTime written) {}
 
   Snapshots(RocksStateStore store, Executor executor, FatalErrorHandler fatal) {
@@ -72,7 +72,9 @@ final class Snapshots {
     return loaded.get();
   }
 
-  /** Saves a snapshot. JRaft begins no other until {@code done} has run: it runs in any case. */
+  /**
+   * Saves a snapshot. Always runs {@code done}, because JRaft starts no other snapshot until then.
+   */
   void save(SnapshotWriter writer, Closure done) {
     try {
       executor.execute(() -> done.run(write(writer)));
@@ -113,8 +115,8 @@ final class Snapshots {
   }
 
   /**
-   * Puts the snapshot in the state's place, unless the state is as new already; false when it
-   * cannot be trusted.
+   * Replaces the state with the snapshot, unless the state is at least as recent. Returns false if
+   * the snapshot cannot be trusted.
    *
    * @param replaced runs before any other thread sees the new state, and may read it
    */
@@ -132,7 +134,7 @@ final class Snapshots {
         Path file = Path.of(reader.getPath(), name);
         String expected = ((LocalFileMeta) reader.getFileMeta(name)).getChecksum();
         String found = FileChecksum.of(file);
-        sync(file); // downloaded just now: nobody else has synced it
+        sync(file); // just downloaded, so not synced yet
         if (!found.equals(expected)) {
           fatal.fail(
               file
@@ -164,9 +166,9 @@ final class Snapshots {
   }
 
   /**
-   * Returns a file's checksum, without reading what was in the last snapshot: most of a large state
-   * is, and reading all of it takes as much of the processors as serving does. It is also what
-   * finds a table that was damaged since.
+   * Returns a file's checksum, reusing it if the file was in the last snapshot. That covers most of
+   * a large state, and rereading it would cost as much CPU time as serving clients. The old
+   * checksum also exposes a table that was corrupted since.
    */
   private String checksumOnce(Path file, Map<TableFile, String> now) throws IOException {
     BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);

@@ -18,11 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses grants and puts while disks are so full that the next member to fail would take the
- * quorum along.
+ * Rejects grants and puts while disks are so full that one more member failure would lose the
+ * quorum.
  *
- * <p>One full member of three stops nothing: the others are a majority. What makes the state
- * smaller, and renewals, always pass. Any thread asks; the disks are looked at on the executor.
+ * <p>One full member of three blocks nothing, since the other two are a majority. Renewals and
+ * commands that shrink the state are always accepted. Any thread may query; disks are checked on
+ * the executor.
  */
 final class SpaceGuard {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceGuard.class);
@@ -38,8 +39,8 @@ final class SpaceGuard {
   private volatile boolean refuses;
 
   /**
-   * @param others the voters beside this member
-   * @param leads tells whether this member leads
+   * @param others the other voters
+   * @param leads returns whether this member leads
    * @param executor may wait for the disk
    */
   SpaceGuard(
@@ -68,14 +69,14 @@ final class SpaceGuard {
     }
   }
 
-  /** Returns whether the leader refuses a command for want of disk space. */
+  /** Returns whether the leader refuses a command for lack of disk space. */
   boolean refuses(Command command) {
     return refuses
         && (command instanceof Command.Grant
             || (command instanceof Command.Transact transact && transact.txn().hasPut()));
   }
 
-  /** A disk that does not answer holds up one thread, and not the timer. */
+  /** A hung disk blocks one thread, but not the timer. */
   private void lookOnExecutor() {
     if (isLooking.compareAndSet(false, true)) {
       try {

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows why the Raft log or the vote could not be written, in the system's own words. JRaft keeps
- * the reason to itself. Any thread.
+ * Records the operating system's error when the Raft log or vote cannot be written, because JRaft
+ * does not expose it. Any thread.
  */
 final class StorageFault {
   private static final int PROBE_BYTES = 4096;
@@ -23,7 +23,7 @@ final class StorageFault {
     this.folder = folder;
   }
 
-  /** Notes the reason. The first one counts: what fails later, fails for it. */
+  /** Records the cause. Only the first is kept, since later failures follow from it. */
   void note(String why) {
     if (reason == null) {
       reason = why;
@@ -47,7 +47,7 @@ final class StorageFault {
     return (known == null ? otherwise : known) + advice;
   }
 
-  /** Writes a little, as the vote is written, and returns what the system says to that. */
+  /** Makes a small test write, the way the vote is written, and returns the system's result. */
   private @Nullable String probe() {
     Path file = folder.resolve("probe.tmp");
     try {

@@ -11,9 +11,8 @@ import io.leasehold.core.state.StateStoreException;
  * Records each new term before JRaft persists it, so the current term can be read without JRaft's
  * lock.
  *
- * <p>JRaft persists each new term before it votes, follows or leads in it. This watch notes the
- * term before it is persisted; so while {@link #term} still says T, this member has granted no vote
- * in a later term and followed no later leader.
+ * <p>JRaft persists each new term before it votes, follows or leads in it. So while {@link #term}
+ * still returns T, this member has granted no vote in a later term and followed no later leader.
  */
 public final class TermTracker extends DefaultJRaftServiceFactory {
   private volatile long term;
@@ -65,8 +64,8 @@ public final class TermTracker extends DefaultJRaftServiceFactory {
     }
 
     /**
-     * JRaft reports the failure, which stops this member, but would still answer with the vote that
-     * it could not write: a vote that this member does not remember after its restart.
+     * JRaft reports the failure, which stops this member, but would still send the unpersisted
+     * vote, which this member would forget on restart.
      */
     private boolean written(boolean success) {
       if (!success) {

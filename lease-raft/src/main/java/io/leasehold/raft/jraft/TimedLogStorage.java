@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * waits.
  */
 final class TimedLogStorage extends RaftLogStorage {
-  /** What the newest write counts for in the average. */
+  /** The weight of the newest write in the moving average. */
   private static final double WEIGHT = 1.0 / 16;
 
   private final NanoClock clock;
@@ -24,7 +24,7 @@ final class TimedLogStorage extends RaftLogStorage {
     this.clock = clock;
   }
 
-  /** Returns the average of late; 0 before the first write. Any thread. */
+  /** Returns the moving average; 0 before the first write. Any thread. */
   long averageMicros() {
     return Math.round(averageNanos / 1000);
   }

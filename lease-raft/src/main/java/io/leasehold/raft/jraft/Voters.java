@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Tracks the voters: those of the last applied configuration and, during a change, those of the
  * next.
  *
- * <p>JRaft reports a configuration when the step in which two count is applied. From before that
- * step until the end of the change {@link #electorates} names both. Any thread.
+ * <p>JRaft reports a configuration when the joint-consensus entry is applied. From before that
+ * entry until the change ends, {@link #electorates} returns both voter sets. Any thread.
  */
 final class Voters {
   private final Roster roster;
@@ -28,22 +28,22 @@ final class Voters {
   /** The voters of the last configuration that was applied. Guarded by this for writing. */
   private volatile List<PeerAddress> applied;
 
-  /** Those of the configurations before and after it that may be in force. Guarded by this. */
+  /** The voters of the previous and next configurations that may be in effect. Guarded by this. */
   private final Set<List<PeerAddress>> changing = new HashSet<>();
 
   /**
-   * @param node gives nothing while the member does not take part
+   * @param node supplies no node while this member is not participating in Raft
    */
   Voters(Roster roster, Supplier<@Nullable Node> node) {
     this.roster = roster;
     this.node = node;
-    // JRaft tells of voters only when they change.
+    // JRaft reports voters only when they change.
     this.applied = sorted(roster.own().cluster().raftAddresses().values());
   }
 
   /**
-   * Notes the configuration that was applied. On the apply thread. Only the one before it may be in
-   * force still: Raft begins no change before the last one is over.
+   * Records the applied configuration. Apply thread. Only the previous one may still be in effect,
+   * since Raft runs one change at a time.
    */
   synchronized void are(Collection<PeerAddress> addresses) {
     changing.clear();
@@ -52,7 +52,7 @@ final class Voters {
     removeApplied();
   }
 
-  /** Notes that this member, as the leader, is about to change the voters to these. */
+  /** Records that this member, as the leader, is about to change the voters to these. */
   synchronized void changeTo(Collection<PeerAddress> addresses) {
     boolean unused = changing.add(sorted(addresses));
     removeApplied();
@@ -62,17 +62,17 @@ final class Voters {
     boolean unused = changing.remove(applied);
   }
 
-  /** In one order, so that the same members make equal lists. */
+  /** Sorted, so that the same members give equal lists. */
   private static List<PeerAddress> sorted(Collection<PeerAddress> addresses) {
     return addresses.stream().sorted(Comparator.comparing(PeerAddress::toString)).toList();
   }
 
-  /** Notes that the last configuration that was applied is the only one in force. */
+  /** Records that only the last applied configuration is in effect. */
   synchronized void settled() {
     changing.clear();
   }
 
-  /** Tells whether another configuration may be in force, too. */
+  /** Returns whether another configuration may be in force, too. */
   synchronized boolean isChanging() {
     return !changing.isEmpty();
   }
@@ -112,8 +112,8 @@ final class Voters {
   }
 
   /**
-   * Returns the names of those that have answered this member lately, in order, itself included;
-   * none when it does not lead. May wait for JRaft's lock.
+   * Returns the names of the voters that responded to this member recently, in order, itself
+   * included; none when it does not lead. May wait for JRaft's lock.
    */
   List<String> answering() {
     Node current = node.get();

@@ -1,6 +1,6 @@
 /**
- * SOFAJRaft behind the port {@link io.leasehold.raft.Replica}; no type of it leaves this package
- * and its parts.
+ * Implements {@link io.leasehold.raft.Replica} with SOFAJRaft. No JRaft type leaves this package
+ * and its subpackages.
  */
 @NullMarked
 package io.leasehold.raft.jraft;

@@ -13,10 +13,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Remembers in the data directory how the cluster was formed, so that the settings may name other
- * members and other addresses later. A line holds the Raft address and the name of a member that
- * formed it. {@link DataDirectory} checks the cluster's ID, a hash of all this, so a damaged file
- * is never believed. A member that was added later has a line with its own ID. Stateless.
+ * Persists the cluster's initial configuration in the data directory, so that the settings may name
+ * other members and other addresses later. A line holds the Raft address and the name of a member
+ * that formed it. {@link DataDirectory} checks the cluster's ID, a hash of all this, so a damaged
+ * file is never trusted. A member that was added later has a line with its own ID. Stateless.
  */
 public final class ClusterFile {
   static final String FILE = "cluster.properties";
@@ -29,9 +29,10 @@ public final class ClusterFile {
   private ClusterFile() {}
 
   /**
-   * Returns the identity of a member, as its data directory has it. A directory in which Raft never
-   * ran has none: what its first start was told may have been wrong. Then, and where it is that of
-   * a founder of a cluster with another token, the member is one of the configured cluster.
+   * Returns the member identity stored in a data directory. A directory in which Raft never ran has
+   * none, since the settings of its first start may have been wrong. In that case, or if the stored
+   * identity is a founder's of a cluster with another token, the member belongs to the configured
+   * cluster.
    */
   public static MemberIdentity read(Path directory, ClusterIdentity configured, String name) {
     MemberIdentity bySettings = MemberIdentity.ofFounder(configured, name);
@@ -47,7 +48,7 @@ public final class ClusterFile {
           ? new MemberIdentity(formed, name, addedId, List.of())
           : bySettings;
     } catch (IOException | IllegalArgumentException e) {
-      // A new directory, one of an earlier version, or damage, which DataDirectory names.
+      // A new directory, one of an earlier version, or damage, which DataDirectory reports.
       return bySettings;
     }
   }
@@ -70,7 +71,7 @@ public final class ClusterFile {
     throw new IOException(FILE + " is about another cluster than " + id);
   }
 
-  /** Writes the identity of a member for good, unless it is there already. */
+  /** Writes a member's identity durably, unless it is already stored. */
   public static void write(Path directory, MemberIdentity member) throws DataDirectoryException {
     Path file = directory.resolve(FILE);
     String text =
@@ -101,7 +102,7 @@ public final class ClusterFile {
     return text.toString();
   }
 
-  /** Returns an ID with its complement, by which damage is noticed. */
+  /** Returns an ID with its complement, to detect corruption. */
   private static String added(long memberId) {
     return String.format(Locale.ROOT, "%016x-%016x", memberId, ~memberId);
   }

@@ -14,22 +14,22 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies a cluster by what its members were told when it was formed. The IDs of the cluster and
- * of its members are hashes of that, so they stay the same when members move.
+ * Identifies a cluster by its initial configuration. The IDs of the cluster and of its members are
+ * hashes of that, so they stay the same when members move.
  *
- * @param token keeps clusters with the same members apart
+ * @param token distinguishes clusters with the same members
  * @param raftAddresses the name under which Raft knows each member, in the form of an address: the
  *     one that the member had when the cluster was formed. Raft's configuration, votes and
- *     snapshots hold it, so it never changes; nobody connects to it
- * @param origin tells clusters apart that began with the state of a backup, whatever their token
- *     and their members; empty for one that began without a state
+ *     snapshots hold it, so it never changes; it is not used for connecting
+ * @param origin distinguishes clusters restored from a backup, regardless of token and members;
+ *     empty for a cluster that started empty
  */
 public record ClusterIdentity(
     String token, SortedMap<String, PeerAddress> raftAddresses, String origin) {
-  /** Ends the host of a Raft address that stands for an IPv6 address. No host name ends in it. */
+  /** The host suffix of a Raft address that encodes an IPv6 address. No host name ends in it. */
   private static final String IPV6_SUFFIX = ".ipv6";
 
-  /** Ends the host of the Raft address of a member that was added. */
+  /** The host suffix of an added member's Raft address. */
   private static final String ADDED_SUFFIX = ".member";
 
   private static final int ADDED_PORT = 1;
@@ -43,7 +43,7 @@ public record ClusterIdentity(
     return ofRestored(token, members, "");
   }
 
-  /** As {@link #ofNew}, of a cluster that begins with the state of a backup. */
+  /** As {@link #ofNew}, for a cluster restored from a backup. */
   public static ClusterIdentity ofRestored(
       String token, Map<String, PeerAddress> members, String origin) {
     SortedMap<String, PeerAddress> raftAddresses = new TreeMap<>();
@@ -52,8 +52,8 @@ public record ClusterIdentity(
   }
 
   /**
-   * Returns an address that Raft can write down and read again: in its texts colons part host,
-   * port, index and priority.
+   * Returns an address that Raft can serialize and parse: its format separates host, port, index
+   * and priority with colons.
    */
   private static PeerAddress raftAddress(PeerAddress address) {
     String host = address.host();
@@ -66,8 +66,7 @@ public record ClusterIdentity(
 
   /**
    * Returns the Raft address of a member that was added to a cluster after it was formed. It is
-   * that of no other member, whatever became of those before it at the same URL: a vote that one of
-   * them cast counts for none of its successors.
+   * unique, even among earlier members at the same URL, so their votes never count for a successor.
    */
   public static PeerAddress raftAddressOf(long memberId) {
     return new PeerAddress(
@@ -90,22 +89,19 @@ public record ClusterIdentity(
     return hash(token + '\n' + name + '=' + raftAddresses.get(name));
   }
 
-  /**
-   * Tells whether both have the same token and the same members, wherever these are and whatever
-   * the clusters began with.
-   */
+  /** Returns whether both have the same token and members, ignoring addresses and origin. */
   public boolean hasMembersOf(ClusterIdentity other) {
     return token.equals(other.token) && raftAddresses.keySet().equals(other.raftAddresses.keySet());
   }
 
-  /** Returns the message that tells another member of it. */
+  /** Returns this identity as a message for another member. */
   FormedCluster toMessage() {
     FormedCluster.Builder message = FormedCluster.newBuilder().setToken(token).setOrigin(origin);
     raftAddresses.forEach((name, address) -> message.putRaftAddresses(name, address.toString()));
     return message.build();
   }
 
-  /** Returns what a message tells; null if it is empty, as from an earlier version, or wrong. */
+  /** Parses a message; returns null if it is invalid, or empty, as from an earlier version. */
   static @Nullable ClusterIdentity of(FormedCluster message) {
     SortedMap<String, PeerAddress> raftAddresses = new TreeMap<>();
     try {

@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A member whose data directory is new either founds the cluster together with others that are
  * new as well, or comes late, or lost its data. The last must not vote: with its votes forgotten it
- * could help elect a leader that lacks acknowledged entries. It is told from the others by the
- * identity that the cluster has on record for its name.
+ * could help elect a leader that lacks acknowledged entries. The identity recorded for its name
+ * distinguishes that case.
  *
  * <p>Blocks its caller, one thread before and one after the start of Raft; ends when that thread is
  * interrupted.
@@ -43,13 +43,13 @@ public final class ClusterJoin {
 
   private static final long CALL_MILLIS_MAX = 1000;
 
-  /** Adding a voter answers once it has caught up. */
+  /** A call that adds a voter returns only once the voter has caught up. */
   private static final long REPLACE_CALL_MILLIS_MAX = 10_000;
 
   private static final long PAUSE_NANOS = 200_000_000;
   private static final long REPORT_NANOS = 3_000_000_000L;
 
-  /** For how long a member that starts waits to be added. */
+  /** How long a starting member waits to be added. */
   private static final long ADDED_NANOS = 15_000_000_000L;
 
   /** Without a leader for so long, a member asks whether it was removed. */
@@ -68,13 +68,14 @@ public final class ClusterJoin {
   private final long begunNanos;
   private long reportedNanos;
 
-  /** Whether Raft runs: from then on the identity of the cluster is what it is. */
+  /** Whether Raft is running; from then on the cluster identity is fixed. */
   private boolean isAdmitted;
 
   /**
-   * @param roster knows who belongs to the cluster
-   * @param hasLeader tells whether this member knows a leader
-   * @param reportedPeerUrls takes the name of a member and the peer URL at which another knows it
+   * @param roster lists the cluster's members
+   * @param hasLeader returns whether this member knows a leader
+   * @param reportedPeerUrls receives a member's name and the peer URL that another member reports
+   *     for it
    */
   public ClusterJoin(
       RaftMemberConfig config,
@@ -97,11 +98,11 @@ public final class ClusterJoin {
   }
 
   /**
-   * Waits until this member may start Raft. Returns true when it starts as one of those that formed
-   * the cluster, false when it starts without any vote, to be added by the leader.
+   * Waits until this member may start Raft. Returns true when it starts as a founding member, false
+   * when it starts without any vote, to be added by the leader.
    *
-   * @throws OtherClusterException if this member is new to a cluster that has another identity than
-   *     follows from its settings; it is then to be started under the one that the exception brings
+   * @throws OtherClusterException if this member is new to a cluster whose identity differs from
+   *     the one derived from the settings; restart it under the identity in the exception
    */
   public boolean awaitAdmission() throws RaftStartException, DataDirectoryException {
     boolean isFounder = !roster.own().isAdded();
@@ -117,8 +118,8 @@ public final class ClusterJoin {
     }
     directory.establish();
     if (directory.isJoining()) {
-      // After a restart too: until it is known that the former self has lost its vote, this member
-      // must neither vote nor acknowledge in its name.
+      // Also after a restart: until its previous identity is known to have lost its vote, this
+      // member must neither vote nor acknowledge entries under that name.
       if (!directory.isReplacementOnRecord()) {
         awaitReplacementOnRecord();
         directory.markReplacementOnRecord();
@@ -135,10 +136,11 @@ public final class ClusterJoin {
   }
 
   /**
-   * Ensures that the leader has this member on record, and, when it is replaced, that it votes.
-   * Then it looks for as long as the member runs whether the cluster has removed it.
+   * Ensures that the leader has recorded this member and, if it is a replacement, that it votes.
+   * Then checks for its removal for as long as the member runs.
    *
-   * @param fatal told when the cluster knows another under this name, or has removed this member
+   * @param fatal notified if the cluster has another identity under this name, or has removed this
+   *     member
    */
   public void confirm(FatalErrorHandler fatal) {
     isAdmitted = true;
@@ -162,8 +164,8 @@ public final class ClusterJoin {
   }
 
   /**
-   * Ends with the refusal of another member once this one was removed. Nobody sends a removed
-   * member the end of its own removal: it hears from no leader any more, and has to ask.
+   * Ends when another member rejects this one as removed. A removed member is never notified that
+   * its removal completed: no leader contacts it any more, so it must poll.
    */
   private void awaitRemoval() throws RaftStartException {
     long ledNanos = clock.nanoTime();
@@ -219,7 +221,7 @@ public final class ClusterJoin {
         adopt(MemberIdentity.ofFounder(formed, config.name()));
       }
       boolean isOfAnother = reply.getClusterId() != cluster.id();
-      // In a cluster that exists, another member may have the former address of the one meant.
+      // In an existing cluster, another member may now have the intended member's former address.
       if (isOfAnother || (reply.getFresh() && !reply.getName().equals(peer))) {
         throw new RaftStartException(
             String.format(
@@ -238,9 +240,9 @@ public final class ClusterJoin {
   }
 
   /**
-   * Ends a start under an identity that the cluster does not have, if this member belongs to it all
-   * the same: it was told who the members are now, and where, and not how the cluster was formed.
-   * Only an operator can tell that from another cluster whose members have the same names.
+   * Aborts a start under the wrong cluster identity if this member does belong to the cluster: its
+   * settings list the current members and addresses instead of the initial ones. Only an operator
+   * can distinguish that from another cluster with the same member names.
    */
   private void adopt(MemberIdentity identity) throws RaftStartException {
     ClusterIdentity formed = identity.cluster();
@@ -335,12 +337,12 @@ public final class ClusterJoin {
     if (formed == null || (needsToken && !formed.token().equals(cluster.token())) || isAdmitted) {
       throw new RaftStartException(reply.getDetail());
     }
-    // A member of an earlier release does not say who belongs to the cluster.
+    // A member of an earlier release does not report the member list.
     if (reply.getIsMember() || formed.hasMembersOf(cluster)) {
       adopt(new MemberIdentity(formed, config.name(), reply.getMemberId(), members(reply)));
       throw new RaftStartException(reply.getDetail());
     }
-    // The asked member may not have heard yet that this one was added.
+    // The queried member may not know yet that this one was added.
     if (!mayBeAdded || clock.nanoTime() - begunNanos > ADDED_NANOS) {
       throw new RaftStartException(mayBeAdded ? notAdded(formed) : reply.getDetail());
     }
@@ -395,7 +397,7 @@ public final class ClusterJoin {
     }
   }
 
-  /** Returns the names of the other members, as far as they have one. */
+  /** Returns the names of the other members that have a name. */
   private List<String> peers() {
     return roster.present().stream()
         .map(Membership::name)

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * Locks the data directory of one member, and checks that it belongs to this member and cluster.
- * Its identity is a random number, made with the directory. The identity is what tells a member
+ * Its identity is a random number, made with the directory. The identity distinguishes a member
  * from one that lost its data and came back under the same name. Until Raft has run in it, the
  * directory is not bound to a cluster: the settings of a first start may be corrected.
  *
@@ -26,10 +26,10 @@ public final class DataDirectory implements AutoCloseable {
   /** There once the cluster has confirmed this directory. */
   private static final String STARTED_FILE = "started";
 
-  /** There while the member takes the place of its former self and does not vote yet. */
+  /** Exists while the member is replacing its previous identity and does not vote yet. */
   private static final String JOINING_FILE = "joining";
 
-  /** There once the former self of a joining member has lost its vote. */
+  /** Exists once a joining member's previous identity has lost its vote. */
   private static final String RECORDED_FILE = "recorded";
 
   private static final String CHOOSE_ANOTHER = "; choose another with --data-dir";
@@ -81,7 +81,7 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** Opens the directory of a member that has run, whoever that is. */
+  /** Opens the directory of any member that has run before. */
   public static DataDirectory reopen(Path dir) throws DataDirectoryException {
     Path root = dir.toAbsolutePath().normalize();
     if (!Files.exists(root.resolve(IdentityFile.FILE))) {
@@ -140,8 +140,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Tells whether Raft may have run in a directory. If not, it holds no vote and no log, and the
-   * identity in it counts for nothing but the member's name.
+   * Returns whether Raft may have run in a directory. If not, it holds no vote and no log, and only
+   * the member's name in its identity is binding.
    */
   static boolean hasRun(Path root) throws IOException {
     return Files.exists(root.resolve(STARTED_FILE))
@@ -150,8 +150,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Tells whether the cluster has not confirmed this directory yet: the member is new, or lost its
-   * data.
+   * Returns whether the cluster has not confirmed this directory yet: the member is new, or lost
+   * its data.
    */
   public boolean isFresh() {
     return fresh;
@@ -192,14 +192,14 @@ public final class DataDirectory implements AutoCloseable {
     return state(root);
   }
 
-  /** Returns what watches the space on the disks of this directory. */
+  /** Returns the disk space monitor for this directory. */
   public DiskSpace space() {
     return space;
   }
 
   /**
-   * Writes the identity for good: from now on this directory has one, and its cluster. Does nothing
-   * when both are there already. To be called before the Raft library first opens its folders.
+   * Persists the identity, and binds this directory to its cluster. Does nothing when both are
+   * there already. To be called before the Raft library first opens its folders.
    */
   public void establish() throws DataDirectoryException {
     if (established) {
@@ -240,29 +240,32 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Notes that the cluster has this directory on record as the member's: from now on it may start
-   * without asking.
+   * Records that the cluster has registered this directory for the member, which may then start
+   * without asking for admission.
    */
   public void markStarted() throws DataDirectoryException {
     mark(STARTED_FILE, true);
   }
 
-  /** Tells whether the member is to be added to the voters before it takes part in votes. */
+  /** Returns whether the member is to be added to the voters before it takes part in votes. */
   public boolean isJoining() {
     return Files.exists(root.resolve(JOINING_FILE));
   }
 
-  /** Notes that the member begins to take the place of its former self. */
+  /** Records that the member has started to replace its previous identity. */
   public void markJoining() throws DataDirectoryException {
     mark(JOINING_FILE, true);
   }
 
-  /** Tells whether the former self has lost its vote for good. */
+  /** Returns whether the previous identity has permanently lost its vote. */
   public boolean isReplacementOnRecord() {
     return Files.exists(root.resolve(RECORDED_FILE));
   }
 
-  /** Notes that the former self has lost its vote, and this directory is on record in its place. */
+  /**
+   * Records that the previous identity has lost its vote, and that this directory is registered
+   * instead.
+   */
   public void markReplacementOnRecord() throws DataDirectoryException {
     mark(RECORDED_FILE, true);
   }
@@ -286,7 +289,7 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** Gives the lock back. */
+  /** Releases the lock. */
   @Override
   public void close() {
     lock.close();
@@ -360,12 +363,12 @@ public final class DataDirectory implements AutoCloseable {
           root
               + ": holds a member's data but no "
               + IdentityFile.FILE
-              + ", so nobody can say whose it is"
+              + ", so its owner is unknown"
               + MOVE_ASIDE);
     }
   }
 
-  /** A state that was just begun has no tables yet, and is nobody's. */
+  /** A newly created state has no table files yet, and belongs to no member. */
   private static boolean holdsTables(Path state) throws IOException {
     if (!Files.isDirectory(state)) {
       return false;

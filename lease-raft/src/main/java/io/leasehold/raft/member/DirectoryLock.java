@@ -74,7 +74,7 @@ final class DirectoryLock implements AutoCloseable {
     try {
       channel.close();
     } catch (IOException ignored) {
-      // The lock goes with the process at the latest.
+      // The lock is released at process exit at the latest.
     }
     HELD.remove(directory);
   }

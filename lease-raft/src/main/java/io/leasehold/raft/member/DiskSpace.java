@@ -16,12 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the free space on the disks of a data directory, and keeps a reserve file when it gets
+ * Monitors the free space on the disks of a data directory, and keeps a reserve file when it gets
  * low.
  *
- * <p>The reserve is deleted when nothing else is left. Then revokes, deletes and compactions still
- * have room in the log, and the member can start again. {@link #look} is called by one thread at a
- * time; any thread reads.
+ * <p>The reserve is deleted when no other space is left. Then revokes, deletes and compactions
+ * still have room in the log, and the member can start again. {@link #look} is called by one thread
+ * at a time; any thread reads.
  */
 public final class DiskSpace {
   /** What is known of a disk. */
@@ -34,12 +34,12 @@ public final class DiskSpace {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
   private static final String RESERVE_FILE = "reserve";
 
-  /** Free space below which this member warns: the lesser of a size and a part of the disk. */
+  /** Free space below which this member warns: the lesser of a size and a fraction of the disk. */
   private static final long LOW_BYTES_MAX = 2L << 30;
 
   private static final int LOW_PART = 5;
 
-  /** Free space below which this member lacks room, by the same rule. */
+  /** Free space below which this member is short of space, by the same rule. */
   private static final long SHORT_BYTES_MAX = 256L << 20;
 
   private static final int SHORT_PART = 20;
@@ -49,7 +49,7 @@ public final class DiskSpace {
 
   private static final int RESERVE_PART = 50;
 
-  /** Part of the space below which a member is short, that it needs to run at all. */
+  /** The fraction of the shortage threshold that a member needs to run at all. */
   private static final int NEEDED_PART = 4;
 
   private static final int BUFFER_BYTES = 1 << 20;
@@ -68,7 +68,7 @@ public final class DiskSpace {
     this.reserve = root.resolve(RESERVE_FILE);
   }
 
-  /** Returns the space of a directory whose folders may be on disks of their own. */
+  /** Returns the monitor for a directory whose folders may be on separate disks. */
   static DiskSpace of(Path root, List<Path> folders) {
     return new DiskSpace(root, folders.stream().map(DiskSpace::disk).toList());
   }
@@ -85,7 +85,7 @@ public final class DiskSpace {
         return Files.getFileStore(existing()).getTotalSpace();
       }
 
-      // Folders are created later, on the disk of the one above.
+      // Folders are created later, on the disk of their parent.
       private Path existing() {
         Path path = folder;
         for (Path above = path.getParent();
@@ -98,19 +98,19 @@ public final class DiskSpace {
     };
   }
 
-  /** Returns the free space on the fullest disk, as it was last looked up. */
+  /** Returns the free space on the fullest disk, as of the last check. */
   public long freeBytes() {
     return freeBytes;
   }
 
-  /** Returns whether this member lacks room for what makes the state larger. */
+  /** Returns whether this member lacks space for commands that grow the state. */
   public boolean isShort() {
     return isShort;
   }
 
   /**
-   * Waits until there is the space to run. A member that ended since its disk was full goes on as
-   * soon as somebody has made room.
+   * Waits until there is enough space to run. A member that stopped on a full disk resumes as soon
+   * as space is freed.
    */
   public void awaitRoom(ScheduledExecutorService timer) throws InterruptedException {
     if (hasRoomToRun()) {
@@ -140,7 +140,7 @@ public final class DiskSpace {
     }
   }
 
-  /** Looks, and returns whether there is the space to run. */
+  /** Checks the disks, and returns whether there is enough space to run. */
   boolean hasRoomToRun() {
     look();
     return freeBytes >= neededBytes();
@@ -150,7 +150,7 @@ public final class DiskSpace {
     return limit(SHORT_BYTES_MAX, SHORT_PART) / NEEDED_PART;
   }
 
-  /** Looks the free space up, and keeps or gives up the reserve. May block on the disk. */
+  /** Checks the free space, and keeps or releases the reserve. May block on the disk. */
   public void look() {
     try {
       long shortBytes = limit(SHORT_BYTES_MAX, SHORT_PART);
@@ -201,7 +201,7 @@ public final class DiskSpace {
     return least;
   }
 
-  /** Writes real bytes: a file that is only long takes no room. */
+  /** Writes real bytes: a sparse file reserves no space. */
   private static void fill(Path file, long bytes) throws IOException {
     Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
     try (FileChannel out =

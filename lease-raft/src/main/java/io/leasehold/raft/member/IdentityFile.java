@@ -73,7 +73,7 @@ record IdentityFile(String cluster, String name, String identity, int clusterVer
     return new IdentityFile(cluster, name, identity, version);
   }
 
-  /** Writes the file for good: it is there whole, or not at all, whenever the power fails. */
+  /** Writes the file durably and atomically, even across a power failure. */
   void write(Path root) throws IOException {
     String text =
         "# Identity of a Leasehold member. Do not copy, do not edit.\n"

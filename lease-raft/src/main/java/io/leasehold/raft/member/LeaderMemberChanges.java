@@ -27,13 +27,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the members while this member leads, and refuses a change that would cost the quorum. It
- * records the change, and answers once Raft's configuration has followed. Any thread; never blocks.
+ * Changes the membership while this member leads, and rejects a change that would lose the quorum.
+ * It records the change, and responds once Raft's configuration matches. Any thread; never blocks.
  */
 public final class LeaderMemberChanges {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderMemberChanges.class);
 
-  /** A change that takes longer is answered as one to be asked for again. */
+  /** A change that takes longer gets a response that asks for a retry. */
   private static final long COMPLETE_NANOS = 5_000_000_000L;
 
   private static final long LOOK_MILLIS = 20;
@@ -46,7 +46,7 @@ public final class LeaderMemberChanges {
   private final Executor workers;
 
   /**
-   * @param isLevel tells whether a learner has caught up with the leader
+   * @param isLevel returns whether a learner has caught up with the leader
    * @param workers may wait for the engine's locks
    */
   public LeaderMemberChanges(
@@ -156,7 +156,7 @@ public final class LeaderMemberChanges {
         });
   }
 
-  /** Answers once the member is what it was to become. */
+  /** Responds once the member has reached its target role. */
   private void awaitComplete(
       MemberChange change,
       MemberChangeReply.Builder reply,

@@ -9,11 +9,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records that the Raft log is being emptied because a snapshot has taken its place.
+ * Records that the Raft log is being emptied because a snapshot has replaced it.
  *
  * <p>The Raft library deletes the log before it makes the next one. Without this record a member
- * that was killed in between could not be told from one that lost its log, which must not vote.
- * Used by one thread at a time.
+ * that was killed in between could not be distinguished from one that lost its log, which must not
+ * vote. Used by one thread at a time.
  */
 public final class LogReset {
   private static final Logger LOG = LoggerFactory.getLogger(LogReset.class);
@@ -43,7 +43,7 @@ public final class LogReset {
     }
   }
 
-  /** Returns whether a reset was cut off, and the snapshot in place of the log is there. */
+  /** Returns whether a reset was interrupted and the snapshot that replaces the log exists. */
   public boolean isCutOff() throws IOException {
     if (!Files.exists(record)) {
       return false;
@@ -57,7 +57,7 @@ public final class LogReset {
     return lastSnapshotIndex() >= nextIndex - 1;
   }
 
-  /** Empties the log if a reset was cut off. To be called before the log is opened. */
+  /** Empties the log if a reset was interrupted. To be called before the log is opened. */
   public void resume() throws IOException {
     if (!isCutOff()) {
       return;

@@ -11,9 +11,9 @@ import io.leasehold.raft.proto.v1.MemberChangeRequest;
 import io.leasehold.raft.proto.v1.MemberChangesGrpc;
 
 /**
- * Receives changes of members that other members forward to the leader. Any thread; never blocks.
+ * Receives membership changes that other members forward to the leader. Any thread; never blocks.
  *
- * <p>The peer port lets only members on record call it.
+ * <p>The peer port allows only registered members to call it.
  */
 public final class MemberChangeService extends MemberChangesGrpc.MemberChangesImplBase {
   private final LeaderMemberChanges changes;

@@ -7,9 +7,9 @@ import java.util.List;
 /**
  * Identifies a member within its cluster. Fixed at its first start.
  *
- * @param addedId the ID that the cluster gave the member when it was added; 0 for one of those that
- *     formed the cluster, whose ID follows from the cluster's identity
- * @param members who belonged to the cluster when this member first asked; empty if it never did
+ * @param addedId the ID that the cluster gave the member when it was added; 0 for a founding
+ *     member, whose ID follows from the cluster's identity
+ * @param members the cluster's members when this member first asked; empty if it never did
  */
 public record MemberIdentity(
     ClusterIdentity cluster, String name, long addedId, List<Membership> members) {
@@ -18,7 +18,7 @@ public record MemberIdentity(
     members = List.copyOf(members);
   }
 
-  /** Returns the identity of one of those that formed the cluster. */
+  /** Returns the identity of a founding member. */
   public static MemberIdentity ofFounder(ClusterIdentity cluster, String name) {
     return new MemberIdentity(cluster, name, 0, List.of());
   }
@@ -28,7 +28,7 @@ public record MemberIdentity(
     return addedId == 0 ? cluster.memberId(name) : addedId;
   }
 
-  /** Tells whether the member was added after the cluster was formed. */
+  /** Returns whether the member was added after the cluster was formed. */
   public boolean isAdded() {
     return addedId != 0;
   }

@@ -26,9 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports the members to other members, and registers new ones while this member leads. Serves
- * members that are not yet on record too, so it does not ask whose identity is known. Any thread;
- * never blocks.
+ * Reports the members to other members, and registers new ones while this member leads. It also
+ * serves unregistered members, so it does not require a known identity. Any thread; never blocks.
  */
 public final class MembershipService extends MembershipGrpc.MembershipImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipService.class);
@@ -41,20 +40,21 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
   private final Supplier<Map<String, String>> peerUrls;
   private final CopyCheck copyCheck;
 
-  /** Finds out whether a member runs at another address than the one that it names. */
+  /** Detects whether a member is running at an address other than the one it announces. */
   @FunctionalInterface
   public interface CopyCheck {
-    /** Says in one line what is wrong; null if nothing is. Does not block. */
+    /** Returns a one-line reason for rejection, or null if there is none. Does not block. */
     @Nullable String objection(String name, String identity, String peerUrl);
   }
 
   /**
-   * Makes the service of one member.
+   * Creates the service of one member.
    *
-   * @param roster knows who belongs to the cluster
-   * @param fresh tells, without blocking, whether this member has never taken part in the cluster;
-   *     null while that is not known
-   * @param peerUrls returns, without blocking, the peer URL that each member last named, by name
+   * @param roster lists the cluster's members
+   * @param fresh returns, without blocking, whether this member has never taken part in the
+   *     cluster; null while that is not known
+   * @param peerUrls returns, without blocking, the peer URL that each member last announced, by
+   *     name
    */
   public MembershipService(
       Roster roster,
@@ -98,7 +98,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
       String why =
           copyCheck.objection(request.getName(), request.getIdentity(), request.getPeerUrl());
       if (why != null) {
-        // On record, the address of the copy would lead the others to it.
+        // Recording the copy's address would direct other members to the copy.
         answer(answers, Result.TRY_AGAIN, why);
         return;
       }
@@ -118,7 +118,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
   }
 
   /**
-   * Refuses a member of an earlier release for good only once the cluster has a version. Before
+   * Refuses a member of an earlier release permanently only once the cluster has a version. Before
    * that, members of that release may be the majority, and this one may have started too early.
    */
   private boolean understandsVersion(
@@ -151,14 +151,14 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
       return false;
     }
     if (roster.wasRemoved(memberId)) {
-      // It may have been added anew under the name of one that formed the cluster.
+      // It may have been added again under a founding member's name.
       answer(answers, introduction(request, removed(name)));
       return false;
     }
     return true;
   }
 
-  /** Returns the one line that a member which was taken out of the cluster is stopped with. */
+  /** Returns the one-line fatal error for a removed member. */
   public static String removed(String name) {
     return "member "
         + name
@@ -166,7 +166,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         + "; to have it back, add it as a new member with an empty data directory";
   }
 
-  /** Refuses a caller, and tells it what this cluster is, and whether it belongs to it. */
+  /** Rejects a caller, reporting this cluster's identity and whether the caller is a member. */
   private RegisterReply introduction(RegisterRequest request, String detail) {
     RegisterReply.Builder refusal =
         RegisterReply.newBuilder().setResult(Result.REFUSED).setDetail(detail);
@@ -189,7 +189,9 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     return refusal.build();
   }
 
-  /** Returns the member that starts: that of its name, or one without a name at its peer URL. */
+  /**
+   * Returns the starting member's record: the one with its name, or an unnamed one at its peer URL.
+   */
   private @Nullable Membership memberOf(RegisterRequest request) {
     Membership named = roster.named(request.getName());
     if (named != null) {
@@ -206,7 +208,8 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
   private void whenCertainlyLeading(StreamObserver<RegisterReply> answers, Consumer<Long> then) {
     Replica.Leadership leadership = replica.leadership();
     if (!leadership.isLeader()) {
-      // The caller may know only the former address of the leader, or of those that would elect it.
+      // The caller may know only the former address of the leader, or of the voters that would
+      // elect it.
       answer(
           answers,
           RegisterReply.newBuilder()
@@ -260,7 +263,10 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         });
   }
 
-  /** Returns the command that puts a member on record. Its ID is told until it has a name. */
+  /**
+   * Returns the command that registers a member. It includes the member's ID until the member has a
+   * name.
+   */
   private Command registration(RegisterRequest request, boolean replace) {
     Membership member = roster.withId(request.getMemberId());
     boolean isUnnamed = member != null && member.name().isEmpty();
@@ -280,9 +286,9 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
   }
 
   /**
-   * Takes one step: the former self loses its vote, the new identity goes on record, the new self
-   * catches up and votes. Each call finds out where it stands, so it can be repeated at will, with
-   * a new leader too.
+   * Runs the next replacement step: the previous identity loses its vote, the new identity is
+   * recorded, then the member catches up and votes. Each call determines the current step, so
+   * retries are safe, even with a new leader.
    */
   private void replace(RegisterRequest request, long term, StreamObserver<RegisterReply> answers) {
     String name = request.getName();
@@ -302,7 +308,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
       LOG.info("taking the former member {} out of the voters: it is being replaced", name);
       voterChanges.removeVoter(name, why -> changed(answers, "removing " + name, why));
     } else {
-      // The answer DONE means more than on record here: let the caller come again.
+      // Here DONE means more than recorded, so make the caller retry.
       replica.propose(
           registration(request, true),
           term,
@@ -327,7 +333,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     return null;
   }
 
-  /** Returns the one line that a member which lost its data is stopped with. */
+  /** Returns the one-line fatal error for a member that lost its data. */
   private static String conflict(String name) {
     return "the data directory of member "
         + name

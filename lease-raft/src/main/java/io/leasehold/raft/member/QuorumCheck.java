@@ -9,11 +9,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges whether a change of members would leave fewer members that answer than the next quorum
- * needs. Values of one moment.
+ * Checks whether a membership change would leave fewer responsive members than the new quorum
+ * needs. Holds point-in-time values.
  *
- * @param members who belongs to the cluster
- * @param answering the names of the voters that have answered the leader lately
+ * @param members the cluster's members
+ * @param answering the names of the voters that responded to the leader recently
  */
 record QuorumCheck(List<Membership> members, Collection<String> answering) {
 
@@ -36,9 +36,9 @@ record QuorumCheck(List<Membership> members, Collection<String> answering) {
     return null;
   }
 
-  /** A member that was mistyped never answers, so it counts as one that does not. */
+  /** A mistyped member would never respond, so a new member counts as unresponsive. */
   private @Nullable String ofAdding(List<String> voters) {
-    // One member alone cannot become two in any other way.
+    // A single-member cluster has no other way to grow.
     return voters.size() == 1
         ? null
         : objection("with one more member", voters.size() + 1, answering(voters), voters);

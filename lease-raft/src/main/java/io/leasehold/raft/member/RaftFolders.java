@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * the library had no time to use does not.
  */
 record RaftFolders(Path root) {
-  /** No dot in front, so that it goes when somebody deletes everything in a folder. */
+  /** No leading dot, so that deleting everything in a folder also deletes the marker. */
   private static final String MARKER = "OWNER";
 
   private static final String TEMPORARY_SUFFIX = ".tmp";

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 /**
  * Replaces a member's data by restored data, and keeps the former data in a folder beside it.
  *
- * <p>The file with the identity goes first and comes last. Without it no member starts in the
- * directory, and the next attempt can tell that this one was cut off. Stateless; used by the
+ * <p>The identity file is moved out first and moved in last. Without it no member starts in the
+ * directory, and the next attempt can detect that this one was interrupted. Stateless; used by the
  * process that has locked the directory.
  */
 public final class RestoredFolder {
@@ -25,7 +25,7 @@ public final class RestoredFolder {
   /** What is not moved: the folders themselves, and the file that is locked. */
   private static final Set<String> STAYING = Set.of(RESTORED, FORMER, "lock", LOST_AND_FOUND);
 
-  /** There once all former data are in their folder. */
+  /** Exists once all former data have been moved to their folder. */
   private static final String ALL_MOVED = "moved";
 
   private RestoredFolder() {}
@@ -40,13 +40,13 @@ public final class RestoredFolder {
     return root.resolve(FORMER);
   }
 
-  /** Tells whether the data are being moved, or that was cut off. */
+  /** Returns whether a move is in progress or was interrupted. */
   public static boolean isBeingMoved(Path root) {
     return !Files.exists(root.resolve(IdentityFile.FILE))
         && Files.exists(restored(root).resolve(IdentityFile.FILE));
   }
 
-  /** Deletes restored data that were never moved, whole or not. */
+  /** Deletes restored data that were never moved, complete or not. */
   public static void discard(Path root) throws IOException {
     if (!Files.exists(restored(root))) {
       return;
@@ -60,7 +60,7 @@ public final class RestoredFolder {
     }
   }
 
-  /** Moves the data, or what is left of them to be moved. */
+  /** Moves the data, or completes an interrupted move. */
   public static void move(Path root) throws IOException {
     Path restored = restored(root);
     Path former = former(root);

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds members by name, by ID and by Raft address.
  *
- * <p>The replicated state says who the members are, as far as this member has applied it. Until it
- * does, they are those that the member's identity names. Any thread; never blocks.
+ * <p>The member list comes from the applied state or, until that has one, from this member's
+ * identity. Any thread; never blocks.
  */
 public final class Roster {
   /** The members of one moment. */
@@ -46,11 +46,11 @@ public final class Roster {
   private volatile Index latest;
 
   /**
-   * Makes the roster of one member.
+   * Creates the roster of one member.
    *
-   * @param addresses where the settings say that members are, by name
-   * @param recorded returns the members that the applied state names, the same list until it
-   *     changes; empty when it names none
+   * @param addresses the configured member addresses, by name
+   * @param recorded returns the members in the applied state, the same list until it changes; empty
+   *     if there are none
    */
   public Roster(
       MemberIdentity own, Map<String, PeerAddress> addresses, Supplier<List<Membership>> recorded) {
@@ -95,7 +95,9 @@ public final class Roster {
     return own;
   }
 
-  /** Tells whether the members are on record; until then they are those of the identity. */
+  /**
+   * Returns whether the applied state lists the members; until then they come from the identity.
+   */
   public boolean isRecorded() {
     return !recorded.get().isEmpty();
   }
@@ -110,7 +112,7 @@ public final class Roster {
     return index().byName().get(name);
   }
 
-  /** Returns the member that Raft knows by that address; null if there is none. */
+  /** Returns the member with that Raft address; null if there is none. */
   public @Nullable Membership at(PeerAddress raftAddress) {
     return index().byRaftAddress().get(raftAddress);
   }
@@ -120,17 +122,17 @@ public final class Roster {
     return index().byId().get(memberId);
   }
 
-  /** Tells whether a member was taken out of the cluster, for good. */
+  /** Returns whether a member was permanently removed from the cluster. */
   public boolean wasRemoved(long memberId) {
     Membership member = withId(memberId);
     return member != null && !member.isPresent();
   }
 
   /**
-   * Returns the ID of a member by what it says of itself.
+   * Returns a member's ID from its declared identity.
    *
-   * @param addedId the ID that the cluster gave it when it was added; 0 for one that formed it
-   * @return 0 if it did not form the cluster either
+   * @param addedId the ID assigned when it was added; 0 for a founding member
+   * @return 0 if it is neither an added nor a founding member
    */
   public long idOf(String name, long addedId) {
     boolean isFounder = addedId == 0 && own.cluster().raftAddresses().containsKey(name);

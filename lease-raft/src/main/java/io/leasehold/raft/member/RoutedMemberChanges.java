@@ -29,8 +29,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Lists the members, and has the leader make changes that clients ask this member for. It asks
- * again, also another leader, until the change is complete or a client's patience ends.
+ * Lists the members, and routes clients' membership changes to the leader. It retries, across
+ * leader changes, until the change completes or times out.
  */
 public final class RoutedMemberChanges implements ClusterMembers {
   /** etcd's limit for requests, which its clients know. */
@@ -119,7 +119,7 @@ public final class RoutedMemberChanges implements ClusterMembers {
     private final Consumer<ChangeResult> done;
     private final AtomicBoolean isDone = new AtomicBoolean();
 
-    /** Whether the change is on record, so that it may be complete when it is asked for again. */
+    /** Whether the change is recorded, so a retry may find it complete. */
     private volatile boolean isRecorded;
 
     Attempt(
@@ -185,12 +185,12 @@ public final class RoutedMemberChanges implements ClusterMembers {
       }
     }
 
-    /** A refusal says that all is as it was asked for, if the change was made before. */
+    /** If the change was already made, a rejection means that the requested state is in effect. */
     private void endUnlessMade(boolean isAsAsked, Answer refusal) {
       end(isRecorded && isAsAsked ? Answer.DONE : refusal, "", 0);
     }
 
-    /** Answers once this member lists what was changed. One that is removed may never apply it. */
+    /** Responds once this member's list shows the change. A removed member may never apply it. */
     private void endWhenApplied(MemberChangeReply reply) {
       Runnable end = () -> end(Answer.DONE, reply.getDetail(), reply.getMemberId());
       if (change instanceof MemberChange.Remove remove && remove.id() == roster.own().id()) {

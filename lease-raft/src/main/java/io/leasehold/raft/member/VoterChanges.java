@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds and removes voters of the Raft group. Only the leader can; one change at a time. Does not
- * block; the callback hears null on success, else why not.
+ * block; the callback receives null on success, otherwise the reason.
  */
 public interface VoterChanges {
   /** Takes a member out of the voters. */

@@ -1,4 +1,4 @@
-/** The data directory of a member: its lock, its identity, its places. Used at start. */
+/** Manages a member's data directory: its lock, identity and folders. Used at startup. */
 @NullMarked
 package io.leasehold.raft.member;
 

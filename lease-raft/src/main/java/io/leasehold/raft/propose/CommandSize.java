@@ -14,7 +14,7 @@ import java.util.List;
  * Estimates how much of a log entry a command takes.
  *
  * @param weight 1, and more for commands with many IDs or operations, which are batches already
- * @param bytes what it takes in the entry
+ * @param bytes its size in the entry
  */
 public record CommandSize(int weight, int bytes) {
   private static final int COMMAND_BYTES = 32;

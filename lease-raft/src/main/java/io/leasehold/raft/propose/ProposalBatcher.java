@@ -18,55 +18,55 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Packs the commands of concurrent proposers into shared log entries, so that their number is not
- * bounded by one disk flush each.
+ * Batches the commands of concurrent proposers into shared log entries, so that each command does
+ * not need its own disk flush.
  *
- * <p>There is no timer: an idle batcher appends at once, and while entries are under way the
- * commands that arrive gather for the next. Whoever arrives when nobody drains the queue drains it;
- * nobody waits and no lock is held while calling out. Commands proposed by one thread for one term
- * keep their order.
+ * <p>There is no timer: an idle batcher appends at once, and commands that arrive while entries are
+ * in flight queue for the next entry. A proposer drains the queue unless another thread is draining
+ * it. No thread waits, and no lock is held while calling out. Commands proposed by one thread for
+ * one term keep their order.
  */
 public final class ProposalBatcher implements CommandLog, AutoCloseable {
   /**
-   * Commands in one entry, a long one counting for more ({@link CommandSize}); more gained nothing
-   * when measured.
+   * The maximum number of commands in one entry, weighted by {@link CommandSize}. Larger values
+   * showed no measured gain.
    */
   static final int ENTRY_WEIGHT_MAX = 64;
 
   /**
    * Bytes of one entry, by estimate, unless a single command is larger. JRaft takes entries of any
-   * length: its bounds on a message (512 KiB) and on a flush (256 KiB) are looked at before the
-   * next entry is added, and the longest request is far below what the links between members carry.
+   * length: its bounds on a message (512 KiB) and on a flush (256 KiB) are checked before the next
+   * entry is added, and the longest request is far below what the links between members carry.
    */
   static final int ENTRY_BYTES_MAX = 64 * 1024;
 
-  /** Entries under way at once; more only queue up behind the disk. */
+  /** The maximum number of in-flight entries; more would only queue for the disk. */
   static final int IN_FLIGHT_MAX = 64;
 
-  /** Bytes under way at once, by estimate: what keeps latency flat when entries are large. */
+  /** The limit on estimated in-flight bytes, which keeps latency flat when entries are large. */
   static final long IN_FLIGHT_BYTES_MAX = 4 << 20;
 
   /**
-   * Under way at which gathering begins: two entries overlap replication with the disk, and more
-   * would leave the entries thin.
+   * The number of in-flight entries at which batching begins. Two overlap replication with disk
+   * writes; more would make batches small.
    */
   static final int GATHER_FROM = 2;
 
   /**
-   * Commands that wait for an entry. Beyond it proposals are refused: each holds a client's
-   * request.
+   * The maximum number of queued commands, each holding a client's request. Further proposals are
+   * rejected.
    */
   static final int QUEUE_MAX = 65_536;
 
   /**
-   * Bytes of the commands that wait, by estimate: a second's worth on a slow disk, room for some
-   * dozens of the longest requests, and a bound on memory.
+   * The limit on estimated queued bytes, which bounds memory: one second of writes on a slow disk,
+   * or a few dozen maximum-size requests.
    */
   static final long QUEUE_BYTES_MAX = 64 << 20;
 
   /**
    * Entries that one call appends before it leaves the rest to the next completion, so that no
-   * proposer's thread is kept for good.
+   * proposer's thread is occupied indefinitely.
    */
   static final int ENTRIES_PER_DRAIN_MAX = 64;
 
@@ -85,14 +85,13 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
   private final AtomicLong appended = new AtomicLong();
   private volatile boolean closed;
 
-  /** Returns a batcher whose entries do not tell when they were appended. */
+  /** Creates a batcher whose entries have no timestamp. */
   public ProposalBatcher(EntryLog log) {
     this(log, () -> 0);
   }
 
   /**
-   * @param timeMillis gives the time of day, in milliseconds since 1970, for the records that
-   *     people read
+   * @param timeMillis gives the time of day, in milliseconds since 1970, for human-readable records
    */
   public ProposalBatcher(EntryLog log, LongSupplier timeMillis) {
     this.log = log;
@@ -121,7 +120,7 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
     drain();
   }
 
-  /** Refuses what is not appended yet, and everything that comes later. */
+  /** Rejects queued proposals and all later ones. */
   @Override
   public void close() {
     closed = true;
@@ -138,14 +137,14 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
     return inFlight.get();
   }
 
-  /** Returns how many entries were handed to the log so far, whatever became of them. */
+  /** Returns how many entries were handed to the log so far, regardless of outcome. */
   public long appended() {
     return appended.get();
   }
 
   /**
-   * Appends what may be appended; if another thread is at it, that thread looks again before it
-   * leaves.
+   * Appends as much as the limits allow. If another thread is draining, it checks again before
+   * returning.
    */
   private void drain() {
     if (drainRequests.getAndIncrement() != 0) {
@@ -157,8 +156,8 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
       budget = appendWhatMayBe(budget);
       if (budget == 0) {
         drainRequests.set(0);
-        // What is still under way drains again when it completes. Were it all complete by now, its
-        // requests may be among those just dropped.
+        // In-flight entries drain again when they complete. If all have completed by now, their
+        // drain requests may be among those just dropped.
         if (inFlight.get() > 0 || queue.isEmpty() || drainRequests.getAndIncrement() != 0) {
           return;
         }
@@ -238,7 +237,7 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
     queuedBytes.addAndGet(-size.bytes());
   }
 
-  /** A callback that throws is a bug of its owner, and no reason to leave the others unanswered. */
+  /** An exception is a bug in that callback and must not prevent the other responses. */
   private static void answer(Callback callback, ProposalResult result) {
     try {
       callback.complete(result);
@@ -247,7 +246,7 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
     }
   }
 
-  /** Hands the answer for one entry to those whose commands it carried, exactly once. */
+  /** Delivers an entry's result to the proposers of its commands, exactly once. */
   private final class Entry implements EntryLog.Callback {
     private final int bytes;
     private @Nullable List<Proposal> proposals;

@@ -1,6 +1,6 @@
 /**
- * Packs the commands of concurrent proposers into shared log entries. Any thread proposes; nobody
- * blocks.
+ * Packs the commands of concurrent proposers into shared log entries. Any thread may propose;
+ * nothing blocks.
  */
 @NullMarked
 package io.leasehold.raft.propose;

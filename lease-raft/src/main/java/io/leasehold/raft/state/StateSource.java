@@ -4,13 +4,13 @@ import io.leasehold.core.key.KeyEvent;
 import java.io.IOException;
 
 /**
- * Reads the whole replicated state as of one moment. Each method may be called again and gives the
- * same. Used by one thread.
+ * Reads the whole replicated state as of one moment. Each method may be called again and returns
+ * the same data. Used by one thread.
  */
 public interface StateSource {
 
   /**
-   * Tells whose state this is, and where in its history.
+   * Identifies the state's cluster and its position in history.
    *
    * @param clusterId the ID that follows from the token and the members of the cluster
    * @param revision of the key space
@@ -22,13 +22,13 @@ public interface StateSource {
   Moment moment();
 
   /**
-   * Visits the records of leases, members, alarms and whatever else is not about keys: as they are
-   * stored, and in order.
+   * Visits the records of leases, members, alarms and all other non-key data: as they are stored,
+   * and in order.
    */
   void forEachRecord(RecordVisitor visitor) throws IOException;
 
   /**
-   * Visits changes of keys in order of revisions, from which the keys follow: at least the last
+   * Visits changes of keys in order of revisions, enough to rebuild the keys: at least the last
    * change of each live key.
    */
   void forEachChange(ChangeVisitor visitor) throws IOException;

@@ -1,6 +1,6 @@
 /**
- * The replicated state as a backup sees it: where it is in its history, its records, and its keys.
- * Knows neither how the state is stored nor how a backup is written.
+ * Exposes the replicated state to backups: its position in history, its records and its keys.
+ * Independent of the storage and backup formats.
  */
 @NullMarked
 package io.leasehold.raft.state;

@@ -8,8 +8,8 @@ import io.leasehold.raft.storage.StateCodec.DamagedValueException;
 import java.io.IOException;
 
 /**
- * Translates between users, roles and limits and their records in the state: for backups, which
- * hold them in another form, too. Stateless.
+ * Converts users, roles and limits to and from their state records, for backups, which also store
+ * them in another format. Stateless.
  */
 public final class AuthRecords {
   private AuthRecords() {}

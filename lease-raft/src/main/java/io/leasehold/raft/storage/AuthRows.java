@@ -69,8 +69,8 @@ final class AuthRows {
   }
 
   /**
-   * Returns the row of the settings for a state that is restored. Tokens name the revision of their
-   * issue: one from after the backup must not outlive a password that is changed next.
+   * Returns the settings row for a restored state. Tokens carry the revision at which they were
+   * issued: a token issued after the backup must not survive the next password change.
    */
   static byte[] restoredSettings(byte[] value) {
     AuthRows rows = new AuthRows();

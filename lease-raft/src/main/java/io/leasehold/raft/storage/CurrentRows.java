@@ -13,17 +13,17 @@ import org.rocksdb.RocksDBException;
 /**
  * Encodes and reads the current rows of keys, which leave large values to the version rows.
  *
- * <p>A row of layout 1 holds the numbers of a key and its value. A row of layout 3 holds the
- * numbers alone, and the mod revision leads to the version row with the value. The scrubber never
- * deletes that one while the key lives. A row gets the layout of the moment when its key is put;
- * both are always read, and nothing that members compare depends on the layout (rule S10).
+ * <p>A row of layout 1 holds a key's metadata and value. A row of layout 3 holds only the metadata,
+ * and the mod revision leads to the version row with the value. {@link HistoryCompactor} never
+ * deletes that row while the key exists. A row uses the layout in effect when its key is put; both
+ * are always readable, and nothing that members compare depends on the layout (rule S10).
  *
  * <p>Encoding: apply thread. Reading: any thread.
  */
 final class CurrentRows {
   /**
-   * Bytes of a value that is in both rows, at most. To write it twice costs less than a second
-   * look-up for each read.
+   * The maximum size of a value stored in both rows. Writing it twice costs less than a second
+   * lookup on each read.
    */
   static final int REPEATED_BYTES_MAX = 128;
 
@@ -33,8 +33,8 @@ final class CurrentRows {
   private final int repeatedBytesMax;
 
   /**
-   * @param writesLayout3 tells whether all members can read layout 3
-   * @param repeatedBytesMax {@link #REPEATED_BYTES_MAX} but in tests
+   * @param writesLayout3 returns whether all members can read layout 3
+   * @param repeatedBytesMax {@link #REPEATED_BYTES_MAX} except in tests
    */
   CurrentRows(BooleanSupplier writesLayout3, int repeatedBytesMax) {
     this.writesLayout3 = writesLayout3;
@@ -68,7 +68,7 @@ final class CurrentRows {
     return row.length == 0 || row[0] != LAYOUT_WITHOUT_VALUE;
   }
 
-  /** Returns what a row says of its key: all but the value, if it does not hold that. */
+  /** Decodes a row into its key, without the value if the row does not hold it. */
   static VersionedKeyValue decode(Bytes key, byte[] row) {
     return hasValue(row) ? KeyCodec.keyValue(key, row) : KeyCodec.keyValueOfAnyLayout(key, row);
   }
@@ -109,8 +109,9 @@ final class CurrentRows {
   /**
    * Returns a key with the value that its version row holds.
    *
-   * <p>The apply thread reads the two rows without a snapshot. Of a key that went with its lease,
-   * the sweeper may delete the current row in between, and the scrubber then the version row.
+   * <p>The apply thread reads the two rows without a snapshot. If the key's lease was revoked,
+   * {@link RevokedKeyCleaner} may delete the current row in between, and {@link HistoryCompactor}
+   * then the version row.
    *
    * @param version the version row, null if there is none
    * @return null if the key is gone

@@ -24,15 +24,16 @@ import org.rocksdb.WriteBatch;
  * Owns the state's RocksDB, and the batch that the next commit writes to it.
  *
  * <p>Threads: the apply thread fills and commits the batch and replaces the database; any thread
- * reads, takes snapshots and checkpoints, or closes. A closed RocksDB crashes the process of
- * whoever still uses it: users share a lock that closing and replacing take alone.
+ * reads, takes snapshots and checkpoints, or closes. Using a closed RocksDB crashes the process, so
+ * callers share a lock that closing and replacing take exclusively.
  */
 final class Database implements DatabaseView, AutoCloseable {
-  /** The figures worth watching, by our name and RocksDB's property. */
+  /** The exported metrics: our name and the RocksDB property of each. */
   private static final Map<String, String> FIGURES =
       Map.of(
           "memtable_bytes", "rocksdb.cur-size-all-mem-tables",
-          // Without old tables that only an open iterator keeps: they go with it.
+          // Excludes obsolete tables pinned only by an open iterator: they are deleted when it
+          // closes.
           "sst_bytes", "rocksdb.live-sst-files-size",
           "live_data_bytes", "rocksdb.estimate-live-data-size",
           "keys_estimate", "rocksdb.estimate-num-keys",
@@ -43,7 +44,9 @@ final class Database implements DatabaseView, AutoCloseable {
           "block_cache_bytes", "rocksdb.block-cache-usage",
           "open_snapshots", "rocksdb.num-snapshots");
 
-  /** How often a defragmentation in the way is told to end, should it just have begun. */
+  /**
+   * How often to repeat cancelling a blocking defragmentation, in case it has only just started.
+   */
   private static final long LOCK_MILLIS = 20;
 
   private final Path dir;
@@ -57,7 +60,10 @@ final class Database implements DatabaseView, AutoCloseable {
 
   private final RowBatch betweenCommits = new RowBatch();
 
-  /** Counts databases. Changes only while nobody uses one, so it is read while using one. */
+  /**
+   * Increments with each new database. Changes only while none is in use, so read it while using
+   * one.
+   */
   private int generation;
 
   private final ReadOptions newest = new ReadOptions();
@@ -73,19 +79,19 @@ final class Database implements DatabaseView, AutoCloseable {
     this.db = db;
   }
 
-  /** What is to be done with the database while it stays open. */
+  /** An operation that runs while the database is held open. */
   interface Action {
     void on(RocksDB db) throws RocksDBException;
   }
 
-  /** What is to be found out while it stays open. */
+  /** A query that runs while the database is held open. */
   interface Question<T> {
     @Nullable T on(RocksDB db) throws RocksDBException;
   }
 
   /**
-   * Opens the database in a directory, or begins an empty one; completes a replacement that a crash
-   * cut off.
+   * Opens the database in a directory, or creates an empty one. Completes a replacement interrupted
+   * by a crash.
    */
   static Database open(Path dir) {
     try {
@@ -104,7 +110,7 @@ final class Database implements DatabaseView, AutoCloseable {
     }
   }
 
-  /** Does something with the database; a failure is told as that of {@code what}. Any thread. */
+  /** Runs an operation; a failure is reported as a failure of {@code what}. Any thread. */
   void use(String what, Action action) {
     Object unused =
         ask(
@@ -115,7 +121,7 @@ final class Database implements DatabaseView, AutoCloseable {
             });
   }
 
-  /** Finds something out; a failure is told as that of {@code what}. Any thread. */
+  /** Runs a query; a failure is reported as a failure of {@code what}. Any thread. */
   <T> @Nullable T ask(String what, Question<T> question) {
     use.readLock().lock();
     try {
@@ -134,7 +140,7 @@ final class Database implements DatabaseView, AutoCloseable {
     return ask("cannot read the state", current -> finding.of(current, newest));
   }
 
-  /** Returns what the next commit writes, to be added to. Apply thread. */
+  /** Returns the batch for the next commit, for adding rows. Apply thread. */
   RowBatch batch() {
     requireWriter();
     use.readLock().lock();
@@ -147,7 +153,7 @@ final class Database implements DatabaseView, AutoCloseable {
   }
 
   /**
-   * Makes the batch take effect, all or nothing. Apply thread.
+   * Commits the batch atomically. Apply thread.
    *
    * @param written runs before anything else is committed
    */
@@ -166,12 +172,12 @@ final class Database implements DatabaseView, AutoCloseable {
     rows.clear();
   }
 
-  /** Returns which database this is of those that came one after the other here; for its users. */
+  /** Returns the generation number of the current database. Call while using the database. */
   int generation() {
     return generation;
   }
 
-  /** What is to be read, and then written, while nothing else is committed. */
+  /** A read-then-write operation that runs while commits are blocked. */
   interface Change {
     /** Adds rows to a batch of its own, which is then written. */
     void on(RocksDB db, RowBatch rows) throws RocksDBException;
@@ -180,7 +186,7 @@ final class Database implements DatabaseView, AutoCloseable {
     void written();
   }
 
-  /** Changes what depends on what is committed, between two commits, which wait. Any thread. */
+  /** Makes a change that depends on the committed state, blocking commits meanwhile. Any thread. */
   void changeBetweenCommits(Change change) {
     synchronized (commits) {
       use(
@@ -196,14 +202,14 @@ final class Database implements DatabaseView, AutoCloseable {
     }
   }
 
-  /** Returns a number as it is between two commits. Any thread. */
+  /** Reads a number while commits are blocked. Any thread. */
   long betweenCommits(LongSupplier number) {
     synchronized (commits) {
       return number.getAsLong();
     }
   }
 
-  /** Writes at once and apart from the batch. Any thread. */
+  /** Writes immediately, outside the batch. Any thread. */
   void writeInBackground(WriteBatch changes) {
     use("cannot write the state", current -> current.write(settings.backgroundWrites(), changes));
   }
@@ -220,7 +226,7 @@ final class Database implements DatabaseView, AutoCloseable {
     }
   }
 
-  /** Lets go of a snapshot, unless its database is gone. */
+  /** Releases a snapshot, unless its database is gone. */
   void release(DatabaseSnapshot snapshot) {
     use.readLock().lock();
     try {
@@ -235,7 +241,7 @@ final class Database implements DatabaseView, AutoCloseable {
 
   /**
    * Writes a copy of the database into {@code target}, which must not exist, and syncs it. Any
-   * thread; commits go on meanwhile.
+   * thread; commits continue meanwhile.
    */
   void checkpoint(Path target) {
     use.readLock().lock();
@@ -259,16 +265,16 @@ final class Database implements DatabaseView, AutoCloseable {
   }
 
   /**
-   * Puts the database in {@code files}, which is left as it is, in the place of this one, and
-   * forgets the batch. A crash on the way leaves the old or the new. After a failure there is none.
-   * Apply thread.
+   * Replaces this database with the one in {@code files}, which is not modified, and discards the
+   * batch. A crash leaves either the old or the new database. After a failure none is open. Apply
+   * thread.
    *
-   * @param replaced runs before anybody sees the new one
+   * @param replaced runs before any other thread sees the new database
    */
   void replaceWith(Path files, Runnable replaced) {
     requireWriter();
     try {
-      // Before the lock: this reads everything, and readers of figures need not wait for it.
+      // Before the lock: this reads everything, and metrics readers need not wait for it.
       StateFiles.prepareReplacement(dir, files);
       verify(StateFiles.incoming(dir));
     } catch (RocksDBException | IOException e) {
@@ -293,8 +299,8 @@ final class Database implements DatabaseView, AutoCloseable {
   }
 
   /**
-   * Writes all tables anew without what was deleted. Any thread; one at a time. Ends early when
-   * something waits to close or replace the database.
+   * Rewrites all tables to drop deleted data. Any thread; one at a time. Ends early when something
+   * waits to close or replace the database.
    */
   synchronized void defragment() {
     use(
@@ -309,7 +315,7 @@ final class Database implements DatabaseView, AutoCloseable {
         });
   }
 
-  /** Takes the lock alone, for which what may take minutes has to end. */
+  /** Takes the lock exclusively, cancelling work that could take minutes. */
   private void lockAlone() {
     boolean isInterrupted = false;
     for (; ; ) {
@@ -330,7 +336,7 @@ final class Database implements DatabaseView, AutoCloseable {
     }
   }
 
-  /** Returns figures for metrics, by name. Any thread; empty when closed. */
+  /** Returns metrics, by name. Any thread; empty when closed. */
   Map<String, Long> figures() {
     Map<String, Long> figures = new TreeMap<>();
     use.readLock().lock();
@@ -369,7 +375,7 @@ final class Database implements DatabaseView, AutoCloseable {
     }
   }
 
-  /** Its snapshots go with it, since their owners come too late for them. */
+  /** Also releases its snapshots, since their owners would release them too late. */
   private void closeDatabase(RocksDB current) {
     db = null;
     for (DatabaseSnapshot snapshot : snapshots) {
@@ -379,7 +385,7 @@ final class Database implements DatabaseView, AutoCloseable {
     current.close();
   }
 
-  /** A database that is not there is begun, but never where table files show that one was. */
+  /** Creates a missing database, unless table files show that one existed. */
   private static RocksDB open(Path dir, RocksSettings settings)
       throws RocksDBException, IOException {
     settings.createIfMissing(!StateFiles.holdsTables(dir));

@@ -9,8 +9,8 @@ import org.rocksdb.Snapshot;
 /**
  * Reads the database as of one moment, until it or the database is closed.
  *
- * <p>Opened, read and closed by any thread, one at a time; {@link Database} alone closes it under
- * its reader's hands.
+ * <p>Opened, read and closed by any thread, one at a time; only {@link Database} may close it while
+ * a reader still holds it.
  */
 final class DatabaseSnapshot implements DatabaseView, AutoCloseable {
   private final Database database;

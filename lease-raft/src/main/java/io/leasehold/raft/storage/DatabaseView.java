@@ -9,12 +9,12 @@ import org.rocksdb.RocksDBException;
 /** Reads from the database as of one moment. */
 interface DatabaseView {
   /**
-   * Reads what may not be there; then it is null. The database stays open meanwhile, so it must not
-   * take long.
+   * Runs a read that returns null if nothing is found. It holds the database open, so it must be
+   * short.
    */
   <T> @Nullable T find(Finding<T> finding);
 
-  /** Reads. The database stays open meanwhile, so it must not take long. */
+  /** Runs a read. It holds the database open, so it must be short. */
   default <T> T read(Reading<T> reading) {
     return Objects.requireNonNull(find(reading::of));
   }

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Lists ranges of deleted keys whose last versions, the deletions, are not written yet. Readers of
- * earlier revisions need to know; the newest keys and history are complete. Immutable.
+ * Lists deleted key ranges whose tombstones are not written yet. Reads at earlier revisions need
+ * this list; the current keys and history are complete. Immutable.
  */
 final class DeletedRanges {
   static final DeletedRanges NONE = new DeletedRanges(List.of());
@@ -21,9 +21,9 @@ final class DeletedRanges {
   }
 
   /**
-   * All keys of a range ceased to be.
+   * The deletion of all keys in a range.
    *
-   * @param revision the one at which they did
+   * @param revision the revision of the deletion
    */
   record DeletedRange(KeyRange range, long revision) {}
 
@@ -38,14 +38,14 @@ final class DeletedRanges {
     return inOrder.isEmpty();
   }
 
-  /** Returns these and one that was deleted after them. */
+  /** Returns this list plus a range that was deleted later. */
   DeletedRanges with(DeletedRange last) {
     List<DeletedRange> more = new ArrayList<>(inOrder);
     more.add(last);
     return of(more);
   }
 
-  /** Returns those that are named among the ends that the rows may not know of. */
+  /** Returns the ranges listed among the pending deletions, which the rows may not reflect yet. */
   DeletedRanges namedIn(EndedLeases ended) {
     return isEmpty()
         ? this
@@ -56,7 +56,7 @@ final class DeletedRanges {
   }
 
   /**
-   * Tells whether a key ceased to be with one of the ranges.
+   * Returns whether a key was deleted with one of the ranges.
    *
    * @param modRevision the revision of its newest version up to {@code atRevision}
    */
@@ -64,7 +64,9 @@ final class DeletedRanges {
     return !isEmpty() && tookAt(key, modRevision) <= atRevision;
   }
 
-  /** Returns the first revision after {@code modRevision} at which a range took a key along. */
+  /**
+   * Returns the first revision after {@code modRevision} at which a range deletion removed the key.
+   */
   long tookAt(Bytes key, long modRevision) {
     for (DeletedRange deleted : inOrder) {
       if (deleted.revision() > modRevision && deleted.range().contains(key)) {

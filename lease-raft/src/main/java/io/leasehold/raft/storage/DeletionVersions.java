@@ -5,10 +5,9 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Writes the last version of each key of {@link DeletedRanges}: the one that says when it ceased to
- * be. History names the keys. To write a part twice is harmless, so after a restart this begins
- * again; that all is done is known by the row of the range, which is gone then. Used between two
- * commits.
+ * Writes a tombstone for each key of {@link DeletedRanges}, taking the keys from history. Writing a
+ * part twice is harmless, so the work starts over after a restart. The range's row is deleted to
+ * mark completion. Used between two commits.
  */
 final class DeletionVersions {
   private int generation;
@@ -16,11 +15,11 @@ final class DeletionVersions {
   private int part;
 
   /**
-   * Writes the versions of one part of history.
+   * Writes the tombstones for one part of history.
    *
-   * @param ofGeneration of the database
-   * @param ofRevision at which a range was deleted
-   * @return whether there is no other part
+   * @param ofGeneration the database generation
+   * @param ofRevision the revision of the range deletion
+   * @return whether this was the last part
    */
   boolean writePart(RocksDB db, RowBatch rows, int ofGeneration, long ofRevision)
       throws RocksDBException {

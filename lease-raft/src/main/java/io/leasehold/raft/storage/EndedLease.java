@@ -13,18 +13,18 @@ package io.leasehold.raft.storage;
 record EndedLease(long leaseId, long revision) {
   private static final long NO_LEASE = 0;
 
-  /** Returns what stands for the deletion of a range. */
+  /** Returns the marker for a range deletion. */
   static EndedLease ofRange(long revision) {
     return new EndedLease(NO_LEASE, revision);
   }
 
-  /** Tells whether this is the deletion of a range. */
+  /** Returns whether this is the deletion of a range. */
   boolean isRange() {
     return leaseId == NO_LEASE;
   }
 
   /**
-   * Tells whether this took a key along.
+   * Returns whether a key was deleted with this lease.
    *
    * @param keyLeaseId the lease in a row of the key, 0 for none
    * @param modRevision the revision of that row, the newest of its key up to {@code atRevision}

@@ -9,27 +9,30 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists ended leases whose keys may not be deleted on disk yet. No two have one ID: before a lease
- * takes the ID of another, that one is swept. Immutable.
+ * Lists ended leases whose keys may not be deleted on disk yet. IDs are unique: an ended lease's
+ * keys are cleaned up before its ID is reused. Immutable.
  */
 final class EndedLeases {
   /**
-   * Leases that may wait to be swept. Each adds 16 bytes to every commit and to what every reading
-   * begins with, some microseconds for all of them; with more of them their keys are deleted at
-   * once, which leaves the same rows in the end.
+   * The maximum number of leases awaiting cleanup. Each adds 16 bytes to every commit and to the
+   * start of every read, a few microseconds in total. Beyond this, keys are deleted immediately,
+   * which produces the same final rows.
    */
   static final int UNSWEPT_MAX = 512;
 
   static final EndedLeases NONE = new EndedLeases(List.of());
 
-  /** Up to so many it is quicker to look at all than to make a table of them. */
+  /** Up to this size, a linear scan is faster than building a map. */
   private static final int LOOKED_AT_MAX = 8;
 
   private final List<EndedLease> inOrder;
 
   private final boolean hasLeases;
 
-  /** By ID; made when somebody asks for many keys, which nobody may do before the next commit. */
+  /**
+   * The index by ID. Built only when a caller checks many keys, which might not happen before the
+   * next commit.
+   */
   private volatile @Nullable Map<Long, EndedLease> byId;
 
   private EndedLeases(List<EndedLease> inOrder) {
@@ -53,7 +56,10 @@ final class EndedLeases {
     return inOrder.isEmpty();
   }
 
-  /** Tells whether there are others than deletions of ranges, so that rows are of dead keys. */
+  /**
+   * Returns whether the list has leases, not only range deletions, so that rows of deleted keys
+   * remain.
+   */
   boolean hasLeases() {
     return hasLeases;
   }
@@ -76,7 +82,7 @@ final class EndedLeases {
     return of(more);
   }
 
-  /** Returns these without those that are swept. */
+  /** Returns this list without the leases that are cleaned up. */
   EndedLeases without(Set<EndedLease> swept) {
     if (inOrder.isEmpty() || swept.isEmpty()) {
       return this; // as nearly always
@@ -85,7 +91,7 @@ final class EndedLeases {
     return rest.size() == inOrder.size() ? this : of(rest);
   }
 
-  /** Returns the one with an ID, or null. Looks at all: for questions that are few. */
+  /** Returns the lease with an ID, or null. A linear scan, for infrequent lookups. */
   @Nullable EndedLease find(long leaseId) {
     for (EndedLease lease : inOrder) {
       if (lease.leaseId() == leaseId) {

@@ -35,7 +35,7 @@ final class EventRows {
     uncommitted.add(new Change(index, index + 1, record));
   }
 
-  /** Deletes the events of the entries from one index to before another. */
+  /** Deletes the events of the entries in a half-open index range. */
   void delete(long fromIndex, long beforeIndex) {
     byte[] from = StateCodec.eventsKey(fromIndex);
     if (beforeIndex == fromIndex + 1) {
@@ -51,7 +51,7 @@ final class EventRows {
     uncommitted.clear();
   }
 
-  /** Returns the events of the entries from one index to before another, committed or not. */
+  /** Returns the events of the entries in a half-open index range, committed or not. */
   List<StoredEvents> between(long fromIndex, long beforeIndex) {
     TreeMap<Long, Bytes> rows = new TreeMap<>();
     database.use(
@@ -88,10 +88,10 @@ final class EventRows {
   }
 
   /**
-   * Returns committed records, the newest first. Any thread.
+   * Returns committed records, newest first. Any thread.
    *
-   * @param beforeIndex those of earlier entries alone
-   * @param bytesMax no more than that, unless a single one has more
+   * @param beforeIndex exclusive upper bound on the entry index
+   * @param bytesMax the size limit, unless a single record exceeds it
    */
   List<StoredEvents> before(long beforeIndex, int bytesMax) {
     List<StoredEvents> found = new ArrayList<>();

@@ -21,24 +21,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes compacted versions of keys in the background. First it lets the {@link RevokedKeyCleaner}
- * delete the keys of ended leases. Compacted are versions that are not the newest of their key at
- * the compacted revision, deletions up to it, and history before it.
+ * Deletes compacted versions of keys in the background. It first lets {@link RevokedKeyCleaner}
+ * delete the keys of ended leases. Compaction removes versions superseded at the compacted
+ * revision, tombstones up to it, and history before it.
  *
- * <p>It follows history rather than all keys: whatever is superseded was superseded by a change
- * that history knows. So a compaction costs what was changed since the last, not what there is.
- * History goes after the versions that it led to, in one batch that carries how far this has come;
- * after a crash it goes on there.
+ * <p>It scans history rather than all keys, since history records every superseding change. The
+ * cost therefore depends on the changes since the last compaction, not on the size of the state.
+ * History is deleted after the versions it superseded, in one batch that records the progress; work
+ * resumes there after a crash.
  *
- * <p>Works on a thread of its own, which lives while there is something to do, in small batches
- * between which commits, readers and closing find their way. The apply thread writes only what is
- * newer than any compaction, so what is deleted here it never meets in a row; of what is swept see
- * the sweeper.
+ * <p>Runs on its own thread, which exists only while there is work. Batches are small, so commits,
+ * reads and closing can interleave. The apply thread writes only rows newer than any compaction, so
+ * it never touches rows deleted here. For the keys of ended leases, see {@link RevokedKeyCleaner}.
  */
 final class HistoryCompactor {
   /**
-   * Changes that are worked off together, in order of keys: neighbours share what is read, and of a
-   * key that changed often only the last change counts. Bounds memory, too.
+   * Changes processed together, in key order: adjacent keys share reads, and only each key's last
+   * change matters. Also bounds memory.
    */
   private static final int STRETCH_CHANGES_MAX = 65_536;
 
@@ -48,16 +47,19 @@ final class HistoryCompactor {
   /** Keys of one batch: some milliseconds of seeking. */
   private static final int BATCH_KEYS_MAX = 512;
 
-  /** Rows that a batch deletes, but for those of its last key: some milliseconds of writing. */
+  /** Rows that a batch deletes, excluding those of its last key: some milliseconds of writing. */
   private static final int BATCH_ROWS_MAX = 1024;
 
-  /** Versions of a key that are deleted one by one; more go with one deletion of a range. */
+  /** Versions of a key that are deleted one by one; more are removed with one range deletion. */
   private static final int ONE_BY_ONE_MAX = 1024;
 
-  /** Between pieces that are swept; a few times what one takes, since nobody waits for them. */
+  /**
+   * The pause between cleanup batches: a few times a batch's duration, since no caller waits for
+   * them.
+   */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
 
-  /** The same while so many leases wait that soon one might have to be swept at once. */
+  /** The pause when the backlog is so long that a lease might soon need immediate cleanup. */
   private static final long CROWDED_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(HistoryCompactor.class);
@@ -76,8 +78,8 @@ final class HistoryCompactor {
   private volatile @Nullable StateStoreException failure;
 
   /**
-   * @param sweeper completes what this is to clean up, and works before it on the same thread
-   * @param counter works on it when there is nothing else to do
+   * @param sweeper completes pending deletions before compaction, on the same thread
+   * @param counter runs on that thread when there is no other work
    */
   HistoryCompactor(Database database, RevokedKeyCleaner sweeper, KeyCounter counter) {
     this.database = database;
@@ -86,12 +88,12 @@ final class HistoryCompactor {
     this.stored = new StoredKeys(database);
   }
 
-  /** Returns the last compaction of which nothing is left to delete. Any thread. */
+  /** Returns the revision of the last fully completed compaction. Any thread. */
   long scrubbedRevision() {
     return scrubbedRevision;
   }
 
-  /** Throws if it had to give up. Any thread. */
+  /** Throws if the background work has failed. Any thread. */
   void requireHealthy() {
     StateStoreException failed = failure;
     if (failed != null) {
@@ -99,7 +101,7 @@ final class HistoryCompactor {
     }
   }
 
-  /** There is a database, or another one: goes on where its scrubber was. Apply thread. */
+  /** Resumes from the progress stored in a newly opened or replaced database. Apply thread. */
   void reload() {
     scrubbedRevision = stored.scrubbed().revision();
     Numbers numbers = stored.numbers();
@@ -111,7 +113,7 @@ final class HistoryCompactor {
     answerAll(true);
   }
 
-  /** A compaction was committed, or the end of a lease that is to be swept. */
+  /** Signals that a compaction, or a revoke that needs cleanup, was committed. */
   void wakeUp() {
     synchronized (this) {
       isWanted = true;
@@ -124,8 +126,8 @@ final class HistoryCompactor {
   }
 
   /**
-   * Calls back with true once nothing is left of what the compaction at {@code revision} gave up,
-   * and with false when the store is closed first. Any thread.
+   * Calls back with true once all data compacted at {@code revision} is deleted, and with false
+   * when the store is closed first. Any thread.
    */
   void whenScrubbed(long revision, Consumer<Boolean> done) {
     boolean isOver;
@@ -174,7 +176,7 @@ final class HistoryCompactor {
         }
       }
     } catch (StateStoreException e) {
-      failure = e; // the next commit tells
+      failure = e; // the next commit reports the failure
       synchronized (this) {
         thread = null;
       }
@@ -182,7 +184,7 @@ final class HistoryCompactor {
     }
   }
 
-  /** Sweeps, and then leaves the processor to others for a while. */
+  /** Cleans up one batch of keys, then pauses to yield the CPU. */
   private boolean sweepPiece() {
     boolean isSwept = sweeper.sweepPiece();
     if (isSwept) {
@@ -191,7 +193,7 @@ final class HistoryCompactor {
     return isSwept;
   }
 
-  /** Counts, and then leaves the processor to others for a while. */
+  /** Counts one batch of keys, then pauses to yield the CPU. */
   private boolean countPiece() {
     boolean isCounted = counter.countPiece(sweeper.swept());
     if (isCounted) {
@@ -213,7 +215,7 @@ final class HistoryCompactor {
     return isClosed;
   }
 
-  /** Answers those whose compaction is done, or all that it is not. */
+  /** Notifies the waiters whose compaction is done, or fails all waiters. */
   private void answerAll(boolean isScrubbed) {
     List<Waiter> answered = new ArrayList<>();
     synchronized (this) {
@@ -228,27 +230,27 @@ final class HistoryCompactor {
       try {
         waiter.done().accept(isScrubbed);
       } catch (RuntimeException e) {
-        // A bug of its owner, and no reason to stop.
+        // A bug in the callback must not stop compaction.
         LOG.error("a callback of a compaction failed", e);
       }
     }
   }
 
   /**
-   * What one stretch of history led to.
+   * The compaction work for one segment of history.
    *
-   * @param generation of the database, which is the only one that this can be done to
-   * @param before how far the work had come when it was read
-   * @param after how far it has come when all of it is deleted
-   * @param latest the last change in it of each key: all older versions are given up
+   * @param generation the only database generation to which it applies
+   * @param before the progress when the segment was read
+   * @param after the progress once all of it is deleted
+   * @param latest each key's last change in the segment; all older versions are obsolete
    */
   private record Stretch(
       int generation, Scrubbed before, Scrubbed after, NavigableMap<Bytes, Superseding> latest) {}
 
-  /** The last change of a key in a stretch. */
+  /** The last change of a key in a history segment. */
   private record Superseding(long revision, boolean isPut) {}
 
-  /** Deletes what a stretch of history led to; tells whether there is no other. */
+  /** Compacts one history segment; returns whether it was the last. */
   private boolean scrubStretch() {
     Stretch stretch =
         database.ask(
@@ -274,7 +276,10 @@ final class HistoryCompactor {
     return false;
   }
 
-  /** Tells whether history knows of all ends: those to come are after the compaction. */
+  /**
+   * Returns whether history includes the deletions of all ended leases. Future ones come after the
+   * compaction.
+   */
   private boolean isSwept(Numbers numbers) {
     return numbers.without(sweeper.swept()).ended().isEmpty();
   }
@@ -317,7 +322,7 @@ final class HistoryCompactor {
    * Deletes a batch of superseded versions, in order of keys, which is the order on disk. Doing so
    * twice is harmless.
    *
-   * @return the key to go on with, null when there is none
+   * @return the key to resume from, null when there is none
    */
   private @Nullable Bytes deleteSuperseded(Stretch stretch, Bytes from) {
     return database.ask(
@@ -378,15 +383,15 @@ final class HistoryCompactor {
   }
 
   /**
-   * Deletes the history of a stretch whose versions are deleted, and notes that. The revision of
-   * the compaction itself stays, since watchers may begin at it, until the next one.
+   * Deletes the history of a segment whose versions are deleted, and records the progress. The
+   * revision of the compaction itself stays, since watchers may begin at it, until the next one.
    */
   private void finish(Stretch stretch) {
     database.use(
         "cannot delete compacted history",
         db -> {
           if (database.generation() != stretch.generation()) {
-            return; // the other database knows itself how far it is
+            return; // the replacement database stores its own progress
           }
           Scrubbed after = stretch.after();
           byte[] firstKept =

@@ -11,9 +11,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Encodes the texts about the holder of a lease, with their lengths before them: first user, host
- * and name, then labels and values by turns. The ID of the user has its own place in the lease's
- * value. Stateless.
+ * Encodes a lease holder as length-prefixed strings: user, host and name, then alternating label
+ * names and values. The user ID is a separate field of the lease's value. Stateless.
  */
 final class HolderCodec {
   /** User, host and name. */
@@ -49,7 +48,7 @@ final class HolderCodec {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Decodes what follows in a buffer, to its end. */
+  /** Decodes the remaining bytes of a buffer. */
   static Holder decode(long userId, ByteBuffer buffer) {
     try {
       List<String> texts = new ArrayList<>();

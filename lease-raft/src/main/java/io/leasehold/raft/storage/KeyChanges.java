@@ -20,7 +20,7 @@ import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the changes of keys that are not committed yet, and shows the keys with them. Apply thread.
+ * Buffers uncommitted key changes, and overlays them on the committed keys. Apply thread.
  *
  * <p>Ordered maps rather than RocksDB's indexed batch: a transaction looks up each key that it
  * changes, and most of what it finds is found here without leaving the JVM.
@@ -42,16 +42,14 @@ final class KeyChanges {
     /** Nothing that was attached before counts any more. */
     private boolean isFromScratch;
 
-    /** What is on record about each that is attached now; empty for one that is not. */
+    /** The attachment record of each attached key; empty for a detached key. */
     private final TreeMap<Bytes, Optional<Attachment>> keys = new TreeMap<>();
   }
 
   /** By key; without what is in {@link #unordered}. */
   private final TreeMap<Bytes, Version> versions = new TreeMap<>();
 
-  /**
-   * Written, and not yet put in order of keys: that is done when somebody looks, or for the commit.
-   */
+  /** Changes not yet sorted by key. They are sorted on the next read or commit. */
   private final List<List<KeyEvent>> unordered = new ArrayList<>();
 
   /** Kept apart from {@link #versions}, since there may be very many keys in them. */
@@ -81,7 +79,7 @@ final class KeyChanges {
   /**
    * All keys of a range were deleted.
    *
-   * @param deletions of those that there were
+   * @param deletions the deletions of the keys that existed
    */
   void deleteRange(DeletedRange range, List<KeyEvent> deletions) {
     deletedRanges.add(range);
@@ -92,7 +90,9 @@ final class KeyChanges {
     return deletedRanges;
   }
 
-  /** Returns the last revision up to the given at which a key went with a range, or 0. */
+  /**
+   * Returns the last revision up to the given one at which a range deletion removed the key, or 0.
+   */
   private long deletedAt(Bytes key, long revision) {
     long deletedAt = 0;
     for (DeletedRange deleted : deletedRanges) {
@@ -115,8 +115,8 @@ final class KeyChanges {
   }
 
   /**
-   * Tells of each changed key the newest change; in order of keys, unless there is one revision.
-   * Leaves out those that went with a range.
+   * Visits the newest change of each changed key; in key order, unless there is only one revision.
+   * Omits keys removed by a range deletion.
    */
   void forEachNewest(Consumer<KeyEvent> visitor) {
     if (isOfOneRevision()) {
@@ -132,8 +132,8 @@ final class KeyChanges {
   }
 
   /**
-   * Tells of all changes but the deletions of ranges, in the order of {@link #forEachNewest}; those
-   * of one key from the newest on.
+   * Visits all changes except range deletions, in the order of {@link #forEachNewest}; newest first
+   * within a key.
    */
   void forEachChange(Consumer<KeyEvent> visitor) {
     if (isOfOneRevision()) {
@@ -156,9 +156,9 @@ final class KeyChanges {
   }
 
   /**
-   * Tells by how much each change alters the number of keys of its name, if it does: by 1 or by -1.
+   * Reports each change that alters the key count, by 1 or -1.
    *
-   * @return how many changes there are
+   * @return the number of changes
    */
   int forEachDifference(ObjIntConsumer<Bytes> visitor) {
     int count = 0;
@@ -179,7 +179,7 @@ final class KeyChanges {
   }
 
   /**
-   * Returns how many more keys a range has with these changes than without. Looks at all changes,
+   * Returns how many more keys a range has with these changes than without. Scans all changes,
    * unless none is in the range.
    */
   long difference(KeyRange range) {
@@ -207,7 +207,7 @@ final class KeyChanges {
     attachments.computeIfAbsent(leaseId, id -> new Attachments()).keys.put(key, Optional.empty());
   }
 
-  /** Returns what is on record about an attached key; null when there is no change of it here. */
+  /** Returns a key's attachment record; null if it has no uncommitted change. */
   @Nullable Attachment attachment(long leaseId, Bytes key) {
     Attachments changes = attachments.get(leaseId);
     Optional<Attachment> change = changes == null ? null : changes.keys.get(key);
@@ -237,7 +237,7 @@ final class KeyChanges {
     return deletedAt == 0 ? null : new KeyEvent.Deleted(key, deletedAt);
   }
 
-  /** Tells whether any key of a range is changed. */
+  /** Returns whether any key of a range is changed. */
   boolean touch(KeyRange range) {
     Bytes first = versions().ceilingKey(range.first());
     return (first != null && range.contains(first))
@@ -249,7 +249,7 @@ final class KeyChanges {
     void forEach(Visitor<T> visitor);
   }
 
-  /** Visits the keys of a range at a revision: those below, with these changes made to them. */
+  /** Visits the keys of a range at a revision: the committed keys with these changes applied. */
   void forEach(
       KeyRange range,
       long revision,
@@ -275,12 +275,12 @@ final class KeyChanges {
     merge.end();
   }
 
-  /** Visits the keys attached to a lease: those below, with these changes made to them. */
+  /** Visits the keys attached to a lease: the committed keys with these changes applied. */
   void forEachAttached(long leaseId, Below<Bytes> below, Visitor<Bytes> visitor) {
     forEachAttached(leaseId, below, key -> key, Attachment::key, visitor);
   }
 
-  /** As {@link #forEachAttached(long, Below, Visitor)}, with what is on record about each key. */
+  /** As {@link #forEachAttached(long, Below, Visitor)}, with each key's attachment record. */
   void forEachAttachment(long leaseId, Below<Attachment> below, Visitor<Attachment> visitor) {
     forEachAttached(leaseId, below, Attachment::key, attachment -> attachment, visitor);
   }
@@ -314,12 +314,12 @@ final class KeyChanges {
     merge.end();
   }
 
-  /** Finds the first attached key at or behind another. */
+  /** Finds the first attached key at or after a given key. */
   interface NextAttached {
     @Nullable Bytes from(Bytes key);
   }
 
-  /** Returns the first attached key from one on: that below, with these changes made. */
+  /** Returns the first attached key at or after a given key, with these changes applied. */
   @Nullable Bytes nextAttached(long leaseId, Bytes from, NextAttached below) {
     Attachments changes = attachments.get(leaseId);
     if (changes == null) {
@@ -359,8 +359,8 @@ final class KeyChanges {
   }
 
   /**
-   * Merges what is below with changes, both in order of keys. Looks each change up anew, so that
-   * the visitor may make others meanwhile.
+   * Merges committed items with changes, both in key order. Looks up each change again, so the
+   * visitor may make further changes.
    */
   private abstract static class Merge<T, C> {
     private final NavigableMap<Bytes, C> changes;
@@ -376,13 +376,13 @@ final class KeyChanges {
       this.next = range.isEmpty() ? null : changes.ceilingEntry(range.first());
     }
 
-    /** Tells whether what is below does not count for a key with this change. */
+    /** Returns whether this change hides the key's committed item. */
     abstract boolean isShadowed(C change);
 
-    /** Returns what the change makes of the key; null for nothing. */
+    /** Returns the item that results from the change; null for none. */
     abstract @Nullable T made(Bytes key, C change);
 
-    /** Takes the next item from below; tells whether more is wanted. */
+    /** Accepts the next committed item; returns whether to continue. */
     boolean below(Bytes key, T item) {
       visitBefore(key);
       Map.Entry<Bytes, C> change = next;

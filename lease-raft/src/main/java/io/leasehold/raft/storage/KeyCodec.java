@@ -14,20 +14,21 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Rows of the key space on disk. The first byte of a row's key is its kind; then follows
+ * Encodes and decodes the on-disk rows of the key space. The first byte of a row's key is its kind;
+ * then follows
  *
  * <ul>
  *   <li>for the current version of a live key: the key,
- *   <li>for each version of it that is still needed: the key, so escaped that order is kept and no
- *       key is the beginning of another, and the complement of the revision, so that the newest
- *       comes first,
- *   <li>for history: the revision and the number of the part of it,
+ *   <li>for each version of it that is still needed: the key, escaped so that order is kept and no
+ *       key is a prefix of another, and the complement of the revision, so that the newest comes
+ *       first,
+ *   <li>for history: the revision and the part number,
  *   <li>for an attachment: the lease's ID, so that negative ones come first, and the key,
- *   <li>for the numbers of the key space: which of them.
+ *   <li>for key space metadata: which record it is.
  * </ul>
  *
- * <p>A row's value begins with the version of its layout. A deletion is a version of nothing but
- * that. {@link CurrentRows} says which current rows have no value of their key. Stateless.
+ * <p>A row's value begins with the version of its layout. A tombstone holds nothing else. {@link
+ * CurrentRows} says which current rows omit the key's value. Stateless.
  */
 final class KeyCodec {
   /** Changes in one row of history: bounds what reading a row costs. */
@@ -39,10 +40,10 @@ final class KeyCodec {
   private static final byte[] DELETION = {StateCodec.VERSION};
   private static final byte[] ATTACHMENT = {StateCodec.VERSION};
 
-  /** The layout of an attachment of which more than its existence is on record. */
+  /** The layout of an attachment that has metadata. */
   private static final byte DESCRIBED_ATTACHMENT = 2;
 
-  /** Of such a one without the beginning of the key's value. */
+  /** The size of such an attachment, excluding the prefix of the key's value. */
   private static final int ATTACHMENT_BYTES = 1 + 2 * Long.BYTES;
 
   private static final byte ESCAPED_ZERO = (byte) 0xff;
@@ -79,13 +80,13 @@ final class KeyCodec {
   private KeyCodec() {}
 
   /**
-   * What is known of the whole key space.
+   * The metadata of the key space.
    *
-   * @param hash of everything that was ever written
-   * @param ended the leases whose end the rows may not know of yet
+   * @param hash the hash of everything ever written
+   * @param ended the ended leases that the rows may not reflect yet
    */
   record Numbers(long revision, long compactedRevision, long hash, EndedLeases ended) {
-    /** Of a key space to which nothing was ever written. */
+    /** The metadata of a key space that was never written to. */
     static final Numbers FIRST = new Numbers(1, 0, 0, EndedLeases.NONE);
 
     Numbers withRevision(long newRevision) {
@@ -115,10 +116,10 @@ final class KeyCodec {
   }
 
   /**
-   * How far the deletion of compacted versions has come.
+   * The progress of deleting compacted versions.
    *
-   * @param revision the last compaction of which nothing is left to delete
-   * @param nextRevision where the next one goes on, with {@code nextPart}
+   * @param revision the last fully completed compaction
+   * @param nextRevision where the next one resumes, together with {@code nextPart}
    */
   record Scrubbed(long revision, long nextRevision, int nextPart) {
     static final Scrubbed NOTHING = new Scrubbed(0, 1, 0);
@@ -155,12 +156,12 @@ final class KeyCodec {
         .array();
   }
 
-  /** Returns the mod revision in the beginning of a record. */
+  /** Returns the mod revision from a record's header. */
   static long modRevision(byte[] record) {
     return ByteBuffer.wrap(record).getLong(1 + Long.BYTES);
   }
 
-  /** Returns the lease in the beginning of a record, 0 for none. */
+  /** Returns the lease from a record's header, 0 for none. */
   static long leaseId(byte[] record) {
     return ByteBuffer.wrap(record).getLong(1 + 3 * Long.BYTES);
   }
@@ -170,7 +171,7 @@ final class KeyCodec {
     return keyValueOfAnyLayout(key, record);
   }
 
-  /** As {@link #keyValue}; all layouts have the same numbers behind their first byte. */
+  /** As {@link #keyValue}; all layouts have the same header fields after their first byte. */
   static VersionedKeyValue keyValueOfAnyLayout(Bytes key, byte[] record) {
     if (record.length < RECORD_BYTES) {
       throw new DamagedValueException("a key's record of " + record.length + " bytes");
@@ -208,12 +209,12 @@ final class KeyCodec {
     return other;
   }
 
-  /** Returns the first row that is of this key, or would be. */
+  /** Returns the lower bound of this key's version rows. */
   static byte[] versionsStart(Bytes key) {
     return versions(key, END, 0);
   }
 
-  /** Returns a key behind all versions of this one and before those of any later. */
+  /** Returns a row key after all versions of this key and before those of any later key. */
   static byte[] versionsEnd(Bytes key) {
     return versions(key, AFTER_END, 0);
   }
@@ -225,7 +226,7 @@ final class KeyCodec {
     return end;
   }
 
-  /** Tells whether two rows are versions of one key. */
+  /** Returns whether two rows are versions of one key. */
   static boolean isSameKey(byte[] row, byte[] other) {
     return row.length == other.length
         && Arrays.equals(row, 0, row.length - Long.BYTES, other, 0, row.length - Long.BYTES);
@@ -257,7 +258,7 @@ final class KeyCodec {
     }
   }
 
-  /** What stands for a version by which the key ceased to be. */
+  /** Returns the tombstone: the version that marks a key as deleted. */
   static byte[] deletion() {
     return DELETION;
   }
@@ -266,7 +267,7 @@ final class KeyCodec {
     return recordBytes == DELETION.length;
   }
 
-  /** Returns the kind, the key escaped and ended, and some bytes of room. */
+  /** Returns the kind, the escaped and terminated key, and some spare bytes. */
   private static byte[] versions(Bytes key, byte end, int room) {
     byte[] plain = key.array();
     int zeros = 0;
@@ -357,7 +358,7 @@ final class KeyCodec {
     return attached(leaseId, 0).array();
   }
 
-  /** Returns a key behind all attachments of the lease and before those of any later. */
+  /** Returns a row key after all attachments of the lease and before those of any later lease. */
   static byte[] attachedEnd(long leaseId) {
     return leaseId == Long.MAX_VALUE
         ? afterKind(StateCodec.KIND_ATTACHED)
@@ -375,7 +376,7 @@ final class KeyCodec {
     return ByteBuffer.wrap(row).getLong(1) ^ Long.MIN_VALUE;
   }
 
-  /** Returns the value of an attachment: nothing, unless something is on record about it. */
+  /** Returns an attachment's row value: empty unless it has metadata. */
   static byte[] attachment(Attachment attachment) {
     return attachment.isDescribed()
         ? ByteBuffer.allocate(ATTACHMENT_BYTES + attachment.value().length())
@@ -466,7 +467,7 @@ final class KeyCodec {
     return new Scrubbed(buffer.getLong(), buffer.getLong(), buffer.getInt());
   }
 
-  /** Returns the row that is there until all versions of a deleted range are written. */
+  /** Returns the key of the row that exists until all tombstones of a deleted range are written. */
   static byte[] deletedRangeKey(long revision) {
     return ByteBuffer.allocate(2 + Long.BYTES)
         .put(StateCodec.KIND_KEYS)
@@ -475,7 +476,7 @@ final class KeyCodec {
         .array();
   }
 
-  /** Returns the first key of a range with its length before it, and the end if there is one. */
+  /** Encodes a range as its length-prefixed first key, followed by its end if it has one. */
   static byte[] deletedRange(KeyRange range) {
     Bytes rangeEnd = range.end();
     Bytes end = rangeEnd == null ? Bytes.EMPTY : rangeEnd;

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the number of committed keys by {@link KeyIntervals}, in memory.
+ * Maintains in-memory counts of committed keys per interval, in {@link KeyIntervals}.
  *
- * <p>After a start it reads all keys once, in the background and in small pieces, each between two
+ * <p>After a start it reads all keys once, in the background and in small batches, each between two
  * commits. From then on it follows the commits.
  *
  * <p>Invariant: the count of an interval is the number of its live keys, plus the number of keys of
@@ -25,10 +25,10 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>A commit adds the change in the number of live keys. The end of a lease whose keys are left
- *       to the sweeper adds nothing.
- *   <li>The sweeper subtracts one for each key of the lease, even if that key was put again.
- *   <li>Rows are counted, and counts are used, only while no ended lease waits for the sweeper. The
- *       counts are then those of the live keys.
+ *       to the cleaner adds nothing.
+ *   <li>The cleaner subtracts one for each key of the lease, even if that key was put again.
+ *   <li>Rows are counted, and counts are used, only while no ended lease awaits cleanup. The counts
+ *       are then those of the live keys.
  * </ul>
  *
  * <p>All changes are made between two commits or with one, by any thread. Readers are given copies,
@@ -37,16 +37,18 @@ import org.slf4j.LoggerFactory;
 final class KeyCounter {
   private static final Logger LOG = LoggerFactory.getLogger(KeyCounter.class);
 
-  /** Intervals that are read in one piece, for which a commit may have to wait. */
+  /** Intervals that are read in one batch, for which a commit may have to wait. */
   private static final int PIECE_INTERVALS = 2;
 
   /**
-   * Bytes of the values from which on an interval ends early: RocksDB reads them with the keys,
-   * while commits wait.
+   * The total value size at which an interval ends early: RocksDB reads values with the keys, while
+   * commits wait.
    */
   private static final int INTERVAL_BYTES_MAX = 512 << 10;
 
-  /** Changes after which readers are given another copy: each of them has to look at the rest. */
+  /**
+   * Changes after which a new copy is published. Each reader must scan the changes since its copy.
+   */
   static final int CHANGES_BETWEEN_COPIES = 64;
 
   private final Database database;
@@ -63,7 +65,7 @@ final class KeyCounter {
   private volatile @Nullable Counted latest;
 
   /**
-   * The keys of one revision, counted.
+   * The key counts at one revision.
    *
    * @param intervals never changed
    */
@@ -80,7 +82,7 @@ final class KeyCounter {
     this.isWanted = true;
   }
 
-  /** Begins anew, before any thread sees another database. Apply thread. */
+  /** Resets the counts before any thread sees a new database. Apply thread. */
   synchronized void forget() {
     intervals = new KeyIntervals(intervalKeys);
     latest = null;
@@ -93,13 +95,13 @@ final class KeyCounter {
     return latest;
   }
 
-  /** Tells whether there is work for {@link #countPiece}. Any thread. */
+  /** Returns whether there is work for {@link #countPiece}. Any thread. */
   boolean isWanted() {
     return isWanted;
   }
 
   /**
-   * Returns how many keys of a range are committed. Apply thread, while no lease waits to be swept.
+   * Returns how many keys of a range are committed. Apply thread, while no lease awaits cleanup.
    */
   long count(KeyRange range) {
     Whole whole;
@@ -116,9 +118,9 @@ final class KeyCounter {
   }
 
   /**
-   * Follows a commit. Called with it, before anything else is committed.
+   * Updates the counts as part of a commit, before anything else is committed.
    *
-   * @param numbers what was committed
+   * @param numbers the committed key space metadata
    */
   synchronized void committed(KeyChanges changes, Numbers numbers) {
     changesSinceCopy += changes.forEachDifference(this::add);
@@ -140,7 +142,7 @@ final class KeyCounter {
     changesSinceCopy = 0;
   }
 
-  /** Follows the sweeper, which deleted keys. Called before anything else is committed. */
+  /** Subtracts keys that the cleaner deleted. Called before anything else is committed. */
   synchronized void deleted(List<Bytes> keys) {
     if (keys.isEmpty()) {
       return;
@@ -149,7 +151,7 @@ final class KeyCounter {
       add(key, -1);
     }
     changesSinceCopy += keys.size();
-    isWanted = true; // for a copy, once all of them are gone
+    isWanted = true; // so that a copy is published once all of them are deleted
   }
 
   private void add(Bytes key, int difference) {
@@ -161,9 +163,9 @@ final class KeyCounter {
 
   /**
    * Counts keys that are not counted yet, or splits an interval that has become too large; returns
-   * false when there is nothing to do, or not before all ended leases are swept. Any thread.
+   * false when there is nothing to do, or ended leases must be cleaned up first. Any thread.
    *
-   * @param swept those that are, though what is committed may still name them
+   * @param swept the leases already cleaned up, which the committed metadata may still list
    */
   boolean countPiece(Set<EndedLease> swept) {
     if (!isWanted) {
@@ -200,7 +202,7 @@ final class KeyCounter {
     if (from != null) {
       countFrom(db, from);
       Counted before = latest;
-      // Not after each piece, since a copy takes the longer the more is counted.
+      // Not after each batch, since copying gets slower as more keys are counted.
       if (before == null
           || intervals.end() == null
           || intervals.size() >= 2 * before.intervals().size()) {
@@ -241,7 +243,7 @@ final class KeyCounter {
       intervals.split(interval, part.keys(), end);
       return;
     }
-    LOG.error("there are fewer keys than were counted in {}; counting anew", intervals);
+    LOG.error("there are fewer keys than were counted in {}; recounting", intervals);
     forget();
   }
 

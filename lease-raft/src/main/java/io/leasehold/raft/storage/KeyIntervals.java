@@ -20,7 +20,10 @@ final class KeyIntervals {
 
   private final int intervalKeys;
 
-  /** The first key of each interval, or a shorter one behind all keys of the interval before it. */
+  /**
+   * The first key of each interval, or a shorter key that sorts after all keys of the previous
+   * interval.
+   */
   private final List<Bytes> starts;
 
   private int[] counts;
@@ -49,7 +52,7 @@ final class KeyIntervals {
   }
 
   /**
-   * Intervals that lie in a range as a whole.
+   * Intervals fully contained in a range.
    *
    * @param range from the first of them to the last
    */
@@ -78,7 +81,7 @@ final class KeyIntervals {
     return end == null || key.compareTo(end) < 0;
   }
 
-  /** Returns the intervals that lie in a range as a whole, or null when there are none. */
+  /** Returns the intervals fully contained in a range, or null when there are none. */
   @Nullable Whole within(KeyRange range) {
     int from = atOrAfter(range.first());
     int to = endingIn(range);
@@ -92,7 +95,7 @@ final class KeyIntervals {
     return new Whole(new KeyRange(starts.get(from), endOf(to - 1)), keys);
   }
 
-  /** Returns the number of the first interval that starts at a key or after it. */
+  /** Returns the index of the first interval that starts at a key or after it. */
   private int atOrAfter(Bytes key) {
     int found = Collections.binarySearch(starts, key);
     return found >= 0 ? found : -found - 1;
@@ -113,7 +116,7 @@ final class KeyIntervals {
   }
 
   /**
-   * Notes that there are more keys of a name, or fewer; does nothing for one that is not counted.
+   * Adjusts the count for a created or deleted key; ignores keys beyond the counted range.
    *
    * @param difference 1 or -1
    */
@@ -137,7 +140,7 @@ final class KeyIntervals {
     return found >= 0 ? found : -found - 2;
   }
 
-  /** Makes one interval of small ones; returns its number. */
+  /** Merges small adjacent intervals; returns the index of the result. */
   private int mergedWithNeighbours(int interval) {
     if (interval + 1 < starts.size() && counts[interval] + counts[interval + 1] <= intervalKeys) {
       mergeWithNext(interval);
@@ -169,7 +172,7 @@ final class KeyIntervals {
     end = newEnd;
   }
 
-  /** Returns the number of an interval with too many keys, or -1. */
+  /** Returns the index of an interval with too many keys, or -1. */
   int tooLarge() {
     for (int i = 0; i < starts.size(); i++) {
       if (isTooLarge(i)) {
@@ -179,7 +182,7 @@ final class KeyIntervals {
     return -1;
   }
 
-  /** Tells whether the interval that changed last has too many keys. */
+  /** Returns whether the interval that changed last has too many keys. */
   boolean isLatestTooLarge() {
     return latest < starts.size() && isTooLarge(latest);
   }
@@ -213,7 +216,7 @@ final class KeyIntervals {
     starts.add(interval, start);
   }
 
-  /** Returns the shortest name that is above one key and not above the next. */
+  /** Returns the shortest key that is greater than one key and not greater than the next. */
   static Bytes between(Bytes below, Bytes next) {
     int common = Arrays.mismatch(below.array(), next.array());
     return Bytes.wrap(Arrays.copyOf(next.array(), common + 1));

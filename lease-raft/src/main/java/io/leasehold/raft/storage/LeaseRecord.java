@@ -8,10 +8,10 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates between a lease and its record in the state: for backups, which hold leases in another
- * form, too.
+ * Converts a lease to and from its state record, for backups, which also store leases in another
+ * format.
  *
- * @param ttlMillis its full time to live
+ * @param ttlMillis its full TTL
  */
 public record LeaseRecord(long id, long ttlMillis) {
   /** Returns the lease that a record is about; null for a record of another kind. */
@@ -26,7 +26,7 @@ public record LeaseRecord(long id, long ttlMillis) {
     }
   }
 
-  /** Gives the record of a lease that nobody owns. */
+  /** Writes the record of a lease without an owner. */
   public void write(RecordVisitor visitor) throws IOException {
     visitor.record(StateCodec.leaseKey(id), StateCodec.lease(ttlMillis, 0, User.NO_ID));
   }

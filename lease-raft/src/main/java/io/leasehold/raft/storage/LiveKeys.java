@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Filters out keys whose lease has ended but whose rows are not deleted yet.
  *
- * <p>That a key's row has such a lease says it all: a key that was detached, deleted or put anew
- * before the end, or put after it, has a newer row. So a lease that is swept already may still be
- * in the list.
+ * <p>The lease in a key's row is enough to decide: a key that was detached, deleted or put again
+ * before the revoke, or put after it, has a newer row. The list may therefore still contain leases
+ * that are already cleaned up.
  *
- * <p>Likewise for keys that were deleted with a range: their newest rows are gone, but earlier
- * revisions may not know yet when they ceased to be.
+ * <p>Also filters keys removed by a range deletion: their current rows are gone, but reads at
+ * earlier revisions may not find their tombstones yet.
  */
 final class LiveKeys implements KeyView {
   private final KeyView rows;
@@ -25,10 +25,9 @@ final class LiveKeys implements KeyView {
   private final Supplier<DeletedRanges> ranges;
 
   /**
-   * @param rows the key space as its rows say
-   * @param ended gives the leases that the rows may not know to have ended; most often there are
-   *     none
-   * @param ranges gives those of which earlier revisions may not know that they were deleted
+   * @param rows the unfiltered key space
+   * @param ended supplies the ended leases that the rows may not reflect yet; usually none
+   * @param ranges supplies the deleted ranges whose tombstones may be missing
    */
   LiveKeys(KeyView rows, Supplier<EndedLeases> ended, Supplier<DeletedRanges> ranges) {
     this.rows = rows;
@@ -51,7 +50,7 @@ final class LiveKeys implements KeyView {
         && !ranges.get().took(keyValue.key(), keyValue.modRevision(), revision);
   }
 
-  /** Tells whether there may be rows of dead keys. */
+  /** Returns whether there may be rows of dead keys. */
   private boolean mayHaveDeadRows(long revision) {
     return ended.get().hasLeases() || (revision < rows.revision() && !ranges.get().isEmpty());
   }
@@ -106,8 +105,8 @@ final class LiveKeys implements KeyView {
   }
 
   /**
-   * What was swept of an end is in history, and what comes after that in order of keys is still
-   * known by being attached. The rows have to be those of one moment.
+   * A revoked lease's cleaned-up keys are in history; the rest, later in key order, are still found
+   * by their attachments. The rows must come from one consistent view.
    */
   @Override
   public void forEachEvent(long first, long last, Visitor<KeyEvent> visitor) {
@@ -134,7 +133,7 @@ final class LiveKeys implements KeyView {
     rows.forEachEvent(next, last, visitor);
   }
 
-  /** Remembers whether the visitor has had enough, and what it saw last. */
+  /** Tracks whether the visitor has stopped, and the last event it saw. */
   private static final class Watched implements Visitor<KeyEvent> {
     private final Visitor<KeyEvent> visitor;
     private @Nullable KeyEvent last;
@@ -156,7 +155,10 @@ final class LiveKeys implements KeyView {
     }
   }
 
-  /** A lease in the list has no key: one of the same ID has none before the other is swept. */
+  /**
+   * A listed lease has no keys: a new lease with the same ID gets none until the old one is cleaned
+   * up.
+   */
   @Override
   public void forEachAttached(long leaseId, Visitor<Bytes> visitor) {
     if (ended.get().find(leaseId) == null) {

@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Writes and reads the row of a member that belongs to the cluster, or did. The key is the kind and
- * the member's ID. Stateless.
+ * Writes and reads the row of a current or former member. The key is the kind and the member's ID.
+ * Stateless.
  */
 final class MembershipRow {
   private static final int KEY_BYTES = 1 + Long.BYTES;

@@ -9,14 +9,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers how many keys ranges had, so that the next page of a listing is counted from the page
- * before it. What a range had at a revision never changes. Any thread.
+ * Caches the key counts of ranges, so that each page of a listing is counted from the previous
+ * page. A range's count at a revision never changes. Any thread.
  */
 final class PageCounts {
-  /** Listings that may go on at the same time, roughly. */
+  /** The approximate number of concurrent listings that are cached. */
   static final int PAGES_MAX = 64;
 
-  /** Bytes of the two keys of a range; one with longer keys is not remembered. */
+  /** Bytes of the two keys of a range; one with longer keys is not cached. */
   static final int KEY_BYTES_MAX = 4096;
 
   /** Guarded by this object; the newest first. */
@@ -48,9 +48,9 @@ final class PageCounts {
   }
 
   /**
-   * Remembers a page.
+   * Caches a page.
    *
-   * @param before the page of the same listing that it was counted from, which is forgotten
+   * @param before the page of the same listing that it was counted from, which is evicted
    */
   synchronized void add(Page page, @Nullable Page before) {
     Bytes end = page.range().end();

@@ -15,20 +15,23 @@ import org.jspecify.annotations.Nullable;
  * Counts the keys of a range at a revision, and reads only few of them. The rest is known from the
  * intervals of {@link KeyCounter}, or from the page before.
  *
- * <p>Every way gives the exact number. The intervals are of another revision, as a rule one that is
- * a little older: what changed between the two is read from history. Used by one thread.
+ * <p>Every method gives the exact count. The intervals are from another revision, usually a
+ * slightly older one; the changes in between are read from history. Used by one thread.
  */
 final class RangeCounter {
-  /** Changes between two revisions that are looked at whatever the number of keys. */
+  /** Changes between two revisions that may be scanned regardless of the number of keys. */
   private static final int CHANGES_MIN = 4 * KeyCounter.CHANGES_BETWEEN_COPIES;
 
-  /** Changes that are looked at when there are very many keys. */
+  /** The maximum number of changes scanned, even with very many keys. */
   private static final int CHANGES_MAX = 65_536;
 
-  /** Keys that are counted rather than looking at one change: an estimate of what each takes. */
+  /** The estimated cost of scanning one change, in keys counted. */
   private static final int KEYS_FOR_A_CHANGE = 16;
 
-  /** Keys between two pages that are counted: more than a page has, for clients of all members. */
+  /**
+   * The maximum number of keys counted between two pages. It exceeds a page, for clients that use
+   * all members.
+   */
   private static final long KEYS_BETWEEN_PAGES_MAX = 16_384;
 
   private static final long UNKNOWN = -1;
@@ -39,7 +42,8 @@ final class RangeCounter {
 
   /**
    * @param view the keys as of one moment
-   * @param counted of a revision that is not after the view's newest; null when nothing is counted
+   * @param counted the counts at a revision no later than the view's newest; null when nothing is
+   *     counted
    */
   RangeCounter(KeyView view, @Nullable Counted counted, PageCounts pages) {
     this.view = view;
@@ -70,7 +74,7 @@ final class RangeCounter {
     return count;
   }
 
-  /** Returns what is counted, if the history from there on is. */
+  /** Returns the counts if the history since their revision is still available. */
   private @Nullable Counted usable() {
     return counted != null
             && counted.revision() >= view.compactedRevision()
@@ -79,14 +83,14 @@ final class RangeCounter {
         : null;
   }
 
-  /** Tells whether few keys are between the beginnings of a page and a range. */
+  /** Returns whether few keys are between the beginnings of a page and a range. */
   private static boolean isNear(Page page, KeyIntervals intervals, KeyRange range) {
     Whole roughly = intervals.within(new KeyRange(page.range().first(), range.first()));
     return intervals.covers(range.first())
         && (roughly == null || roughly.keys() <= KEYS_BETWEEN_PAGES_MAX);
   }
 
-  /** Takes off the keys that were passed since the page. */
+  /** Subtracts the keys between the start of the page and the start of the range. */
   private long fromPage(Page page, KeyRange range) {
     KeyRange passed = new KeyRange(page.range().first(), range.first());
     return page.count() - countOutside(passed, page.revision());
@@ -151,7 +155,7 @@ final class RangeCounter {
     return seen[0] > changesMax ? null : changes;
   }
 
-  /** Tells whether a key existed at a revision; its first change after that usually tells. */
+  /** Returns whether a key existed at a revision; its first change after that usually shows it. */
   private boolean existed(KeyEvent change, long revision) {
     return !(change instanceof KeyEvent.Put put && put.keyValue().isCreation())
         || view.getWithoutValue(change.key(), revision) != null;

@@ -18,12 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the keys of a range into memory before they are deleted, on its own thread. The apply
- * thread, for which all writes wait, finds them in memory then, and looks only at what changed
- * since.
+ * Prefetches the keys of a range on its own thread before they are deleted. The apply thread, which
+ * all writes wait for, then finds them in memory and reads only later changes.
  *
- * <p>One range at a time: the next takes the place of the one before. Keys that are never asked for
- * are dropped when the memory is needed.
+ * <p>One range at a time: each replaces the previous one. Unused keys are dropped when the memory
+ * is needed.
  */
 final class ReadAhead {
   private static final Logger LOG = LoggerFactory.getLogger(ReadAhead.class);
@@ -31,7 +30,10 @@ final class ReadAhead {
   /** Bytes of the keys that are read; no transaction may delete more. */
   private static final long BYTES_MAX = 64L << 20;
 
-  /** Changes since then that are looked at; with more it is quicker to read all keys again. */
+  /**
+   * The maximum number of changes scanned since the prefetch; beyond it, rereading all keys is
+   * faster.
+   */
   private static final int CHANGES_MAX = 16_384;
 
   private final Supplier<KeyReading> readings;
@@ -62,8 +64,8 @@ final class ReadAhead {
   /**
    * The keys of a range, or the first of them.
    *
-   * @param revision at which they were so
-   * @param isWhole whether there are no others
+   * @param revision the revision at which they were read
+   * @param isWhole whether these are all keys of the range
    */
   private record Keys(long revision, List<VersionedKeyValue> inOrder, boolean isWhole) {}
 
@@ -103,7 +105,7 @@ final class ReadAhead {
     }
   }
 
-  /** Calls back once a range has been read, at once if nobody reads it. Any thread. */
+  /** Calls back once a range has been read, at once if it is not being read. Any thread. */
   void whenRead(KeyRange range, Runnable done) {
     Reading reading = current;
     if (reading == null || !reading.range.equals(range)) {
@@ -138,12 +140,12 @@ final class ReadAhead {
   }
 
   /**
-   * Visits the keys of a range as far as they were read, with all changes since. Waits for what is
-   * being read just now. Apply thread.
+   * Visits the prefetched keys of a range, with all later changes applied. Waits for a prefetch in
+   * progress. Apply thread.
    *
-   * @param rows the newest keys, for what changed
-   * @param ended leases whose end may be missing in the history of these rows
-   * @return what is left to be visited, null for nothing
+   * @param rows the current keys, for reading the changes
+   * @param ended ended leases whose deletions may be missing from the history of these rows
+   * @return the range left to visit; null for none
    */
   @Nullable KeyRange visit(
       KeyRange range,

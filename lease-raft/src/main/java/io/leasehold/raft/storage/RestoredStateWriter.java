@@ -17,11 +17,10 @@ import java.nio.file.Path;
 
 /**
  * Writes the state with which the members of a restored cluster begin. It is the same on each of
- * them, whatever the time and the member (rule S10).
+ * them, regardless of time and member (rule S10).
  *
- * <p>Keys and leases are as they were saved. Each lease has its full TTL again. What was about the
- * former members is gone: their records, their alarms, and how far their lease time had come. What
- * happened to leases and keys stays on record.
+ * <p>Keys and leases are as they were saved. Each lease has its full TTL again. The former members'
+ * records, alarms and lease time are dropped. The events of leases and keys are kept.
  *
  * <p>Used by one thread.
  */
@@ -29,8 +28,8 @@ public final class RestoredStateWriter {
   private static final KeyRange ALL_KEYS = new KeyRange(Bytes.EMPTY, null);
 
   /**
-   * The index under which the first events are kept. Their own belong to the former log: those of
-   * the new one, which begins anew, have to come after them.
+   * The index assigned to the first restored events. Their original indexes belong to the old log;
+   * events of the new log, which starts over, must sort after them.
    */
   private static final long FIRST_EVENTS = Long.MIN_VALUE / 2;
 
@@ -53,7 +52,7 @@ public final class RestoredStateWriter {
    *
    * @param dir is empty or does not exist
    * @param copy a directory that does not exist, and gets the same files
-   * @param restoration what the first leader is to go by
+   * @param restoration the restore parameters for the first leader
    * @param index of the last entry that counts as applied
    * @param term of that entry
    */
@@ -134,7 +133,7 @@ public final class RestoredStateWriter {
       put(KeyCodec.currentKey(keyValue.key()), current);
     }
     if (keyValue.leaseId() != 0) {
-      // A backup does not tell since when a key is attached.
+      // A backup does not record when a key was attached.
       put(
           KeyCodec.attachedKey(keyValue.leaseId(), keyValue.key()),
           KeyCodec.attachment(Attachment.of(keyValue, 0)));

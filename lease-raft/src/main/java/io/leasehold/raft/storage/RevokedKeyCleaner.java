@@ -15,23 +15,22 @@ import org.rocksdb.RocksDBException;
 
 /**
  * Deletes the keys of revoked leases on disk, when there are too many to delete at once. For each
- * key it writes the deletion at the revision of the revoke and the part in history, and removes the
- * attachment. When all of it is there, the rows are as if they had been written with the end.
+ * key it writes the tombstone at the revoke's revision and the history record, and removes the
+ * attachment. The final rows are the same as if the revoke had written them.
  *
- * <p>Likewise for the deletion of a range with many keys, which leaves less unwritten.
+ * <p>It also completes large range deletions, which leave less unwritten.
  *
- * <p>In small pieces, in order of keys, each between two commits: whether a key was put anew since
- * must not change between the look and the deletion. History tells how far this has come, so that
- * it goes on there after a restart, and in a state that was put in place of this one.
+ * <p>It works in small batches in key order, each between two commits, so a key cannot be put again
+ * between the check and the deletion. History records the progress, so work resumes after a restart
+ * or a replacement of the state.
  *
- * <p>Any thread: in the background mostly, and on the apply thread for a lease whose ID is taken
- * again.
+ * <p>Any thread: usually in the background, but on the apply thread when a lease ID is reused.
  */
 final class RevokedKeyCleaner {
-  /** Keys of one piece: a millisecond or two, for which a commit may have to wait. */
+  /** Keys per batch: a millisecond or two, for which a commit may have to wait. */
   static final int PIECE_KEYS = KeyCodec.CHANGES_PER_ROW_MAX / 4;
 
-  /** Bytes of the values of such keys, unless one has more. */
+  /** The byte limit for the values in one batch, unless a single value exceeds it. */
   private static final int PIECE_BYTES_MAX = 1 << 20;
 
   private final Database database;
@@ -40,10 +39,10 @@ final class RevokedKeyCleaner {
   private final DeletionVersions deletions = new DeletionVersions();
   private final int pieceKeys;
 
-  /** Those that the numbers of the key space may still name. */
+  /** Cleaned-up leases that the key space metadata may still list. */
   private final Set<EndedLease> swept = ConcurrentHashMap.newKeySet();
 
-  /** For figures alone: the work itself looks at the numbers on disk. */
+  /** For metrics only: the cleanup itself reads the metadata on disk. */
   private volatile EndedLeases named = EndedLeases.NONE;
 
   private final AtomicLong sweptKeys = new AtomicLong();
@@ -55,8 +54,8 @@ final class RevokedKeyCleaner {
   private @Nullable Progress progress;
 
   /**
-   * @param counter told of each key that is deleted
-   * @param pieceKeys keys of one piece, {@link #PIECE_KEYS} but in tests
+   * @param counter notified of each deleted key
+   * @param pieceKeys keys per batch; {@link #PIECE_KEYS} except in tests
    */
   RevokedKeyCleaner(Database database, KeyCounter counter, int pieceKeys) {
     this.database = database;
@@ -66,25 +65,25 @@ final class RevokedKeyCleaner {
   }
 
   /**
-   * How far the work on one lease has come.
+   * The cleanup progress of one lease.
    *
-   * @param generation of the database
-   * @param part of history to be written next
-   * @param last key that was swept, null for none
+   * @param generation the database generation
+   * @param part the next history part to write
+   * @param last the last key cleaned up; null for none
    */
   private record Progress(EndedLease lease, int generation, int part, @Nullable Bytes last) {}
 
-  /** Forgets what it knows of one database, before anybody sees the next. Apply thread. */
+  /** Resets its state before any thread sees a new database. Apply thread. */
   void forget() {
     swept.clear();
   }
 
-  /** Returns which leases are swept, to be named no longer. Any thread. */
+  /** Returns the cleaned-up leases, which the metadata need no longer list. Any thread. */
   Set<EndedLease> swept() {
     return swept;
   }
 
-  /** The numbers on disk name these and no others. Apply thread. */
+  /** Records that the metadata on disk lists exactly these leases. Apply thread. */
   void named(EndedLeases leases) {
     if (!swept.isEmpty()) {
       swept.retainAll(Set.copyOf(leases.inOrder()));
@@ -92,29 +91,31 @@ final class RevokedKeyCleaner {
     named = leases;
   }
 
-  /** Returns how many leases wait to be swept. Any thread. */
+  /** Returns how many leases await cleanup. Any thread. */
   long unsweptLeases() {
     return named.without(swept).size();
   }
 
-  /** Tells whether so many leases wait that there is not much room for others. Any thread. */
+  /** Returns whether the backlog of leases is near its limit. Any thread. */
   boolean isCrowded() {
     return named.size() > EndedLeases.UNSWEPT_MAX / 2;
   }
 
-  /** Returns how many keys were swept since the start. Any thread. */
+  /** Returns how many keys were cleaned up since startup. Any thread. */
   long sweptKeys() {
     return sweptKeys.get();
   }
 
-  /** Sweeps a piece of the lease whose end is the oldest; false when there is none. Any thread. */
+  /**
+   * Cleans up one batch of the earliest ended lease; returns false if there is none. Any thread.
+   */
   boolean sweepPiece() {
     Piece piece = new Piece(null);
     database.changeBetweenCommits(piece);
     return piece.isSwept();
   }
 
-  /** Sweeps all that is left of a lease that the committed numbers name. Apply thread. */
+  /** Cleans up all remaining keys of a lease listed in the committed metadata. Apply thread. */
   void sweep(EndedLease lease) {
     urgent = lease;
     while (!swept.contains(lease)) {
@@ -123,7 +124,7 @@ final class RevokedKeyCleaner {
     urgent = null;
   }
 
-  /** Completes the deletions of ranges that the committed numbers name. Any thread. */
+  /** Completes the range deletions listed in the committed metadata. Any thread. */
   void completeRanges() {
     for (EndedLease ended : stored.numbers().ended().inOrder()) {
       boolean goesOn = ended.isRange();
@@ -135,7 +136,7 @@ final class RevokedKeyCleaner {
     }
   }
 
-  /** One piece. Between commits, since one of them may give the lease's ID to another. */
+  /** One cleanup batch. Runs between commits, since a commit may reuse the lease's ID. */
   private final class Piece implements Database.Change {
     private final @Nullable EndedLease asked;
     private @Nullable EndedLease lease;
@@ -236,8 +237,8 @@ final class RevokedKeyCleaner {
   }
 
   /**
-   * Deletes keys, kind by kind as {@link RocksKeyStore#write} does, until their values are too much
-   * to be read: RocksDB does that, though only their beginnings are wanted.
+   * Deletes keys, one row kind at a time as {@link RocksKeyStore#write} does, until their values
+   * reach the byte limit: RocksDB reads whole values, though only their headers are needed.
    *
    * @return how many were deleted, at least one if there are any
    */

@@ -15,7 +15,10 @@ import org.rocksdb.RocksDB;
  * mapped until the process ends.
  */
 public final class RocksDbLoader {
-  /** The loader's own: where the library is unpacked to, for who cannot run code from elsewhere. */
+  /**
+   * RocksDB's own variable for the directory to unpack the library to, for systems that cannot
+   * execute code elsewhere.
+   */
   private static final String DIRECTORY_VARIABLE = "ROCKSDB_SHAREDLIB_DIR";
 
   private RocksDbLoader() {}
@@ -24,8 +27,7 @@ public final class RocksDbLoader {
    * Loads the library unless it is loaded. Any thread.
    *
    * @throws IOException if it cannot be unpacked
-   * @throws UnsatisfiedLinkError if the system does not load it, as from a directory that is
-   *     mounted so that nothing in it may be executed
+   * @throws UnsatisfiedLinkError if the system does not load it, as from a directory mounted noexec
    */
   public static synchronized void load() throws IOException {
     String given = System.getenv(DIRECTORY_VARIABLE);
@@ -49,7 +51,7 @@ public final class RocksDbLoader {
       }
       Files.deleteIfExists(directory);
     } catch (IOException e) {
-      // A system that does not delete what is in use; the loader has asked the JVM to do it later.
+      // This system cannot delete a file in use; the loader has asked the JVM to delete it later.
     }
   }
 }

@@ -23,13 +23,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class RocksKeyStore implements KeyStore {
   /**
-   * Attachments that are deleted one by one. More go with one deletion of a range, which costs
-   * every later reader a little until it is compacted, and so would not do for each lease with a
-   * key.
+   * Attachments that are deleted one by one. More are removed with one range deletion. That slows
+   * later reads slightly until it is compacted, so it is too costly for every lease.
    */
   static final int DETACHED_ONE_BY_ONE_MAX = 1024;
 
-  /** Pieces of the sweeper from which on the keys of a range are deleted at once. */
+  /** The size, in cleanup batches, from which a range's keys are removed with a single deletion. */
   private static final int RANGE_PIECES_MIN = 4;
 
   private final Database database;
@@ -52,7 +51,7 @@ final class RocksKeyStore implements KeyStore {
   private volatile boolean deletesRangesAtOnce = true;
 
   /**
-   * @param pieceKeys keys that the sweeper works off at once
+   * @param pieceKeys keys per cleanup batch
    */
   RocksKeyStore(
       Database database,
@@ -70,7 +69,7 @@ final class RocksKeyStore implements KeyStore {
     this.stored = new StoredKeys(database);
   }
 
-  /** Reads the numbers anew and forgets what was not committed. */
+  /** Reloads the key space metadata and discards uncommitted changes. */
   void reload() {
     changes.clear();
     committed = stored.numbers();
@@ -80,11 +79,11 @@ final class RocksKeyStore implements KeyStore {
   }
 
   /**
-   * Adds to the batch what the keys have become, and the numbers, if they changed.
+   * Adds the changed keys to the batch, and the metadata if it changed.
    *
-   * <p>Kind by kind, and in order of keys: RocksDB keeps its place in the memtable as long as keys
-   * ascend, which makes the end of a lease with many keys twice as cheap. And a key that changed
-   * several times since the last commit has one current row to be written.
+   * <p>Rows are written by kind and in key order. RocksDB keeps its memtable position while keys
+   * ascend, which halves the cost of revoking a lease with many keys. A key that changed several
+   * times since the last commit needs only one current row.
    */
   void prepareCommit() {
     RowBatch batch = database.batch();
@@ -120,7 +119,7 @@ final class RocksKeyStore implements KeyStore {
     deletesRangesAtOnce = isAllowed;
   }
 
-  /** The batch was committed; tells whether there is work for the background. */
+  /** The batch was committed; returns whether there is background work. */
   boolean committed() {
     changes.clear();
     boolean leavesWork =
@@ -150,8 +149,8 @@ final class RocksKeyStore implements KeyStore {
   }
 
   /**
-   * Of many keys, only history is written one by one. The newest rows go with one deletion, and the
-   * sweeper writes the versions by which the keys ceased to be.
+   * For a large range, only history is written per key. One range deletion removes the current
+   * rows, and the cleaner writes the tombstones.
    */
   @Override
   public void deleteRange(long revision, KeyRange range, List<KeyEvent> deletions) {
@@ -184,7 +183,7 @@ final class RocksKeyStore implements KeyStore {
     }
   }
 
-  /** Writes what happened to which keys; their rows follow with the commit. */
+  /** Writes the history of key changes; the keys' rows are written with the commit. */
   private void writeHistory(long revision, List<KeyEvent> events) {
     RowBatch batch = database.batch();
     int parts = 0;
@@ -252,9 +251,9 @@ final class RocksKeyStore implements KeyStore {
   }
 
   /**
-   * Sees to it that nothing is left of an earlier lease of the same ID, whose keys could not be
-   * told from those of this one. Whoever takes an ID again at once waits for it, and everybody with
-   * them.
+   * Finishes the cleanup of an earlier lease with the same ID, whose keys would be
+   * indistinguishable from this lease's. A client that reuses an ID immediately waits for this, as
+   * do all other writers.
    */
   private void completeEnd(long leaseId) {
     EndedLease lease = numbers.ended().find(leaseId);
@@ -342,7 +341,7 @@ final class RocksKeyStore implements KeyStore {
     numbers = numbers.withRevision(revision).withCompactedRevision(revision);
   }
 
-  /** What the rows say, with those that are not committed yet. */
+  /** A view of the rows, including uncommitted ones. */
   private final class PendingRows implements KeyView {
     @Override
     public long revision() {

@@ -26,11 +26,12 @@ final class RocksSettings implements AutoCloseable {
    */
   private static final long BLOCK_CACHE_BYTES = 64L << 20;
 
-  /** A look-up of what is not there, or not in this table, costs no block in 99 cases of 100. */
+  /** In 99% of cases, looking up a key that is not in a table reads no block. */
   private static final double FILTER_BITS_PER_KEY = 10;
 
   /**
-   * Indexes and filters come and go in pieces of this, not by the table, which may be megabytes.
+   * Indexes and filters are cached in partitions of this size, not per table, which may be
+   * megabytes.
    */
   private static final long INDEX_PIECE_BYTES = 16L << 10;
 
@@ -76,7 +77,7 @@ final class RocksSettings implements AutoCloseable {
                   .setPinL0FilterAndIndexBlocksInCache(true));
   private final WriteOptions writes = new WriteOptions().setDisableWAL(true);
 
-  /** Gives way when RocksDB falls behind with its compactions. */
+  /** Low-priority writes, which yield when RocksDB falls behind with compactions. */
   private final WriteOptions backgroundWrites =
       new WriteOptions().setDisableWAL(true).setLowPri(true);
 

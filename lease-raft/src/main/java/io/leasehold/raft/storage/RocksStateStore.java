@@ -40,11 +40,11 @@ import org.rocksdb.RocksIterator;
  * part of a batch.
  *
  * <p>Threads: one thread, the apply thread, writes and replaces; any thread may read committed
- * keys, take a checkpoint, ask for figures or close. Failures are {@link StateStoreException}s of
- * one line that names the directory or file; none of them destroys anything.
+ * keys, take a checkpoint, read metrics or close. Failures are {@link StateStoreException}s of one
+ * line that names the directory or file; none of them destroys anything.
  */
 public final class RocksStateStore implements StateStore, AutoCloseable {
-  /** Pieces of the sweeper that are as many keys as an interval of the counter has. */
+  /** The size of a key counter interval, in cleanup batches. */
   private static final int INTERVAL_PIECES = 2;
 
   private final Path dir;
@@ -86,8 +86,8 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
   }
 
   /**
-   * Opens the state in a directory, or begins an empty one; completes a replacement that a crash
-   * cut off. Every member of an earlier release can read what is written to it.
+   * Opens the state in a directory, or creates an empty one; completes a replacement interrupted by
+   * a crash. Every member of an earlier release can read what is written to it.
    */
   public static RocksStateStore open(Path dir) {
     return open(dir, () -> false);
@@ -96,8 +96,8 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
   /**
    * As {@link #open(Path)}.
    *
-   * @param writesLayout3 tells whether all members can read state layout 3, in which a large value
-   *     is written once; asked with each commit
+   * @param writesLayout3 returns whether all members can read state layout 3, in which a large
+   *     value is written once; called on each commit
    */
   public static RocksStateStore open(Path dir, BooleanSupplier writesLayout3) {
     return open(
@@ -109,8 +109,8 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
   /**
    * As {@link #open(Path)}.
    *
-   * @param pieceKeys how many keys are swept at once, and half of those that are counted as one;
-   *     tests have fewer keys than members
+   * @param pieceKeys keys per cleanup batch, and half the keys per counter interval; tests use
+   *     fewer keys than production
    */
   static RocksStateStore open(Path dir, int pieceKeys) {
     return open(dir, pieceKeys, new CurrentRows(() -> false, CurrentRows.REPEATED_BYTES_MAX));
@@ -149,7 +149,7 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
     return new SnapshotKeys(database.snapshot(), counted, pages);
   }
 
-  /** Returns how many keys a range has, roughly: of few it may be none. Any thread. */
+  /** Estimates the number of keys in a range; may return 0 if there are few. Any thread. */
   public long keysAbout(KeyRange range) {
     Counted counted = counter.latest();
     Whole whole = counted == null ? null : counted.intervals().within(range);
@@ -157,17 +157,17 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
   }
 
   /**
-   * Calls back once the keys of a range are read, of which {@link KeyStore#willDelete} was told; at
-   * once if they are not being read. Any thread.
+   * Calls back once a range announced to {@link KeyStore#willDelete} is prefetched; at once if it
+   * is not being read. Any thread.
    */
   public void whenReadAhead(KeyRange range, Runnable done) {
     readAhead.whenRead(range, done);
   }
 
   /**
-   * Calls back with true once nothing is left on disk of what the compaction at {@code revision}
-   * gave up, at once if so already; with false when the store is closed first. On the caller's
-   * thread or the scrubber's, which must not be blocked. Any thread.
+   * Calls back with true once all data compacted at {@code revision} is deleted from disk, at once
+   * if it already is; with false when the store is closed first. On the caller's thread or the
+   * compactor's, which must not be blocked. Any thread.
    */
   public void whenScrubbed(long revision, Consumer<Boolean> done) {
     scrubber.whenScrubbed(revision, done);
@@ -201,10 +201,10 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
   }
 
   /**
-   * Returns committed records of events, the newest first. Any thread.
+   * Returns committed event records, newest first. Any thread.
    *
-   * @param beforeIndex those of earlier entries alone
-   * @param bytesMax no more than that, unless a single one has more
+   * @param beforeIndex exclusive upper bound on the entry index
+   * @param bytesMax the size limit, unless a single record exceeds it
    */
   public List<StoredEvents> eventsBefore(long beforeIndex, int bytesMax) {
     return events.before(beforeIndex, bytesMax);
@@ -343,8 +343,8 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
   /**
    * Writes a copy of the state into {@code target}, which must not exist, and syncs it. The copy is
    * as of some commit between the call and the return, so it may be ahead of the index at which the
-   * caller asked; it carries its own. Hard links, so that it costs the same whatever the size. Any
-   * thread; commits go on meanwhile.
+   * caller asked; it carries its own applied index. Uses hard links, so the cost is independent of
+   * size. Any thread; commits continue.
    *
    * <p>The copy has all versions of keys that were deleted with a range. A member of an earlier
    * release, which may load it, would not write the missing ones.
@@ -383,9 +383,9 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
   }
 
   /**
-   * Puts the state in {@code snapshotFiles}, which is left as it is, in the place of this one. A
-   * crash on the way leaves the old state or the new one. After a failure the store is closed.
-   * Readings that are open end. Apply thread.
+   * Replaces this state with the one in {@code snapshotFiles}, which is not modified. A crash
+   * leaves either the old or the new state. After a failure the store is closed. Open read views
+   * are closed. Apply thread.
    */
   public void replaceWith(Path snapshotFiles) {
     replaceWith(snapshotFiles, () -> {});
@@ -411,9 +411,9 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
   }
 
   /**
-   * Writes the tables anew without what was deleted. Any thread; blocks for as long as that takes,
-   * or until the state is replaced or closed. Fails, and writes nothing, when the state does not
-   * fit on the disk once more: the old tables stay until the new ones are written.
+   * Rewrites the tables to drop deleted data. Any thread; blocks until done, or until the state is
+   * replaced or closed. Fails, and writes nothing, when a second copy of the state does not fit on
+   * the disk: the old tables stay until the new ones are written.
    *
    * @param usableBytes how many bytes may still be written to the disk
    */
@@ -431,8 +431,7 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
   }
 
   /**
-   * Copies the state, to be closed by the caller. Any thread; blocks for as long as that takes.
-   * Commits go on meanwhile.
+   * Copies the state, to be closed by the caller. Any thread; blocks until done. Commits continue.
    *
    * @param clusterId the ID that follows from the token and the members of the cluster
    * @param usableBytes how many bytes may still be written to the disk
@@ -456,7 +455,7 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
     return figures.getOrDefault("sst_bytes", 0L) + figures.getOrDefault("memtable_bytes", 0L);
   }
 
-  /** Returns figures for metrics, by name. Any thread; empty when closed. */
+  /** Returns metrics, by name. Any thread; empty when closed. */
   public Map<String, Long> figures() {
     Map<String, Long> figures = database.figures();
     if (!figures.isEmpty()) {
@@ -507,7 +506,7 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
         });
   }
 
-  /** Reads anew what is kept in memory of it. */
+  /** Reloads the values cached in memory. */
   private void reload() {
     database.use(
         "cannot open the state",

@@ -14,9 +14,9 @@ import org.rocksdb.WriteBatch;
  * records. Each is a tag, and a key and for some tags a value, with their lengths before them as
  * varints.
  *
- * <p>Made in Java, because RocksDB's own batch takes a call out of the JVM for each row: at the end
- * of a lease with many keys that is most of the time. What is too much for an array goes there all
- * the same, since an array that grows takes three times its size. Used by one thread.
+ * <p>Built in Java, because RocksDB's own batch costs a JNI call per row, which dominates revoking
+ * a lease with many keys. Very large batches still use RocksDB's, since growing an array takes
+ * three times its size. Used by one thread.
  */
 final class RowBatch {
   private static final byte TAG_DELETION = 0x0;
@@ -42,7 +42,7 @@ final class RowBatch {
   private int length = HEADER_BYTES;
   private int count;
 
-  /** All rows, once they were too many to be kept here. */
+  /** The native batch that holds all rows once they outgrow the array. */
   private @Nullable WriteBatch handedOver;
 
   void put(byte[] key, byte[] value) {
@@ -64,7 +64,7 @@ final class RowBatch {
     append(key);
   }
 
-  /** Deletes all rows from a key to before another. */
+  /** Deletes all rows in a half-open key range. */
   void deleteRange(byte[] from, byte[] before) {
     if (handsOver(from.length + before.length)) {
       handOver(batch -> batch.deleteRange(from, before));
@@ -91,7 +91,7 @@ final class RowBatch {
     count = 0;
   }
 
-  /** Returns the rows as RocksDB takes them; they are the caller's, who closes them. */
+  /** Returns the rows as a RocksDB batch, which the caller owns and closes. */
   WriteBatch toWriteBatch() throws RocksDBException {
     WriteBatch all = handedOver;
     if (all != null) {
@@ -110,7 +110,7 @@ final class RowBatch {
     return handedOver != null || length + (long) bytes > BYTES_HERE_MAX;
   }
 
-  /** Adds one row to what RocksDB has, which is everything from here at first. */
+  /** Adds one row to the native batch, which starts with all rows buffered so far. */
   private void handOver(Row row) {
     try {
       if (handedOver == null) {

@@ -9,8 +9,8 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * Iterates over the rows of the database from one key to before another. Owns native memory; used
- * by one thread, within one {@link DatabaseView#read}.
+ * Iterates over the rows of the database in a half-open key range. Owns native memory; used by one
+ * thread, within one {@link DatabaseView#read}.
  */
 final class RowIterator implements AutoCloseable {
   private static final byte[] NO_BYTES = {};
@@ -38,7 +38,7 @@ final class RowIterator implements AutoCloseable {
     iterator.seek(from);
   }
 
-  /** Tells whether there is a row here; false behind the last. */
+  /** Returns whether the iterator is at a row; false after the last. */
   boolean isAtRow() throws RocksDBException {
     if (iterator.isValid()) {
       return true;
@@ -52,9 +52,9 @@ final class RowIterator implements AutoCloseable {
   }
 
   /**
-   * Returns the key without its beginning: cheaper than to have an array from RocksDB and cut it.
+   * Returns the key without its prefix, which is cheaper than slicing an array from RocksDB.
    *
-   * @throws DamagedValueException if it is shorter than that
+   * @throws DamagedValueException if the key is shorter than the prefix
    */
   byte[] keyFrom(int beginBytes) {
     int length = readKey();
@@ -88,9 +88,9 @@ final class RowIterator implements AutoCloseable {
   }
 
   /**
-   * Returns the beginning of the value, or all of it when there is no more.
+   * Returns a prefix of the value, or the whole value if it is no longer.
    *
-   * @param begin receives it, and is what is returned when it is filled
+   * @param begin receives the prefix, and is returned if it is filled
    */
   byte[] valueBegin(byte[] begin) {
     int length = iterator.value(begin);
@@ -106,7 +106,7 @@ final class RowIterator implements AutoCloseable {
     iterator.next();
   }
 
-  /** Goes to the first row at or behind a key. */
+  /** Seeks to the first row at or after a key. */
   void seek(byte[] key) {
     iterator.seek(key);
   }

@@ -22,7 +22,7 @@ final class SnapshotKeys implements KeyReading {
   private final RangeCounter counter;
 
   /**
-   * @param counted the newest that was there before the snapshot; null when nothing was counted
+   * @param counted the latest key counts from before the snapshot; null when nothing was counted
    */
   SnapshotKeys(DatabaseSnapshot snapshot, @Nullable Counted counted, PageCounts pages) {
     this.snapshot = snapshot;

@@ -21,9 +21,8 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * Copies the state of one moment into a database of its own, which sorts the keys by their last
- * change. Its reader may take as long as it likes: it holds up neither compaction nor the
- * replacement of the state.
+ * Copies a point-in-time state into a separate database, which sorts the keys by their last change.
+ * A slow reader blocks neither compaction nor the replacement of the state.
  *
  * <p>Made and used by one thread. Owns native memory, and the directory.
  */
@@ -38,7 +37,7 @@ final class SortedCopy implements StateCopy {
   private static final byte[] CHANGES_FROM = {CHANGE};
   private static final byte[] CHANGES_BEFORE = {CHANGE + 1};
 
-  /** The kinds of rows that are about keys have numbers next to each other. */
+  /** The row kinds for keys have consecutive numbers. */
   private static final byte[] FIRST_RECORD = {StateCodec.KIND_MEMBER};
 
   private static final byte[] KEYS_FROM = {StateCodec.KIND_KEYS};
@@ -46,12 +45,12 @@ final class SortedCopy implements StateCopy {
   private static final byte[] LAST_RECORD_BEFORE = {Byte.MAX_VALUE};
   private static final byte[] NO_VALUE = {};
 
-  /** What is before the key in a change's: the kind and the revision. */
+  /** The prefix of a change's row key: the kind and the revision. */
   private static final int CHANGE_PREFIX_BYTES = 1 + Long.BYTES;
 
   private static final long MEMTABLE_BYTES = 16L << 20;
 
-  /** Files that are merged while they are read; only of more than that some are merged before. */
+  /** Up to this many files are merged while reading; beyond that, some are merged beforehand. */
   private static final int FILES_MAX = 128;
 
   private static final int ROWS_PER_WRITE = 1024;
@@ -83,7 +82,7 @@ final class SortedCopy implements StateCopy {
   }
 
   /**
-   * Copies the state; blocks for as long as that takes.
+   * Copies the state; blocks until done.
    *
    * @param dir a directory that does not exist
    * @param clusterId see {@link Moment#clusterId}
@@ -134,7 +133,7 @@ final class SortedCopy implements StateCopy {
           put(changeKey(keyValue.modRevision(), keyValue.key()), KeyCodec.record(keyValue));
           return true;
         });
-    // When the last revision deleted something, no live key tells of it.
+    // When the last revision deleted something, no live key carries that revision.
     keys.forEachEvent(
         moment.revision(),
         moment.revision(),

@@ -53,16 +53,18 @@ final class StateCodec {
 
   static final byte VERSION = 1;
 
-  /** Of a lease that ends at a moment of lease time: who does not know of that must not read it. */
+  /**
+   * The layout of a lease with a deadline in lease time. Releases without support must not read it.
+   */
   private static final byte VERSION_WITH_END = 2;
 
-  /** Of a lease that has an owner: who does not know of that must not read it. */
+  /** The layout of a lease with an owner. Releases without support must not read it. */
   private static final byte VERSION_WITH_OWNER = 3;
 
-  /** Of a lease whose holder is described: who does not know of that must not read it. */
+  /** The layout of a lease with holder details. Releases without support must not read it. */
   private static final byte VERSION_WITH_HOLDER = 4;
 
-  /** Of a member whose peer URL is on record: who does not know of that must not read it. */
+  /** The layout of a member with a peer URL. Releases without support must not read it. */
   private static final byte VERSION_WITH_PEER_URL = 2;
 
   private static final int LEASE_KEY_BYTES = 1 + Long.BYTES;
@@ -126,7 +128,7 @@ final class StateCodec {
         .array();
   }
 
-  /** Returns the value of a lease with what is on record about its holder. */
+  /** Returns the value of a lease with its holder details. */
   static byte[] lease(long ttlMillis, long endMillis, Holder holder) {
     if (holder.isOnlyUserId()) {
       return lease(ttlMillis, endMillis, holder.userId());
@@ -141,7 +143,7 @@ final class StateCodec {
         .array();
   }
 
-  /** Returns the value of a lease that has its full TTL; all else in it stays. */
+  /** Returns a lease's value with its full TTL restored and all other fields unchanged. */
   static byte[] leaseWithoutEnd(byte[] value) {
     long unused = endMillis(value); // checks it
     byte[] full = value.clone();
@@ -150,7 +152,7 @@ final class StateCodec {
     return full;
   }
 
-  /** Returns the holder of a lease, as far as it is on record. */
+  /** Returns the recorded holder details of a lease. */
   static Holder holder(byte[] value) {
     long userId = value.length == LEASE_VALUE_BYTES ? User.NO_ID : number(value, 2);
     return value[0] == VERSION_WITH_HOLDER
@@ -187,8 +189,8 @@ final class StateCodec {
   }
 
   /**
-   * Returns when a lease ends by its checkpoint, in lease time; 0 for none. Before there was lease
-   * time this was what the lease had left, which is the same while that stands at its beginning.
+   * Returns when a lease ends by its checkpoint, in lease time; 0 for none. Rows older than lease
+   * time store the remaining TTL, which is equivalent while lease time is at its initial value.
    */
   static long endMillis(byte[] value) {
     long endMillis = number(value, 1);

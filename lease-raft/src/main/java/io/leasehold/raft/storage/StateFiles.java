@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The directory of the state and its replacement by another, in steps of which each leaves
- * something that {@link #completeReplacement} can finish or undo:
+ * Replaces the state directory in crash-safe steps. After any step, {@link #completeReplacement}
+ * can finish or undo the replacement:
  *
  * <ol>
  *   <li>{@code state.incoming} is filled and synced,
@@ -55,7 +55,7 @@ final class StateFiles {
     syncTree(incoming);
   }
 
-  /** Puts the incoming directory in the place of the other, whose database is closed. */
+  /** Replaces the state directory, whose database is closed, with the incoming directory. */
   static void replace(Path dir) throws IOException {
     deleteTree(outgoing(dir));
     Files.move(dir, outgoing(dir), StandardCopyOption.ATOMIC_MOVE);
@@ -65,9 +65,9 @@ final class StateFiles {
   }
 
   /**
-   * Ends a replacement that a crash cut off. Between the two renames neither state bears the name;
-   * then the old one gets it back: the snapshot is still there and will be put in place again.
-   * Deletes copies that were left behind.
+   * Recovers from a replacement interrupted by a crash. A crash between the two renames leaves no
+   * state directory, so the old one is renamed back: the snapshot still exists and will be
+   * installed again. Deletes leftover copies.
    */
   static void completeReplacement(Path dir) throws IOException {
     Path outgoing = outgoing(dir);
@@ -85,12 +85,12 @@ final class StateFiles {
     }
   }
 
-  /** Tells whether a database has ever kept something here. */
+  /** Returns whether a database has ever kept something here. */
   static boolean holdsTables(Path dir) throws IOException {
     return list(dir).stream().anyMatch(StateFiles::isTable);
   }
 
-  /** Syncs every file of a directory, the directory, and the one that names it. */
+  /** Syncs every file of a directory, the directory, and its parent. */
   static void syncTree(Path dir) throws IOException {
     for (Path file : list(dir)) {
       sync(file);
@@ -106,7 +106,7 @@ final class StateFiles {
         Files.createLink(copy, file);
         return;
       } catch (IOException | UnsupportedOperationException e) {
-        // Another file system, or one without links: the copy says if there is more to it.
+        // Another file system, or one without links: copying will report any other error.
       }
     }
     Files.copy(file, copy);

@@ -25,7 +25,7 @@ import org.rocksdb.RocksDBException;
  * Reads keys and their history from the rows that {@link KeyCodec} describes, as of one moment.
  *
  * <p>A visit reads in chunks, and neither holds the database open nor native memory while it calls
- * the visitor, so that it may take its time.
+ * the visitor, so the visitor may be slow.
  */
 final class StoredKeys {
   /** Rows of the first chunk: most visits want no more. */
@@ -33,7 +33,7 @@ final class StoredKeys {
 
   private static final int CHUNK_GROWTH = 4;
 
-  /** Rows of a chunk, those passed over included: a few milliseconds from the disk. */
+  /** Rows of a chunk, including skipped ones: a few milliseconds from the disk. */
   private static final int CHUNK_ROWS_MAX = 2048;
 
   /** Bytes of a chunk, unless a single row has more. */
@@ -70,7 +70,7 @@ final class StoredKeys {
   private static final class Chunk<T> {
     private final List<T> items;
 
-    /** Where the next part begins, null behind the last. */
+    /** Where the next part begins, null after the last. */
     private final byte @Nullable [] next;
 
     Chunk(List<T> items, byte @Nullable [] next) {
@@ -102,7 +102,7 @@ final class StoredKeys {
         });
   }
 
-  /** Returns the ranges among what ended whose versions are not all written. */
+  /** Returns the pending range deletions whose tombstones are not all written. */
   DeletedRanges deletedRanges(EndedLeases ended) {
     if (ended.isEmpty()) {
       return DeletedRanges.NONE;
@@ -209,7 +209,7 @@ final class StoredKeys {
     return count[0];
   }
 
-  /** Returns the first row behind the current versions of a range. */
+  /** Returns the first row after the current versions of a range. */
   static byte[] currentEnd(KeyRange range) {
     Bytes end = range.end();
     return end == null ? KeyCodec.afterKind(StateCodec.KIND_CURRENT) : KeyCodec.currentKey(end);
@@ -308,7 +308,7 @@ final class StoredKeys {
         visitor);
   }
 
-  /** Returns the first row behind all versions of the keys of a range. */
+  /** Returns the first row after all versions of the keys of a range. */
   private static byte[] versionsEnd(KeyRange range) {
     Bytes end = range.end();
     return end == null ? KeyCodec.afterKind(StateCodec.KIND_VERSION) : KeyCodec.versionsStart(end);
@@ -328,7 +328,7 @@ final class StoredKeys {
         new byte[] {StateCodec.KIND_VERSION}, KeyCodec.afterKind(StateCodec.KIND_VERSION), visitor);
   }
 
-  /** Visits all rows from a key to before another, as they are. */
+  /** Visits all raw rows in a half-open key range. */
   void forEachRow(byte[] from, byte[] before, Visitor<Row> visitor) {
     visit(
         from,
@@ -403,7 +403,7 @@ final class StoredKeys {
     forEachAttached(leaseId, (key, rows) -> key, visitor);
   }
 
-  /** As {@link #forEachAttached(long, Visitor)}, with what is on record about each key. */
+  /** As {@link #forEachAttached(long, Visitor)}, with each key's attachment record. */
   void forEachAttachment(long leaseId, Visitor<Attachment> visitor) {
     forEachAttached(leaseId, (key, rows) -> KeyCodec.attachment(key, rows.value()), visitor);
   }
@@ -431,7 +431,7 @@ final class StoredKeys {
         visitor);
   }
 
-  /** Returns what is on record about a key that is attached to a lease. */
+  /** Returns the attachment record of a key attached to a lease. */
   Attachment attachment(long leaseId, Bytes key) {
     byte @Nullable [] value =
         reads.find((db, moment) -> db.get(moment, KeyCodec.attachedKey(leaseId, key)));
@@ -464,7 +464,7 @@ final class StoredKeys {
         });
   }
 
-  /** Returns the first key at or behind another that is attached to a lease, or null. */
+  /** Returns a lease's first attached key at or after a given key, or null. */
   @Nullable Bytes nextAttached(long leaseId, Bytes from) {
     return reads.find(
         (db, moment) -> {
@@ -477,8 +477,8 @@ final class StoredKeys {
   }
 
   /**
-   * Visits the leases that have a row of an attached key, each once or more. Of a lease with many
-   * keys few are read.
+   * Visits each lease that has an attachment row, at least once. Reads only a few rows of a lease
+   * with many keys.
    */
   void forEachLeaseWithKeys(LongConsumer visitor) {
     visit(

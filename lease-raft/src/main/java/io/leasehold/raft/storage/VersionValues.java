@@ -15,7 +15,10 @@ import org.rocksdb.RocksDBException;
  * DatabaseView#read}.
  */
 final class VersionValues implements AutoCloseable {
-  /** Older versions, and keys whose values are not wanted, that are passed before it seeks. */
+  /**
+   * The maximum number of rows stepped over before seeking: older versions, and keys whose values
+   * are not needed.
+   */
   private static final int STEPS_MAX = 2;
 
   private final RocksDB db;
@@ -24,7 +27,7 @@ final class VersionValues implements AutoCloseable {
   private @Nullable RowIterator versions;
 
   /**
-   * @param end the first row behind the versions of all keys that are visited
+   * @param end the first row after the versions of all keys that are visited
    */
   VersionValues(RocksDB db, ReadOptions moment, byte[] end) {
     this.db = db;

@@ -18,15 +18,15 @@ final class VersionsHash {
   private final EndedLeases ended;
   private final DeletedRanges ranges;
 
-  /** The key of the row before, and 0 bytes at first. */
+  /** The key of the previous row; initially empty. */
   private byte[] before = {};
 
-  /** The last row that was current at the compaction: older ones of its key are given up. */
+  /** The last row that was current at the compaction: older versions of its key are compacted. */
   private byte @Nullable [] kept;
 
   /**
-   * @param ended the leases whose end the rows may not know of
-   * @param ranges those of which some deletions may not be written
+   * @param ended the ended leases that the rows may not reflect yet
+   * @param ranges the deleted ranges whose tombstones may be missing
    */
   VersionsHash(long compactedRevision, long revision, EndedLeases ended, DeletedRanges ranges) {
     this.compactedRevision = compactedRevision;
@@ -45,7 +45,7 @@ final class VersionsHash {
     return addStored(row);
   }
 
-  /** Returns the deletion that will stand before a row, or null. */
+  /** Returns the unwritten tombstone that will precede a row, or null. */
   private @Nullable Row unsweptDeletion(Row row) {
     if (KeyCodec.isDeletion(row.value().length)) {
       return null;

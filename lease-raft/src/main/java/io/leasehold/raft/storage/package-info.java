@@ -1,6 +1,6 @@
 /**
- * The replicated state on disk, in RocksDB; no type of RocksDB leaves this package. Written by the
- * apply thread alone.
+ * Stores the replicated state in RocksDB. No RocksDB type leaves this package. Only the apply
+ * thread writes the state.
  */
 @NullMarked
 package io.leasehold.raft.storage;

@@ -7,9 +7,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads the system's monotonic clock that includes the time for which the machine was suspended.
  *
- * <p>{@link System#nanoTime} stands still meanwhile on Linux and macOS: a leader that wakes up
- * would take itself for certain of a leadership that ended long ago (rules S3, S6). This is the one
- * place that reads a clock. Any thread.
+ * <p>{@link System#nanoTime} stops during suspension on Linux and macOS, so a resumed leader would
+ * trust a leadership that ended long ago (rules S3, S6). This is the one place that reads a clock.
+ * Any thread.
  */
 public final class BootTimeClock implements NanoClock {
   private static final Logger LOG = LoggerFactory.getLogger(BootTimeClock.class);
@@ -22,7 +22,7 @@ public final class BootTimeClock implements NanoClock {
     return READER.nanoTime();
   }
 
-  /** Tells whether time counts on while the machine is suspended. */
+  /** Returns whether the clock advances while the machine is suspended. */
   public static boolean countsSuspension() {
     return !(READER instanceof ProcessTime);
   }

@@ -11,16 +11,16 @@ import java.util.Optional;
 /**
  * Calls clock_gettime through java.lang.foreign, as fast as {@link System#nanoTime}. Any thread.
  *
- * <p>The sources are compiled for a Java that has no such package, hence the reflection; it is over
- * once the handle is made.
+ * <p>The sources are compiled for a Java that has no such package, hence the reflection; it is used
+ * only to create the method handle.
  */
 final class ForeignClock implements NanoClock {
-  /** The first Java with heap memory in such calls. */
+  /** The first Java version that allows heap memory in foreign calls. */
   static final int JAVA_FEATURE_MIN = 22;
 
   private static final long SECOND = 1_000_000_000;
 
-  /** Takes the clock's number and room for seconds and nanoseconds; constant, to be inlined. */
+  /** Takes the clock ID and a buffer for seconds and nanoseconds; constant, to be inlined. */
   private static final MethodHandle CLOCK_GETTIME;
 
   static {
@@ -46,7 +46,7 @@ final class ForeignClock implements NanoClock {
 
   @Override
   public long nanoTime() {
-    long[] timespec = new long[2]; // never leaves this method, so that it takes no memory
+    long[] timespec = new long[2]; // does not escape this method, so it is not allocated
     int unused = read(timespec);
     return timespec[0] * SECOND + timespec[1];
   }
@@ -71,8 +71,8 @@ final class ForeignClock implements NanoClock {
     Linking() throws ReflectiveOperationException {}
 
     MethodHandle clockGettime() throws ReflectiveOperationException {
-      // Through dlsym, which finds what the process sees under that name: clocks are simulated by
-      // preloaded libraries, which the linker's own look-up passes by.
+      // Uses dlsym to resolve the symbol as the process sees it: preloaded libraries simulate
+      // clocks, and the linker's own lookup bypasses them.
       MethodHandle dlsym = function(find("dlsym"), address, address, address);
       MethodHandle ofBytes = ofArray(byte[].class);
       Object found;
@@ -105,7 +105,7 @@ final class ForeignClock implements NanoClock {
       }
       Object signature =
           descriptor.getMethod("of", layout, layouts.getClass()).invoke(null, result, layouts);
-      // Takes memory of the heap, and leaves out the transition that calls which may block need.
+      // Allows heap memory, and skips the thread transition that blocking calls need.
       Object options = Array.newInstance(option, 1);
       Array.set(options, 0, option.getMethod("critical", boolean.class).invoke(null, true));
       return (MethodHandle)

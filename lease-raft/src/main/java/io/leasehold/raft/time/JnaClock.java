@@ -12,11 +12,13 @@ final class JnaClock implements NanoClock {
   private static final long SECOND = 1_000_000_000;
 
   static {
-    // What the process sees under that name: clocks are simulated by preloaded libraries.
+    // Resolves the symbol as the process sees it: preloaded libraries simulate clocks.
     Native.register(JnaClock.class, NativeLibrary.getProcess());
   }
 
-  /** Memory for one answer; kept for each thread, since allocating it costs more than the call. */
+  /**
+   * The buffer for one result; kept for each thread, since allocating it costs more than the call.
+   */
   private static final class Timespec {
     private final ByteBuffer bytes =
         ByteBuffer.allocateDirect(TIMESPEC_BYTES).order(ByteOrder.nativeOrder());

@@ -3,9 +3,7 @@ package io.leasehold.raft.time;
 import io.leasehold.core.time.RandomSource;
 import java.security.SecureRandom;
 
-/**
- * Draws cryptographically secure random numbers. No other class makes them. Any thread may draw.
- */
+/** Generates cryptographically secure random numbers. No other class generates them. Any thread. */
 public final class SecureRandomSource implements RandomSource {
   private final SecureRandom random = new SecureRandom();
 

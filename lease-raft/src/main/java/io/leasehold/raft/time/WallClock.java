@@ -1,8 +1,8 @@
 package io.leasehold.raft.time;
 
-/** Reads the time of day, for times that all members and later starts must understand. */
+/** Reads the time of day, for timestamps that must be meaningful across members and restarts. */
 @FunctionalInterface
 public interface WallClock {
-  /** Returns milliseconds since 1970. They jump when somebody sets the clock. */
+  /** Returns milliseconds since 1970. The value jumps when the system clock is set. */
   long millis();
 }

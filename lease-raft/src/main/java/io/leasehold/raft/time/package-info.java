@@ -1,4 +1,4 @@
-/** Where clocks and random numbers enter the process: one class each. */
+/** Provides the process's clocks and random numbers, with one class for each source. */
 @NullMarked
 package io.leasehold.raft.time;
 

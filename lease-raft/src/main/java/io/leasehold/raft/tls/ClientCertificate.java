@@ -26,20 +26,20 @@ public record ClientCertificate(X509Certificate certificate, String commonName) 
   }
 
   /**
-   * Returns whose call it is; null if the caller showed no certificate.
+   * Returns a call's client certificate; null if the caller presented none.
    *
-   * @param attributes those of a {@code ServerCall}
+   * @param attributes the attributes of a {@code ServerCall}
    */
   public static @Nullable ClientCertificate of(Attributes attributes) {
     return attributes.get(OF_CALL);
   }
 
-  /** Returns whose connection it is; null if the caller showed no certificate. Any thread. */
+  /** Returns a connection's client certificate; null if the caller presented none. Any thread. */
   public static @Nullable ClientCertificate of(Channel connection) {
     return connection.attr(OF_CONNECTION).get();
   }
 
-  /** Notes on a connection who the other side is, and adds it to the attributes of its calls. */
+  /** Stores the peer's identity on a connection, and adds it to the attributes of its calls. */
   static Attributes note(Channel connection, X509Certificate certificate, Attributes attributes) {
     ClientCertificate found = of(certificate);
     connection.attr(OF_CONNECTION).set(found);

@@ -17,7 +17,7 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records who the other side is after a TLS handshake, and removes itself from the connection.
+ * Records the peer's identity after a TLS handshake, and removes itself from the connection.
  * Confined to the connection's event loop.
  */
 final class HandshakeCompletionHandler extends ChannelInboundHandlerAdapter {
@@ -27,14 +27,17 @@ final class HandshakeCompletionHandler extends ChannelInboundHandlerAdapter {
 
     void failed(ChannelHandlerContext ctx, Throwable cause);
 
-    /** Runs once, when the handshake is over, the connection is closed, whatever is first. */
+    /** Runs once, when the handshake ends or the connection closes, whichever is first. */
     void over();
   }
 
   private final SecuredConnections connections;
   private final Outcome outcome;
 
-  /** What grpc-java starts an HTTP/2 connection with; null if the connection is not its own. */
+  /**
+   * The event that starts an HTTP/2 connection in grpc-java; null if grpc-java does not own the
+   * connection.
+   */
   private final @Nullable ProtocolNegotiationEvent start;
 
   private boolean isOver;
@@ -87,7 +90,7 @@ final class HandshakeCompletionHandler extends ChannelInboundHandlerAdapter {
         chain.add((X509Certificate) certificate);
       }
     } catch (SSLPeerUnverifiedException e) {
-      // Who is not asked for a certificate shows none.
+      // A client that is not asked for a certificate presents none.
       return List.of();
     }
     return chain;
@@ -95,7 +98,7 @@ final class HandshakeCompletionHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    // The same as the event tells, or bytes that are no TLS, upon which the connection is closed.
+    // Either the failure that the event reports, or non-TLS bytes, which close the connection.
     var unused = ctx.close();
   }
 

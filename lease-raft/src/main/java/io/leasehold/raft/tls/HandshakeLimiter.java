@@ -6,17 +6,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits how many TLS handshakes run at once, and how many connections wait for one. When all
- * clients of a member come back together, their handshakes must not keep the renewals of those that
- * are connected waiting. Any thread.
+ * clients of a member reconnect at once, their handshakes must not delay the renewals of connected
+ * clients. Any thread.
  */
 final class HandshakeLimiter {
   /** A handshake takes an event loop less than a millisecond. */
   static final int RUNNING_MAX = 64;
 
-  /** They wait without a handshake's memory; beyond that many a client does better elsewhere. */
+  /**
+   * Waiting connections hold no handshake memory. Beyond this many, a client is better served by
+   * another member.
+   */
   static final int WAITING_MAX = 10_000;
 
-  /** What a connection is told that asks for a turn. */
+  /** The result of requesting a handshake permit. */
   enum Turn {
     NOW,
     LATER,
@@ -27,9 +30,9 @@ final class HandshakeLimiter {
   private int running;
 
   /**
-   * Takes a turn, or waits for one.
+   * Acquires a permit, or queues for one.
    *
-   * @param begin runs when the turn comes, if that is later, on any thread; it must not block
+   * @param begin runs on any thread if the permit is granted later; it must not block
    */
   synchronized Turn take(Runnable begin) {
     if (running < RUNNING_MAX) {
@@ -43,7 +46,7 @@ final class HandshakeLimiter {
     return Turn.NEVER;
   }
 
-  /** Gives a turn back, to be called once for each that came. */
+  /** Releases a permit. Call once for each permit granted. */
   void giveBack() {
     Runnable next = next();
     if (next != null) {

@@ -21,7 +21,7 @@ final class HandshakeLog {
   private final AtomicInteger inPlainText = new AtomicInteger();
 
   /**
-   * @param port what the port is called in the log
+   * @param port the port's name in log messages
    */
   HandshakeLog(String port, NanoClock clock) {
     this.port = port;
@@ -58,7 +58,7 @@ final class HandshakeLog {
         .replaceAll("\\s+", " ");
   }
 
-  /** Notes a client that was turned away since it speaks plain text. */
+  /** Records a client rejected for using plain text. */
   void plainTextRefused(Channel connection) {
     failed.increment();
     long others = plainTexts.next();
@@ -72,7 +72,7 @@ final class HandshakeLog {
     }
   }
 
-  /** Notes a client that was turned away since too many others wait for their handshakes. */
+  /** Records a client rejected because the handshake queue is full. */
   void crowded(Channel connection) {
     failed.increment();
     long others = crowds.next();

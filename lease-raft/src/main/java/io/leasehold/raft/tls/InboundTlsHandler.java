@@ -22,12 +22,15 @@ import org.jspecify.annotations.Nullable;
  * Confined to the connection's event loop.
  */
 final class InboundTlsHandler extends ChannelInboundHandlerAdapter {
-  /** How long a client may take to say something and, when many come at once, wait for its turn. */
+  /**
+   * How long a client may take to send its first bytes and, under load, wait for a handshake
+   * permit.
+   */
   private static final long START_SECONDS = 10;
 
   private static final long HANDSHAKE_SECONDS = 10;
 
-  /** A client that is slow to answer keeps its turn for no longer, and goes on without it. */
+  /** A slow client holds its permit at most this long, then continues without it. */
   private static final long TURN_SECONDS = 1;
 
   private static final int TLS_HANDSHAKE = 0x16;
@@ -49,7 +52,7 @@ final class InboundTlsHandler extends ChannelInboundHandlerAdapter {
   private boolean isRefused;
 
   /**
-   * @param next put behind this handler; null if what serves the connection is there already
+   * @param next added after this handler; null if the connection's handlers are already installed
    */
   InboundTlsHandler(TlsPort port, @Nullable ChannelHandler next) {
     this.port = port;
@@ -158,7 +161,7 @@ final class InboundTlsHandler extends ChannelInboundHandlerAdapter {
     ctx.pipeline().remove(this);
   }
 
-  /** Answers a client of HTTP/1.1 so that a person reads what is wrong; any other is cut off. */
+  /** Sends an HTTP/1.1 client a readable error; disconnects any other client. */
   private void refusePlainText(ChannelHandlerContext ctx, ByteBuf bytes) {
     isRefused = true;
     port.log().plainTextRefused(ctx.channel());
@@ -181,7 +184,10 @@ final class InboundTlsHandler extends ChannelInboundHandlerAdapter {
     end(ctx);
   }
 
-  /** Gives the turn back once, after a while at the latest, and has the log know how it ended. */
+  /**
+   * Releases the permit once, at the latest after a timeout, and reports the outcome to the
+   * handshake log.
+   */
   private final class Handshake implements HandshakeCompletionHandler.Outcome {
     private final Future<?> turnEnd;
     private boolean isGivenBack;

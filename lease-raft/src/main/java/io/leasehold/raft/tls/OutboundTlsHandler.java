@@ -8,8 +8,8 @@ import io.leasehold.raft.PeerAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Begins a connection to another member's peer port, with TLS or without, and leaves it to the
- * handlers after it. Confined to the connection's event loop.
+ * Sets up an outgoing peer connection, with or without TLS, and passes it to the next handlers.
+ * Confined to the connection's event loop.
  */
 final class OutboundTlsHandler extends ChannelInboundHandlerAdapter {
   private final TlsPort port;
@@ -22,7 +22,7 @@ final class OutboundTlsHandler extends ChannelInboundHandlerAdapter {
   private boolean awaitsAnswer;
 
   /**
-   * @param next speaks gRPC; is put behind this handler
+   * @param next the gRPC handler, added after this one
    */
   OutboundTlsHandler(
       TlsPort port, PeerAddress address, PeerTlsChoice dialling, ChannelHandler next) {
@@ -93,7 +93,7 @@ final class OutboundTlsHandler extends ChannelInboundHandlerAdapter {
     public void failed(ChannelHandlerContext ctx, Throwable cause) {
       dialling.failed(true);
       port.log().failed(ctx.channel(), cause);
-      // Calls that wait for the connection are told why there is none.
+      // Calls waiting for the connection fail with the cause.
       ctx.fireExceptionCaught(cause);
     }
 

@@ -18,15 +18,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Secures the connections between members with TLS, in both directions. What it uses of grpc-java
- * is public and called internal: a version that changes it does not compile here, or fails the
+ * Secures the connections between members with TLS, in both directions. It uses grpc-java APIs that
+ * are public but marked internal: a version that changes them does not compile here, or fails the
  * tests of this package. Any thread.
  */
 public final class PeerTls implements AutoCloseable {
   private static final PeerTls PLAIN_TEXT = new PeerTls(null, false);
   private static final int ANY_PORT = 0;
 
-  /** Members that move leave addresses behind; there are never so many members. */
+  /** Bounds the stale addresses left by members that move; no cluster has this many members. */
   private static final int ADDRESSES_MAX = 64;
 
   private final @Nullable TlsPort port;
@@ -37,8 +37,8 @@ public final class PeerTls implements AutoCloseable {
 
   /**
    * @param port secures the peer port; null if members speak plain text
-   * @param dialsTls whether this member connects with TLS. If the port takes plain text too, the
-   *     other way is tried where that fails
+   * @param dialsTls whether this member connects with TLS. If the port also accepts plain text, a
+   *     failed connection falls back to the other mode
    */
   public PeerTls(@Nullable TlsPort port, boolean dialsTls) {
     this.port = port;
@@ -55,7 +55,7 @@ public final class PeerTls implements AutoCloseable {
     return port;
   }
 
-  /** Returns what the server on the peer port begins connections with. */
+  /** Returns the transport security for the peer port's server. */
   public ServerCredentials forServer() {
     TlsPort secured = port;
     if (secured == null) {
@@ -65,7 +65,7 @@ public final class PeerTls implements AutoCloseable {
         new Negotiator(InternalProtocolNegotiators.serverPlaintext(), secured::before));
   }
 
-  /** Returns what connections to a member's peer port begin with. */
+  /** Returns the transport security for connections to a member's peer port. */
   public ChannelCredentials toward(PeerAddress address) {
     TlsPort secured = port;
     if (secured == null) {

@@ -2,8 +2,7 @@ package io.leasehold.raft.tls;
 
 /**
  * Chooses between TLS and plain text for the connections to one member. While a cluster changes
- * from one to the other, a member that does not take what was tried is tried with the other. Any
- * thread.
+ * from one to the other, a connection rejected in one mode is retried in the other. Any thread.
  */
 final class PeerTlsChoice {
   private final boolean mayChange;
@@ -22,7 +21,7 @@ final class PeerTlsChoice {
     return isTls;
   }
 
-  /** Notes that a connection was closed before the member had said anything that makes sense. */
+  /** Records that a connection closed before the member sent a valid response. */
   void failed(boolean withTls) {
     if (mayChange && isTls == withTls) {
       isTls = !withTls;

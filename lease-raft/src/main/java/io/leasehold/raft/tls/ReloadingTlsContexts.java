@@ -16,11 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reloads the certificates and keys of a port when their files change. What was replaced is used
- * from the next connection on, if it is whole; otherwise the former stays in use, and the log says
- * why.
+ * Reloads the certificates and keys of a port when their files change. Valid new files apply from
+ * the next connection on; otherwise the old ones stay in use and the reason is logged.
  *
- * <p>Looks at the files on the thread that it is given; any thread asks.
+ * <p>Polls the files on the given thread; any thread may query.
  */
 final class ReloadingTlsContexts {
   private static final Logger LOG = LoggerFactory.getLogger(ReloadingTlsContexts.class);
@@ -35,19 +34,19 @@ final class ReloadingTlsContexts {
   private volatile TlsContexts current;
   private volatile Consumer<TlsContexts> listener = changed -> {};
 
-  /** What the files held when they were last used or refused. Guarded by this. */
+  /** The file contents last loaded or rejected. Guarded by this. */
   private FileContents judged;
 
-  /** What they held at the last look. Guarded by this. */
+  /** The file contents at the last poll. Guarded by this. */
   private FileContents seen;
 
-  /** The date of the overdue revocation list that the log has named. Guarded by this. */
+  /** The date of the overdue revocation list that was last logged. Guarded by this. */
   private @Nullable Instant named;
 
   /**
    * Reads the files.
    *
-   * @param port what the port is called in the log
+   * @param port the port's name in log messages
    * @throws TlsException if one of them cannot be used
    */
   ReloadingTlsContexts(String port, TlsSettings settings, InstantSource clock) throws TlsException {
@@ -64,14 +63,14 @@ final class ReloadingTlsContexts {
     warnOfOverdueList();
   }
 
-  /** Looks at the files every now and then, from now on. */
+  /** Starts polling the files. */
   void watch(ScheduledExecutorService thread) {
     var unused =
         thread.scheduleWithFixedDelay(
             this::lookSafely, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /** Names who is told of new contexts, before any connection uses them. */
+  /** Sets the listener that is notified of new contexts before any connection uses them. */
   void onChange(Consumer<TlsContexts> told) {
     listener = told;
   }
@@ -89,7 +88,7 @@ final class ReloadingTlsContexts {
     }
   }
 
-  /** Uses what the files hold if it is new, and was the same at the last look. */
+  /** Loads the files if their contents are new and unchanged since the last poll. */
   synchronized void look() {
     try {
       refreshSelfSigned();
@@ -161,17 +160,17 @@ final class ReloadingTlsContexts {
     return contexts.material().own().certificate().getNotAfter().toInstant();
   }
 
-  /** Returns until when the certificate in use is valid. */
+  /** Returns the expiry time of the certificate in use. */
   Instant notAfter() {
     return notAfter(current);
   }
 
-  /** Tells whether the revocation list in use should have been replaced by now. */
+  /** Returns whether the revocation list in use should have been replaced by now. */
   boolean isListOverdue() {
     return current.material().revocations().isOverdue(clock.instant());
   }
 
-  /** Returns how often new files were taken into use. */
+  /** Returns how often new files were loaded. */
   long loaded() {
     return loaded.sum();
   }

@@ -19,7 +19,7 @@ final class SecuredConnections {
   private volatile RevocationList revocations;
 
   /**
-   * @param port what the port is called in the log
+   * @param port the port's name in log messages
    */
   SecuredConnections(String port, RevocationList revocations) {
     this.port = port;
@@ -35,7 +35,7 @@ final class SecuredConnections {
     closeIfRevoked(connection, ids);
   }
 
-  /** Takes a new list, and closes the connections that it concerns. */
+  /** Applies a new revocation list, and closes the affected connections. */
   void revoke(RevocationList newest) {
     revocations = newest;
     open.forEach(this::closeIfRevoked);

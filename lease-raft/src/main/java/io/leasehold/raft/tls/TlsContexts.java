@@ -28,9 +28,9 @@ import javax.net.ssl.SSLException;
  * Holds the TLS contexts of a port, which are replaced whenever one of its files changes. The
  * native library fixes the authorities that it asks clients for when a context is made.
  *
- * @param server for who connects
- * @param client for where this side connects
- * @param material what they were made of
+ * @param server for incoming connections
+ * @param client for outgoing connections
+ * @param material the certificates and keys they were built from
  */
 record TlsContexts(SslContext server, SslContext client, TlsMaterial material) {
   private static final SslProvider PROVIDER =
@@ -47,8 +47,8 @@ record TlsContexts(SslContext server, SslContext client, TlsMaterial material) {
 
   /**
    * The protocols that clients may choose from, the preferred first. Clients of gRPC offer HTTP/2
-   * alone; one that offers HTTP/1.1 too is a browser, a probe or a scraper, and finds there all
-   * that is served to those.
+   * alone; one that offers HTTP/1.1 too is a browser, a probe or a scraper, and all their endpoints
+   * are served over HTTP/1.1.
    */
   private static final String[] SERVED = {
     ApplicationProtocolNames.HTTP_1_1, ApplicationProtocolNames.HTTP_2
@@ -57,9 +57,9 @@ record TlsContexts(SslContext server, SslContext client, TlsMaterial material) {
   private static final String[] SPOKEN = {ApplicationProtocolNames.HTTP_2};
 
   /**
-   * Makes contexts.
+   * Creates the contexts.
    *
-   * @throws TlsException if the native library does not take what the files hold
+   * @throws TlsException if the native library rejects the file contents
    */
   static TlsContexts of(TlsSettings settings, TlsMaterial material) throws TlsException {
     requireKnownKey(material.own());
@@ -76,7 +76,7 @@ record TlsContexts(SslContext server, SslContext client, TlsMaterial material) {
               .trustManager(TrustManagers.of(material.authorities(), rules))
               .build();
       if (server.sessionContext() instanceof OpenSslSessionContext sessions) {
-        // A session that is resumed shows no certificate, and it may be revoked by then.
+        // A resumed session presents no certificate, and the original one may have been revoked.
         sessions.setSessionCacheEnabled(false);
       }
       SslContextBuilder client =

@@ -20,7 +20,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Begins the connections to one kind of port with TLS, in plain text, or as each client likes.
+ * Sets up incoming connections on one kind of port with TLS, plain text, or whichever the client
+ * chooses.
  *
  * <p>Certificates are checked on threads of its own, since that takes longer than a renewal may
  * wait. Any thread.
@@ -40,11 +41,11 @@ public final class TlsPort implements AutoCloseable {
   private final ExecutorService checkers;
 
   /**
-   * Reads the files, and looks at them from now on.
+   * Reads the files, and starts polling them.
    *
-   * @param name what the port is called in the log and in metrics: client, peer or metrics
+   * @param name the port's name in logs and metrics: client, peer or metrics
    * @param takesPlainText whether clients may speak plain text as well as TLS, on every port
-   * @param plainPorts the numbers of ports that speak plain text alone, beside others with TLS
+   * @param plainPorts the numbers of ports that serve only plain text, alongside TLS ports
    * @throws TlsException if one of the files cannot be used
    */
   public TlsPort(
@@ -80,20 +81,20 @@ public final class TlsPort implements AutoCloseable {
   }
 
   /**
-   * Returns what the pipeline of a new connection is to begin with.
+   * Returns the first handler of a new connection's pipeline.
    *
-   * @param next serves the connection once it is secured; is put behind what is returned
+   * @param next serves the connection once it is secured; added after the returned handler
    */
   public ChannelHandler before(ChannelHandler next) {
     return new InboundTlsHandler(this, next);
   }
 
-  /** Secures a new connection whose pipeline has what serves it already. */
+  /** Secures a new connection whose pipeline already has its service handlers. */
   public void secure(ChannelPipeline pipeline) {
     pipeline.addFirst(new InboundTlsHandler(this, null));
   }
 
-  /** Tells whether a connection came to a port that speaks plain text alone. */
+  /** Returns whether a connection came to a port that serves only plain text. */
   boolean isPlainText(Channel connection) {
     return !takesPlainText
         && !plainPorts.isEmpty()
@@ -105,7 +106,7 @@ public final class TlsPort implements AutoCloseable {
     return takesPlainText;
   }
 
-  /** Looks at the files now; what is new is used when it was the same at the last look. */
+  /** Polls the files now; new contents are loaded if unchanged since the last poll. */
   void look() {
     live.look();
   }
@@ -135,17 +136,17 @@ public final class TlsPort implements AutoCloseable {
     return name;
   }
 
-  /** Returns until when the certificate in use is valid, in seconds since 1970. */
+  /** Returns the expiry time of the certificate in use, in seconds since 1970. */
   public double expirySeconds() {
     return live.notAfter().getEpochSecond();
   }
 
-  /** Tells whether the revocation list in use should have been replaced by now. */
+  /** Returns whether the revocation list in use should have been replaced by now. */
   public boolean isRevocationListOverdue() {
     return live.isListOverdue();
   }
 
-  /** Returns how often replaced files were taken into use. */
+  /** Returns how often replaced files were loaded. */
   public double reloads() {
     return live.loaded();
   }
@@ -163,17 +164,17 @@ public final class TlsPort implements AutoCloseable {
     return log.handshakesFailed();
   }
 
-  /** Returns how many handshakes are under way or wait for their turn. */
+  /** Returns how many handshakes are running or queued. */
   public double handshakesUnderWay() {
     return turns.underWay();
   }
 
-  /** Returns how many connections in plain text are open on ports that take both. */
+  /** Returns how many connections in plain text are open on ports that also accept TLS. */
   public double plainTextConnections() {
     return log.openInPlainText();
   }
 
-  /** Looks at the files no more. Open connections are not its business. */
+  /** Stops polling the files. Does not close open connections. */
   @Override
   public void close() {
     watcher.shutdownNow();

@@ -5,7 +5,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Bounded waits for a condition. */
+/** Waits for a condition, with a timeout. */
 public final class Await {
   private static final long POLL_NANOS = 5_000_000;
 

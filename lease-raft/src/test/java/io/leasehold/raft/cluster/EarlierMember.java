@@ -43,7 +43,7 @@ public final class EarlierMember {
     return MembershipGrpc.newBlockingStub(channel).withWaitForReady().register(request());
   }
 
-  /** Asks to take the place of its former self. */
+  /** Requests to replace its previous identity. */
   public RegisterReply replace(ManagedChannel channel) {
     return MembershipGrpc.newBlockingStub(channel).withWaitForReady().replace(request());
   }

@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A TCP relay in front of one member's peer port: what the others know as its address. It can cut
- * connections, hold bytes back without closing anything, and be pointed at another port, as a name
- * is when its member moves.
+ * Relays TCP traffic to one member's peer port and injects faults. Other members use the relay as
+ * that member's address. It can cut connections, stall bytes without closing, and switch to another
+ * port, as a DNS name does when a member moves.
  */
 public final class FaultyLink implements AutoCloseable {
   private static final int BUFFER_BYTES = 64 * 1024;

@@ -41,8 +41,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members n1, n2, ... of one cluster in this JVM, each behind a {@link FaultyLink} that the others
- * take for its address.
+ * Runs members n1, n2, ... of one cluster in this JVM, each reached through a {@link FaultyLink}.
  */
 public final class LocalCluster implements AutoCloseable {
   public static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -58,7 +57,7 @@ public final class LocalCluster implements AutoCloseable {
   private final SortedMap<String, FaultyLink> links = new TreeMap<>();
   private final SortedMap<String, PeerAddress> addresses = new TreeMap<>();
 
-  /** What members are told that did not hear the first addresses only. */
+  /** The addresses configured on members whose settings differ from the initial addresses. */
   private final Map<String, SortedMap<String, PeerAddress>> told = new ConcurrentHashMap<>();
 
   private final Map<String, PeerTls> secured = new ConcurrentHashMap<>();
@@ -91,7 +90,7 @@ public final class LocalCluster implements AutoCloseable {
    * Adds a member to the running cluster, and starts it.
    *
    * @param isLearner whether it stays without a vote
-   * @param replaced name of the member in whose place it is to vote; null for none
+   * @param replaced name of the member that it replaces; null for none
    */
   public void join(String name, boolean isLearner, @Nullable String replaced) {
     giveAddress(name);
@@ -121,7 +120,7 @@ public final class LocalCluster implements AutoCloseable {
     return await(result);
   }
 
-  /** Waits until all running members know that these vote, and nobody else. */
+  /** Waits until all running members report exactly these voters. */
   public void awaitVoters(String... names) {
     Await.until(
         "voters " + List.of(names),
@@ -234,7 +233,7 @@ public final class LocalCluster implements AutoCloseable {
         replace);
   }
 
-  /** Has a member speak to the others like this from its next start on. */
+  /** Sets a member's peer TLS settings from its next start on. */
   public void secure(String name, PeerTls tls) {
     secured.put(name, tls);
   }
@@ -266,7 +265,7 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /** Gives the stopped member another port; its address stays what the others know. */
+  /** Gives the stopped member another port; its advertised address is unchanged. */
   public void move(String name) {
     try {
       int port = freePort();
@@ -279,8 +278,8 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /**
-   * Gives the stopped member another address, which nobody is told; at the former one nobody
-   * answers any more. Returns the new one.
+   * Moves the stopped member to a new address without reconfiguring any member, and returns that
+   * address. The old address stops responding.
    */
   public PeerAddress moveAway(String name) {
     try {
@@ -358,7 +357,7 @@ public final class LocalCluster implements AutoCloseable {
     return result;
   }
 
-  /** Grants a lease through whoever leads, trying again while the cluster is between leaders. */
+  /** Grants a lease through the current leader, retrying while there is none. */
   public Outcome grant(long leaseId) {
     return apply(new Command.Grant(leaseId, 600_000));
   }
@@ -396,9 +395,7 @@ public final class LocalCluster implements AutoCloseable {
             runningNames().stream().map(name -> replica(name).stateHash()).distinct().count() == 1);
   }
 
-  /**
-   * Waits until a member knows that all are enrolled, which they see to after they have started.
-   */
+  /** Waits until a member sees that all members have registered, which they do after startup. */
   public void awaitMembersOnRecord(String name) {
     Await.until(
         "all members on record at " + name,
@@ -406,9 +403,7 @@ public final class LocalCluster implements AutoCloseable {
         () -> replica(name).members().size() == names().size());
   }
 
-  /**
-   * Waits until a member knows who belongs to the cluster, which its first leader puts on record.
-   */
+  /** Waits until a member has the membership list, which the first leader records. */
   public void awaitMembershipsOnRecord(String name) {
     Await.until(
         "who the members are, on record at " + name,

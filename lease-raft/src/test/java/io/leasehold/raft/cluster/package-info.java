@@ -1,2 +1,2 @@
-/** Real members in one JVM on loopback, and what tests do to them. */
+/** Runs real members in one JVM on loopback, and injects faults for tests. */
 package io.leasehold.raft.cluster;

@@ -229,7 +229,10 @@ class EntryCodecTest {
     }
   }
 
-  /** An entry with its time needs the newest schema, one without stays readable for others. */
+  /**
+   * An entry with a timestamp needs the newest schema; one without stays readable by earlier
+   * releases.
+   */
   @Test
   void anEntryTellsWhenItWasAppended() throws Exception {
     List<LoggedCommand> commands = LoggedCommand.of(List.of(new Command.Grant(3, 2_000)));
@@ -256,7 +259,7 @@ class EntryCodecTest {
   }
 
   @Test
-  void whatIsEncodedIsDecodedAgain() throws Exception {
+  void encodedEntriesRoundTrip() throws Exception {
     Random random = new Random(SEED);
     for (int round = 0; round < ROUNDS; round++) {
       List<LoggedCommand> commands = commands(random);
@@ -290,7 +293,7 @@ class EntryCodecTest {
       }
       corrupt += isCorrupt(bytes) ? 1 : 0;
     }
-    // The checksums of the log find the others: a flipped bit of an ID is an ID.
+    // The log's checksums catch the rest: an ID with a flipped bit is still a valid ID.
     assertThat(corrupt).isGreaterThan(ROUNDS / 4);
   }
 

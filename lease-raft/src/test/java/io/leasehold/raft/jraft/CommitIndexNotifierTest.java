@@ -18,7 +18,7 @@ class CommitIndexNotifierTest {
   private static final PeerId TWO = new PeerId("127.0.0.1", 2);
   private static final long TERM = 5;
 
-  /** The first entry of the term of which this member hears that it is committed. */
+  /** The first entry of the term that this member observes as committed. */
   private static final long FIRST = 4;
 
   private final FakeReplicatorGroup group = new FakeReplicatorGroup();
@@ -30,7 +30,7 @@ class CommitIndexNotifierTest {
   private final CommitIndexNotifier notices = new CommitIndexNotifier(SELF, horizon, proposals);
 
   @Test
-  void commitIsToldToEachFollowerThatHasTheEntriesOnceProposersAreAnswered() {
+  void followersWithTheEntriesAreNotifiedAfterProposersAreAnswered() {
     begin(ONE, TWO);
     stored(ONE, 7);
     stored(TWO, 7);
@@ -41,7 +41,7 @@ class CommitIndexNotifierTest {
   }
 
   @Test
-  void commitForWhichAFollowersClientWaitsIsToldBeforeItIsAppliedHere() {
+  void commitAwaitedByAFollowersClientIsSentBeforeItIsAppliedHere() {
     begin(ONE, TWO);
     stored(ONE, 7);
     notices.committed(7, TERM, true);
@@ -68,7 +68,7 @@ class CommitIndexNotifierTest {
   }
 
   @Test
-  void slowerFollowerIsToldWhenItHasTheEntries() {
+  void slowerFollowerIsNotifiedWhenItHasTheEntries() {
     begin(ONE, TWO);
     stored(ONE, 7);
     applied(7);
@@ -78,7 +78,7 @@ class CommitIndexNotifierTest {
   }
 
   @Test
-  void followerIsToldOnlyOfWhatItHas() {
+  void followerIsNotifiedOnlyOfEntriesItHas() {
     begin(ONE);
     stored(ONE, 6);
     applied(9);
@@ -86,7 +86,7 @@ class CommitIndexNotifierTest {
   }
 
   @Test
-  void followerThatTheNextEntriesHaveToldIsNotToldAgain() {
+  void followerNotifiedByTheNextEntriesIsNotNotifiedAgain() {
     begin(ONE);
     stored(ONE, 7);
     notices.sent(ONE.getEndpoint(), 7);
@@ -111,7 +111,7 @@ class CommitIndexNotifierTest {
   }
 
   @Test
-  void whatWasSentToAFollowerThatLostItIsToldAgain() {
+  void lostCommitIndexIsSentAgain() {
     begin(ONE);
     stored(ONE, 7);
     notices.sent(ONE.getEndpoint(), 7);
@@ -146,11 +146,11 @@ class CommitIndexNotifierTest {
   }
 
   @Test
-  void anIndexOfAnotherTermIsNotToldInThisOne() {
+  void indexOfAnotherTermIsNotSentInThisTerm() {
     begin(ONE);
     notices.startOver(TERM + 1);
     stored(ONE, 9);
-    // Of the term before: an entry that a follower has at that place may not be the one meant.
+    // From the previous term: a follower may have a different entry at that index.
     notices.committed(8, TERM, false);
     notices.applied(8, TERM);
     assertThat(told()).isEmpty();
@@ -168,7 +168,7 @@ class CommitIndexNotifierTest {
   }
 
   @Test
-  void whatIsSentMovesTheHorizon() {
+  void sendingAdvancesTheObservableCommitIndex() {
     begin(ONE);
     notices.sent(ONE.getEndpoint(), 7);
     notices.sent(TWO.getEndpoint(), 9);
@@ -194,7 +194,7 @@ class CommitIndexNotifierTest {
   }
 
   @Test
-  void isToldAfterAllWhenNoEntryCameOfThem() {
+  void noticeIsSentWhenQueuedCommandsProduceNoEntry() {
     begin(ONE);
     stored(ONE, 9);
     proposeUntilOneWaits();

@@ -36,7 +36,7 @@ class ElectionTimeoutTunerTest {
   private final List<Runnable> executed = new ArrayList<>();
 
   @Test
-  void firstInLineStandsSoonWhenTheLeaderHasGone() {
+  void firstCandidateCampaignsSoonAfterTheLeaderDies() {
     ElectionTimeoutTuner haste = haste("n2");
     cutOff(haste);
     assertThat(settings).containsExactly("220+10");
@@ -45,7 +45,7 @@ class ElectionTimeoutTunerTest {
   }
 
   @Test
-  void nextInLineStandsLater() {
+  void nextCandidateCampaignsLater() {
     ElectionTimeoutTuner haste = haste("n3");
     cutOff(haste);
     assertThat(settings).containsExactly("470+10");
@@ -96,7 +96,7 @@ class ElectionTimeoutTunerTest {
     leadership.set(new Leadership(3, null, false));
     haste.check();
     assertThat(settings).hasSize(1);
-    currentTerm.set(4); // it has voted, and the new leader needs a moment to be heard
+    currentTerm.set(4); // it has voted, and the new leader's first message takes a moment
     haste.check();
     assertThat(settings).containsExactly("220+10", "820+10");
   }
@@ -117,7 +117,7 @@ class ElectionTimeoutTunerTest {
   }
 
   @Test
-  void leaderThatIsHeardAgainEndsTheHaste() {
+  void messageFromTheLeaderRestoresTheTimeout() {
     ElectionTimeoutTuner haste = haste("n2");
     cutOff(haste);
     haste.check();
@@ -144,7 +144,7 @@ class ElectionTimeoutTunerTest {
   }
 
   @Test
-  void leaderHurriesNobody() {
+  void leaderDoesNotShortenItsTimeout() {
     leadership.set(new Leadership(3, "n2", true));
     ElectionTimeoutTuner haste = haste("n2");
     pass(5000);

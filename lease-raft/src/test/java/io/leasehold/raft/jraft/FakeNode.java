@@ -9,7 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A node that notes what it is asked to do, and leaves it to the test to say that it is done. */
+/** Fakes a Raft node: records requested operations and lets the test complete them. */
 final class FakeNode {
   /** What was asked for, with the member that it is about, if it is about one. */
   final List<String> asked = new ArrayList<>();
@@ -20,7 +20,7 @@ final class FakeNode {
   /** Whether it says that it leads. */
   boolean isLeader = true;
 
-  /** Whom it says that it has heard. */
+  /** The peers that it reports as alive. */
   List<PeerId> alive = List.of();
 
   /** Its configuration. */

@@ -11,7 +11,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Takes heartbeats instead of JRaft's replicators; the test answers them. */
+/** Captures heartbeats in place of JRaft's replicators, so that the test can respond to them. */
 final class FakeReplicatorGroup {
   private final List<PeerId> sent = new ArrayList<>();
   private final ArrayDeque<RpcResponseClosure<AppendEntriesResponse>> answers = new ArrayDeque<>();
@@ -65,7 +65,7 @@ final class FakeReplicatorGroup {
     failsNext = true;
   }
 
-  /** Returns what was sent that nobody answers, in order. */
+  /** Returns the one-way messages sent, in order. */
   List<AppendEntriesRequest> notices() {
     return notices;
   }

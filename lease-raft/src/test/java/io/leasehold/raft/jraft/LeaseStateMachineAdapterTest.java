@@ -102,7 +102,7 @@ class LeaseStateMachineAdapterTest {
   }
 
   @Test
-  void whatOthersSeeIsOfOneMoment() {
+  void otherThreadsSeeAConsistentState() {
     log.onApply(new Entries(1, grant(1)));
     assertThat(log.applied().index()).isEqualTo(1);
     assertThat(log.applied().term()).isEqualTo(TERM);
@@ -110,7 +110,7 @@ class LeaseStateMachineAdapterTest {
   }
 
   @Test
-  void changesOfKeysAreToldOnceTheyCanBeRead() {
+  void keyChangesAreReportedOnceReadable() {
     List<String> told = new ArrayList<>();
     keyChanges.listener(new Telling(told, store));
     log.onApply(new Entries(1, put("a"), put("b"), compact(3)));
@@ -120,7 +120,7 @@ class LeaseStateMachineAdapterTest {
   }
 
   @Test
-  void outcomesAreToldInOrderOnceTheirEffectsCanBeRead() {
+  void outcomesAreReportedInOrderOnceTheirEffectsAreReadable() {
     List<String> told = new ArrayList<>();
     log.listener(new TellingOutcomes(told, store));
     log.onApply(new Entries(1, grant(1), grant(1), put("a")));
@@ -164,7 +164,7 @@ class LeaseStateMachineAdapterTest {
   }
 
   @Test
-  void afterASnapshotTheListenerIsToldToLookAgain() throws IOException {
+  void listenerIsNotifiedToRereadAfterASnapshot() throws IOException {
     LocalSnapshotStorage storage =
         new LocalSnapshotStorage(root.resolve("snapshots").toString(), "", new RaftOptions());
     assertThat(storage.init(null)).isTrue();

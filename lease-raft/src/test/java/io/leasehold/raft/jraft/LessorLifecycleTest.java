@@ -103,7 +103,7 @@ class LessorLifecycleTest {
   }
 
   @Test
-  void whatIsAppliedReachesTheLessor() {
+  void appliedCommandsReachTheLessor() {
     lessors.begin(5);
     Lease lease = new Lease(7, 1000, 0);
     leases.put(lease);
@@ -139,7 +139,7 @@ class LessorLifecycleTest {
   }
 
   @Test
-  void stoppedMemberPromotesNobody() {
+  void stoppedMemberStartsNoLessor() {
     lessors.begin(5);
     lessors.end("a test says so");
     proposed.clear();

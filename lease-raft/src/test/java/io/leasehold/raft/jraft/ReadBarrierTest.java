@@ -83,7 +83,7 @@ class ReadBarrierTest {
   }
 
   @Test
-  void leaderWithItsLeaseAsksNobody() {
+  void leaderWithItsLeaseSendsNoRequests() {
     leadWithLease();
     barrier.pass(passed::add);
     assertThat(passed).containsExactly(true);
@@ -180,7 +180,7 @@ class ReadBarrierTest {
   }
 
   @Test
-  void memberThatDoesNotLeadAnswersNobodyElse() {
+  void nonLeaderServesNoReadIndex() {
     follow();
     List<Long> indexes = new ArrayList<>();
     barrier.readIndex(indexes::add);

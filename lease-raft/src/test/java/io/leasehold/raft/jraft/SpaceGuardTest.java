@@ -24,7 +24,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The leader of three, whose own disk has room. */
+/** Tests the disk space guard on the leader of three members, whose own disk has free space. */
 class SpaceGuardTest {
   private static final Command GRANT = new Command.Grant(1, 60_000);
 
@@ -37,7 +37,7 @@ class SpaceGuardTest {
   }
 
   @Test
-  void whatTakesRoomIsRefusedWhileAMajorityLacksIt() throws Exception {
+  void commandsThatUseSpaceAreRejectedWhileAMajorityLacksIt() throws Exception {
     assertThat(guard(LACKING, LACKING).refuses(GRANT)).isTrue();
   }
 
@@ -58,7 +58,7 @@ class SpaceGuardTest {
   }
 
   @Test
-  void whatMakesRoomAlwaysPasses() throws Exception {
+  void commandsThatFreeSpaceAreAlwaysAccepted() throws Exception {
     SpaceGuard guard = guard(LACKING, LACKING);
     assertThat(guard.refuses(new Command.Revoke(LeaseIds.of(1), RevokeCause.REQUESTED, 0)))
         .isFalse();

@@ -17,7 +17,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who votes as far as this member knows, and how the leader changes that. */
+/** Tests how a member tracks the voters, and how the leader changes them. */
 class VotersTest {
   private static final PeerAddress A = new PeerAddress("127.0.0.1", 1);
   private static final PeerAddress B = new PeerAddress("127.0.0.1", 2);
@@ -85,7 +85,7 @@ class VotersTest {
   }
 
   @Test
-  void changeThatNobodySawTheEndOfKeepsBothUntilItIsSettled() {
+  void changeWithUnknownOutcomeKeepsBothConfigurationsUntilResolved() {
     changes.removeVoter("c", answers::add);
     fake.done.remove().run(new Status(RaftError.EPERM, "Leader stepped down."));
     assertThat(voters.isChanging()).isTrue();
@@ -96,7 +96,7 @@ class VotersTest {
   }
 
   @Test
-  void followerThatHeardOfAChangeCountsBothWhenItLeads() {
+  void followerThatObservedAChangeCountsBothConfigurationsWhenItLeads() {
     voters.are(List.of(A, B));
     voters.are(List.of(A, B, D));
     assertThat(voters.electorates()).containsExactly(electorate(B, D), electorate(B));

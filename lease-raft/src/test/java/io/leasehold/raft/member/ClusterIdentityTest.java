@@ -51,7 +51,7 @@ class ClusterIdentityTest {
   }
 
   @Test
-  void anotherMemberIsToldAllOfIt() {
+  void messageCarriesTheWholeIdentity() {
     ClusterIdentity cluster = ClusterIdentity.ofNew("t", Map.of("n1", A, "n2", B));
     assertThat(ClusterIdentity.of(cluster.toMessage())).isEqualTo(cluster);
     assertThat(ClusterIdentity.of(FormedCluster.getDefaultInstance())).isNull();

@@ -89,7 +89,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void whatWasNotEstablishedIsForgotten() throws Exception {
+  void identityThatWasNotPersistedIsDiscarded() throws Exception {
     String first;
     try (DataDirectory directory = open()) {
       first = directory.identity();
@@ -367,7 +367,7 @@ class DataDirectoryTest {
   private Map<Path, String> contents() throws IOException {
     Map<Path, String> contents = new HashMap<>();
     try (Stream<Path> files = Files.walk(dir())) {
-      // Whoever reads the lock file releases the lock.
+      // Reading the lock file would release the lock.
       Path lock = dir().resolve("lock");
       for (Path file :
           files.filter(Files::isRegularFile).filter(file -> !file.equals(lock)).toList()) {

@@ -42,7 +42,7 @@ class QuorumCheckTest {
   }
 
   @Test
-  void whatWouldCostTheQuorumIsRefusedWithTheNamesOfThoseMissing() {
+  void changeThatWouldLoseQuorumIsRejectedAndNamesTheMissingMembers() {
     assertThat(objection(ADD, 3, "n1", "n2"))
         .isEqualTo("with one more member, 3 of 4 voters must answer, and n3 does not");
     assertThat(objection(new MemberChange.Remove(2), 3, "n1", "n2"))

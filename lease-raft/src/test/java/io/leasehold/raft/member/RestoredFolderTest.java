@@ -91,7 +91,7 @@ class RestoredFolderTest {
   }
 
   @Test
-  void whatWasNeverMovedIsDiscarded() throws IOException {
+  void restoredDataThatWasNeverMovedIsDiscarded() throws IOException {
     RestoredFolder.discard(root);
     assertThat(root.resolve("restored")).doesNotExist();
     assertThat(root.resolve("raft")).exists();

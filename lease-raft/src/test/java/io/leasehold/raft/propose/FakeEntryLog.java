@@ -13,7 +13,7 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps what was appended, in order, until the test decides what becomes of it. Any thread. */
+/** Holds appended entries in order until the test decides their outcome. Any thread. */
 final class FakeEntryLog implements EntryLog {
   record Appended(long index, long term, List<Command> commands, Callback done) {
     /** Applies the entry: a grant answers with its own ID. */

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Many proposers against a log that answers from a thread of its own. A lease ID names the proposer
- * and the sequence number: {@code proposer << 32 | sequence}.
+ * Tests many concurrent proposers against a log that responds from its own thread. A lease ID names
+ * the proposer and the sequence number: {@code proposer << 32 | sequence}.
  */
 @Timeout(120)
 class ProposalBatcherStressTest {
@@ -136,7 +136,7 @@ class ProposalBatcherStressTest {
   }
 
   @Test
-  void closingUnderLoadLeavesNobodyWithoutAnAnswer() throws Exception {
+  void closingUnderLoadAnswersEveryProposer() throws Exception {
     for (int round = 0; round < 50; round++) {
       FakeEntryLog roundLog = new FakeEntryLog();
       ProposalBatcher roundBatcher = new ProposalBatcher(roundLog);

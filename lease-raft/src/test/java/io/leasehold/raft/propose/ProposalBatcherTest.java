@@ -211,7 +211,7 @@ class ProposalBatcherTest {
   }
 
   @Test
-  void whatTheLogRejectsOrDoesNotKnowIsToldToEachProposer() {
+  void rejectedOrUnknownOutcomeIsReportedToEachProposer() {
     grants(3, 1);
     log.next().done().rejected(Rejection.NOT_LEADER);
     assertThat(results).containsExactly(new Rejected(Rejection.NOT_LEADER));
@@ -234,7 +234,7 @@ class ProposalBatcherTest {
   }
 
   @Test
-  void aLogThatAnswersTwiceIsHeardOnce() {
+  void duplicateResponseFromTheLogIsIgnored() {
     grant(1, 1);
     FakeEntryLog.Appended entry = log.next();
     entry.apply();
@@ -246,7 +246,7 @@ class ProposalBatcherTest {
   }
 
   @Test
-  void aLogThatAnswersForAnotherNumberOfCommandsIsABugThatLeavesNobodyWaiting() {
+  void wrongOutcomeCountIsABugThatLeavesNoProposerWaiting() {
     grant(1, 1);
     FakeEntryLog.Appended entry = log.next();
     assertThatThrownBy(() -> entry.done().applied(1, List.of()))
@@ -255,7 +255,7 @@ class ProposalBatcherTest {
   }
 
   @Test
-  void aCallbackThatThrowsHarmsNobodyElse() {
+  void throwingCallbackDoesNotAffectOtherProposers() {
     grants(2, 1);
     batcher.propose(
         new Command.Grant(3, 2_000),

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Current rows with and without their values. */
+/** Tests current rows with and without inline values. */
 @Timeout(120)
 class CurrentRowsTest {
   private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);

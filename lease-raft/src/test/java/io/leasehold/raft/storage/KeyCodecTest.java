@@ -85,7 +85,7 @@ class KeyCodecTest {
   }
 
   @Test
-  void whatIsWrittenIsReadAgain() {
+  void encodedRowsRoundTrip() {
     for (int round = 0; round < ROUNDS / 10; round++) {
       VersionedKeyValue keyValue = randomKeyValue();
       assertThat(KeyCodec.keyValue(keyValue.key(), KeyCodec.record(keyValue))).isEqualTo(keyValue);

@@ -213,7 +213,7 @@ class KeyCounterTest {
   }
 
   @Test
-  void readersCountWhatAStoreThatWasOpenedAnewHas() {
+  void readersCountTheKeysOfAReopenedStore() {
     try (RocksStateStore store = RocksStateStore.open(dir(), 1)) {
       for (int i = 0; i < KEYS; i++) {
         long revision = store.keys().pending().revision() + 1;

@@ -45,7 +45,10 @@ class KeyIntervalsTest {
     }
   }
 
-  /** Whole intervals are those of the range, and what is left out of it is at most two of them. */
+  /**
+   * Checks that the whole intervals lie within the range, and that the remainder spans at most two
+   * intervals.
+   */
   private static void check(KeyIntervals intervals, NavigableSet<Bytes> keys, KeyRange range) {
     Whole whole = intervals.within(range);
     long expected = in(keys, range).size();

@@ -23,10 +23,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.IntConsumer;
 
 /**
- * Prints what keys cost on RocksDB: puts through the state machine and the store, the end of a
- * lease with many keys, ranges, historic reads, replay, compaction. Not a test: figures depend on
- * the machine, and on what else it does. Each is the best of some rounds. Processor time is that of
- * the calling thread, which says more when the machine is busy.
+ * Measures the cost of key operations on RocksDB. It covers puts through the state machine and the
+ * store, revoking a lease with many keys, ranges, historic reads, replay, compaction. Not a test:
+ * results depend on the machine and its load. Each is the best of some rounds. CPU time is that of
+ * the calling thread, and is more reliable when the machine is busy.
  *
  * <p>Arguments: number of keys (100 000), directory (a new temporary one). {@code
  * -Dkeys.valueBytes} says how large values are, and {@code -Dkeys.repeatedBytesMax} up to which
@@ -126,7 +126,7 @@ public final class KeyStoreMeasurement {
         (committedCpu - appliedCpu) / 1_000_000);
   }
 
-  /** Deletes many keys at once, as members do that were told before, or not. */
+  /** Deletes many keys at once, with or without announcing the deletion first. */
   private void deleteRange(boolean isAnnounced) throws InterruptedException {
     for (int i = 0; i < RANGE_KEYS; i++) {
       apply(put(key("d/", i), 0));

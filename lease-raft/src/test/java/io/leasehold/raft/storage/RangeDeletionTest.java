@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What becomes of the keys of a range when there are many, whatever the layout of their rows. */
+/** Tests deleting a range with many keys, in each row layout. */
 @Timeout(120)
 class RangeDeletionTest {
   private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);

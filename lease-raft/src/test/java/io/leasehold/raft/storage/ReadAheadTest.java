@@ -51,7 +51,7 @@ class ReadAheadTest {
   }
 
   @Test
-  void whatChangedSinceIsSeen() throws Exception {
+  void changesAfterThePrefetchAreVisible() throws Exception {
     ahead.begin(RANGE, false);
     awaitRead();
     store.keys().write(PUT + 1, List.of(new KeyEvent.Deleted(key(3), PUT + 1)));
@@ -90,7 +90,7 @@ class ReadAheadTest {
   }
 
   @Test
-  void aStoreThatWasToldVisitsTheSameKeys() throws Exception {
+  void storeThatPrefetchedVisitsTheSameKeys() throws Exception {
     store.keys().willDelete(RANGE, false);
     CompletableFuture<Void> read = new CompletableFuture<>();
     store.whenReadAhead(RANGE, () -> read.complete(null));
@@ -106,7 +106,7 @@ class ReadAheadTest {
   }
 
   @Test
-  void whatALeaseTookAlongSinceIsReadFromTheDisk() throws Exception {
+  void keysAreReadFromDiskAfterALaterRevoke() throws Exception {
     ahead.begin(RANGE, false);
     awaitRead();
     EndedLeases before = EndedLeases.NONE.with(new EndedLease(7, PUT));

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Holders of leases, what is known of attached keys, and events survive a restart. */
+/** Tests that lease holders, attachment records and events survive a restart. */
 class RecordedRowsTest {
   private static final long LEASE = 7;
   private static final long USER = 9;

@@ -13,9 +13,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Prints how long a member takes to have its leases back after a restart, and what a snapshot
- * costs. Not a test: figures depend on the machine, and on what else it does; the processor time
- * less so.
+ * Measures how long a member takes to reload its leases after a restart, and what a snapshot costs.
+ * Not a test: results depend on the machine and its load; CPU time less so.
  *
  * <p>Arguments: number of leases (1 000 000), directory (a new temporary one).
  */

@@ -164,7 +164,7 @@ class RestoredStateWriterTest {
   }
 
   @Test
-  void whatIsAboutTheFormerMembersIsLeftOut() throws IOException {
+  void recordsOfFormerMembersAreOmitted() throws IOException {
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("state"))) {
       LeaseStateMachine machine = machine(store);
       machine.apply(1, new Command.Grant(7, 60_000));
@@ -212,7 +212,7 @@ class RestoredStateWriterTest {
     }
   }
 
-  /** Who gets the name of a former user in the restored cluster does not get the leases. */
+  /** A new user with a former user's name in the restored cluster does not inherit the leases. */
   @Test
   void leasesStayWithTheirOwners() throws IOException {
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("state"))) {
@@ -234,9 +234,9 @@ class RestoredStateWriterTest {
     }
   }
 
-  /** The log of the restored cluster begins anew, and its events come after those of the saved. */
+  /** The restored cluster's log starts over, and its events come after those of the backup. */
   @Test
-  void whoHeldWhatStaysOnRecord() throws IOException {
+  void holderRecordsArePreserved() throws IOException {
     Holder web = new Holder("", User.NO_ID, "10.0.0.3", WEB_3);
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("state"))) {
       LeaseStateMachine machine = machine(store);
@@ -250,7 +250,7 @@ class RestoredStateWriterTest {
       try (StateCopy copy = store.copy(CLUSTER_ID, Long.MAX_VALUE)) {
         first = restored("first", copy);
       }
-      // Once more, since the events have other places in a restored state.
+      // Once more, since the events have different indexes in a restored state.
       try (RocksStateStore again = RocksStateStore.open(first);
           StateCopy copy = again.copy(CLUSTER_ID, Long.MAX_VALUE);
           RocksStateStore second = RocksStateStore.open(restored("second", copy))) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What becomes of the keys of a lease whose end does not name them. */
+/** Tests the deferred deletion of keys whose lease was revoked without listing them. */
 @Timeout(120)
 class RevokedKeyCleanerTest {
   private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
@@ -129,7 +129,7 @@ class RevokedKeyCleanerTest {
       store.checkpoint(snapshot);
     }
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("other"))) {
-      endLease(store); // sweeps on its own when the other state comes
+      endLease(store); // is running its own cleanup when its state is replaced
       store.replaceWith(snapshot);
       try (KeyReading reading = store.openKeys()) {
         checkEnded(reading);
@@ -143,7 +143,7 @@ class RevokedKeyCleanerTest {
   }
 
   @Test
-  void keysPutAnewWhileItIsSweptStay() {
+  void keysPutAgainDuringCleanupSurvive() {
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("state"))) {
       endLease(store);
       long revision = ENDED;

@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Random commands on RocksDB, with the scrubber at work behind them; in every other run with keys
- * counted two by two, as if there were many. Some values are in current rows and some are not.
- * {@code -Dkeys.seed} repeats a run, {@code -Dkeys.runs} and {@code -Dkeys.commands} make it
- * longer.
+ * Tests random commands on RocksDB while history is compacted in the background. Every other run
+ * counts keys in intervals of two, to simulate a large key space. Some values are in current rows
+ * and some are not. {@code -Dkeys.seed} repeats a run, {@code -Dkeys.runs} and {@code
+ * -Dkeys.commands} make it longer.
  */
 class RocksKeyModelTest {
   private static final int RUNS = Integer.getInteger("keys.runs", 10);

@@ -79,7 +79,7 @@ class RocksKeyStoreTest {
   }
 
   @Test
-  void whatWasNotCommittedNeverHappened() {
+  void uncommittedWritesAreDiscarded() {
     try (RocksStateStore store = RocksStateStore.open(dir())) {
       put(store, 2, key(1));
       store.commit(1, 1);

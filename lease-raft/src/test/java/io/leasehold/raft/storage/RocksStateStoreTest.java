@@ -30,7 +30,7 @@ class RocksStateStoreTest {
   }
 
   @Test
-  void whatWasCommittedIsThereAfterReopening() {
+  void committedWritesSurviveReopening() {
     MemberRecord n1 = new MemberRecord("n1", "abc", List.of("http://a:1", "http://b:2"));
     MemberRecord n2 = new MemberRecord("größe", "def", List.of());
     MemberRecord moved = new MemberRecord("n3", "ghi", List.of("http://c:3"), "http://[::1]:4");
@@ -94,7 +94,7 @@ class RocksStateStoreTest {
   }
 
   @Test
-  void defragmentingGivesBackTheSpaceOfWhatWasDeleted() {
+  void defragmentingReclaimsTheSpaceOfDeletedData() {
     try (RocksStateStore store = RocksStateStore.open(dir())) {
       for (long id = 1; id <= 50_000; id++) {
         store.putLease(id, 2_000 + id, id);
@@ -183,7 +183,7 @@ class RocksStateStoreTest {
   }
 
   @Test
-  void whatWasNotCommittedNeverHappened() {
+  void uncommittedWritesAreDiscarded() {
     try (RocksStateStore store = RocksStateStore.open(dir())) {
       store.putLease(1, 2_000, 0);
       store.commit(1, 1);
@@ -300,7 +300,7 @@ class RocksStateStoreTest {
     }
   }
 
-  /** Rights have to be known before anybody reads the keys that they are about. */
+  /** Permissions must be loaded before any reader sees the keys that they protect. */
   @Test
   void aSnapshotCanBeReadBeforeOthersSeeIt() {
     Path snapshot = temp.resolve("snapshot");
@@ -375,7 +375,8 @@ class RocksStateStoreTest {
       Path copy = temp.resolve("flipped-" + at);
       copyAsACrashWould(dir(), copy);
       flipByte(copy.resolve(table.getFileName()), at);
-      // The filter of properties that nobody reads may be hit: then everything must still be there.
+      // The damage may hit a filter or properties that are never read; then all data must still be
+      // intact.
       try (RocksStateStore store = RocksStateStore.open(copy)) {
         assertThat(leases(store)).hasSize(2_000);
       } catch (StateStoreException e) {

@@ -18,7 +18,7 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/** RocksDB's own batch is the yardstick. */
+/** Tests row batches against RocksDB's own write batch. */
 class RowBatchTest {
   /** Around the lengths from which a varint takes one byte more. */
   private static final int[] LENGTHS = {0, 1, 127, 128, 129, 16_383, 16_384, 2_097_151, 2_097_152};
@@ -92,7 +92,7 @@ class RowBatchTest {
   }
 
   @Test
-  void whatWasHandedOverIsForgottenWhenItIsCleared() throws RocksDBException {
+  void clearingDiscardsRowsInTheNativeBatch() throws RocksDBException {
     for (byte i = 0; i < 10; i++) {
       ours.put(new byte[] {i}, new byte[3 << 20]);
     }

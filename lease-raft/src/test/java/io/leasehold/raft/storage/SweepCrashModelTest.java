@@ -32,11 +32,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Random commands on a store whose leases end without naming their keys, one key swept at a time,
- * with restarts, crashes and snapshots on the way, against a store whose leases name them, and
- * whose current rows all have their values: every reader must see the same, and what the rows say
- * must be the same in the end. {@code -Dkeys.seed} repeats a run, {@code -Dkeys.runs} makes it
- * longer.
+ * Tests deferred key cleanup against a reference store, with random commands, restarts, crashes and
+ * snapshots. The tested store revokes leases without listing their keys, and cleans up one key at a
+ * time. The reference lists the keys and keeps all values in current rows. Every read must match,
+ * and so must the final contents of the rows. {@code -Dkeys.seed} repeats a run, {@code
+ * -Dkeys.runs} makes it longer.
  */
 class SweepCrashModelTest {
   private static final int RUNS = Integer.getInteger("keys.runs", 10);

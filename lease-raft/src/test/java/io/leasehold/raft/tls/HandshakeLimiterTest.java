@@ -36,7 +36,7 @@ final class HandshakeLimiterTest {
   }
 
   @Test
-  void whoComesWhenTooManyWaitIsRefused() {
+  void connectionIsRejectedWhenTheQueueIsFull() {
     for (int i = 0; i < HandshakeLimiter.RUNNING_MAX + HandshakeLimiter.WAITING_MAX; i++) {
       assertThat(take(i)).isNotEqualTo(Turn.NEVER);
     }

@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that speak TLS among themselves, and a cluster that changes to it while it runs. */
+/** Tests TLS between members, and switching a running cluster to TLS. */
 @Timeout(300)
 final class PeerTlsTest {
-  /** How a member speaks to the others. */
+  /** A member's peer TLS mode. */
   private enum Phase {
     TAKES_BOTH(true, false),
     DIALS_TLS(true, true),

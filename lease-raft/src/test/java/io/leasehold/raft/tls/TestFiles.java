@@ -18,7 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The files of one port in a directory, and the authority that issues what is in them. */
+/** Holds one port's TLS files in a directory, and the authority that issues their certificates. */
 public final class TestFiles {
   private static final Duration VALIDITY = Duration.ofDays(1);
 
@@ -51,7 +51,7 @@ public final class TestFiles {
     authority = newAuthority();
   }
 
-  /** Trusts the given authorities and nobody else. */
+  /** Trusts only the given authorities. */
   void trust(CertificateAuthority... authorities) {
     StringBuilder text = new StringBuilder();
     for (CertificateAuthority one : authorities) {

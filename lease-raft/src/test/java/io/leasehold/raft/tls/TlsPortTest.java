@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A gRPC server behind a secured port, and who gets through to it. */
+/** Tests which clients can reach a gRPC server on a TLS port. */
 @Timeout(120)
 final class TlsPortTest {
   private static final String NOBODY = "nobody";
@@ -128,7 +128,7 @@ final class TlsPortTest {
             .hello(HelloRequest.getDefaultInstance());
   }
 
-  /** Returns as whom the server knows somebody who connects now and makes a call. */
+  /** Connects, makes a call, and returns the client identity that the server saw. */
   private String callAs(@Nullable Credentials credentials, CertificateAuthority trusted)
       throws SSLException {
     ManagedChannel channel = connect(credentials, trusted);
@@ -155,7 +155,7 @@ final class TlsPortTest {
   }
 
   @Test
-  void whoConnectsIsKnownByItsCertificate() throws Exception {
+  void clientIsIdentifiedByItsCertificate() throws Exception {
     serve(files.settings(), false);
     assertThat(callAs(files.issue("web", Usage.CLIENT), files.authority())).isEqualTo("web");
     assertThatThrownBy(() -> callAs(null, files.authority()))
@@ -169,7 +169,7 @@ final class TlsPortTest {
   }
 
   @Test
-  void whereNobodyIsAskedNobodyIsKnown() throws Exception {
+  void clientIsAnonymousWhenNoCertificateIsRequested() throws Exception {
     serve(files.settings().withoutClientCertificates(), false);
     assertThat(callAs(null, files.authority())).isEqualTo(NOBODY);
   }
@@ -222,7 +222,7 @@ final class TlsPortTest {
   }
 
   @Test
-  void whoIsRevokedLosesTheOpenConnection() throws Exception {
+  void revokedClientLosesItsOpenConnection() throws Exception {
     serve(files.settings(), false);
     Credentials revoked = files.issue("web", Usage.CLIENT);
     Credentials other = files.issue("web", Usage.CLIENT);
@@ -242,7 +242,7 @@ final class TlsPortTest {
   }
 
   @Test
-  void plainTextIsToldToUseTls() throws Exception {
+  void plainTextClientIsAskedToUseTls() throws Exception {
     serve(files.settings(), false);
     assertThat(answerTo("GET /metrics HTTP/1.1\r\n\r\n"))
         .startsWith("HTTP/1.1 400 ")

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Any thread; callbacks run on the thread that completes the round.
  *
- * @param <T> what a round finds out
+ * @param <T> the result of a round
  */
 public final class CoalescedRounds<T> {
   /** Runs one round and completes with its result. Must complete at least once. */
@@ -69,7 +69,7 @@ public final class CoalescedRounds<T> {
     try {
       round.run(done);
     } catch (RuntimeException e) {
-      // A round that cannot begin has failed: those who joined must not wait for ever.
+      // A round that cannot start counts as failed, so its callers do not wait forever.
       LOG.warn("a round failed to begin", e);
       done.accept(failed);
     }

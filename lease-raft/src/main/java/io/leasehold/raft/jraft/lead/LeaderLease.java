@@ -4,15 +4,15 @@ import io.leasehold.core.time.NanoClock;
 import java.util.function.LongSupplier;
 
 /**
- * Computes until when this member certainly is the only leader. The lease begins with a round of
- * heartbeats that a majority answered, and lasts as long as these members refuse votes (see {@link
- * VoteGate}), less a margin for clock rates.
+ * Tracks the leader lease: the time during which this member is certainly the only leader. The
+ * lease starts with a heartbeat round acknowledged by a majority. It lasts as long as those members
+ * refuse votes (see {@link VoteGate}), less a margin for clock drift.
  *
- * <p>The lease answers for the other members only. This member itself may have granted a vote, or
- * seen a later term, long before its apply thread hears that it leads no more; so each answer also
- * takes a look at the current term.
+ * <p>The lease covers only the other members. This member may grant a vote or see a later term long
+ * before its apply thread learns of the step-down. Each query therefore also checks the current
+ * term.
  *
- * <p>Any thread may ask; leadership events and rounds report from their own threads.
+ * <p>Any thread may query; leadership events and rounds report from their own threads.
  */
 public final class LeaderLease {
   /**
@@ -35,18 +35,21 @@ public final class LeaderLease {
   private volatile long validUntilNanos;
   private long givenUpTerm = NONE;
 
-  /** When the last round began that a majority answered, or when this member began to lead. */
+  /** The start of the last round acknowledged by a majority, or of this member's leadership. */
   private long provenNanos;
 
-  /** Messages for which it was given up in that term and that may still be read. */
+  /**
+   * Transfer messages for which the lease was released in that term, and that may still be
+   * delivered.
+   */
   private int successorsTold;
 
   /**
-   * @param currentTerm the term this member is in: moves on before this member votes or follows in
+   * @param currentTerm the term this member is in: advances before this member votes or follows in
    *     a later one
-   * @param isUsed false where the clock may stand still unnoticed: then the lease is never held,
-   *     and each proof takes a round of heartbeats
-   * @param window named in each message to a follower
+   * @param isUsed false where the clock may pause undetected: then the lease is never held, and
+   *     each proof takes a round of heartbeats
+   * @param window announced in each message to a follower
    */
   public LeaderLease(NanoClock clock, LongSupplier currentTerm, boolean isUsed, VoteWindow window) {
     this.clock = clock;
@@ -55,12 +58,12 @@ public final class LeaderLease {
     this.window = window;
   }
 
-  /** Returns the window that this member names as a leader. */
+  /** Returns the vote window that this member announces as leader. */
   public VoteWindow window() {
     return window;
   }
 
-  /** Notes that this member leads {@code term}; the lease begins with the first round. */
+  /** Records that this member leads {@code term}; the lease begins with the first round. */
   public synchronized void lead(long term) {
     held = false;
     ledTerm = term;
@@ -74,9 +77,9 @@ public final class LeaderLease {
   }
 
   /**
-   * Gives the lease up for the rest of the current term: another member is about to be told to
-   * start an election that voters let pass. No time would do, since nobody knows when that message
-   * is read; a later term makes it void.
+   * Releases the lease for the rest of the current term, before asking a successor to start an
+   * election that bypasses the vote window. No timeout would be safe, since that message can be
+   * delayed indefinitely; a later term invalidates it.
    *
    * @return that term, for {@link #takeBack}
    */
@@ -92,8 +95,8 @@ public final class LeaderLease {
   }
 
   /**
-   * Notes that the message for which the lease was given up in {@code term} never left this member.
-   * Unless another one did, the next round begins the lease again.
+   * Records that the transfer message for which the lease was released in {@code term} was never
+   * sent. Unless another was sent, the next round restarts the lease.
    */
   public synchronized void takeBack(long term) {
     if (givenUpTerm == term) {
@@ -105,15 +108,17 @@ public final class LeaderLease {
   }
 
   /**
-   * Begins a round of heartbeats of {@code term}. The round before must be over: all messages of a
-   * round that count have to name the window that its lease rests on.
+   * Begins a round of heartbeats of {@code term}. The previous round must be over: every message
+   * counted in a round must announce the window that its lease relies on.
    */
   public synchronized Round begin(long term) {
     long windowNanos = window.choose();
     return new Round(term, clock.nanoTime(), VoteWindow.leaseNanos(windowNanos));
   }
 
-  /** Notes that a majority has answered a round. Each caller that shared it may say so. */
+  /**
+   * Records that a majority acknowledged a round. Every caller that shared the round may report it.
+   */
   public synchronized void confirm(Round round) {
     if (!isUsed || ledTerm != round.term() || givenUpTerm == round.term()) {
       return;
@@ -130,10 +135,10 @@ public final class LeaderLease {
   }
 
   /**
-   * Tells whether this member certainly led {@code term} at some moment within this call. The clock
-   * is read first: whoever takes the lease away does so before a successor can exist, so a lease
-   * still there afterwards was good at that reading; and a term that is still the current one
-   * afterwards was so then.
+   * Returns whether this member certainly led {@code term} at some moment within this call. The
+   * clock is read first. The lease is always cleared before a successor can exist, so a lease still
+   * present afterwards was valid at that reading. Likewise, a term still current afterwards was
+   * current then.
    */
   public boolean isCertain(long term) {
     long now = clock.nanoTime();

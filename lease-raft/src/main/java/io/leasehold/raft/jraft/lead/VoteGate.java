@@ -6,22 +6,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a member from granting or asking for votes while it must assume a live leader (Raft
- * dissertation, section 6.4.1, and stricter): for the window that the leader named in its last
- * message, and after the member's own start, when it has forgotten whom it heard. The leader lease
- * rests on this.
+ * Prevents a member from granting or requesting votes while it must assume that a leader is alive.
+ * This is a stricter form of the Raft dissertation, section 6.4.1. It applies for the window
+ * announced in the leader's last message, and after startup, when earlier messages are forgotten.
+ * The leader lease depends on this.
  *
- * <p>A promise is never shortened: a leader that names a short window may still hold a lease that
- * rests on a longer one.
+ * <p>A promised window is never shortened: a leader that announces a short window may still hold a
+ * lease based on a longer one.
  *
- * <p>A deliberate transfer of leadership passes: the old leader has given its lease up before it
- * told the successor to start.
+ * <p>A leadership transfer is exempt: the old leader releases its lease before asking the successor
+ * to campaign.
  *
- * <p>Any thread. Hearing from the leader is two volatile accesses; only while a vote is being
- * considered does it wait for that.
+ * <p>Any thread. Recording a leader's message costs two volatile accesses, and blocks only while a
+ * vote is being considered.
  */
 public final class VoteGate {
-  /** A leader's word that this member is to succeed it, in the term after the leader's. */
+  /** A leader's request that this member succeed it in the next term. */
   private record Appointment(long electionTerm, long untilNanos) {}
 
   private final NanoClock clock;
@@ -32,7 +32,7 @@ public final class VoteGate {
   private long highestLeaderTerm;
   private volatile long heardNanos;
 
-  /** The window that was last named; at first the one after the start. */
+  /** The last announced window; initially the startup window. */
   private volatile long windowNanos;
 
   /** Until when this member neither grants nor asks for votes. */
@@ -41,10 +41,8 @@ public final class VoteGate {
   private volatile @Nullable Appointment appointment;
 
   /**
-   * @param startWindowNanos for how long a leader is assumed to live that was heard before the
-   *     start
-   * @param transferWindowNanos how long a member that was told to start an election may pass for a
-   *     successor
+   * @param startWindowNanos how long a leader from before startup is assumed to be alive
+   * @param transferWindowNanos how long a member asked to campaign counts as the successor
    */
   public VoteGate(NanoClock clock, long startWindowNanos, long transferWindowNanos) {
     this.clock = clock;
@@ -55,11 +53,11 @@ public final class VoteGate {
   }
 
   /**
-   * Notes a message from the leader of {@code term}, before it is handled: by the time the leader
-   * learns that this member answered, no vote that was considered without knowledge of it can still
+   * Records a message from the leader of {@code term} before it is handled. Once the leader
+   * receives this member's response, no vote considered without knowledge of the message can still
    * be granted.
    *
-   * @param leaderWindowNanos for how long this leader counts on being assumed to live: named in the
+   * @param leaderWindowNanos how long this leader relies on votes being refused: announced in the
    *     message, or {@link VoteWindow#longest} for the leader's election timeout
    */
   public void leaderHeard(long term, long leaderWindowNanos) {
@@ -68,7 +66,7 @@ public final class VoteGate {
         return; // a deposed leader: its messages are refused and prove nothing
       }
       highestLeaderTerm = term;
-      // Read in here, so that a thread that was held up never puts the moment back.
+      // Read inside this block, so that a delayed thread never moves the time backwards.
       long now = clock.nanoTime();
       heardNanos = now;
       windowNanos = leaderWindowNanos;
@@ -82,9 +80,9 @@ public final class VoteGate {
   }
 
   /**
-   * Notes that this member has just proven that it leads. It then refuses votes like its followers:
-   * else a single one that has lost its connections could depose it. Unlike {@link #leaderHeard},
-   * this promises nothing and waits for nothing, so callers may hold JRaft's locks.
+   * Records that this member has just proven that it leads. It then refuses votes like its
+   * followers: otherwise a single disconnected follower could depose it. Unlike {@link
+   * #leaderHeard}, this promises nothing and waits for nothing, so callers may hold JRaft's locks.
    */
   public void leadershipProven(long ownWindowNanos) {
     synchronized (hearing) {
@@ -118,23 +116,20 @@ public final class VoteGate {
     }
   }
 
-  /**
-   * Tells whether this member may ask others for their votes in an election of {@code term}, or
-   * whether they would give them.
-   */
+  /** Returns whether this member may request votes or pre-votes for {@code term}. */
   public boolean mayAskForVotes(long term, boolean preVote) {
     return isSuccessor(term, preVote) || !assumesLiveLeader();
   }
 
   /**
-   * Notes that the leader of {@code term} told this member to start an election. A word that comes
-   * late, in a term that is over, leads to no election of the term after it, and so to nothing.
+   * Records that the leader of {@code term} asked this member to campaign. A request that arrives
+   * after that term has ended cannot start an election for the next term, so it has no effect.
    */
   public void appointedSuccessor(long term) {
     appointment = new Appointment(term + 1, clock.nanoTime() + transferWindowNanos);
   }
 
-  /** Tells whether this member's election of {@code term} follows from a transfer. */
+  /** Returns whether this member's election of {@code term} follows from a transfer. */
   public boolean isSuccessor(long term, boolean preVote) {
     Appointment current = appointment;
     return current != null
@@ -143,20 +138,20 @@ public final class VoteGate {
         && clock.nanoTime() - current.untilNanos() < 0;
   }
 
-  /** Returns for how long no leader was heard, or since the start. */
+  /** Returns the time since the last message from a leader, or since startup. */
   public long silenceNanos() {
     return clock.nanoTime() - heardNanos;
   }
 
   /**
-   * Returns how long it takes, if the leader has just died, until this member and those that heard
-   * the same leader may vote.
+   * Returns how long it takes, if the leader has just died, until this member and the leader's
+   * other followers may vote.
    */
   public long nanosToVote() {
     return Math.max(windowNanos, refusesUntilNanos - clock.nanoTime());
   }
 
-  /** Tells whether the last leader that was heard led {@code term}. */
+  /** Returns whether the last message from a leader was in {@code term}. */
   public boolean wasLastHeardIn(long term) {
     synchronized (hearing) {
       return term == highestLeaderTerm;

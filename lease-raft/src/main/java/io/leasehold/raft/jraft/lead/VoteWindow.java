@@ -3,32 +3,35 @@ package io.leasehold.raft.jraft.lead;
 /**
  * Chooses for how long voters refuse other candidates after each message of this leader.
  *
- * <p>The leader lease is a part of this window. A short window lets a successor stand soon after
- * this member has died. The lease is then short too: when heartbeats are slow, it runs out, and
- * requests wait for the next round. So the window is long while that happens often.
+ * <p>The leader lease is a fraction of this window. A short window lets a successor campaign soon
+ * after this member has died. The lease is then short too: when heartbeats are slow, it expires,
+ * and requests wait for the next round. So the window is long while that happens often.
  *
- * <p>Every message names the window, so it may change at any time. Only {@link LeaderLease} changes
- * it, under its lock and between two rounds; any thread reads it.
+ * <p>Every message announces the window, so it may change at any time. Only {@link LeaderLease}
+ * changes it, under its lock and between two rounds; any thread reads it.
  */
 public final class VoteWindow {
-  /** Rounds of heartbeats in an election timeout. The short lease outlasts three. */
+  /** Heartbeat rounds per election timeout. The short lease outlasts three rounds. */
   public static final int ROUNDS_PER_ELECTION = 20;
 
-  /** The long window as a share of the election timeout. Earlier releases know no other. */
+  /** The long window as a fraction of the election timeout. Earlier releases always use it. */
   private static final double LONG_SHARE = 0.8;
 
   private static final double SHORT_SHARE = 0.2;
 
-  /** The lease as a share of the window: the clock of a voter may run a quarter faster. */
+  /** The lease as a fraction of the window: a voter's clock may run 25% faster. */
   private static final double LEASE_SHARE = 0.8;
 
-  /** What a lapse of the short lease adds to the strain. Each round without one takes 1 off. */
+  /** The penalty added when the short lease expires. Each round without an expiry subtracts 1. */
   private static final int LAPSE = 20;
 
-  /** The window is long above this strain, which takes more than one lapse in 20 rounds. */
+  /**
+   * Above this penalty the long window is used. Reaching it takes more than one expiry in 20
+   * rounds.
+   */
   private static final int STRAIN_ALLOWED = 2 * LAPSE;
 
-  /** The window is short again an election timeout after the last lapse. */
+  /** Caps the penalty, so the window is short again one election timeout after the last expiry. */
   private static final int STRAIN_MAX = STRAIN_ALLOWED + ROUNDS_PER_ELECTION;
 
   private final long longNanos;
@@ -43,8 +46,8 @@ public final class VoteWindow {
   }
 
   /**
-   * Returns the window of a leader with this election timeout whose messages name none, and the
-   * longest that any leader names.
+   * Returns the longest window for this election timeout, which also applies to a leader that
+   * announces none.
    */
   public static long longest(long electionTimeoutNanos) {
     return (long) (electionTimeoutNanos * LONG_SHARE);
@@ -68,9 +71,9 @@ public final class VoteWindow {
   }
 
   /**
-   * Notes that a round has renewed the lease.
+   * Records that a round renewed the lease.
    *
-   * @param sinceNanos time since the sending of the round that renewed it before
+   * @param sinceNanos time since the previous renewing round was sent
    */
   void renewedAfter(long sinceNanos) {
     boolean hasLapsed = sinceNanos >= leaseNanos(shortNanos);

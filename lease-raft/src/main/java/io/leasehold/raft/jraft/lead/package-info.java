@@ -1,7 +1,4 @@
-/**
- * Certainty about leadership: the vote gate, the leader lease and the rounds of heartbeats that
- * calls share.
- */
+/** Proves leadership with the vote window, the leader lease and shared heartbeat rounds. */
 @NullMarked
 package io.leasehold.raft.jraft.lead;
 

@@ -9,12 +9,12 @@ import com.google.protobuf.Message;
 import java.util.concurrent.Executor;
 
 /**
- * Hands entries and heartbeats to the node and sends each answer when it is there.
+ * Passes entries and heartbeats to the node, and sends each response as soon as it is ready.
  *
- * <p>JRaft's own processor also puts answers in order, by numbers that it keeps per pair of
- * members: an answer that is still on its way when the stream breaks then blocks the answers on the
- * next one. Its replicators put answers in order themselves, so nothing is lost without that. The
- * order of requests is the stream's affair.
+ * <p>JRaft's own processor orders responses by sequence numbers kept per pair of members. A
+ * response still pending when the stream breaks then blocks those on the next stream. JRaft's
+ * replicators reorder responses themselves, so that ordering is unnecessary. The stream keeps
+ * requests in order.
  */
 final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesRequest> {
   AppendEntriesProcessor(Executor executor) {

@@ -15,14 +15,17 @@ public final class MemberNodeOptions extends NodeOptions {
     return transport;
   }
 
-  /** Sets for how long a leader stays one that hears from no majority; before the node starts. */
+  /**
+   * Sets how long a leader keeps leading without responses from a majority. Call before the node
+   * starts.
+   */
   public void setLeaderPatienceMillis(int millis) {
     leaderPatienceMillis = millis;
   }
 
   /**
-   * Returns the leader's patience. JRaft takes it from here alone, for this and for a lease that we
-   * do not use, and would have it be no more than the election timeout.
+   * Returns the leader's step-down timeout. JRaft reads it only from here, also for its own lease,
+   * which is unused. JRaft would otherwise cap it at the election timeout.
    */
   @Override
   public int getLeaderLeaseTimeoutMs() {

@@ -7,7 +7,9 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Reports a request with entries or a heartbeat, and its answer, to an {@link AppendListener}. */
+/**
+ * Reports a request with entries or a heartbeat, and its response, to an {@link AppendListener}.
+ */
 final class ObservedAppend implements InvokeCallback {
   private final Endpoint follower;
   private final long lastIndex;
@@ -27,9 +29,7 @@ final class ObservedAppend implements InvokeCallback {
     this.listener = listener;
   }
 
-  /**
-   * Lets the listener hear of a request that is about to be sent; returns what takes its answer.
-   */
+  /** Notifies the listener of a request about to be sent; returns the callback for its response. */
   static InvokeCallback sent(
       Endpoint follower,
       AppendEntriesRequest request,

@@ -11,7 +11,7 @@ import io.leasehold.raft.PeerAddress;
 import io.leasehold.raft.tls.PeerTls;
 import java.util.concurrent.TimeUnit;
 
-/** Opens channels to peer ports, all in the same way. */
+/** Opens gRPC channels to peer ports with common settings. */
 public final class PeerChannel {
   private static final int CONNECT_TIMEOUT_MILLIS = 1000;
   private static final int MESSAGE_BYTES_MAX = 64 << 20;
@@ -47,14 +47,12 @@ public final class PeerChannel {
         .maxInboundMessageSize(MESSAGE_BYTES_MAX);
   }
 
-  /** Tells whether a channel could not connect; has one connect that was not used yet. */
+  /** Returns whether a channel failed to connect; starts connecting an unused one. */
   public static boolean hasFailed(ManagedChannel channel) {
     return channel.getState(true) == ConnectivityState.TRANSIENT_FAILURE;
   }
 
-  /**
-   * Makes a channel that could not connect try again now, instead of after gRPC's growing pauses.
-   */
+  /** Reconnects a failed channel now, skipping gRPC's backoff. */
   public static void hurry(ManagedChannel channel) {
     if (hasFailed(channel)) {
       channel.resetConnectBackoff();

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * record for its name. Any thread.
  */
 public final class PeerIdentity {
-  /** Holds what the caller said of itself while its call is served. */
+  /** Holds the caller's declared identity while its call is served. */
   public static final Context.Key<Caller> CALLER = Context.key("leasehold-member");
 
   private static final Metadata.Key<String> CLUSTER = key("leasehold-cluster");
@@ -51,15 +51,14 @@ public final class PeerIdentity {
   private final long addedId;
 
   /**
-   * What a caller said of itself.
+   * A caller's declared identity.
    *
-   * @param lastLogIndex how much of the log it had when it called; tells a member that lost its
-   *     data from one that knows more than this one
-   * @param peerUrl where its own peer port is reached; null from an earlier version
-   * @param called how Raft knows the member that it means to reach; null from an earlier version
-   * @param version the highest cluster version that it understands
-   * @param addedId the ID that the cluster gave it when it was added; 0 for one that formed the
-   *     cluster
+   * @param lastLogIndex its last log index when it called; distinguishes a member that lost its
+   *     data from one that is ahead of this member
+   * @param peerUrl its own peer URL; null from an earlier version
+   * @param called the Raft address of the intended recipient; null from an earlier version
+   * @param version the highest cluster version that it supports
+   * @param addedId the ID assigned when it was added; 0 for a founding member
    */
   public record Caller(
       String name,
@@ -71,7 +70,7 @@ public final class PeerIdentity {
       int version,
       long addedId) {}
 
-  /** Makes the identity of a member that formed the cluster, as the other constructor. */
+  /** Creates the identity of a founding member; see the other constructor. */
   public PeerIdentity(
       long clusterId,
       String name,
@@ -83,12 +82,12 @@ public final class PeerIdentity {
   }
 
   /**
-   * Makes the identity of one member.
+   * Creates the identity of one member.
    *
-   * @param lastLogIndex how much of the log this member has; asked while a link's lock is held, so
-   *     it must not wait for any other
-   * @param own where this member's peer port is reached
-   * @param addedId the ID that the cluster gave it when it was added; 0 for one that formed it
+   * @param lastLogIndex supplies this member's last log index; called under a link's lock, so it
+   *     must not wait for another lock
+   * @param own this member's peer address
+   * @param addedId the ID assigned when it was added; 0 for a founding member
    */
   public PeerIdentity(
       long clusterId,
@@ -138,10 +137,10 @@ public final class PeerIdentity {
   }
 
   /**
-   * Returns an interceptor that also names the member that the caller means to reach: another may
-   * have its former address by now.
+   * Returns an interceptor that also names the intended recipient, since another member may now
+   * have its address.
    *
-   * @param peer how Raft knows the member
+   * @param peer the recipient's Raft address
    */
   public static ClientInterceptor addressedTo(PeerAddress peer, ClientInterceptor identity) {
     Metadata called = new Metadata();

@@ -33,23 +33,23 @@ import org.slf4j.LoggerFactory;
  * Sends the Raft messages of this member to another over one stream, and reopens it when it breaks
  * or falls silent.
  *
- * <p>A call on a link that is not connected fails at once: nothing is kept for later. Any thread
- * calls. The answer to entries is handled on the event loop that reads it, since whoever made them
- * waits for it; all other answers, and every failure, run on the executor that the call brought. So
- * does every answer of a peer that does not keep up: JRaft goes on from it to read and send as much
- * as it may of what the peer lacks, megabytes at a time, while the others' answers would wait and
- * nothing of it would leave. State is guarded by {@code this}; callbacks run outside.
+ * <p>A call on a link that is not connected fails at once: nothing is queued. Any thread may call.
+ * Responses to entries are handled on the event loop that reads them, since proposers are waiting.
+ * All other responses and all failures run on the call's executor. So do all responses from a
+ * lagging peer: JRaft reacts by reading and sending megabytes of missing entries, which on the
+ * event loop would stall both those writes and other peers' responses. State is guarded by {@code
+ * this}; callbacks run outside.
  */
 final class PeerLink {
   private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
 
   /**
-   * Requests outstanding, in bytes: a peer that takes no more is not sent more. JRaft keeps well
-   * below.
+   * The byte limit for outstanding requests: a stalled peer is sent no more. JRaft stays well below
+   * it.
    */
   private static final long OUTSTANDING_BYTES_MAX = 64L << 20;
 
-  /** A peer with more outstanding than this, in bytes or in requests, does not keep up. */
+  /** A peer with more outstanding than this, in bytes or in requests, counts as lagging. */
   private static final long KEEPS_UP_BYTES_MAX = 64 << 10;
 
   private static final int KEEPS_UP_CALLS_MAX = 16;
@@ -80,7 +80,7 @@ final class PeerLink {
 
   private long triedSinceNanos;
 
-  /** When anything was last heard on the link, in any of its lives. */
+  /** When the link last received anything, on any of its streams. */
   private volatile long heardNanos;
 
   /** Whether the peer lacked disk space when it last answered. */
@@ -92,8 +92,8 @@ final class PeerLink {
   /**
    * @param channels opens a channel to the address that leads to the peer
    * @param connected runs each time the link has been connected
-   * @param companion another link to the same member: whoever is heard there is not silent here,
-   *     but at work on what takes long
+   * @param companion another link to the same member: a peer that responds there counts as busy,
+   *     not silent, on this link
    */
   PeerLink(
       PeerAddress peer,
@@ -109,7 +109,7 @@ final class PeerLink {
     this.connected = connected;
   }
 
-  /** Tells whether calls can be made now; if not, sees to it that they can soon. */
+  /** Returns whether calls can be made now; if not, starts connecting. */
   synchronized boolean isConnected() {
     if (stream == null && !closed) {
       open();
@@ -118,9 +118,9 @@ final class PeerLink {
   }
 
   /**
-   * Waits until calls can be made, and tells whether they can. A link that has been broken for as
-   * long already, or whose peer refuses connections, is not waited for: JRaft asks with its lock
-   * held, and an election must not stand still for each peer that is down.
+   * Waits until calls can be made, and returns whether they can. Does not wait if the link has
+   * already been down that long, or if the peer refuses connections. JRaft calls this with its lock
+   * held, and an election must not stall for each peer that is down.
    */
   boolean awaitConnected(long timeoutMillis) throws InterruptedException {
     CountDownLatch accepted;
@@ -141,7 +141,7 @@ final class PeerLink {
   /**
    * Sends a request.
    *
-   * @throws RemotingException when nothing was sent, and the callback hears nothing
+   * @throws RemotingException when nothing was sent, and the callback is not called
    */
   void call(Message request, boolean transfer, InvokeCallback callback, long timeoutMillis)
       throws RemotingException {
@@ -162,8 +162,8 @@ final class PeerLink {
   }
 
   /**
-   * Sends what nobody answers, if the link is connected. It counts for nothing in what is
-   * outstanding: the caller bounds it.
+   * Sends a one-way message if the link is connected. It does not count as outstanding: the caller
+   * must bound such messages.
    */
   void sendOneWay(Message request) {
     byte[] body = request.toByteArray();
@@ -174,7 +174,7 @@ final class PeerLink {
     }
   }
 
-  /** A probe has none: it asks from where on the peer lacks entries. */
+  /** A probe has no entries: it finds the first entry that the peer lacks. */
   private static boolean hasEntries(Message request) {
     return request instanceof AppendEntriesRequest append && append.getEntriesCount() > 0;
   }
@@ -190,8 +190,8 @@ final class PeerLink {
   }
 
   /**
-   * Ends overdue calls, opens the link anew when it is broken or silent. Timer thread, every few
-   * tens of milliseconds.
+   * Fails timed-out calls, and reopens the link when it is broken or silent. Timer thread, every
+   * few tens of milliseconds.
    */
   void lookAfter() {
     List<Call> overdue = new ArrayList<>();
@@ -220,10 +220,10 @@ final class PeerLink {
       }
     }
     fail(overdue, () -> new InvokeTimeoutException("no answer in time from " + peer));
-    fail(cutOff, () -> new RemotingException("nothing heard from " + peer));
+    fail(cutOff, () -> new RemotingException("no response from " + peer));
   }
 
-  /** Tells whether calls have waited for {@code nanos} without anything heard on this link. */
+  /** Returns whether calls have waited for {@code nanos} with nothing received on this link. */
   synchronized boolean isQuietFor(long nanos) {
     return stream != null
         && stream.isWaitingSince(heardNanos, transport.clock().nanoTime() - nanos);
@@ -258,7 +258,7 @@ final class PeerLink {
         && PeerChannel.hasFailed(channel);
   }
 
-  /** Has the link opened anew if the peer has another address than the one that did not do. */
+  /** Reopens the link if the peer has an address other than the one that failed. */
   private void tryNextAddress() {
     PeerAddress tried = dialled;
     if (tried != null) {
@@ -279,7 +279,7 @@ final class PeerLink {
     Stream opened = new Stream();
     stream = opened;
     RaftLinkGrpc.RaftLinkStub stub = RaftLinkGrpc.newStub(channel).withWaitForReady();
-    // Whoever opens it may be serving a client's call: the link must not end with that.
+    // The opening thread may be serving a client's call; the link must outlive that call.
     Context.ROOT.run(() -> opened.out = stub.exchange(opened));
   }
 
@@ -305,7 +305,7 @@ final class PeerLink {
       if (stream == brokenStream) {
         stream = null;
         startTrying();
-        // One that is about to start is unavailable, and is the right one.
+        // A peer that is still starting reports unavailable, but its address is correct.
         isTurnedAway =
             brokenStream.accepted.getCount() > 0 && status.getCode() != Status.Code.UNAVAILABLE;
       }
@@ -330,8 +330,8 @@ final class PeerLink {
   }
 
   /**
-   * Answers a call on the executor it brought. JRaft bounds its executors and stops them with the
-   * node: an answer they refuse still has to arrive, or a replicator would wait for it for ever.
+   * Completes a call on its executor. JRaft's executors are bounded and stop with the node. A
+   * response that they reject must still be delivered, or a replicator would wait forever.
    */
   private void complete(Call call, Runnable answer) {
     Executor itsOwn = call.callback().executor();
@@ -342,7 +342,7 @@ final class PeerLink {
     }
   }
 
-  /** One life of the link. State is guarded by the link. */
+  /** One stream of the link. State is guarded by the link. */
   private final class Stream implements StreamObserver<RaftFrame> {
     private final Map<Long, Call> calls = new LinkedHashMap<>();
     private final CountDownLatch accepted = new CountDownLatch(1);
@@ -364,7 +364,7 @@ final class PeerLink {
 
     void sendOneWay(RaftFrame.Builder frame) {
       if (out != null) {
-        // With a number of its own: a member of an earlier version answers it.
+        // Uses its own call ID, because a member of an earlier version responds to it.
         out.onNext(frame.setCallId(++lastCallId).build());
       }
     }
@@ -375,7 +375,7 @@ final class PeerLink {
           && (companion == null || companion.heardNanos - moment < 0);
     }
 
-    /** Tells whether calls wait that were there, with nothing heard, at {@code moment} already. */
+    /** Returns whether calls have been waiting since {@code moment} with nothing received. */
     boolean isWaitingSince(long heard, long moment) {
       return !calls.isEmpty() && busySinceNanos - moment < 0 && heard - moment < 0;
     }
@@ -440,7 +440,7 @@ final class PeerLink {
     /**
      * Leaves the link unconnected: a member of an earlier release stops at the entries that this
      * one writes, so it must neither vote for this member nor follow it. The stream stays open
-     * until that member stops; then the link is opened anew.
+     * until that member stops; then the link is reopened.
      */
     private void leaveAlone() {
       if (companion == null) { // the other link meets the same member

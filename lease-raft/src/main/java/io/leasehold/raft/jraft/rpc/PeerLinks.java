@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * snapshots. Any thread.
  */
 final class PeerLinks {
-  /** Probes in the time after which a link counts as silent. */
+  /** The number of probes per silence timeout. */
   private static final int PROBES_PER_SILENCE = 4;
 
   private final RaftTransport transport;
@@ -31,7 +31,7 @@ final class PeerLinks {
   private long probedNanos;
 
   /**
-   * @param connected runs when one of them has been connected
+   * @param connected runs when either link connects
    */
   PeerLinks(PeerAddress peer, RaftTransport transport, Runnable connected) {
     this.transport = transport;
@@ -53,10 +53,10 @@ final class PeerLinks {
             urgent);
   }
 
-  /** Tells whether calls can be made now; if not, sees to it that they can soon. */
+  /** Returns whether calls can be made now; if not, starts connecting. */
   boolean isConnected() {
-    // Asked first, so that it is opened. Whoever finds the urgent link connected may call: a call
-    // on a bulk link that is not yet there fails, and is made again.
+    // Checked first, so that it gets opened. Calls may start once the urgent link is connected: a
+    // call on an unconnected bulk link fails and is retried.
     boolean unused = bulk.isConnected();
     return urgent.isConnected();
   }
@@ -74,12 +74,15 @@ final class PeerLinks {
     (mayBeLong(request) ? bulk : urgent).call(request, transfer, callback, timeoutMillis);
   }
 
-  /** Sends what nobody answers, behind the entries that were sent, if there is a connection. */
+  /** Sends a one-way message after the entries already sent, if connected. */
   void sendOneWay(Message request) {
     bulk.sendOneWay(request);
   }
 
-  /** Returns what the peer last said of its disk, with a heartbeat at the latest. */
+  /**
+   * Returns the disk space status that the peer last reported; updated at least with each
+   * heartbeat.
+   */
   Replicators.Room room() {
     if (urgent.lacksSpace()) {
       return Replicators.Room.LACKING;
@@ -99,8 +102,7 @@ final class PeerLinks {
   }
 
   /**
-   * Tells entries, and a probe, which is part of their sequence, from a heartbeat and from whatever
-   * else there is.
+   * Distinguishes entries and probes, which share one sequence, from heartbeats and other messages.
    */
   static boolean isEntries(Message request) {
     return request instanceof AppendEntriesRequest append
@@ -119,8 +121,8 @@ final class PeerLinks {
   }
 
   /**
-   * Asks for a sign of life on the urgent link, since what is outstanding on the other may take as
-   * long as a snapshot does, and a member that only fetches one sends no heartbeats.
+   * Pings the peer on the urgent link. A call on the bulk link may last as long as a snapshot
+   * transfer, and a member that is only fetching a snapshot sends no heartbeats.
    */
   private void probe(long now) {
     if (!urgent.isConnected() || !isProbing.compareAndSet(false, true)) {
@@ -131,11 +133,11 @@ final class PeerLinks {
     try {
       urgent.call(ping, false, new ProbeAnswer(), transport.silenceNanos() / 1_000_000);
     } catch (RemotingException e) {
-      isProbing.set(false); // broken in this moment: the next look opens it again
+      isProbing.set(false); // the link just broke; the next check reopens it
     }
   }
 
-  /** Only that something was heard matters, and the link notes that. */
+  /** Only the arrival of a response matters, and the link records that. */
   private final class ProbeAnswer implements InvokeCallback {
     @Override
     public void complete(@Nullable Object result, @Nullable Throwable error) {

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements JRaft's RPC client on the links to the other members. Any thread; never blocks, but
- * for the synchronous calls that JRaft asks for.
+ * Implements JRaft's RPC client on the links to the other members. Any thread; never blocks, except
+ * in JRaft's synchronous calls.
  */
 final class PeerRpcClient implements RpcClient {
   private static final Logger LOG = LoggerFactory.getLogger(PeerRpcClient.class);
@@ -185,12 +185,11 @@ final class PeerRpcClient implements RpcClient {
       answered = ObservedAppend.sent(endpoint, append, callback, ours.appends());
     } else if (request instanceof RequestVoteRequest vote) {
       if (!ours.gate().mayAskForVotes(vote.getTerm(), vote.getPreVote())) {
-        throw new RemotingException("a live leader was heard: no votes are asked for");
+        throw new RemotingException("the leader is assumed alive: not requesting votes");
       }
       transfer = ours.gate().isSuccessor(vote.getTerm(), vote.getPreVote());
-      // JRaft would wait for as long as a leader may be silent at the moment, which is too short
-      // for
-      // voters that write to slow disks.
+      // JRaft would wait only for the current election timeout, which is too short for voters that
+      // write to slow disks.
       patienceMillis = Math.max(timeoutMs, ours.silenceNanos() / 1_000_000);
     } else if (request instanceof TimeoutNowRequest) {
       tellSuccessor(endpoint, request, callback, timeoutMs);
@@ -200,7 +199,7 @@ final class PeerRpcClient implements RpcClient {
       links(endpoint).call((Message) request, transfer, answered, patienceMillis);
     } catch (RemotingException | RuntimeException e) {
       if (request instanceof AppendEntriesRequest) {
-        // Nobody will call back: the listener has to hear it from here.
+        // No callback will follow, so notify the listener here.
         ours.appends().lost(endpoint);
       }
       throw e;
@@ -228,8 +227,7 @@ final class PeerRpcClient implements RpcClient {
                 new PeerLinks(
                     RaftTransport.address(to), requireTransport(), () -> replicateTo(endpoint)));
     if (stopped) {
-      // JRaft still calls while it stops: what was made after shutdown closed the links must not
-      // connect.
+      // JRaft still calls while it stops: a link created after shutdown must not connect.
       toPeer.close();
     }
     return toPeer;

@@ -40,17 +40,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Receives Raft messages of other members and passes each to JRaft's processor, in order where
- * order matters. Votes pass the vote gate first.
+ * order matters. Vote requests are checked by {@code VoteGate} first.
  *
- * <p>Frames arrive on network threads. Entries, and notices of what is committed, are handled
- * there: JRaft only takes its lock for them and queues them for its disk thread, and the leader's
- * client waits for that. Everything else is handled on executors.
+ * <p>Frames arrive on network threads. Entries and commit notices are handled there: JRaft only
+ * takes its lock for them and queues them for its disk thread, and the leader's client waits for
+ * that. Everything else is handled on executors.
  */
 public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase implements RpcServer {
   /** Call ID of the frame that tells the caller that it was accepted. */
   static final long ACCEPTED = 0;
 
-  /** Stands for the call ID where nobody wants the answer. */
+  /** The call ID used when no response is wanted. */
   private static final long NOBODY = -1;
 
   /** A member that led a term. */
@@ -66,7 +66,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
   private final Map<String, RpcProcessor<?>> processors = new ConcurrentHashMap<>();
   private volatile boolean started;
 
-  /** The leader that was last heard. */
+  /** The leader that last sent a message. */
   private volatile Leader leader = new Leader("", 0);
 
   /** The streams that are open: two from each other member. Guarded by itself. */
@@ -90,19 +90,19 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
   }
 
   /**
-   * Calls back when the leader that was last heard has no open stream any more: its process has
-   * ended, or the network has cut it off. On a network thread.
+   * Calls back when the most recent leader has no open stream any more: its process has ended, or
+   * the network has cut it off. On a network thread.
    */
   public void onLeaderCutOff(Runnable listener) {
     leaderCutOff = listener;
   }
 
   /**
-   * Says why a member is not to be served at the address that it names: it has a stream open here
-   * from another one, so its data directory has been copied, or its former process has not quite
-   * ended. Returns null when there is no such stream.
+   * Returns the reason to reject a member that already has a stream open from another address: its
+   * data directory was copied, or its previous process has not exited yet. Returns null when there
+   * is no such stream.
    *
-   * @param peerUrl null from a member of an earlier version, which is not judged
+   * @param peerUrl null from a member of an earlier version, which is not checked
    */
   public @Nullable String objectionToCopy(String name, String identity, @Nullable String peerUrl) {
     synchronized (inbounds) {
@@ -126,7 +126,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
     }
   }
 
-  /** Tells callers, with each answer, whether this member lacks disk space. */
+  /** Reports in each response whether this member lacks disk space. */
   public void reportSpace(BooleanSupplier isLacking) {
     lacksSpace = isLacking;
   }
@@ -177,7 +177,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
     Inbound inbound = new Inbound((ServerCallStreamObserver<RaftFrame>) answers, caller);
     String why;
     synchronized (inbounds) {
-      // Again, since two may have been let in at the same time.
+      // Checked again, since two callers may have been admitted concurrently.
       why = objectionToCopy(caller.name(), caller.identity(), caller.peerUrl());
       if (why == null) {
         inbounds.add(inbound);
@@ -192,7 +192,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
     return inbound;
   }
 
-  /** Takes what still arrives on a stream that was refused. */
+  /** Discards frames that still arrive on a rejected stream. */
   private static final class Deaf implements StreamObserver<RaftFrame> {
     @Override
     public void onNext(RaftFrame frame) {}
@@ -355,7 +355,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
   private void handle(RpcProcessor<?> processor, Message request, RaftFrame frame, Answer answer) {
     if (request instanceof AppendEntriesRequest append) {
       if (answer.inbound().isOver()) {
-        // Nobody waits for the answer, and a leader that has gone must not seem to be alive.
+        // No caller waits for the response, and a dead leader must not appear alive.
         return;
       }
       leaderHeard(append.getTerm(), frame.getVoteWindowMicros(), answer.inbound());
@@ -374,7 +374,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
             RaftRpcFactory.DEFAULT.newResponse(
                 RequestVoteResponse.getDefaultInstance(),
                 RaftError.EBUSY,
-                "a live leader was heard"));
+                "the leader is assumed alive"));
       }
       return;
     }

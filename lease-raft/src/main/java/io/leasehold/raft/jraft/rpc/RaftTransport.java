@@ -15,22 +15,22 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 
 /**
- * Holds what one member's links to the others share.
+ * Holds the components shared by one member's peer links.
  *
  * @param identity identifies this member on each call
  * @param tls secures the connections
- * @param others the members that are known from the start: their links are opened at once, so that
- *     an election does not have to wait for them
- * @param loops serve the links that carry entries, and nothing else: answers to entries are handled
- *     on them, and may wait for JRaft's locks there
- * @param routes which way connections to them are made
- * @param gate decides whether this member may ask for votes
- * @param lease given up before another member is told to start an election
- * @param replicators told what replicates, once that is known
- * @param appends hears what followers are sent
- * @param timer looks after time-outs and broken links
- * @param callbacks runs what JRaft gave no executor for
- * @param silenceNanos a link with calls outstanding that hears nothing for so long is opened anew
+ * @param others the members known at startup; their links open at once, so that an election need
+ *     not wait for them
+ * @param loops serve only the links that carry entries; responses to entries are handled there and
+ *     may wait for JRaft's locks
+ * @param routes resolves the addresses of peers
+ * @param gate decides whether this member may request votes
+ * @param lease released before another member is asked to campaign
+ * @param replicators receives the replicators once they are known
+ * @param appends observes requests sent to followers
+ * @param timer handles timeouts and broken links
+ * @param callbacks runs callbacks for which JRaft supplies no executor
+ * @param silenceNanos a link with outstanding calls that receives nothing for this long is reopened
  */
 public record RaftTransport(
     ClientInterceptor identity,
@@ -47,7 +47,7 @@ public record RaftTransport(
     Executor callbacks,
     long silenceNanos) {
 
-  /** Returns the address behind an endpoint; host names are kept as they are. */
+  /** Returns the address of an endpoint; host names are kept as they are. */
   static PeerAddress address(Endpoint endpoint) {
     return new PeerAddress(endpoint.getIp(), endpoint.getPort());
   }

@@ -2,14 +2,14 @@ package io.leasehold.raft.jraft.rpc;
 
 import java.util.function.LongConsumer;
 
-/** Answers for the leader how far the log may have been seen to be committed. */
+/** Provides the leader's read index: the highest commit index that can have been observed. */
 @FunctionalInterface
 public interface ReadIndexSource {
-  /** This member does not know, since it cannot prove that it leads. */
+  /** The read index is unknown, because this member cannot prove that it leads. */
   long UNKNOWN = -1;
 
   /**
-   * Calls back with an index that covers whatever was visible to anybody before this call, or with
+   * Calls back with an index that covers everything visible to any client before this call, or with
    * {@link #UNKNOWN}. Any thread; does not block.
    */
   void readIndex(LongConsumer done);

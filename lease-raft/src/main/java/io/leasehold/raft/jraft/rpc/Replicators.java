@@ -11,24 +11,24 @@ import io.leasehold.core.command.ClusterVersion;
 
 /**
  * Gives access to JRaft's replicators, which send this member's log to its followers while it
- * leads. Any thread; may wait for JRaft's locks where it does not say otherwise.
+ * leads. Any thread; may wait for JRaft's locks unless noted otherwise.
  */
 public final class Replicators {
-  /** What is known of the space on a follower's disk. */
+  /** The known disk space status of a follower. */
   public enum Room {
     ENOUGH,
     LACKING,
-    /** The follower is not connected, and had room when it last was. */
+    /** The follower is not connected, and had free space when it last was. */
     UNKNOWN
   }
 
-  /** The links to followers, as far as they need no replicator. */
+  /** The operations on follower links that need no replicator. */
   @FunctionalInterface
   public interface Links {
-    /** Sends a request whose answer nobody wants, if there is a connection. Waits for nothing. */
+    /** Sends a one-way request if connected. Does not block. */
     void sendOneWay(Endpoint follower, AppendEntriesRequest request);
 
-    /** Returns what the follower last said of its disk. */
+    /** Returns the disk space status that the follower last reported. */
     default Room room(Endpoint follower) {
       return Room.UNKNOWN;
     }
@@ -72,24 +72,24 @@ public final class Replicators {
   }
 
   /**
-   * Sees to it that the follower has a replicator if this member leads. JRaft keeps a list of those
-   * that had none because they were down, and empties it when a transfer of leadership begins: if
-   * that fails, nobody would ever replicate to them again in this term.
+   * Ensures that the follower has a replicator if this member leads. JRaft lists the followers that
+   * got none because they were down, and clears that list when a leadership transfer begins. After
+   * a failed transfer they would receive no more entries in this term.
    */
   public void restore(PeerId follower) {
     restore(follower, ReplicatorType.Follower);
   }
 
-  /** As {@link #restore}, for a member that receives the log without a vote. */
+  /** As {@link #restore}, for a learner. */
   public void restoreLearner(PeerId learner) {
     restore(learner, ReplicatorType.Learner);
   }
 
   private void restore(PeerId follower, ReplicatorType type) {
     if (!group.contains(follower)) {
-      // Put on the list only, which JRaft does with a follower that is not connected. To start a
-      // replicator needs the node's lock, or it might outlive this member's leadership and keep the
-      // others from electing a leader; connected() takes that.
+      // Only add it to the list, as JRaft does for a disconnected follower. Starting a replicator
+      // needs the node's lock, which connected() takes. Without it, the replicator might outlive
+      // this member's leadership and prevent an election.
       restoring.set(true);
       try {
         group.addReplicator(follower, type, false);
@@ -108,7 +108,7 @@ public final class Replicators {
     }
   }
 
-  /** Tells whether the calling thread is to be told that a connection cannot be used. */
+  /** Returns whether connections must be reported as unusable to the calling thread. */
   boolean isRestoring() {
     return restoring.get();
   }

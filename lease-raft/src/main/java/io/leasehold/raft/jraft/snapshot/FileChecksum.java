@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.zip.CRC32C;
 
-/** Computes the checksum that a snapshot's list has of each file. Not thread-safe. */
+/** Computes the per-file checksum stored in a snapshot's file list. Not thread-safe. */
 public final class FileChecksum {
   private static final int BUFFER_BYTES = 1 << 16;
 

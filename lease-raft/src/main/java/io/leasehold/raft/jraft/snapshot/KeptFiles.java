@@ -10,8 +10,8 @@ import java.util.stream.Stream;
  * Keeps the files of a snapshot that is being fetched, whole or in part, until the snapshot is
  * complete.
  *
- * <p>Each file is named after its checksum, so that what was fetched of one snapshot is found again
- * for the next, which has most files in common with it. One thread at a time.
+ * <p>Each file is named after its checksum, so that data fetched for one snapshot is reused for the
+ * next, which shares most of its files. One thread at a time.
  */
 final class KeptFiles {
   private final Path folder;

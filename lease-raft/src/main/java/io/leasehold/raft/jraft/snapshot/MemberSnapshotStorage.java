@@ -18,10 +18,13 @@ import org.slf4j.LoggerFactory;
 public final class MemberSnapshotStorage extends LocalSnapshotStorage {
   private static final Logger LOG = LoggerFactory.getLogger(MemberSnapshotStorage.class);
 
-  /** JRaft passes over folders with other names than its own. */
+  /** JRaft ignores folders that do not follow its own naming. */
   private static final String FOLDER = "fetched";
 
-  /** From a failure to the next attempt, which the leader would begin at once. */
+  /**
+   * The delay between a failure and the next attempt, which the leader would otherwise start at
+   * once.
+   */
   private static final long RETRY_MILLIS = 2_000;
 
   private final RaftOptions options;
@@ -31,9 +34,9 @@ public final class MemberSnapshotStorage extends LocalSnapshotStorage {
   private final Consumer<Path> check;
 
   /**
-   * @param executor may block for as long as a snapshot takes on its way
+   * @param executor may block for the duration of a snapshot transfer
    * @param check reads the snapshot in a folder, and throws a {@link StateStoreException} when it
-   *     is damaged, whatever the checksums of its files say
+   *     is damaged, even if its file checksums match
    */
   public MemberSnapshotStorage(
       String path, RaftOptions options, Executor executor, Consumer<Path> check) {
@@ -75,7 +78,7 @@ public final class MemberSnapshotStorage extends LocalSnapshotStorage {
     return copier;
   }
 
-  /** Begins a snapshot of this member's own state, which has overtaken what was being fetched. */
+  /** Begins a snapshot of this member's own state, which supersedes any snapshot being fetched. */
   @Override
   public @Nullable SnapshotWriter create() {
     try {

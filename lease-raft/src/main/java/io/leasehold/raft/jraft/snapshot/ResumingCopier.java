@@ -28,14 +28,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies a leader's snapshot to this member, and goes on where the last attempt ended.
+ * Copies a leader's snapshot to this member, resuming where the last attempt ended.
  *
- * <p>A snapshot takes the place of the last one only when each file has the checksum that the
- * leader's list has for it, and the whole can be read. A file that has not is fetched once more; if
- * it is damaged again, the leader's own copy is, and the leader is told so ({@link #DAMAGED}).
- * Nothing that goes wrong here stops this member: the leader offers a snapshot again.
+ * <p>A snapshot replaces the previous one only if every file matches the leader's checksum and the
+ * whole is readable. A mismatching file is fetched once more. A second mismatch means that the
+ * leader's copy is damaged, which is reported to it ({@link #DAMAGED}). No failure here stops this
+ * member: the leader offers a snapshot again.
  *
- * <p>One thread copies; any may cancel or wait.
+ * <p>One thread copies; any thread may cancel or wait.
  */
 final class ResumingCopier extends SnapshotCopier {
   /** Status code by which a leader learns that its snapshot is damaged. Part of the protocol. */
@@ -43,7 +43,7 @@ final class ResumingCopier extends SnapshotCopier {
 
   private static final Logger LOG = LoggerFactory.getLogger(ResumingCopier.class);
 
-  /** What a name of a file in a snapshot looks like: nothing that leads out of its folder. */
+  /** Valid file names in a snapshot; excludes paths that escape its folder. */
   private static final String SAFE_NAME = "(\\w[\\w.-]*/)?\\w[\\w.-]*";
 
   /** Times that a file is fetched from its beginning. */
@@ -62,7 +62,8 @@ final class ResumingCopier extends SnapshotCopier {
   /**
    * @param cancellation ends waiting for {@code source}
    * @param executor may block for as long as the copy takes
-   * @param retryMillis from a failure to its report, upon which the leader begins the next attempt
+   * @param retryMillis the delay before a failure is reported, after which the leader begins the
+   *     next attempt
    */
   ResumingCopier(
       MemberSnapshotStorage storage,
@@ -91,7 +92,7 @@ final class ResumingCopier extends SnapshotCopier {
     }
   }
 
-  /** JRaft waits for the end, and has no answer for an exception. */
+  /** JRaft waits for completion and cannot handle an exception. */
   private void run() {
     try {
       copySnapshot();
@@ -152,7 +153,7 @@ final class ResumingCopier extends SnapshotCopier {
     return list;
   }
 
-  /** Takes over what the last snapshot here has in common with the leader's. */
+  /** Reuses the files that the last local snapshot shares with the leader's. */
   private void linkFromLast(Map<String, LocalFileMeta> files, Map<String, Path> paths)
       throws IOException {
     SnapshotReader last = storage.open();
@@ -176,7 +177,7 @@ final class ResumingCopier extends SnapshotCopier {
     }
   }
 
-  /** Fetches what is missing of a file, and all of it when what is there is not right. */
+  /** Fetches the missing part of a file, or the whole file if the local data is wrong. */
   private void complete(String name, String expected, Path file) throws IOException {
     for (int fetches = 0; ; ) {
       long present = Files.exists(file) ? Files.size(file) : 0;

@@ -18,11 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks this leader's own snapshot when a follower reports that it is damaged, and has another
- * member lead if it is.
+ * Checks this leader's own snapshot when a follower reports that it is damaged, and transfers
+ * leadership if it is.
  *
- * <p>The follower is healthy, and gets its snapshot from the next leader. This member goes on
- * voting: its log is not affected, and without it the cluster might have no majority. Any thread.
+ * <p>The follower is healthy, and gets its snapshot from the next leader. This member keeps voting:
+ * its log is not affected, and without it the cluster might have no majority. Any thread.
  */
 public final class SnapshotAudit implements Replicator.ReplicatorStateListener {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotAudit.class);
@@ -113,7 +113,7 @@ public final class SnapshotAudit implements Replicator.ReplicatorStateListener {
     return damaged.size();
   }
 
-  /** Returns whether the files were whole when their checksums were taken. */
+  /** Returns whether the files were intact when their checksums were taken. */
   private boolean isReadable(Path snapshot) {
     try {
       storage.check(snapshot);

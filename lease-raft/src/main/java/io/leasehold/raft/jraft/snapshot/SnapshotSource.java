@@ -13,9 +13,9 @@ import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads the files of a leader's snapshot in pieces, several in flight, and passes them on in order.
+ * Reads the files of a leader's snapshot in pipelined chunks, and delivers them in order.
  *
- * <p>The time that a piece takes on its way is then no bound for the whole. One thread.
+ * <p>Throughput is therefore not limited by the round-trip time. One thread.
  */
 final class SnapshotSource {
   /** Takes a file piece by piece. */
@@ -31,7 +31,7 @@ final class SnapshotSource {
 
   private static final long RETRY_MILLIS = 500;
 
-  /** Long enough for all pieces in flight on a slow line. */
+  /** Long enough for all in-flight chunks on a slow network. */
   private static final int PIECE_TIMEOUT_MILLIS = 60_000;
 
   private static final String SCHEME = "remote://";
@@ -50,9 +50,9 @@ final class SnapshotSource {
   }
 
   /**
-   * Returns the source behind JRaft's address of a snapshot.
+   * Returns the source for a JRaft snapshot URI.
    *
-   * @throws IllegalArgumentException when it is none
+   * @throws IllegalArgumentException if it is not such a URI
    */
   static SnapshotSource of(String uri, RaftClientService rpc, Cancellation cancellation) {
     int slash = uri.lastIndexOf('/');
@@ -101,7 +101,9 @@ final class SnapshotSource {
     }
   }
 
-  /** Returns false when a piece was shorter than asked for, so that those behind it do not fit. */
+  /**
+   * Returns false if a chunk was shorter than requested, so that later chunks have wrong offsets.
+   */
   private boolean readOn(String name, Progress progress, Sink sink) throws IOException {
     ArrayDeque<CompletableFuture<GetFileResponse>> inFlight = new ArrayDeque<>();
     long asked = progress.offset;
@@ -161,7 +163,7 @@ final class SnapshotSource {
   private static final class PieceException extends IOException {
     private static final long serialVersionUID = 1;
 
-    /** The leader has closed the snapshot, and will offer one anew. */
+    /** The leader has closed the snapshot, and will offer one again. */
     private final boolean isFinal;
 
     PieceException(String name, Status status) {

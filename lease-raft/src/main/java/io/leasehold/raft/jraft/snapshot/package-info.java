@@ -1,6 +1,6 @@
 /**
- * Snapshots on their way from a leader to a follower: fetched in pieces, resumed after an
- * interruption, and checked before they take the place of anything.
+ * Transfers snapshots from a leader to a follower. They are fetched in chunks, resumed after an
+ * interruption, and verified before they replace anything.
  */
 @NullMarked
 package io.leasehold.raft.jraft.snapshot;

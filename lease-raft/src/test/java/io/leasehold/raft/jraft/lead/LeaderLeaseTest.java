@@ -72,7 +72,7 @@ class LeaderLeaseTest {
   void aMemberThatMovedToALaterTermIsCertainOfNothing() {
     lease.lead(3);
     lease.confirm(new Round(3, now.get(), LENGTH));
-    currentTerm.set(4); // it voted, and nobody has told its lessor yet
+    currentTerm.set(4); // it voted, and its lessor has not been notified yet
     assertThat(lease.isCertain(3)).isFalse();
   }
 
@@ -93,7 +93,7 @@ class LeaderLeaseTest {
   }
 
   @Test
-  void itBeginsAgainWhenNoSuccessorWasTold() {
+  void leaseResumesWhenNoSuccessorWasNotified() {
     lease.lead(3);
     long term = lease.giveUp();
     lease.takeBack(term);
@@ -103,7 +103,7 @@ class LeaderLeaseTest {
   }
 
   @Test
-  void itStaysGivenUpWhileOneSuccessorMayHaveBeenTold() {
+  void leaseStaysReleasedWhileASuccessorMayHaveBeenNotified() {
     lease.lead(3);
     lease.giveUp();
     long unsent = lease.giveUp();
@@ -113,7 +113,7 @@ class LeaderLeaseTest {
   }
 
   @Test
-  void aMessageOfAnEarlierTermThatWasNotSentGivesNothingBack() {
+  void unsentMessageOfAnEarlierTermDoesNotRestoreTheLease() {
     lease.lead(3);
     long unsent = lease.giveUp();
     currentTerm.set(5);

@@ -11,9 +11,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates elections with the real vote gates and leader leases: slow and lost messages, paused
- * and restarted members, clocks of different rates, and members of an earlier release that name no
- * window. Members ask for votes as early and as often as their gates let them.
+ * Simulates elections with the real {@link VoteGate} and {@link LeaderLease}. It covers slow and
+ * lost messages, paused and restarted members, clocks of different rates, and members of an earlier
+ * release that announce no window. Members ask for votes as early and as often as they are allowed
+ * to.
  *
  * <p>After every event it checks that no member is certain of its leadership once another has been
  * elected. A seed determines the whole run.
@@ -274,7 +275,7 @@ final class LeadershipSimulation {
               ? Event.NO_WINDOW_NAMED
               : window == SHORT_WINDOW ? Event.SHORT_WINDOW_NAMED : Event.LONG_WINDOW_NAMED);
       if (window < namedNanos && random.nextBoolean()) {
-        // What a long window promised must hold now that the voters hear of a short one.
+        // A long window must still be honored after the voters receive a short one.
         after(slowestNanos, this::suspendBriefly);
       }
       namedNanos = window;

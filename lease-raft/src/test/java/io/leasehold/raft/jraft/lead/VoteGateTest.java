@@ -32,7 +32,7 @@ class VoteGateTest {
   }
 
   @Test
-  void aLeaderThatWasHeardIsAssumedToLiveForTheWindow() {
+  void leaderIsAssumedAliveForTheWindowAfterItsMessage() {
     now.addAndGet(10 * WINDOW);
     gate.leaderHeard(3, WINDOW);
     now.addAndGet(WINDOW - 1);
@@ -69,7 +69,7 @@ class VoteGateTest {
   }
 
   @Test
-  void aDeposedLeaderIsNotHeard() {
+  void deposedLeaderIsIgnored() {
     gate.leaderHeard(3, WINDOW);
     now.addAndGet(WINDOW);
     gate.leaderHeard(2, WINDOW);
@@ -148,14 +148,14 @@ class VoteGateTest {
    * is granted any more. Many rounds of one voter against one leader, started together.
    */
   @Test
-  void noVoteIsGrantedAfterALeaderWasHeard() throws Exception {
+  void noVoteIsGrantedAfterALeadersMessage() throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(2);
     AtomicInteger broken = new AtomicInteger();
     try {
       for (int round = 0; round < 3_000; round++) {
         AtomicLong time = new AtomicLong();
         VoteGate raced = new VoteGate(time::get, WINDOW, TRANSFER_WINDOW);
-        time.set(WINDOW); // open until the leader is heard
+        time.set(WINDOW); // votes are allowed until a leader's message arrives
         AtomicBoolean acknowledged = new AtomicBoolean();
         CountDownLatch start = new CountDownLatch(1);
         Future<?> leader =

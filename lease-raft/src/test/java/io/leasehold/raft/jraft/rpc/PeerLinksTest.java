@@ -55,7 +55,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The links of one member against a peer that answers pings and entries, and nothing else. */
+/** Tests one member's links against a peer that responds only to pings and entries. */
 class PeerLinksTest {
   private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int LONG_MILLIS = 3_600_000;
@@ -239,7 +239,7 @@ class PeerLinksTest {
   @Test
   void peerThatIsNotReachedIsLookedForAtItsNextAddress() throws Exception {
     PeerAddress known = new PeerAddress("known.to.raft", 1);
-    PeerAddress former = new PeerAddress("127.0.0.1", 1); // nobody listens there
+    PeerAddress former = new PeerAddress("127.0.0.1", 1); // no server listens there
     AtomicReference<PeerAddress> way = new AtomicReference<>(former);
     PeerRoutes routes =
         new PeerRoutes() {

@@ -64,7 +64,7 @@ class RaftLinkServiceTest {
   }
 
   @Test
-  void messageThatOutlivesItsStreamIsNotHeard() throws Exception {
+  void messageThatOutlivesItsStreamIsIgnored() throws Exception {
     StreamObserver<RaftFrame> leader = open("n1");
     now.addAndGet(5);
     leader.onNext(heartbeat(200_000));

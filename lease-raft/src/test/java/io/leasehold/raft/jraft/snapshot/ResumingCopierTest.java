@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Copies of a real snapshot, over calls that a test may hold up, refuse or spoil. */
+/** Tests copying a real snapshot over calls that can be delayed, rejected or corrupted. */
 @Timeout(60)
 class ResumingCopierTest {
   private static final long INDEX = 40;
@@ -119,7 +119,7 @@ class ResumingCopierTest {
   }
 
   @Test
-  void whatWasDamagedHereMeanwhileIsFetchedAnew() throws Exception {
+  void locallyDamagedDataIsFetchedAgain() throws Exception {
     answered = 6;
     assertThat(copy().isOk()).isFalse();
     flipByte(only(root.resolve("follower").resolve("fetched"), "sst"));
