@@ -10,7 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the user from one kind of name in a client's certificate. Stateless. */
+/** Extracts the user name from one kind of name in a client's certificate. Stateless. */
 record CertificateNames(CertificateName kind) implements CertificateUsers {
   /* Kinds of alternative names, by RFC 5280. */
 
@@ -46,7 +46,7 @@ record CertificateNames(CertificateName kind) implements CertificateUsers {
     try {
       names = shown.certificate().getSubjectAlternativeNames();
     } catch (CertificateParsingException e) {
-      return ""; // it names nobody that can be read
+      return ""; // the certificate has no readable name
     }
     if (names != null) {
       for (List<?> name : names) {

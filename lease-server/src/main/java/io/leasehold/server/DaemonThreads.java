@@ -2,7 +2,7 @@ package io.leasehold.server;
 
 import java.util.concurrent.ThreadFactory;
 
-/** Names the server's threads, none of which keeps the process alive. */
+/** Creates the server's named daemon threads. */
 final class DaemonThreads {
   private DaemonThreads() {}
 

@@ -4,7 +4,7 @@ import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyListener;
 import java.util.List;
 
-/** Hands changes of keys on to each of several. */
+/** Forwards key changes to several listeners. */
 record KeyListeners(List<KeyListener> listeners) implements KeyListener {
   KeyListeners {
     listeners = List.copyOf(listeners);

@@ -7,11 +7,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notifies the parts of the server of the leader, and reports when the member is ready. It is ready
- * when it can be reached and knows a leader. Either may come first.
+ * Notifies server components of leader changes, and reports when the member is ready. It is ready
+ * when it is reachable and knows a leader, in either order.
  *
- * <p>Any thread. Whoever brings the news reads it under the lock, so that the parts never end with
- * older news than the replica has.
+ * <p>Any thread. The notifying thread reads the leadership under the lock, so components never end
+ * up with older state than the replica.
  */
 final class LeadershipNotifier {
   private final Supplier<Leadership> leadership;
@@ -19,8 +19,8 @@ final class LeadershipNotifier {
   private @Nullable Consumer<String> ready;
 
   /**
-   * @param leadership the replica's present knowledge
-   * @param parts are told in this order, and may be told the same twice
+   * @param leadership the replica's current view of leadership
+   * @param parts notified in this order, possibly twice of the same state
    */
   LeadershipNotifier(Supplier<Leadership> leadership, List<Consumer<Leadership>> parts) {
     this.leadership = leadership;
@@ -37,7 +37,7 @@ final class LeadershipNotifier {
   /**
    * Notes that the ports are open.
    *
-   * @param whenReady told the leader's name, once, as soon as there is one
+   * @param whenReady receives the leader's name, once, as soon as there is one
    */
   synchronized void portsAreOpen(Consumer<String> whenReady) {
     ready = whenReady;

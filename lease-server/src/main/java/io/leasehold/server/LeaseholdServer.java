@@ -93,7 +93,7 @@ public final class LeaseholdServer implements AutoCloseable {
   /** How long a stopping leader waits for another member to take over. */
   private static final Duration HAND_OVER = Duration.ofSeconds(5);
 
-  /** How long calls under way have to end when the member stops. */
+  /** Grace period for in-flight calls when the member stops. */
   private static final long CALLS_GRACE_MILLIS = 1000;
 
   /**
@@ -101,7 +101,7 @@ public final class LeaseholdServer implements AutoCloseable {
    */
   private static final long WATCH_RECENT_BYTES_MAX = 32L << 20;
 
-  /** One for old history, and one for what keys were before. */
+  /** One reader for old history, and one for previous key values. */
   private static final int WATCH_READERS = 2;
 
   private final ServerConfig config;
@@ -133,9 +133,10 @@ public final class LeaseholdServer implements AutoCloseable {
   private final AtomicBoolean isStopping = new AtomicBoolean();
 
   /**
-   * Starts a member and returns once its ports are open; whether it has a leader is another matter.
+   * Starts a member and returns once its ports are open. It may not have a leader yet.
    *
-   * @param fatal told, in one line, why this member must stop at once; {@link #halt} does that
+   * @param fatal receives a one-line reason why this member must stop at once; {@link #halt} does
+   *     that
    */
   public static LeaseholdServer start(
       ServerConfig config, Environment environment, Consumer<String> fatal) throws StartException {
@@ -305,7 +306,7 @@ public final class LeaseholdServer implements AutoCloseable {
                 historyGrowth,
                 auth.renewals().keyListener(),
                 new ResetListener(insight::skipped))));
-    // What was applied between the opening of the hub and its first change.
+    // Covers revisions applied between the creation of the hub and its first change.
     watchHub.reset(replica.revision());
     this.quota =
         new SpaceQuota(
@@ -492,8 +493,8 @@ public final class LeaseholdServer implements AutoCloseable {
   }
 
   /**
-   * Stops as soon as may be: hands nothing over and cuts the calls that are under way. What was
-   * acknowledged is on disk all the same. Blocks until nothing of the member runs any more.
+   * Stops immediately, without transferring leadership, and aborts in-flight calls. Acknowledged
+   * writes are on disk regardless. Blocks until the member has fully stopped.
    */
   public void halt() {
     stop(Duration.ZERO, 0);
@@ -507,8 +508,7 @@ public final class LeaseholdServer implements AutoCloseable {
     clientPort.stopServing();
     handOver(handOver);
     openStreams.cutAll();
-    // What still waits for the engine then is told so, as long as there are connections to say it
-    // on.
+    // Fail requests that still wait for the engine while their connections are open.
     clientPort.close(callsGraceMillis, router::close);
     forwardClient.close();
     watchReaders.shutdownNow();
@@ -530,7 +530,7 @@ public final class LeaseholdServer implements AutoCloseable {
     log.info("stopped");
   }
 
-  /** Has another member lead before the clients are sent away, so that they find a leader there. */
+  /** Transfers leadership before disconnecting clients, so that they find a leader elsewhere. */
   private void handOver(Duration patience) {
     Replica replica = engine.replica();
     if (patience.isZero() || !replica.leadership().isLeader() || replica.voters().size() < 2) {
@@ -553,7 +553,7 @@ public final class LeaseholdServer implements AutoCloseable {
     }
   }
 
-  /** Says whether clients are served, unless the member stops: then that has been said for good. */
+  /** Updates the serving status, unless the member is stopping: then the status is final. */
   private void serveWhileThereIsALeader(Replica.Leadership leadership) {
     if (!isStopping.get()) {
       clientPort.setServing(leadership.leader() != null);

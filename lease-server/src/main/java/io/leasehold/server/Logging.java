@@ -13,7 +13,9 @@ import net.logstash.logback.fieldnames.LogstashCommonFieldNames;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
-/** Sends log lines to standard error, for people or for machines. Called once, by main. */
+/**
+ * Configures logging to standard error, in human- or machine-readable format. Called once, by main.
+ */
 final class Logging {
   private static final String TEXT_LINE =
       "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} %msg%n";
@@ -35,8 +37,8 @@ final class Logging {
   }
 
   /*
-   * The Raft library tells its whole life at info and warn, and each failed connection as an error. Its errors matter,
-   * where they came from in its code does not: what stops the member is told by the member, in one line.
+   * The Raft library is verbose at info and warn, and logs each failed connection as an error. Its
+   * errors matter, but their stack traces do not: the member logs fatal errors itself, in one line.
    */
   private static void quietenLibraries(LoggerContext context, ServerConfig.LogFormat format) {
     Logger raft = context.getLogger("com.alipay.sofa");

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Runs a member until it is told to stop.
  *
  * <p>Exit codes: 0 after a graceful stop, 1 when the member could not start or had to stop, 2 when
- * the settings are wrong, 4 when the member was removed from its cluster. Whatever goes wrong is
+ * the settings are wrong, 4 when the member was removed from its cluster. Each error is reported as
  * one line on standard error.
  */
 public final class Main {
@@ -30,7 +30,7 @@ public final class Main {
 
   private static final String CHECK = "--check-config";
 
-  /** A graceful stop that takes longer is not one. */
+  /** Timeout for a graceful stop. */
   private static final long STOP_SECONDS = 15;
 
   private static final String ADDRESS_SECONDS = "2";
@@ -68,10 +68,10 @@ public final class Main {
   }
 
   /**
-   * Has the JVM keep a host's address, and that there is none, for a moment only. In containers a
-   * member that stops has no name until it is back, maybe under another address; the JVM's own
-   * default, set in its security properties, is not to ask again for 10 s. To be called before the
-   * first lookup, after which it is fixed.
+   * Makes the JVM cache successful and failed DNS lookups only briefly. In containers, a stopped
+   * member's name does not resolve until it returns, possibly with another address. The JVM's
+   * default, set in its security properties, caches that for 10 s. Call before the first lookup,
+   * which freezes the setting.
    */
   static void lookUpNamesAnew() {
     Security.setProperty("networkaddress.cache.ttl", ADDRESS_SECONDS);
@@ -103,7 +103,7 @@ public final class Main {
     exit(FatalErrorHandler.isRemoval(why) ? EXIT_REMOVED : EXIT_FAILED, why);
   }
 
-  /** On a signal: a graceful stop, or after a while the other kind. */
+  /** Handles a signal: stops gracefully, or forcibly after a timeout. */
   private static void stop(LeaseholdServer server) {
     if (isFailing.get()) {
       return;
@@ -129,8 +129,8 @@ public final class Main {
   }
 
   /*
-   * Halts rather than exits: after a failure nothing of this process can be trusted, a hook that waits least of all, and
-   * the engine's files are made for it.
+   * Halts rather than exits: after a failure nothing in this process can be trusted, least of all a
+   * blocking shutdown hook. The engine's files are crash-safe.
    */
   private static void exit(int code, @Nullable String line) {
     if (isFailing.compareAndSet(false, true)) {

@@ -34,12 +34,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Assembles what authenticates users, checks their permissions and writes the audit log. */
+/** Assembles a member's authentication, permission checks and audit log. */
 final class MemberAuth implements AutoCloseable {
-  /** Of an issuer of tokens, which may be replaced. */
+  /** Reload interval for a token issuer's keys, which may be rotated. */
   private static final long KEYS_REFRESH_SECONDS = 5;
 
-  /** Checks of passwords that wait; each takes some ten milliseconds. */
+  /** Maximum queued password checks; each takes tens of milliseconds. */
   private static final int PASSWORDS_MAX = 1024;
 
   private final Tokens tokens;
@@ -132,7 +132,7 @@ final class MemberAuth implements AutoCloseable {
         .register(registry);
   }
 
-  /** Reads again from time to time what others write. */
+  /** Starts periodic reloading of externally managed token keys. */
   void start(ScheduledExecutorService timer) {
     var unused =
         timer.scheduleWithFixedDelay(

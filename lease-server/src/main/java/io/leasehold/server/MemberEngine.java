@@ -25,15 +25,15 @@ public interface MemberEngine {
   /** Returns the ID under which clients know the member of that name. */
   long memberId(String memberName);
 
-  /** Returns who the members are, and what changes that. */
+  /** Returns the membership and the operations that change it. */
   ClusterMembers members();
 
-  /** Returns what secures the peer port; null if members speak plain text. */
+  /** Returns the peer port's TLS; null if members use plain text. */
   default @Nullable TlsPort peerTls() {
     return null;
   }
 
-  /** Hands leadership over if it is held, for at most so long, and stops. Blocks. */
+  /** Transfers leadership, if held, within the timeout, then stops. Blocks. */
   void close(Duration handOver);
 
   /** Starts an engine. */
@@ -41,8 +41,8 @@ public interface MemberEngine {
     /**
      * Starts an engine. Blocks.
      *
-     * @param peerServices what else the peer port serves
-     * @param fatal told, in one line, why this member must stop at once
+     * @param peerServices additional services on the peer port
+     * @param fatal receives a one-line reason why this member must stop at once
      */
     MemberEngine start(
         ServerConfig config,

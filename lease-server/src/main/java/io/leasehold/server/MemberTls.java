@@ -12,10 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Secures the ports that are not for members: the clients' and the metrics port. Null stands for
- * plain text.
- */
+/** Provides TLS for the client and metrics ports. Null means plain text. */
 record MemberTls(@Nullable TlsPort client, @Nullable TlsPort metrics) implements AutoCloseable {
 
   /**

@@ -6,10 +6,10 @@ import java.util.Enumeration;
 
 /**
  * Opens every jar of a class path, so that classes can still be loaded when an upgrade has removed
- * the jars. After an upgrade a member runs on until it may restart.
+ * the jars. After an upgrade a member keeps running until it may restart.
  */
 final class OpenJars {
-  /** In no jar, so that all of them are searched. */
+  /** A name found in no jar, so that all jars are searched. */
   private static final String NOWHERE = "META-INF/leasehold/no-such-resource";
 
   private OpenJars() {}

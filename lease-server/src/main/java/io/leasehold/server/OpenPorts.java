@@ -31,7 +31,7 @@ final class OpenPorts {
     }
   }
 
-  /** Returns what unknown clients can do from other machines; empty for nothing. */
+  /** Returns what unauthenticated clients can do from other machines; empty for nothing. */
   static String warning(ServerConfig config, boolean checksRights) {
     String open = String.join(", ", open(config, checksRights));
     String readable = String.join(", ", readable(config, checksRights));
@@ -42,9 +42,9 @@ final class OpenPorts {
         .collect(Collectors.joining("; "));
   }
 
-  /** Returns the URLs at which unknown clients can read and change everything. */
+  /** Returns the URLs at which unauthenticated clients can read and change everything. */
   static List<String> open(ServerConfig config, boolean checksRights) {
-    // A peer port carries out what members have decided: rights count for nothing there.
+    // A peer port executes members' decisions without checking permissions.
     return Stream.concat(
             checksRights
                 ? Stream.<HttpUrl>empty()

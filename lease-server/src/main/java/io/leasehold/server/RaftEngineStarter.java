@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Starts the real engine. */
+/** Starts the production Raft engine. */
 final class RaftEngineStarter implements MemberEngine.Starter {
   private final Environment environment;
 

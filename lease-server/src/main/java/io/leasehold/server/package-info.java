@@ -1,5 +1,5 @@
 /**
- * One member of a cluster as a process. {@link io.leasehold.server.LeaseholdServer} puts the parts
+ * Runs one cluster member as a process. {@link io.leasehold.server.LeaseholdServer} puts the parts
  * together; {@link io.leasehold.server.Main} runs it.
  */
 @NullMarked

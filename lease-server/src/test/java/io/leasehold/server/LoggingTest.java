@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
-/** What a member writes, and what it keeps to itself. */
+/** Tests which log messages a member writes and which it suppresses. */
 @Timeout(60)
 final class LoggingTest {
   private final ByteArrayOutputStream written = new ByteArrayOutputStream();

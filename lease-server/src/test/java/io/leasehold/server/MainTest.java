@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The program as a process of its own, on the real engine. */
+/** Tests the server as a separate process, on the real engine. */
 @Timeout(90)
 final class MainTest {
   private static final byte[] PREFACE =

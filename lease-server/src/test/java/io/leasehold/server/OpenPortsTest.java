@@ -17,7 +17,7 @@ final class OpenPortsTest {
   }
 
   @Test
-  void loopbackIsNobodyElsesBusiness() throws Exception {
+  void loopbackPortsCauseNoWarning() throws Exception {
     assertThat(warning(false)).isEmpty();
     assertThat(
             warning(
@@ -30,7 +30,7 @@ final class OpenPortsTest {
   }
 
   @Test
-  void whoeverNeedsNoCertificateIsAnybody() throws Exception {
+  void portsThatRequireNoCertificateCountAsOpen() throws Exception {
     String[] settings = {
       "--listen-client-urls",
       "http://10.0.0.7:1,https://10.0.0.7:3",

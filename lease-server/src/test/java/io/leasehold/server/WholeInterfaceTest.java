@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Nothing in etcd's interface is unknown here: what is absent answers as where it is off. */
+/** Tests that every etcd RPC is implemented, and that absent features respond as if disabled. */
 @Timeout(60)
 final class WholeInterfaceTest {
   private static final List<ServiceDescriptor> SERVICES =
@@ -68,7 +68,7 @@ final class WholeInterfaceTest {
     for (ServiceDescriptor service : SERVICES) {
       for (MethodDescriptor<?, ?> method : service.getMethods()) {
         Status early = statusOfEmptyRequest(method);
-        // grpc-java's words for a service or a method that nobody has written.
+        // grpc-java's text for an unimplemented service or method.
         assertThat(String.valueOf(early.getDescription()))
             .as(method.getFullMethodName())
             .doesNotContain("is unimplemented", "Method not found");
@@ -144,7 +144,7 @@ final class WholeInterfaceTest {
   }
 
   @Test
-  void theVersionOfEtcdAndOurOwnAreToldApart() {
+  void etcdVersionAndOwnVersionAreReportedSeparately() {
     assertThat(
             MaintenanceGrpc.newBlockingStub(channel)
                 .status(StatusRequest.getDefaultInstance())

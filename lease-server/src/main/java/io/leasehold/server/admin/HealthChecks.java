@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out what is wrong with a member, check by check. Any thread; nothing blocks. */
+/** Runs a member's health checks. Any thread; nothing blocks. */
 public final class HealthChecks {
-  /** Who asks for health gives up after a few seconds, and should get the answer before. */
+  /** Health probes time out after a few seconds, so respond before that. */
   private static final long BARRIER_SECONDS = 2;
 
   private final Replica replica;
@@ -41,7 +41,7 @@ public final class HealthChecks {
     }
   }
 
-  /** Returns whether the process is to be left alone. */
+  /** Checks liveness: whether the process should be left running. */
   List<Check> live() {
     return List.of(new Check("process", null));
   }
@@ -61,12 +61,12 @@ public final class HealthChecks {
   }
 
   /**
-   * Returns what etcd calls health, in its words, since probes match on them: empty when all is
-   * well, else the first reason why not. A member under an alarm still renews leases, so that
-   * clients are better not sent away.
+   * Returns the first reason why the member is unhealthy, or empty if it is healthy. Uses etcd's
+   * wording, since probes match on it. A member with an alarm still renews leases, so clients
+   * should not be routed away.
    *
-   * @param excluded names of alarms that do not count
-   * @param isSerializable whether this member alone is asked about, without the others
+   * @param excluded names of alarms to ignore
+   * @param isSerializable whether to check only this member, without contacting the others
    */
   CompletableFuture<String> problem(Set<String> excluded, boolean isSerializable) {
     if (isStopping.getAsBoolean()) {

@@ -51,9 +51,9 @@ public final class StatusPages implements Pages {
   }
 
   /**
-   * Returns what is served on the client port.
+   * Returns the pages for the client port.
    *
-   * @param scrapes collects metrics, which takes a while; may refuse
+   * @param scrapes collects metrics, which is slow; may reject tasks
    */
   public static StatusPages forClients(
       PrometheusMeterRegistry registry, HealthChecks checks, Executor scrapes) {
@@ -66,7 +66,7 @@ public final class StatusPages implements Pages {
             + " there are the console, /ui, and /health, /livez, /readyz, /version and /metrics\n");
   }
 
-  /** Returns what is served on the metrics port: the same, with this member's own version. */
+  /** Returns the pages for the metrics port: the same, but with this member's own version. */
   public static StatusPages forOperators(
       PrometheusMeterRegistry registry, HealthChecks checks, Executor scrapes) {
     return new StatusPages(
@@ -77,7 +77,7 @@ public final class StatusPages implements Pages {
         "see /metrics, /livez, /readyz, /health, /version\n");
   }
 
-  /** Returns what collects metrics, one scrape at a time. The caller shuts it down. */
+  /** Returns an executor that collects metrics, one scrape at a time. The caller shuts it down. */
   public static ExecutorService scrapes(ThreadFactory threads) {
     return new ThreadPoolExecutor(
         1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(SCRAPES_MAX), threads);
@@ -126,7 +126,7 @@ public final class StatusPages implements Pages {
     return page;
   }
 
-  /* As etcd says it, since probes match on the text. */
+  /* Uses etcd's wording, since probes match on the text. */
   private CompletableFuture<Page> health(String query) {
     Set<String> excluded = new HashSet<>();
     boolean isSerializable = false;

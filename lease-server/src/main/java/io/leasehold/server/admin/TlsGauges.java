@@ -7,16 +7,16 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Shows how the ports of a member speak TLS. */
+/** Registers TLS metrics for a member's ports. */
 public final class TlsGauges {
   private static final String PORT = "port";
 
   private TlsGauges() {}
 
   /**
-   * Registers the figures of one port.
+   * Registers the metrics of one port.
    *
-   * @param tls null if it speaks plain text: then there is nothing to count, and no certificate
+   * @param tls null for plain text, which has no counts and no certificate
    */
   public static void register(MeterRegistry registry, String port, @Nullable TlsPort tls) {
     Gauge.builder(

@@ -1,6 +1,6 @@
 /**
- * The admin port: metrics and health over plain HTTP, on threads of its own that may block, and the
- * gauges that are read for it. Entry class: {@link io.leasehold.server.admin.AdminPort}.
+ * Serves metrics and health over plain HTTP on the admin port, and registers the gauges. Uses its
+ * own threads, which may block. Entry class: {@link io.leasehold.server.admin.AdminPort}.
  */
 @NullMarked
 package io.leasehold.server.admin;

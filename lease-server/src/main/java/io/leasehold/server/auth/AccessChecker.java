@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Any thread.
  */
 public final class AccessChecker {
-  /** For needs that have nothing to do with leases. */
+  /** For permission checks that involve no leases. */
   private static final AccessRules.Leases NO_LEASES =
       new AccessRules.Leases() {
         @Override
@@ -67,15 +67,15 @@ public final class AccessChecker {
   }
 
   /**
-   * As {@link #refusal(Caller, List)}, of a request that may have to do with leases.
+   * As {@link #refusal(Caller, List)}, for a request that may involve leases.
    *
-   * @param view was opened before this call, so that the rights are not older than the keys
+   * @param view opened before this call, so that the permissions are not older than the keys
    */
   public @Nullable EtcdError refusal(Caller caller, List<RequiredPermission> needs, KeyView view) {
     return isOn() ? errorOf(caller, decide(caller, needs, new LeasesIn(view))) : null;
   }
 
-  /** Decides even while nobody is refused. */
+  /** Evaluates permissions even while they are not enforced. */
   @Nullable Denial decide(Caller caller, List<RequiredPermission> needs, KeyView view) {
     return decide(caller, needs, new LeasesIn(view));
   }
@@ -102,7 +102,7 @@ public final class AccessChecker {
     };
   }
 
-  /** The leases of this member, with their keys as of a moment. */
+  /** This member's leases, with a point-in-time view of their keys. */
   private final class LeasesIn implements AccessRules.Leases {
     private final KeyView view;
 

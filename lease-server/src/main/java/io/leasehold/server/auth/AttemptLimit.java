@@ -6,18 +6,18 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Bounds how many wrong passwords are looked at: from one address for one user, and from one
- * address for all. Nobody can lock out a user from elsewhere. Any thread.
+ * Limits failed password attempts per address and user, and per address overall. A client cannot
+ * lock out a user at another address. Any thread.
  */
 final class AttemptLimit {
   private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final int OF_ONE_USER_MAX = 10;
   private static final int OF_ALL_USERS_MAX = 100;
 
-  /** Addresses and users that are remembered; the oldest are forgotten first. */
+  /** Maximum tracked addresses and users; the oldest are evicted first. */
   private static final int REMEMBERED_MAX = 20_000;
 
-  /** Of a longer name the beginning is remembered: nobody checks how long names are that fail. */
+  /** Longer names are truncated: the name length of failed logins is not checked elsewhere. */
   private static final int NAME_MAX = 128;
 
   private record Origin(String host, String user) {

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes a line of JSON for each change and each refusal, on a thread of its own. Callers never
- * wait: what comes faster than the disk takes it is dropped and counted.
+ * wait: lines that the disk cannot keep up with are dropped and counted.
  */
 public final class AuditLog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
@@ -35,11 +35,11 @@ public final class AuditLog implements AutoCloseable {
   private static final long CLOSE_MILLIS = 2_000;
 
   /**
-   * What is written of one request.
+   * The audit record of one request.
    *
    * @param what keys, leases and names, never values
-   * @param revision of the keys after it; 0 when it has none
-   * @param outcome OK, or what the client was told
+   * @param revision key revision after the request; 0 if it has none
+   * @param outcome OK, or the error sent to the client
    */
   public record Line(
       long millis, Caller caller, String request, String what, long revision, String outcome) {}
@@ -61,10 +61,10 @@ public final class AuditLog implements AutoCloseable {
   private boolean isFailing;
 
   /**
-   * Opens the log; adds to a file that is there.
+   * Opens the log, appending to an existing file.
    *
-   * @param bytesMax after which size another file is begun
-   * @param filesMax how many are kept
+   * @param bytesMax size at which the file is rotated
+   * @param filesMax number of files to keep
    */
   public AuditLog(Path file, long bytesMax, int filesMax, WallClock clock, ThreadFactory threads)
       throws IOException {
@@ -84,12 +84,12 @@ public final class AuditLog implements AutoCloseable {
     }
   }
 
-  /** Adds the line of a refusal that is not the end of a call. */
+  /** Logs a refusal that does not end its call. */
   public void refused(Caller caller, String request, String what, EtcdError why) {
     add(caller, request, what, 0, why.status().getCode() + ": " + why.text());
   }
 
-  /** Returns a range as lines name it, in the words of requests. */
+  /** Formats a range for the audit log, in the terms that requests use. */
   public static String nameOf(KeyRange range) {
     Bytes end = range.end();
     String first = "key=" + nameOf(range.first().toString());
@@ -99,7 +99,7 @@ public final class AuditLog implements AutoCloseable {
     return first + " range_end=" + (end == null ? "\\x00" : nameOf(end.toString()));
   }
 
-  /** Returns a key or a name without spaces, which stand between the parts of a line. */
+  /** Formats a key or a name without spaces, since spaces separate the parts of a line. */
   public static String nameOf(String text) {
     return text.replace(" ", "\\x20");
   }
@@ -119,7 +119,7 @@ public final class AuditLog implements AutoCloseable {
     if (directory != null) {
       Files.createDirectories(directory);
     }
-    // Replaces what is no character, and might come from a client, instead of failing for good.
+    // Replaces invalid characters, which a client might send, instead of failing permanently.
     out =
         new BufferedWriter(
             new OutputStreamWriter(
@@ -171,7 +171,7 @@ public final class AuditLog implements AutoCloseable {
     }
   }
 
-  /** Begins another file; the older ones get the next number, and the oldest goes. */
+  /** Starts a new file, renumbers the older ones and deletes the oldest. */
   private void rotate() throws IOException {
     closeFile();
     for (int i = filesMax - 1; i > 0; i--) {
@@ -183,7 +183,7 @@ public final class AuditLog implements AutoCloseable {
     if (filesMax == 1) {
       Files.deleteIfExists(file);
     }
-    // Should the next file not open, the older ones must not move again.
+    // If the next file fails to open, the older ones must not be renumbered again.
     bytes = 0;
     open();
   }
@@ -229,7 +229,7 @@ public final class AuditLog implements AutoCloseable {
     text.append('"');
   }
 
-  /** Writes what waits, for some seconds at the most. */
+  /** Flushes queued lines, for at most a few seconds. */
   @Override
   public void close() {
     isClosed = true;

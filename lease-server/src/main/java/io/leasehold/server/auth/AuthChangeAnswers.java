@@ -30,9 +30,9 @@ final class AuthChangeAnswers {
   }
 
   /**
-   * Has a change applied.
+   * Proposes a change.
    *
-   * @param response makes the answer when it worked
+   * @param response builds the response on success
    */
   <T> void change(
       Caller caller,

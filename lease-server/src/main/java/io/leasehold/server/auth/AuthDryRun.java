@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports requests that would be refused if permissions were enforced, without refusing them. Looks
- * at leases on the threads that read keys. Any thread.
+ * Reports requests that would be refused if permissions were enforced, without refusing them.
+ * Checks leases on the threads that read keys. Any thread.
  */
 public final class AuthDryRun {
   private final AccessChecker access;
@@ -20,7 +20,7 @@ public final class AuthDryRun {
     this.views = views;
   }
 
-  /** Reports a request if its caller lacks one of the rights that it needs. */
+  /** Reports a request if its caller lacks a required permission. */
   public void consider(Caller caller, String request, List<RequiredPermission> needs) {
     boolean isAboutLeases =
         needs.stream()

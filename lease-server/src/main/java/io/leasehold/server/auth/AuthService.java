@@ -62,7 +62,7 @@ import org.jspecify.annotations.Nullable;
 public final class AuthService extends AuthGrpc.AuthImplBase {
   private static final int TOKEN_KEY_LONGS = 4;
 
-  /** What the role root may do, as etcd says it. */
+  /** The root role's permission, as etcd reports it. */
   private static final Permission ALL_KEYS =
       new Permission(Permission.Kind.READ_WRITE, Bytes.EMPTY, Bytes.wrap(new byte[1]));
 
@@ -169,7 +169,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
                 header -> AuthUserAddResponse.newBuilder().setHeader(header).build()));
   }
 
-  /** Hashes a password; no password stays none, so that nobody gets in by an empty one. */
+  /** Hashes a password. A missing password stays missing, so that an empty one cannot log in. */
   private void hashed(String password, UnaryAnswer<?> answer, Consumer<String> then) {
     if (password.isEmpty()) {
       then.accept("");

@@ -9,12 +9,12 @@ import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the sender of a request: its user and its address.
+ * Identifies the sender of a request by user and address.
  *
- * @param identity goes into the log with what the client changes; its address is never empty
- * @param isAsked whether the client was asked for its user; false while nobody has to log in
- * @param userId the ID of the user that logged in; {@link User#NO_ID} when a certificate names the
- *     user, which it does for later users of the name as well
+ * @param identity goes into the log with the client's changes; its address is never empty
+ * @param isAsked whether the client was asked to authenticate; false while login is not required
+ * @param userId ID of the logged-in user; {@link User#NO_ID} when a certificate names the user,
+ *     since it also matches later users of that name
  */
 public record Caller(ClientIdentity identity, boolean isAsked, long userId) {
   /** Stands for a client whose address is not known, such as one within this process. */
@@ -22,7 +22,7 @@ public record Caller(ClientIdentity identity, boolean isAsked, long userId) {
 
   private static final Context.Key<Caller> KEY = Context.key("leasehold-caller");
 
-  /** Nobody that is known. */
+  /** An unidentified caller. */
   public static final Caller UNKNOWN = of("", NO_ADDRESS);
 
   /** Returns a client whose certificate names a user; an empty name for one without a user. */
@@ -35,7 +35,7 @@ public record Caller(ClientIdentity identity, boolean isAsked, long userId) {
     return new Caller(new ClientIdentity(user.name(), address), true, user.id());
   }
 
-  /** Returns a client that had no reason to log in. */
+  /** Returns a client that was not required to log in. */
   static Caller notAsked(String address) {
     return new Caller(new ClientIdentity("", address), false, User.NO_ID);
   }
@@ -50,8 +50,8 @@ public record Caller(ClientIdentity identity, boolean isAsked, long userId) {
   }
 
   /**
-   * Tells whether a stream has to be opened anew: the client may have a user, and was not asked for
-   * it before rights were checked.
+   * Returns whether a stream must be reopened: the client may have a user, but was not asked to
+   * authenticate before permissions were enforced.
    */
   public boolean mustLogIn() {
     return !isAsked && user().isEmpty();
@@ -68,7 +68,7 @@ public record Caller(ClientIdentity identity, boolean isAsked, long userId) {
     return context.withValue(KEY, this);
   }
 
-  /** Returns an address as the log and the audit log name it. */
+  /** Formats an address for the log and the audit log. */
   public static String addressOf(@Nullable SocketAddress address) {
     if (address instanceof InetSocketAddress inet && !inet.isUnresolved()) {
       String host = inet.getAddress().getHostAddress();

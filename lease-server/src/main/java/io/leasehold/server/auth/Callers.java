@@ -28,18 +28,18 @@ public final class Callers {
     this.clock = clock;
   }
 
-  /** Returns for how long the tokens of this member are good. */
+  /** Returns the TTL of this member's tokens. */
   public long tokenTtlMillis() {
     return tokens.ttlMillis();
   }
 
   /**
-   * Returns who sends a request; null when its token is void.
+   * Returns the caller of a request; null if its token is invalid.
    *
-   * @param call what gRPC knows of the call and its connection
-   * @param token null when the request has none
-   * @param takesExpired whether a token may have run out: clients do not renew those of streams of
-   *     renewals
+   * @param call gRPC attributes of the call and its connection
+   * @param token null if the request has none
+   * @param takesExpired whether to accept an expired token: clients do not refresh the tokens of
+   *     renewal streams
    */
   public @Nullable Caller find(Attributes call, @Nullable String token, boolean takesExpired) {
     return find(
@@ -49,10 +49,7 @@ public final class Callers {
         takesExpired);
   }
 
-  /**
-   * Returns whose stream of renewals it is, of one that is served beneath gRPC; null when its token
-   * is void.
-   */
+  /** Returns the caller of a renewal stream that bypasses gRPC; null if its token is invalid. */
   public @Nullable Caller ofRenewals(Channel connection, @Nullable String token) {
     return find(
         Caller.addressOf(connection.remoteAddress()),

@@ -3,9 +3,9 @@ package io.leasehold.server.auth;
 import io.grpc.Attributes;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 
-/** Names the user that the verified certificate of a client stands for. */
+/** Maps a client's verified certificate to a user name. */
 public interface CertificateUsers {
-  /** Takes nobody's certificate for a user. */
+  /** Maps no certificate to a user. */
   CertificateUsers NONE =
       new CertificateUsers() {
         @Override
@@ -20,13 +20,13 @@ public interface CertificateUsers {
       };
 
   /**
-   * Returns the name of the user; empty when the client showed no certificate, or one that names
-   * nobody.
+   * Returns the user name; empty if the client presented no certificate, or one without a user
+   * name.
    *
-   * @param call what gRPC knows of a call and its connection
+   * @param call gRPC attributes of the call and its connection
    */
   String userOf(Attributes call);
 
-  /** As {@link #userOf(Attributes)}, for what is served beneath gRPC. */
+  /** As {@link #userOf(Attributes)}, for calls that bypass gRPC. */
   String userOf(Channel connection);
 }

@@ -46,7 +46,7 @@ final class JwtKeyFiles {
     }
   }
 
-  /** Returns the secret of an HMAC: the bytes of the file as they are, as etcd takes them. */
+  /** Returns an HMAC secret: the raw bytes of the file, as in etcd. */
   static Key secret(Path file) throws KeyFileException {
     byte[] secret = bytes(file);
     if (secret.length == 0) {

@@ -39,7 +39,7 @@ final class JwtKeys {
   private byte[] issuerBytes = {};
 
   /**
-   * @throws KeyFileException when a file does not have what it should
+   * @throws KeyFileException if a file lacks the expected keys
    */
   JwtKeys(TokenSettings settings) throws KeyFileException {
     this.issuerFile = settings.issuerKeys();
@@ -87,7 +87,7 @@ final class JwtKeys {
     }
   }
 
-  /** Returns what signs tokens; null when this member can only verify them. */
+  /** Returns the token signer; null when this member can only verify them. */
   @Nullable JWSSigner signer() {
     return signer;
   }
@@ -115,7 +115,7 @@ final class JwtKeys {
         : KeyConverter.toJavaKeys(new JWKSelector(matcher).select(issuerKeys));
   }
 
-  /** Reads the issuer's file again, and returns true if it has other keys now. */
+  /** Reloads the issuer's file, and returns true if its keys changed. */
   boolean refresh() {
     try {
       return readIssuerKeys();

@@ -20,18 +20,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Signs and verifies JSON web tokens, of this cluster or of an external issuer. Remembers which it
- * has verified, since that takes longer than most requests.
+ * Signs and verifies JSON web tokens, of this cluster or of an external issuer. Caches verified
+ * tokens, since verification takes longer than most requests.
  */
 final class JwtTokens implements Tokens {
   private static final Logger LOG = LoggerFactory.getLogger(JwtTokens.class);
 
   private static final String REVISION_CLAIM = "revision";
 
-  /** Of a token that does not name one: no change of a password makes it void. */
+  /** For a token without a revision: no password change invalidates it. */
   private static final long NO_REVISION = Long.MAX_VALUE;
 
-  /** By how much the clocks of two machines may differ. */
+  /** Tolerated clock skew between machines. */
   private static final long SKEW_MILLIS = 60_000;
 
   private static final int VERIFIED_MAX = 10_000;
@@ -45,7 +45,7 @@ final class JwtTokens implements Tokens {
   private volatile ConcurrentHashMap<String, Token> verified = new ConcurrentHashMap<>();
 
   /**
-   * @throws KeyFileException when a file does not have what it should
+   * @throws KeyFileException if a file lacks the expected keys
    */
   JwtTokens(TokenSettings settings, WallClock clock) throws KeyFileException {
     this.keys = new JwtKeys(settings);
@@ -58,7 +58,7 @@ final class JwtTokens implements Tokens {
   @Override
   public void refresh() {
     if (keys.refresh()) {
-      // Whoever still verifies with the former keys keeps the result in the former map.
+      // A thread still verifying with the old keys caches its result in the old map.
       verified = new ConcurrentHashMap<>();
       LOG.info("tokens are verified with the new keys of their issuer");
     }

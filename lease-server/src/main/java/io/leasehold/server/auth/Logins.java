@@ -12,9 +12,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Logs users in: checks the password, and issues a token. Writes nothing to the log. What this
- * member refuses it looks at once more behind a read barrier, since it may not know yet of a user
- * or a password that was just set through another. Any thread.
+ * Logs users in: checks the password, and issues a token. Writes nothing to the log. Rechecks a
+ * refused login after a read barrier, since the user or password may just have been set through
+ * another member. Any thread.
  */
 final class Logins {
   private final Supplier<AuthState> auth;
@@ -36,7 +36,7 @@ final class Logins {
     this.clock = clock;
   }
 
-  /** Logs a user in, and passes the token on; or answers why not. */
+  /** Logs a user in and passes on the token, or responds with an error. */
   void logIn(
       String name, String password, String address, UnaryAnswer<?> answer, Consumer<String> token) {
     AuthState known = auth.get();
@@ -100,7 +100,10 @@ final class Logins {
         });
   }
 
-  /** The token says as of which state the password was right: a later one makes it void. */
+  /**
+   * The token records the state in which the password was verified: a later password invalidates
+   * it.
+   */
   private void issue(
       AuthState state, String name, Consumer<String> token, Consumer<EtcdError> refused) {
     String issued = tokens.issue(name, state, clock.millis());

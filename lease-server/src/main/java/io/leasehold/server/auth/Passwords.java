@@ -15,9 +15,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hashes and checks passwords by bcrypt, which is slow on purpose, on threads of their own. A
- * password that was right is recognised for some minutes by a keyed hash in memory, so that clients
- * may log in as often as they like; it is forgotten with any change of the user's password.
+ * Hashes and verifies passwords with bcrypt, which is deliberately slow, on dedicated threads. A
+ * verified password is cached in memory as a keyed hash for a few minutes, so clients may log in as
+ * often as they like. Any change of the user's password invalidates the cache entry.
  */
 final class Passwords {
   /** The longest password that bcrypt takes, in bytes of UTF-8. */
@@ -32,7 +32,7 @@ final class Passwords {
   enum Verdict {
     RIGHT,
     WRONG,
-    /** Too many wrong ones came from there, and this one was not looked at. */
+    /** Too many failed attempts came from this address, so the password was not checked. */
     TOO_MANY_WRONG,
     /** Too many wait to be looked at. */
     OVERLOADED
@@ -49,12 +49,12 @@ final class Passwords {
   private final byte[] secret;
   private final ConcurrentHashMap<String, Recognised> recognised = new ConcurrentHashMap<>();
 
-  /** Hash for users that do not exist, whom the time of an answer must not give away. */
+  /** Dummy hash for unknown users, so that response time does not reveal whether a user exists. */
   private volatile byte @Nullable [] nobodysHash;
 
   /**
-   * @param cost of bcrypt, as a power of two
-   * @param threads run what takes a tenth of a second; reject what is too much
+   * @param cost bcrypt cost, as a power of two
+   * @param threads run tasks of about 100 ms; reject tasks when overloaded
    */
   Passwords(int cost, NanoClock clock, RandomSource random, Executor threads) {
     this.cost = cost;
@@ -81,7 +81,7 @@ final class Passwords {
   /**
    * Hashes a password for the record of a user.
    *
-   * @param overloaded called instead when too many wait
+   * @param overloaded called instead when the queue is full
    */
   void hash(String password, Consumer<String> hashed, Runnable overloaded) {
     run(
@@ -118,7 +118,7 @@ final class Passwords {
       run(
           () -> {
             if (!attempts.allows(name, address)) {
-              verdict.accept(Verdict.TOO_MANY_WRONG); // the others that waited were wrong
+              verdict.accept(Verdict.TOO_MANY_WRONG); // attempts queued ahead of this one failed
               return;
             }
             boolean isRight = isRight(user, password);
@@ -150,7 +150,7 @@ final class Passwords {
     return known;
   }
 
-  /** Covers the stored hash, too, so that another password makes what was recognised void. */
+  /** Also covers the stored hash, so that a password change invalidates the cache entry. */
   private byte[] macOf(User user, String password) {
     byte[] stored = bytes(user.passwordHash());
     byte[] given = bytes(password);

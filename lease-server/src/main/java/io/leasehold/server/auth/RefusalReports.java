@@ -14,14 +14,14 @@ import org.slf4j.LoggerFactory;
 public final class RefusalReports {
   private static final Logger LOG = LoggerFactory.getLogger(RefusalReports.class);
 
-  /** Users and addresses that are told apart; the others are counted as one. */
+  /** Maximum users and addresses tracked separately; the rest share one count. */
   private static final int ORIGINS_MAX = 1_000;
 
   private static final String METRIC = "leasehold.auth.would.refuse";
 
   private record Origin(String user, String host) {}
 
-  /** Stands for those who are not told apart. */
+  /** Represents all users and addresses that are not tracked separately. */
   private static final Origin OTHERS = new Origin("", "others");
 
   private record Kind(Origin origin, String request) {}

@@ -19,11 +19,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which leases a caller may renew, at the member that has the client.
+ * Decides which leases a caller may renew, on the member that the client is connected to.
  *
- * <p>The owner of a lease is recognised by a look at the lease. Of another user's right to its keys
- * the verdict is kept until the keys or the rights change; finding it takes a look at the disk, and
- * the renewal waits for that. Any thread.
+ * <p>Ownership is read from the lease itself. For another user, the verdict on the lease's keys is
+ * cached until the keys or permissions change. Computing it requires a disk read, which the renewal
+ * waits for. Any thread.
  */
 public final class RenewalRights {
   private static final String REQUEST = "LeaseKeepAlive";
@@ -36,7 +36,7 @@ public final class RenewalRights {
     MISSING
   }
 
-  /** Receives what is decided about leases; once, on any thread. */
+  /** Receives the decision about leases; once, on any thread. */
   public interface Decision {
     /**
      * Receives the decision.
@@ -57,7 +57,7 @@ public final class RenewalRights {
   private final RenewalVerdicts verdicts;
 
   /**
-   * @param audit told of each lease whose renewal is refused; null when there is none
+   * @param audit records each lease whose renewal is refused; null when there is none
    */
   public RenewalRights(
       AccessChecker access,
@@ -76,15 +76,15 @@ public final class RenewalRights {
     this.verdicts = new RenewalVerdicts(clock);
   }
 
-  /** Returns what has to hear of all changes of keys. */
+  /** Returns the listener that must receive all key changes. */
   public KeyListener keyListener() {
     return verdicts;
   }
 
   /**
-   * Moves the leases that may be renewed, as far as memory says, before the others; {@link #decide}
-   * goes on with those. If all may be renewed, they stay where they are. Costs one volatile read
-   * while rights are not checked.
+   * Moves the leases that in-memory state shows to be renewable to the front; {@link #decide}
+   * handles the rest. Keeps the order if all may be renewed. Costs one volatile read while
+   * permissions are not enforced.
    *
    * @return how many may be renewed
    */
@@ -127,7 +127,7 @@ public final class RenewalRights {
     return allowed;
   }
 
-  /** Returns the verdict on a lease as far as memory has it; null when it does not. */
+  /** Returns the verdict on a lease from memory; null if unknown. */
   private @Nullable Boolean known(User user, AuthState auth, long leaseId) {
     Lease lease = leases.get(leaseId);
     if (lease == null) {
@@ -159,11 +159,11 @@ public final class RenewalRights {
   }
 
   /**
-   * Decides about leases, with a look at the disk where it takes one. What would be refused, or
-   * does not exist, is looked at again behind a read barrier: this member may be behind.
+   * Checks permissions for leases, reading the disk if needed. Refused or missing leases are
+   * rechecked after a read barrier, since this member may lag.
    *
-   * @param caller one that names a user
-   * @param failed told instead when nothing can be decided now
+   * @param caller must name a user
+   * @param failed called instead if no decision is possible now
    */
   public void decide(
       Caller caller, long[] leaseIds, Decision decision, Consumer<EtcdError> failed) {
@@ -189,7 +189,7 @@ public final class RenewalRights {
     }
   }
 
-  /** A client that goes on trying is written down once a second for each lease. */
+  /** A client that keeps retrying is logged once a second per lease. */
   private void writeDown(Caller caller, long[] refused) {
     if (audit != null) {
       for (long leaseId : refused) {
@@ -241,7 +241,7 @@ public final class RenewalRights {
       this.findings = new Finding[leaseIds.length];
     }
 
-    /** Looks at the leases by a view that was opened after the search began. */
+    /** Checks the leases in a view opened after the search began. */
     @SuppressWarnings("ReferenceEquality") // another lease may have the same ID
     void look(KeyView view) {
       for (int i = 0; i < leaseIds.length; i++) {

@@ -12,16 +12,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers which leases of others a user may renew, until their keys or any rights change. Any
- * thread.
+ * Caches whether a user may renew other users' leases, until their keys or any permissions change.
+ * Any thread.
  *
- * <p>A search is noted before it opens its view of the keys. A key that is attached meanwhile takes
- * the note away, and the verdict of that search is not kept.
+ * <p>A search registers before it opens its view of the keys. Attaching a key meanwhile removes the
+ * registration, so that search's verdict is not cached.
  */
 final class RenewalVerdicts implements KeyListener {
   private static final int VERDICTS_MAX = 1 << 20;
 
-  /** After a refusal a key may have been taken from the lease, of which nobody tells. */
+  /** Refusals expire, since a key may be detached from the lease without notification. */
   private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** A verdict on one lease. A search that is under way has no lease. */
@@ -49,7 +49,9 @@ final class RenewalVerdicts implements KeyListener {
     this.clock = clock;
   }
 
-  /** Returns whether a user may renew a lease by these rights; null when that is not known. */
+  /**
+   * Returns whether a user may renew a lease under these permissions; null when that is not known.
+   */
   @SuppressWarnings("ReferenceEquality") // another lease may have the same ID
   @Nullable Boolean find(Lease lease, User user, AuthState auth) {
     Verdict verdict = verdicts.get(lease.id());
@@ -63,7 +65,7 @@ final class RenewalVerdicts implements KeyListener {
     return isOld ? null : verdict.isAllowed;
   }
 
-  /** Notes that a search begins, for {@link #keep} and {@link #drop}. */
+  /** Registers a search, for {@link #keep} and {@link #drop}. */
   Verdict begin(String user, AuthState auth, long[] leaseIds) {
     if (verdicts.size() > VERDICTS_MAX - leaseIds.length) {
       verdicts.clear(); // most are of leases that have ended
@@ -75,7 +77,7 @@ final class RenewalVerdicts implements KeyListener {
     return note;
   }
 
-  /** Keeps what a search found, unless the keys of the lease have changed since it began. */
+  /** Caches a search's verdict, unless the keys of the lease have changed since it began. */
   void keep(Verdict note, Lease lease, boolean isAllowed) {
     boolean unused =
         verdicts.replace(

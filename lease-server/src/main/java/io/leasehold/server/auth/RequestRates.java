@@ -6,7 +6,7 @@ import io.leasehold.core.time.NanoClock;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** Counts the requests of users in each second, and their watchers, against limits. Any thread. */
+/** Enforces per-user limits on requests per second and on watchers. Any thread. */
 public final class RequestRates {
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 

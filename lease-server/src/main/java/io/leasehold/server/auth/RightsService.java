@@ -22,7 +22,7 @@ import io.leasehold.server.call.UnaryAnswer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Serves what etcd has no calls for: reporting before refusing, and limits. On event loops. */
+/** Serves the auth calls that etcd lacks: dry-run reporting and limits. Runs on event loops. */
 public final class RightsService extends RightsGrpc.RightsImplBase {
   private final Supplier<AuthState> auth;
   private final AuthChangeAnswers changes;

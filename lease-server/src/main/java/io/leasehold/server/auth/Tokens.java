@@ -6,17 +6,17 @@ import io.leasehold.server.config.TokenSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Issues tokens and reads them. Any thread; nothing is kept, so that every member understands the
- * tokens of all others, after restarts too.
+ * Issues and verifies auth tokens. Any thread. Tokens are not stored, so every member accepts those
+ * of all others, even after restarts.
  */
 public interface Tokens {
   /** What a genuine token says. */
   record Token(String user, long authRevision, long expiresMillis) {}
 
   /**
-   * Returns what issues and reads tokens as the settings say.
+   * Returns the implementation that the settings select.
    *
-   * @throws KeyFileException when a file does not have what it should
+   * @throws KeyFileException if a file lacks the expected keys
    */
   static Tokens of(TokenSettings settings, WallClock clock) throws KeyFileException {
     return settings.isSimple()
@@ -25,16 +25,17 @@ public interface Tokens {
   }
 
   /**
-   * Returns a token for a user who has just logged in; null when this member can only read them.
+   * Returns a token for a user who has just logged in; null when this member can only verify
+   * tokens.
    *
-   * @param nowMillis time of day
+   * @param nowMillis wall-clock time
    */
   @Nullable String issue(String user, AuthState auth, long nowMillis);
 
-  /** Returns what a token says, whether it has run out or not; null when it is not genuine. */
+  /** Returns a token's claims, even if it has expired; null if it is not authentic. */
   @Nullable Token read(String token, AuthState auth);
 
-  /** Takes in what others have changed in files. Reads the disk. */
+  /** Reloads externally changed files from disk. */
   default void refresh() {}
 
   /** Returns for how long a token is good. */

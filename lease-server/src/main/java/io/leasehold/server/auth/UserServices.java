@@ -8,15 +8,15 @@ import io.leasehold.server.route.RequestRouter;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/** Makes the services by which users log in, and are changed. */
+/** Creates the services for login and user management. */
 public final class UserServices {
   private UserServices() {}
 
   /**
    * Returns the services.
    *
-   * @param bcryptCost of hashes of passwords, as a power of two
-   * @param passwordThreads run what takes a tenth of a second; reject what is too much
+   * @param bcryptCost cost of password hashes, as a power of two
+   * @param passwordThreads run tasks of about 100 ms; reject tasks when overloaded
    */
   public static List<BindableService> of(
       Replica replica,

@@ -1,6 +1,6 @@
 /**
- * Finds out who sends a request, and decides here what does not go through the log: reads and
- * renewals. Serves etcd's Auth service, and keeps the audit log.
+ * Authenticates requests, and authorizes those that bypass the log: reads and renewals. Serves
+ * etcd's Auth service, and keeps the audit log.
  *
  * <p>Entry classes: {@link io.leasehold.server.auth.Callers}, {@link
  * io.leasehold.server.auth.AccessChecker} and {@link io.leasehold.server.auth.AuthService}.

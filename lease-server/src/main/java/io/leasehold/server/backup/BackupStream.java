@@ -11,14 +11,14 @@ import java.io.OutputStream;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends what is written to it to one client, no faster than that takes it. Make it before the
- * service method returns; one thread writes to it, and waits.
+ * Streams a backup to one client, with backpressure. Create it before the service method returns.
+ * One thread writes to it, and blocks.
  */
 final class BackupStream extends OutputStream {
   /** What etcd sends at once. */
   private static final int BLOB_BYTES = 32 << 10;
 
-  /** How long a client may take nothing: a backup under way takes up space on the disk. */
+  /** Timeout for a client that stops reading: a backup in progress uses disk space. */
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private final ServerCallStreamObserver<SnapshotResponse> client;
@@ -38,7 +38,7 @@ final class BackupStream extends OutputStream {
     notifyAll();
   }
 
-  /** Tells how many bytes will be written, so that the client can show how far it is. */
+  /** Announces the total size, so that the client can show progress. */
   void begin(long bytes) {
     left = bytes;
   }
@@ -101,7 +101,7 @@ final class BackupStream extends OutputStream {
     }
   }
 
-  /** Tells the client that it has everything. */
+  /** Signals the end of the backup to the client. */
   void complete() throws IOException {
     flush();
     client.onCompleted();

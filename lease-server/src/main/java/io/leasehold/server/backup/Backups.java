@@ -54,8 +54,8 @@ public final class Backups implements AutoCloseable {
   }
 
   /**
-   * Sends a backup with everything that was acknowledged before this call. Without a leader it is
-   * what this member has. To be called before the service method returns.
+   * Sends a backup with everything that was acknowledged before this call. Without a leader it
+   * sends this member's local state. To be called before the service method returns.
    */
   public void send(ServerCallStreamObserver<SnapshotResponse> client) {
     BackupStream stream = new BackupStream(client, clock);
@@ -97,7 +97,7 @@ public final class Backups implements AutoCloseable {
     }
   }
 
-  /** Ends the backups that are under way, so that the disk is free of their copies. */
+  /** Aborts backups in progress, to remove their copies from disk. */
   @Override
   public void close() {
     threads.shutdownNow();

@@ -7,7 +7,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import java.nio.charset.StandardCharsets;
 
-/** Builds the HTTP/2 headers of answers that are given beneath gRPC. */
+/** Builds the HTTP/2 headers of responses that bypass gRPC. */
 public final class AnswerHeaders {
   private static final AsciiString GRPC_STATUS = AsciiString.of("grpc-status");
   private static final AsciiString GRPC_MESSAGE = AsciiString.of("grpc-message");
@@ -23,9 +23,9 @@ public final class AnswerHeaders {
   private AnswerHeaders() {}
 
   /**
-   * Returns what ends a stream.
+   * Returns the trailers that end a stream.
    *
-   * @param isFirst whether nothing stands before it
+   * @param isFirst whether nothing was sent before them
    */
   public static Http2Headers trailers(Status status, boolean isFirst) {
     Http2Headers trailers = new DefaultHttp2Headers(false);
@@ -39,7 +39,7 @@ public final class AnswerHeaders {
     return trailers;
   }
 
-  /** As gRPC wants messages of a status: printable ASCII but for the percent sign. */
+  /** Encodes a status message as gRPC requires: printable ASCII except the percent sign. */
   private static AsciiString percentEncoded(String text) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     StringBuilder encoded = new StringBuilder(bytes.length);

@@ -16,13 +16,13 @@ public enum EtcdError {
   LEASE_EXISTS(Code.FAILED_PRECONDITION, "etcdserver: lease already exists"),
   LEASE_TTL_TOO_LARGE(Code.OUT_OF_RANGE, "etcdserver: too large lease TTL"),
   EMPTY_KEY(Code.INVALID_ARGUMENT, "etcdserver: key is not provided"),
-  /** Also etcd's answer to an operation that says nothing. */
+  /** Also etcd's response to an empty operation. */
   KEY_NOT_FOUND(Code.INVALID_ARGUMENT, "etcdserver: key not found"),
   VALUE_PROVIDED(Code.INVALID_ARGUMENT, "etcdserver: value is provided"),
   LEASE_PROVIDED(Code.INVALID_ARGUMENT, "etcdserver: lease is provided"),
   TOO_MANY_OPERATIONS(Code.INVALID_ARGUMENT, "etcdserver: too many operations in txn request"),
   DUPLICATE_KEY(Code.INVALID_ARGUMENT, "etcdserver: duplicate key given in txn request"),
-  /** A relation or a target that is not in the interface; etcd takes it for true. */
+  /** A comparison operator or target that the API does not define; etcd evaluates it as true. */
   UNKNOWN_COMPARISON(Code.INVALID_ARGUMENT, "leasehold: unknown kind of comparison"),
   INVALID_SORT(Code.INVALID_ARGUMENT, "etcdserver: invalid sort option"),
   /** The limit of {@code leasehold.v1}, which etcd does not have. */
@@ -56,13 +56,13 @@ public enum EtcdError {
       "leasehold: too many wrong passwords came from this address; try again in a minute"),
   PASSWORD_TOO_LONG(Code.INVALID_ARGUMENT, "leasehold: a password may have 71 bytes at the most"),
   PERMISSION_DENIED(Code.PERMISSION_DENIED, "etcdserver: permission denied"),
-  /** Ends streams that were opened before; clients open them again, and log in for that. */
+  /** Ends streams opened before login was required; clients log in and reopen them. */
   LOG_IN_NOW(Code.UNAVAILABLE, "leasehold: rights are checked from now on, connect again"),
   INVALID_TOKEN(Code.UNAUTHENTICATED, "etcdserver: invalid auth token"),
   INVALID_AUTH_MANAGEMENT(Code.INVALID_ARGUMENT, "etcdserver: invalid auth management"),
   NO_TOKENS_HERE(
       Code.FAILED_PRECONDITION,
-      "leasehold: this member only verifies tokens, somebody else issues them"),
+      "leasehold: this member only verifies tokens, it does not issue them"),
   UNKNOWN_LIMIT(Code.INVALID_ARGUMENT, "leasehold: unknown kind of limit, or a negative number"),
   AUTH_NOT_ENABLED(Code.FAILED_PRECONDITION, "etcdserver: authentication is not enabled"),
   NO_ROOT_USER(Code.FAILED_PRECONDITION, "etcdserver: root user does not exist"),
@@ -77,7 +77,7 @@ public enum EtcdError {
   PERMISSION_NOT_GIVEN(Code.INVALID_ARGUMENT, "etcdserver: permission not given"),
   PERMISSION_NOT_GRANTED(
       Code.FAILED_PRECONDITION, "etcdserver: permission is not granted to the role"),
-  /** Its members could not read users and roles in the log. */
+  /** The cluster's members could not read log entries for users and roles. */
   EARLIER_MEMBERS(
       Code.UNAVAILABLE,
       "leasehold: users and roles can be added once all members run this release"),
@@ -100,7 +100,7 @@ public enum EtcdError {
       Code.FAILED_PRECONDITION,
       "etcdserver: can only promote a learner member which is in sync with leader"),
   PEER_URL_EXISTS(Code.FAILED_PRECONDITION, "etcdserver: Peer URLs already exists"),
-  /** Clients are told which members are missing as well. */
+  /** The error also names the missing members. */
   NOT_ENOUGH_MEMBERS(
       Code.FAILED_PRECONDITION,
       "etcdserver: re-configuration failed due to not enough started members"),
@@ -128,12 +128,12 @@ public enum EtcdError {
     return code.toStatus().withDescription(text);
   }
 
-  /** Returns the status with what a client cannot know behind etcd's text. */
+  /** Returns the status with details appended to etcd's text. */
   public Status because(String detail) {
     return code.toStatus().withDescription(detail.isEmpty() ? text : text + ": " + detail);
   }
 
-  /** Returns what a client is told when the key space refused. */
+  /** Returns the client error for a refusal by the key space. */
   public static EtcdError of(KeyRefusal refusal) {
     return switch (refusal) {
       case LEASE_NOT_FOUND -> LEASE_NOT_FOUND;
@@ -163,7 +163,7 @@ public enum EtcdError {
     return null;
   }
 
-  /** Returns what a client is told when no leader answered. */
+  /** Returns the client error when no leader answered. */
   public static EtcdError of(RequestFailure failure) {
     return switch (failure) {
       case NO_LEADER -> NO_LEADER;

@@ -16,20 +16,20 @@ import org.slf4j.LoggerFactory;
 /**
  * Batches messages for one gRPC stream and writes them on its event loop, which saves system calls.
  * Other threads would hand over message by message, and the event loop would wake up for each. Only
- * large messages are written by whoever sends them, since others wait for the event loop.
+ * large messages are written by the sending thread, to keep the event loop free.
  *
- * <p>Messages wait here while gRPC takes no more. Whoever makes them asks first whether there is
- * room, so that a stream holds {@link #BYTES_MAX} and one message more, however slow its client is;
- * and what gRPC itself holds, some 32 KiB.
+ * <p>Messages are buffered while gRPC is not ready. Producers check for capacity first, so a stream
+ * holds at most {@link #BYTES_MAX} and one message more, however slow its client is. gRPC itself
+ * buffers about 32 KiB more.
  */
 public final class EventLoopWriter<T extends MessageLite> {
-  /** Of what waits, in memory: a thousand small messages, one of a change for each watcher. */
+  /** Buffer limit: a thousand small messages, one per watcher for a change. */
   static final int BYTES_MAX = 256 << 10;
 
-  /** From here on a message takes an event loop longer than a hundred renewals do. */
+  /** From this size, a message costs an event loop more time than a hundred renewals. */
   static final int LARGE_BYTES = 32 << 10;
 
-  /** Of the objects around a message; what it tells of may be shared with others. */
+  /** Object overhead per message; its payload may be shared with other messages. */
   private static final int MESSAGE_BYTES = 128;
 
   private static final Logger log = LoggerFactory.getLogger(EventLoopWriter.class);
@@ -42,7 +42,7 @@ public final class EventLoopWriter<T extends MessageLite> {
   private final AtomicLong waitingBytes = new AtomicLong();
   private final AtomicBoolean isPlanned = new AtomicBoolean();
 
-  /** How often to write what waits; whoever raises it from 0 does so until it is 0 again. */
+  /** Pending write requests; the thread that raises it from 0 writes until it is 0 again. */
   private final AtomicInteger work = new AtomicInteger();
 
   private volatile boolean isRoomAwaited;
@@ -53,8 +53,8 @@ public final class EventLoopWriter<T extends MessageLite> {
 
   /**
    * @param loop the stream's event loop
-   * @param roomAgain told that there is room, after there was none; must not block
-   * @param givenUp told when gRPC does not take a message at all; must not block
+   * @param roomAgain called when a full buffer has capacity again; must not block
+   * @param givenUp called when gRPC rejects a message; must not block
    */
   public EventLoopWriter(
       ServerCallStreamObserver<T> stream, Executor loop, Runnable roomAgain, Runnable givenUp) {
@@ -64,7 +64,10 @@ public final class EventLoopWriter<T extends MessageLite> {
     this.givenUp = givenUp;
   }
 
-  /** Tells whether more should be sent; if not, it will be told when there is room again. */
+  /**
+   * Returns whether more should be sent; if not, the sender is notified when there is capacity
+   * again.
+   */
   public boolean hasRoom() {
     if (waitingBytes.get() < BYTES_MAX) {
       return true;
@@ -87,7 +90,7 @@ public final class EventLoopWriter<T extends MessageLite> {
     return MESSAGE_BYTES + message.getSerializedSize();
   }
 
-  /** Ends the stream after what was sent, whether gRPC takes that at once or not. */
+  /** Ends the stream after the messages already sent, even if gRPC is not ready for them. */
   public void fail(Status status) {
     end = status;
     plan();
@@ -108,7 +111,7 @@ public final class EventLoopWriter<T extends MessageLite> {
     write();
   }
 
-  /** Writes what waits, as far as gRPC takes it; to be called when it takes more. */
+  /** Writes buffered messages while gRPC is ready. Call when it becomes ready. */
   public void write() {
     if (work.getAndIncrement() != 0) {
       return;

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * Catches unexpected exceptions of services, logs each once, and answers the client with Internal.
  */
 public final class FailureBarrier implements ServerInterceptor {
-  /** What the client is told. */
+  /** The error sent to the client. */
   public static final Status INTERNAL =
       Status.INTERNAL.withDescription("leasehold: internal error, see the member's log");
 

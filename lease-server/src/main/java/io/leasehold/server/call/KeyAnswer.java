@@ -7,7 +7,7 @@ import io.leasehold.server.metrics.KeyMetrics;
 import io.leasehold.server.metrics.KeyMetrics.Call;
 import io.leasehold.server.metrics.KeyMetrics.Result;
 
-/** Answers a call on keys once, and measures how long it took. Any thread. */
+/** Responds once to a KV call, and records its latency. Any thread. */
 public final class KeyAnswer<T> extends UnaryAnswer<T> {
   private final Call call;
   private final KeyMetrics metrics;

@@ -77,7 +77,7 @@ public final class OpenStreams {
     }
   }
 
-  /** A stream that can be cut, from any thread. */
+  /** A stream that any thread can abort. */
   public interface OpenStream {
     void cut(EtcdError why);
   }

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers a unary call that may wait as long as its client does, such as a lock. It is answered
- * once, from any thread; it ends when the client gives up, when the member stops, and, if the
- * client asked for that, when the leader has been lost for long. Make it before the service method
+ * once, from any thread; it ends when the client cancels, when the member stops, and, if the client
+ * asked for that, when the leader has been lost for long. Create it before the service method
  * returns.
  */
 public final class PendingCall<T> implements OpenStreams.OpenStream {
@@ -41,9 +41,8 @@ public final class PendingCall<T> implements OpenStreams.OpenStream {
   }
 
   /**
-   * Answers, and runs an action if it is certain that the client will not see the answer: because
-   * it had given up, or did so before the answer left this member. An answer that is lost on its
-   * way is not noticed.
+   * Responds, and runs an action if the client certainly will not see the response, because it
+   * cancelled before the response left this member. A response lost in transit is not detected.
    */
   public void send(T answer, Runnable missed) {
     if (!end(missed)) {
@@ -67,7 +66,7 @@ public final class PendingCall<T> implements OpenStreams.OpenStream {
     }
   }
 
-  /** Returns what a stage of a computation failed with, without the wrapping. */
+  /** Returns the unwrapped cause of a failed completion stage. */
   public static Throwable cause(Throwable failure) {
     Throwable cause = failure;
     while (cause instanceof CompletionException && cause.getCause() != null) {
@@ -76,7 +75,7 @@ public final class PendingCall<T> implements OpenStreams.OpenStream {
     return cause;
   }
 
-  /** Returns what a client is told of a failure. */
+  /** Returns the status sent to a client for a failure. */
   public static Status statusOf(Throwable cause) {
     return cause instanceof StatusRuntimeException known
         ? known.getStatus()
@@ -98,7 +97,7 @@ public final class PendingCall<T> implements OpenStreams.OpenStream {
     action.run();
   }
 
-  /** The client is gone, maybe between the answer and the moment it was to leave. */
+  /** The client is gone, possibly after the response was produced but before it was sent. */
   private void giveUp() {
     Runnable action;
     synchronized (this) {

@@ -24,12 +24,12 @@ public final class RequireLeader implements ServerInterceptor {
     this.replica = replica;
   }
 
-  /** Tells whether the call being started asked for it. */
+  /** Returns whether the call being started requires a leader. */
   public static boolean isRequired() {
     return Boolean.TRUE.equals(REQUIRED.get());
   }
 
-  /** Tells whether whoever asked for it is refused now. */
+  /** Returns whether calls that require a leader are currently refused. */
   public boolean refuses() {
     return replica.leadership().leader() == null;
   }

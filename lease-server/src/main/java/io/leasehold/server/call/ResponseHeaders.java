@@ -4,8 +4,8 @@ import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.raft.Replica;
 
 /**
- * Builds the header of every answer: cluster, member, revision and term. Keeps the last ones built,
- * since renewals need hundreds of thousands of equal ones in a second. Any thread.
+ * Builds the header of every response: cluster, member, revision and term. Caches the latest
+ * headers, since renewals need hundreds of thousands of identical ones per second. Any thread.
  */
 public final class ResponseHeaders {
   private final long clusterId;
@@ -13,7 +13,7 @@ public final class ResponseHeaders {
   private final Replica replica;
   private volatile ResponseHeader latest;
 
-  /** That of an earlier revision that was asked for last: many watchers are told of one. */
+  /** The header last requested for an earlier revision: many watchers need the same one. */
   private volatile ResponseHeader earlier;
 
   public ResponseHeaders(long clusterId, long memberId, Replica replica) {
@@ -36,7 +36,7 @@ public final class ResponseHeaders {
     return header;
   }
 
-  /** Returns the header of an answer that was true at a revision. */
+  /** Returns the header of a response as of a revision. */
   public ResponseHeader at(long revision) {
     long term = replica.leadership().term();
     ResponseHeader header = latest;

@@ -6,14 +6,14 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Serializes the writes of several threads to one gRPC stream, without blocking any of them. A
- * thread that comes while another writes leaves its message to that one. What comes after the end
- * is dropped.
+ * Serializes the writes of several threads to one gRPC stream, without blocking any of them. If a
+ * thread is already writing, it also writes the other threads' messages. Messages after the end of
+ * the stream are dropped.
  */
 public final class SerializedWriter<T> {
   private final StreamObserver<T> stream;
 
-  /** Messages being written or waiting; whoever raises it from 0 writes. */
+  /** Messages being written or waiting; the thread that raises it from 0 writes. */
   private final AtomicInteger work = new AtomicInteger();
 
   private final ConcurrentLinkedQueue<Object> waiting = new ConcurrentLinkedQueue<>();

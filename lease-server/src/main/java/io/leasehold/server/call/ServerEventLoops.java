@@ -33,7 +33,7 @@ public final class ServerEventLoops {
     throw new IllegalStateException("called outside of the event loops");
   }
 
-  /** Returns the calling event loop, or what runs a task at once when another thread calls. */
+  /** Returns the calling event loop, or a direct executor on any other thread. */
   public Executor currentOrDirect() {
     for (EventExecutor loop : workers) {
       if (loop.inEventLoop()) {
@@ -44,9 +44,8 @@ public final class ServerEventLoops {
   }
 
   /**
-   * Returns an executor for work that the calling event loop is to do in its next turn, after it
-   * has served what other connections have sent meanwhile. What comes after the loop was closed is
-   * dropped.
+   * Returns an executor that runs tasks in the calling event loop's next iteration, after it has
+   * served other connections. Tasks submitted after the loop has closed are dropped.
    */
   public Executor nextTurn() {
     EventExecutor loop = current();
@@ -69,7 +68,8 @@ public final class ServerEventLoops {
 
   private static void inNextTurn(EventExecutor loop, Runnable task) {
     try {
-      // A plain task could run in this turn yet; a loop looks at its timers once a turn.
+      // A plain task could still run in this iteration; a loop checks its timers once per
+      // iteration.
       var unused = loop.schedule(task, 0, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException e) {
       // The port was closed, and every stream with it.
@@ -78,9 +78,9 @@ public final class ServerEventLoops {
   }
 
   /**
-   * Ends the loops, without waiting for that: once they have had nothing to do for {@code
-   * quietMillis}, since whoever gave the last answer may not be done with it when it is out, and
-   * after {@code graceMillis} in any case.
+   * Shuts the loops down asynchronously, once idle for {@code quietMillis} and after {@code
+   * graceMillis} at the latest. The thread that sent the last response may still be finishing after
+   * it is written.
    */
   public void close(long quietMillis, long graceMillis) {
     var unusedAcceptor = acceptor.shutdownGracefully(0, graceMillis, TimeUnit.MILLISECONDS);

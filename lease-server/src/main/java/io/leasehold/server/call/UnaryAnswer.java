@@ -8,15 +8,14 @@ import io.leasehold.server.route.Reply;
 import io.leasehold.server.route.RequestFailure;
 import java.util.function.Consumer;
 
-/** Answers a unary call once, from any thread. Make it before the service method returns. */
+/** Answers a unary call once, from any thread. Create it before the service method returns. */
 public class UnaryAnswer<T> {
   private final StreamObserver<T> observer;
 
   public UnaryAnswer(StreamObserver<T> observer) {
     this.observer = observer;
     if (observer instanceof ServerCallStreamObserver<T> call) {
-      // Without a handler, answering a call that the client gave up throws, on a thread of the
-      // engine.
+      // Without a handler, responding to a cancelled call throws on an engine thread.
       call.setOnCancelHandler(() -> {});
     }
   }
@@ -26,7 +25,7 @@ public class UnaryAnswer<T> {
     observer.onCompleted();
   }
 
-  /** Answers that the request cannot be granted, by the rules or for the state of things. */
+  /** Rejects a request that the rules or the current state do not allow. */
   public void refuse(EtcdError error) {
     fail(error.status());
   }
@@ -51,7 +50,7 @@ public class UnaryAnswer<T> {
     return observer instanceof ServerCallStreamObserver<T> call && call.isCancelled();
   }
 
-  /** Returns a reply that leads to this answer; where it fails, this answer does. */
+  /** Returns a reply that completes this call, and propagates failures to it. */
   public final <A> Reply<A> then(Consumer<A> answered) {
     return new Reply<>() {
       @Override
@@ -71,7 +70,9 @@ public class UnaryAnswer<T> {
     };
   }
 
-  /** Returns a reply that leads to this answer when a command took effect, and else refuses. */
+  /**
+   * Returns a reply that completes this call if a command took effect, and otherwise rejects it.
+   */
   public final Reply<Outcome> whenApplied(Consumer<Outcome> applied) {
     return then(
         outcome -> {

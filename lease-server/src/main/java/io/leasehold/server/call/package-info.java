@@ -1,7 +1,7 @@
 /**
- * Answers calls: what the services for clients share.
+ * Provides the response handling shared by client-facing services.
  *
- * <p>Answers leave on any thread. Every status that a client can see is in {@link
+ * <p>Responses are sent from any thread. Every status that a client can see is in {@link
  * io.leasehold.server.call.EtcdError}.
  */
 @NullMarked

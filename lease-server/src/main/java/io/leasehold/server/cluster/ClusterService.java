@@ -141,7 +141,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                     .build()));
   }
 
-  /** Returns the members as etcd has them: one without a name has not started yet. */
+  /** Returns the members in etcd's format: one without a name has not started yet. */
   private List<Member> messages() {
     return members.list().stream()
         .map(

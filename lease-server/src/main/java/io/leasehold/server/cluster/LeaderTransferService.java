@@ -7,7 +7,7 @@ import io.leasehold.raft.proto.v1.BeginTransferRequest;
 import io.leasehold.raft.proto.v1.BeginTransferResponse;
 import io.leasehold.raft.proto.v1.LeaderTransferGrpc;
 
-/** Hands the leadership over when another member asks this one for it. Runs on event loops. */
+/** Transfers leadership at another member's request. Runs on event loops. */
 public final class LeaderTransferService extends LeaderTransferGrpc.LeaderTransferImplBase {
   private final Replica replica;
 

@@ -16,7 +16,7 @@ import io.leasehold.server.call.UnaryAnswer;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Moves the leadership, whichever member is asked. Runs on event loops. */
+/** Serves leadership transfer requests on any member. Runs on event loops. */
 public final class LeadershipService extends LeadershipGrpc.LeadershipImplBase {
   private static final long ANSWER_MILLIS = 1000;
 
@@ -85,7 +85,7 @@ public final class LeadershipService extends LeadershipGrpc.LeadershipImplBase {
       refused.run(); // it has just left the cluster
       return;
     }
-    // Whether the client waits for the answer or not.
+    // Continue even if the client cancels.
     Context.ROOT.run(
         () ->
             LeaderTransferGrpc.newStub(channel)
@@ -97,7 +97,7 @@ public final class LeadershipService extends LeadershipGrpc.LeadershipImplBase {
   private record Refusal(Runnable refused) implements StreamObserver<BeginTransferResponse> {
     @Override
     public void onNext(BeginTransferResponse begun) {
-      // The change of leadership will tell.
+      // The leadership change signals the outcome.
     }
 
     @Override

@@ -49,14 +49,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves etcd's Maintenance service, but refuses downgrades. Runs on event loops; what takes time
- * runs on the threads of {@link KeyReads} and {@link Backups}, and on the executor.
+ * Serves etcd's Maintenance service, but refuses downgrades. Runs on event loops; slow work runs on
+ * the threads of {@link KeyReads} and {@link Backups}, and on the executor.
  */
 public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
-  /** The engine's figure for what is left of the state on disk without what was deleted. */
+  /** The engine's statistic for live data on disk, excluding deleted data. */
   private static final String LIVE_BYTES = "rocksdb_live_data_bytes";
 
-  /** The engine's figure for what is not on disk yet. */
+  /** The engine's statistic for data not yet flushed to disk. */
   private static final String MEMTABLE_BYTES = "rocksdb_memtable_bytes";
 
   private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+(\\.\\d+)?");
@@ -135,7 +135,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     new UnaryAnswer<>(observer).send(response.build());
   }
 
-  /** Returns what defragmenting would leave, about: clients compare it with the size. */
+  /** Estimates the size after defragmentation: clients compare it with the total size. */
   private long bytesInUse(long stateBytes) {
     Map<String, Long> figures = replica.figures();
     Long onDisk = figures.get(LIVE_BYTES);
@@ -179,7 +179,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     boolean isRaised = request.getAction() == AlarmRequest.AlarmAction.ACTIVATE;
     Alarm alarm = alarm(request.getAlarm());
     if (alarm == null) {
-      // As in etcd: there is no such alarm to do anything about.
+      // As in etcd: there is no such alarm, so nothing to do.
       answer.send(AlarmResponse.newBuilder().setHeader(headers.current()).build());
       return;
     }
@@ -205,8 +205,8 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
   }
 
   /**
-   * Gives back the space of everything that was compacted before this call, however far the
-   * deletion behind it has come by now. Without a leader it does what this member knows of.
+   * Reclaims the space of everything compacted before this call, regardless of how far background
+   * deletion has progressed. Without a leader, covers the compactions known to this member.
    */
   @Override
   public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> observer) {
@@ -261,7 +261,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                 .build());
   }
 
-  /** Answers the hash of the keys as of a revision, by default of the newest committed by now. */
+  /** Returns the hash of the keys at a revision, by default the latest committed one. */
   @Override
   public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> observer) {
     UnaryAnswer<HashKVResponse> answer = new UnaryAnswer<>(observer);
@@ -320,7 +320,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     backups.send((ServerCallStreamObserver<SnapshotResponse>) observer);
   }
 
-  /** Answers as an etcd does that is asked for what it cannot go back to. */
+  /** Responds as etcd does to an unsupported downgrade target. */
   @Override
   public void downgrade(DowngradeRequest request, StreamObserver<DowngradeResponse> observer) {
     EtcdError error;

@@ -9,7 +9,7 @@ import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.UnaryAnswer;
 import java.util.function.LongConsumer;
 
-/** Changes members for clients, and answers refusals with etcd's errors. Any thread. */
+/** Applies clients' membership changes, and maps refusals to etcd's errors. Any thread. */
 final class MemberChangeAnswers {
   private final ClusterMembers members;
 
@@ -18,7 +18,7 @@ final class MemberChangeAnswers {
   }
 
   /**
-   * Makes a change for the client whose call this is.
+   * Makes a change on behalf of the current caller.
    *
    * @param answer is failed when the change is refused
    * @param done gets the ID of the member that was changed

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves calls on members that etcd does not have: the release, the progress of the log, and
- * replacement. Runs on event loops; the log is read on the executor.
+ * Serves the member calls that etcd lacks: release version, log progress and replacement. Runs on
+ * event loops; the log is read on the executor.
  */
 public final class MemberService extends MembersGrpc.MembersImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(MemberService.class);

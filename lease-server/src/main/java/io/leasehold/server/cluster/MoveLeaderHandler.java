@@ -25,9 +25,10 @@ public final class MoveLeaderHandler {
   }
 
   /**
-   * Has a member lead.
+   * Transfers leadership to a member.
    *
-   * @param done told once: whether the member leads now, before other requests would time out too
+   * @param done called once, before other requests would time out, with whether the member now
+   *     leads
    */
   void transferTo(String member, Consumer<Boolean> done) {
     transferTo(
@@ -43,7 +44,7 @@ public final class MoveLeaderHandler {
   /**
    * As above.
    *
-   * @param begin starts the transfer, and runs what it is given if that is refused
+   * @param begin starts the transfer, and runs its argument if that is refused
    */
   void transferTo(String member, Consumer<Runnable> begin, Consumer<Boolean> done) {
     Transfer transfer = new Transfer(member, done);

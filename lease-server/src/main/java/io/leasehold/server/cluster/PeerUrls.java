@@ -7,8 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates between the peer URLs of clients and those on record, which do not say whether TLS is
- * used.
+ * Converts between the peer URLs that clients use and the stored ones, which do not indicate TLS.
  */
 final class PeerUrls {
   private static final String PLAIN = "http://";
@@ -20,7 +19,7 @@ final class PeerUrls {
     this.isTls = isTls;
   }
 
-  /** Returns the URL as members record it; null if it is no URL of a peer port. */
+  /** Returns the URL in stored form; null if it is not a peer URL. */
   static @Nullable String recorded(String url) {
     try {
       URI uri = new URI(url);
@@ -37,7 +36,7 @@ final class PeerUrls {
     }
   }
 
-  /** Returns the only URL of a list as members record it; null if it is none, or not the only. */
+  /** Returns a list's only URL in stored form; null unless the list is exactly one peer URL. */
   static @Nullable String onlyRecorded(List<String> urls) {
     return urls.size() == 1 ? recorded(urls.get(0)) : null;
   }

@@ -1,6 +1,6 @@
 /**
- * Serves what is asked about the cluster and its members: etcd's cluster, maintenance and
- * authentication services, and the release of a member. Runs on event loops and never blocks.
+ * Serves etcd's cluster, maintenance and authentication services, and a member's release version.
+ * Runs on event loops and never blocks.
  */
 @NullMarked
 package io.leasehold.server.cluster;

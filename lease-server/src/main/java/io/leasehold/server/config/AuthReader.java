@@ -25,7 +25,9 @@ final class AuthReader {
 
   private static final int COST_MIN = 4;
 
-  /** A login would take some ten seconds of a processor, and more would never end. */
+  /**
+   * At this cost a login takes tens of seconds of CPU time; above it, logins would never finish.
+   */
   private static final int COST_MAX = 17;
 
   private static final int AUDIT_FILE_BYTES_MIN = 4096;

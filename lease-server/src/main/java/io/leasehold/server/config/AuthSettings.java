@@ -6,10 +6,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds the settings for authentication and the audit log.
  *
- * @param bcryptCost of hashes of passwords, as a power of two
- * @param auditLog null when nothing is written
- * @param auditLogBytesMax after which size another file is begun
- * @param auditLogFilesMax how many are kept
+ * @param bcryptCost cost of password hashes, as a power of two
+ * @param auditLog null if disabled
+ * @param auditLogBytesMax size at which the file is rotated
+ * @param auditLogFilesMax number of files to keep
  */
 public record AuthSettings(
     TokenSettings tokens,

@@ -9,10 +9,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Says what web browsers may do on the client port.
+ * Holds the origins and host names that browsers may use on the client port.
  *
- * @param origins sites whose pages may use it; {@code *} for all
- * @param hosts names by which it is known; {@code *} for all
+ * @param origins allowed origins; {@code *} for all
+ * @param hosts allowed host names; {@code *} for all
  */
 public record BrowserAccess(Set<String> origins, Set<String> hosts) {
   private static final Pattern ORIGIN = Pattern.compile("\\*|[A-Za-z][\\w+.-]*://[^\\s/?#@]+");
@@ -27,7 +27,7 @@ public record BrowserAccess(Set<String> origins, Set<String> hosts) {
   /**
    * Reads both settings.
    *
-   * @param urls of the client port, whose hosts are known without being listed
+   * @param urls of the client port, whose hosts are allowed without being listed
    */
   static BrowserAccess of(Setting cors, Setting hostWhitelist, Collection<HttpUrl> urls)
       throws ConfigurationException {

@@ -1,6 +1,6 @@
 package io.leasehold.server.config;
 
-/** Says which part of a client's certificate names its user. */
+/** Selects which part of a client's certificate names its user. */
 public enum CertificateName {
   /** The common name. */
   CN,

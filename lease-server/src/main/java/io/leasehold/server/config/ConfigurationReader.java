@@ -17,15 +17,15 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Makes settings of raw values and refuses what cannot work. */
+/** Parses raw option values into settings, and rejects invalid ones. */
 final class ConfigurationReader {
   private static final List<String> LOG_LEVELS = List.of("trace", "debug", "info", "warn", "error");
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
 
-  /** An election must not begin because a heartbeat or two came late: etcd's relation. */
+  /** An election must not begin because a heartbeat or two came late: etcd's ratio. */
   private static final int HEARTBEATS_PER_ELECTION_TIMEOUT_MIN = 5;
 
-  /** etcd's longest election timeout: beyond it nobody waits for a new leader. */
+  /** etcd's maximum election timeout: no client waits longer for a new leader. */
   private static final int ELECTION_TIMEOUT_MAX_MILLIS = 50_000;
 
   private static final int HEARTBEAT_MIN_MILLIS = 5;
@@ -49,8 +49,8 @@ final class ConfigurationReader {
   private static final int REQUEST_BYTES_MAX = 16 * 1024 * 1024;
 
   /**
-   * The files in a data directory of which one is there once the cluster has the member on record.
-   * Before that the settings of a first start may be wrong, and are checked in full.
+   * One of these files exists in the data directory once the cluster has recorded the member. Until
+   * then, first-start settings may be wrong and are fully validated.
    */
   private static final List<String> ON_RECORD_FILES = List.of("started", "recorded");
 
@@ -148,11 +148,10 @@ final class ConfigurationReader {
   }
 
   /**
-   * Reads where the members are.
+   * Reads the members' addresses.
    *
-   * @param hasRun whether this member exists: then it may have moved, and where it says that it is
-   *     counts more than what the list says of it. The list need not name it, since it knows who
-   *     the members are
+   * @param hasRun whether this member already exists. If so, it may have moved, and its advertised
+   *     address overrides the list. The list need not name it, since it knows the membership
    */
   private SortedMap<String, HttpUrl> initialCluster(
       String name, HttpUrl advertisedPeer, boolean hasRun) throws ConfigurationException {

@@ -4,11 +4,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Recognises environment variables that begin as a member's settings do, but are meant for others.
- * Any further name is a setting that was mistyped.
+ * Recognises environment variables that share the prefix of a member's settings but belong to other
+ * programs. Any other name is a mistyped setting.
  */
 final class ForeignVariables {
-  /** What scripts, compose files and examples of this project read. */
+  /** Variables read by this project's scripts, compose files and examples. */
   private static final Set<String> TOOLS =
       Set.of(
           "LEASEHOLD_BIND",
@@ -22,7 +22,10 @@ final class ForeignVariables {
           "LEASEHOLD_PROMETHEUS_IMAGE",
           "LEASEHOLD_RUNTIME_IMAGE");
 
-  /** What Kubernetes tells each container of a service whose name begins with "leasehold". */
+  /**
+   * Variables that Kubernetes injects into each container for a service whose name begins with
+   * "leasehold".
+   */
   private static final Pattern SERVICE =
       Pattern.compile(
           "LEASEHOLD_(\\w+_)?(SERVICE_HOST|SERVICE_PORT(_\\w+)?"

@@ -1,8 +1,8 @@
 package io.leasehold.server.config;
 
 /**
- * Says how much of the history of keys compaction leaves: what is younger than a time, and at least
- * a number of the newest revisions.
+ * Defines how much key history compaction retains: a time span, and a minimum number of the newest
+ * revisions.
  *
  * @param millis 0 when only revisions count
  * @param revisions 0 when only time counts
@@ -20,11 +20,11 @@ public record HistoryRetention(long millis, long revisions, long intervalMillis)
   /** History is compacted by request only. */
   public static final HistoryRetention OFF = new HistoryRetention(0, 0, 0);
 
-  /** Longer than clients are away that want to go on where they were. */
+  /** Long enough for disconnected clients to resume where they left off. */
   static final HistoryRetention STANDARD =
       new HistoryRetention(HOUR_MILLIS, STANDARD_REVISIONS, INTERVAL_MILLIS);
 
-  /** Leaves what is younger; compacts as often as that, and at least once an hour, as etcd does. */
+  /** Retains history for a period. Compacts once per period and at least hourly, as etcd does. */
   static HistoryRetention ofMillis(long millis) {
     return millis == 0 ? OFF : new HistoryRetention(millis, 0, Math.min(millis, HOUR_MILLIS));
   }
@@ -34,7 +34,7 @@ public record HistoryRetention(long millis, long revisions, long intervalMillis)
     return revisions == 0 ? OFF : new HistoryRetention(0, revisions, INTERVAL_MILLIS);
   }
 
-  /** Returns what holds when only revisions are to count, and it is not said how many. */
+  /** Returns the default for revision-based retention when no count is given. */
   static HistoryRetention standardRevisions() {
     return ofRevisions(STANDARD_REVISIONS);
   }

@@ -15,7 +15,7 @@ import java.util.List;
 public record HttpUrl(String host, int port, boolean isTls) {
   private static final int PORT_MAX = 65_535;
 
-  /** Makes the URL of an address where plain text is spoken. */
+  /** Creates a plain-text URL for an address. */
   public HttpUrl(String host, int port) {
     this(host, port, false);
   }
@@ -25,23 +25,23 @@ public record HttpUrl(String host, int port, boolean isTls) {
     return (isTls ? "https://" : "http://") + address();
   }
 
-  /** Returns host and port without what is spoken there. */
+  /** Returns host and port without the scheme. */
   String address() {
     return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
   }
 
-  /** Tells whether the host stands for all addresses of a machine: one can only listen there. */
+  /** Returns whether the host is a wildcard address, usable only for listening. */
   public boolean isWildcard() {
     return host.equals("0.0.0.0")
         || (host.indexOf(':') >= 0 && host.chars().allMatch(c -> c == ':' || c == '0'));
   }
 
-  /** Tells whether only this machine reaches the host, as far as its name says. */
+  /** Returns whether the host is loopback, judging by its name. */
   public boolean isLoopback() {
     return host.equals("localhost") || host.startsWith("127.") || host.equals("::1");
   }
 
-  /** Returns the same URL with the port that was found for port 0. */
+  /** Returns the same URL with the port assigned for port 0. */
   public HttpUrl withPort(int actualPort) {
     return new HttpUrl(host, actualPort, isTls);
   }

@@ -274,7 +274,7 @@ public enum Option {
     return valueName;
   }
 
-  /** Returns the default, or what it is made from. */
+  /** Returns the default, or how it is derived. */
   public String defaultValue() {
     return defaultValue;
   }

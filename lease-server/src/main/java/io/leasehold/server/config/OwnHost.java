@@ -27,7 +27,7 @@ final class OwnHost {
   private OwnHost() {}
 
   /**
-   * Returns the URL with a host to connect to, if its own only says where to listen.
+   * Returns the URL with any wildcard host replaced by a connectable one.
    *
    * @param url a URL to listen on
    */
@@ -47,7 +47,7 @@ final class OwnHost {
         first.inetAddresses().forEach(addresses::add);
       }
     } catch (IOException e) {
-      // No table of routes: the first interface has to do.
+      // No routing table: fall back to the first interface.
     }
     try {
       NetworkInterface.networkInterfaces()
@@ -59,7 +59,7 @@ final class OwnHost {
     return addresses;
   }
 
-  /** Returns the name of the interface that leads to everywhere else; null if none does. */
+  /** Returns the name of the interface with the default route; null if there is none. */
   static @Nullable String defaultInterface(List<String> routes) {
     for (String route : routes) {
       String[] columns = route.strip().split("\\s+", -1);

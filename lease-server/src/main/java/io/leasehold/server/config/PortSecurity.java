@@ -4,10 +4,10 @@ import io.leasehold.tls.TlsSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says how the ports of a member speak TLS; null stands for plain text.
+ * Holds the TLS settings of a member's ports; null means plain text.
  *
- * @param takesPlainText whether ports that speak TLS take plain text as well, while the cluster
- *     changes from one to the other
+ * @param takesPlainText whether TLS ports also accept plain text, while the cluster migrates
+ *     between the two
  */
 public record PortSecurity(
     @Nullable TlsSettings client,

@@ -5,7 +5,7 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses numbers, sizes and durations as people write them. */
+/** Parses human-readable numbers, sizes and durations. */
 final class Quantities {
   private static final Pattern TIME_PART = Pattern.compile("(\\d{1,12})\\s*(ms|s|m|h)\\s*");
   private static final Pattern SIZE = Pattern.compile("(-?\\d{1,18})\\s*(?:([kmgt])i?)?b?");

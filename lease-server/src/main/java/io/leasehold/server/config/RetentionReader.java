@@ -20,7 +20,7 @@ final class RetentionReader {
   private RetentionReader() {}
 
   /**
-   * Returns what the settings say.
+   * Returns the configured retention.
    *
    * @param setting null for the default
    */

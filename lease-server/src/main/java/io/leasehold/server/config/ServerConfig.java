@@ -11,20 +11,22 @@ import java.util.TreeMap;
  * Holds the checked settings of a member.
  *
  * @param listenClient where clients are served, at least one
- * @param advertiseClientUrls where clients are told to find this member
+ * @param advertiseClientUrls URLs advertised to clients
  * @param initialCluster peer addresses of all members by name, this one among them
  * @param isExisting the cluster has state already
  * @param quotaBytes size of the state on disk beyond which nothing is written; {@link
  *     Long#MAX_VALUE} for no limit
- * @param historyRetention what automatic compaction leaves of the history of keys
+ * @param historyRetention key history that automatic compaction retains
  * @param minTtl shortest and longest time to live
- * @param watchProgressMillis after which silence watchers that want it are told how far they are
+ * @param watchProgressMillis idle time before a progress notification, for watchers that request
+ *     them
  * @param listenMetrics where metrics and health are served; may be empty
  * @param browsers what web pages may do on the client port
  * @param security how the ports speak TLS
- * @param auth how users are recognised
+ * @param auth authentication settings
  * @param revokeRatePerSecond 0 means no limit
- * @param usesLeaderLease whether a leader answers for a moment without asking the others again
+ * @param usesLeaderLease whether a leader may respond for a short time without reconfirming its
+ *     leadership
  */
 public record ServerConfig(
     String name,

@@ -19,8 +19,8 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  */
 final class Settings {
   /**
-   * A value and how to name it to the operator. Space around a value, a line's end, and the quotes
-   * that files of variables keep are no part of it.
+   * A value and its name in operator messages. Excludes surrounding whitespace, line endings and
+   * quotes left by env files.
    */
   record Setting(String value, String origin) {
     Setting {

@@ -42,10 +42,7 @@ final class TextFile {
     return text.subSequence(isMarked ? 1 : 0, text.length()).toString();
   }
 
-  /**
-   * Returns the encoding that the first bytes show: by a mark, or by the zeros that UTF-16 puts
-   * beside a letter.
-   */
+  /** Detects the encoding from the first bytes: a byte order mark, or the zero bytes of UTF-16. */
   private static Charset encoding(byte[] bytes) {
     int first = bytes.length < 2 ? -1 : bytes[0] & 0xff;
     int second = bytes.length < 2 ? -1 : bytes[1] & 0xff;
@@ -66,7 +63,7 @@ final class TextFile {
     return line;
   }
 
-  /** Tells where a file is in an encoding that would have to be guessed, such as Latin-1. */
+  /** Reports where a file is in an encoding that would have to be guessed, such as Latin-1. */
   private static final class ForeignTextException extends CharacterCodingException {
     private static final long serialVersionUID = 1;
 

@@ -2,7 +2,7 @@ package io.leasehold.server.config;
 
 import java.util.List;
 
-/** Names the TLS settings of client ports, and those of peer ports that mean the same. */
+/** Groups the TLS options of client ports, and their equivalents for peer ports. */
 enum TlsOptions {
   CLIENT(
       Option.LISTEN_CLIENT_URLS,
@@ -74,7 +74,7 @@ enum TlsOptions {
     return isAutomatic;
   }
 
-  /** Returns the options that mean something only where an authority is trusted. */
+  /** Returns the options that require a trusted CA. */
   List<Option> restrictions() {
     return this == PEER
         ? List.of(

@@ -122,7 +122,7 @@ final class TlsReader {
         : selfSigned(side, urls);
   }
 
-  /** Somebody who names files believes that they protect something. */
+  /** An operator who configures TLS files expects them to protect something. */
   private void refuseUselessFiles(TlsOptions side) throws ConfigurationException {
     for (Option option :
         List.of(side.certificate(), side.trustedCa(), side.revocations(), side.isAutomatic())) {
@@ -197,7 +197,7 @@ final class TlsReader {
         files);
   }
 
-  /** Two URLs with one port number cannot be told apart once somebody has connected. */
+  /** Two URLs with the same port number are indistinguishable once a client has connected. */
   private void requirePortsApart(Option option, List<HttpUrl> urls) throws ConfigurationException {
     for (HttpUrl one : urls) {
       for (HttpUrl other : urls) {

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
  * Holds the settings for the tokens of users.
  *
  * @param signMethod of JSON web tokens, such as RS256; null when tokens are signed with the
- *     cluster's own secret, or with keys of an issuer that name theirs
+ *     cluster's own secret, or with an issuer's keys, which specify their own method
  * @param publicKey PEM file to verify with
  * @param privateKey PEM file to sign with, or the secret of an HMAC
- * @param issuerKeys file with the JSON web key set of somebody else who issues tokens
+ * @param issuerKeys file with the JSON web key set of an external issuer
  * @param userClaim names the user in a JSON web token
- * @param audience what a JSON web token must have been issued for; null when any will do
- * @param ttlMillis for how long tokens are good that are issued here
+ * @param audience required audience of a JSON web token; null accepts any
+ * @param ttlMillis TTL of tokens issued here
  */
 public record TokenSettings(
     @Nullable String signMethod,

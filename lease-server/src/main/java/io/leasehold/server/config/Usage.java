@@ -26,7 +26,9 @@ public final class Usage {
         .toString();
   }
 
-  /** Returns what {@code --check-config} prints of good settings: one {@code KEY: VALUE} a line. */
+  /**
+   * Returns what {@code --check-config} prints for valid settings: one {@code KEY: VALUE} a line.
+   */
   public static String summary(ServerConfig config) {
     return line(Option.NAME, config.name())
         + line(Option.DATA_DIR, config.dataDirectory().toString())

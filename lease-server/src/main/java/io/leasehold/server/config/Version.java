@@ -4,15 +4,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Properties;
 
-/** Names the release of this member, and the level of etcd's interface that it matches. */
+/** Holds this member's release version and the etcd API version that it matches. */
 public final class Version {
   /**
-   * What clients take this member for. They switch features by it: Kubernetes asks for progress
-   * notifications of watches from 3.5.13 on.
+   * The etcd version reported to clients. They enable features based on it: Kubernetes asks for
+   * progress notifications of watches from 3.5.13 on.
    */
   public static final String ETCD = "3.5.13";
 
-  /** The level that all members of a cluster have in common, as etcd writes it. */
+  /** The version shared by all members of a cluster, in etcd's format. */
   public static final String ETCD_CLUSTER = "3.5.0";
 
   private static final String UNKNOWN = "of unknown version";

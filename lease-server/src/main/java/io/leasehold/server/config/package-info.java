@@ -1,5 +1,5 @@
 /**
- * Settings: the table of options, where their values come from, and what they must satisfy.
+ * Defines, reads and validates a member's settings.
  *
  * <p>Entry class: {@link io.leasehold.server.config.ServerConfig}. Used while starting, on one
  * thread.

@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
- * Serves the files of the console from memory. While rights are not checked, whoever reaches the
- * port could use it, so only clients on this machine are served. Any event loop.
+ * Serves the files of the console from memory. While permissions are not enforced, any client of
+ * the port could use it, so only clients on this machine are served. Any event loop.
  */
 public final class Console implements HttpService {
   private static final String ROOT = "/";
@@ -75,7 +75,7 @@ public final class Console implements HttpService {
   private final Map<String, Page> pages = new HashMap<>();
 
   /**
-   * @param checksRights tells whether requests without rights are refused now
+   * @param checksRights whether permissions are currently enforced
    */
   public Console(BooleanSupplier checksRights) {
     this.checksRights = checksRights;
@@ -102,12 +102,12 @@ public final class Console implements HttpService {
     }
   }
 
-  /** Returns this service with another one for all paths that are not the console's. */
+  /** Returns this service with a fallback for paths outside the console. */
   public HttpService beside(HttpService others) {
     return exchange -> isConsole(exchange) ? begin(exchange) : others.begin(exchange);
   }
 
-  /** Somebody who types the address of the port into a browser gets here, too. */
+  /** Entering just the port's address in a browser also opens the console. */
   private static boolean isConsole(HttpExchange exchange) {
     String path = exchange.path();
     return path.equals(PATH)
@@ -136,7 +136,7 @@ public final class Console implements HttpService {
       exchange.send(
           Page.text(
               HttpResponseStatus.FORBIDDEN.code(),
-              "While nobody has to log in, the console is served on loopback alone.\n"
+              "While login is not required, the console is served on loopback only.\n"
                   + "Open it on the machine of this member, or through ssh -L;"
                   + " or add users and run: leasectl auth enable\n"));
     } else if (exchange.path().equals(PATH) || exchange.path().equals(ROOT)) {

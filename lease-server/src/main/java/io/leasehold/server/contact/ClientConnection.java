@@ -13,11 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether a client that fell silent has ended, stands still, or cannot be reached.
+ * Detects whether a silent client has exited, is stalled, or is unreachable.
  *
- * <p>It sends an HTTP/2 ping. A process that runs answers; of one that stands still the machine
- * confirms the packet; if neither comes, the network is cut. Any thread may ask; the rest runs on
- * the event loop of the connection.
+ * <p>Sends an HTTP/2 ping. A running process responds. For a stalled one, its host acknowledges the
+ * packet. If neither happens, the network is down. Any thread may probe; the rest runs on the
+ * connection's event loop.
  */
 public final class ClientConnection {
   /** Differs from the pings of grpc-java and of {@code StaleCallFilter}. */
@@ -29,7 +29,7 @@ public final class ClientConnection {
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
   /**
-   * What was found out, and when.
+   * A probe's result and its time.
    *
    * @param millis since 1970, by this member's clock
    */
@@ -75,8 +75,8 @@ public final class ClientConnection {
   }
 
   /**
-   * Asks the client for a sign of life, unless it is being asked or is gone. Returns what will say
-   * how it is now, a second later at the latest.
+   * Pings the client, unless a ping is pending or the client is gone. Returns a probe that has its
+   * result within one second.
    */
   Probe probe() {
     if (!context.channel().isActive()) {
@@ -125,7 +125,7 @@ public final class ClientConnection {
     }
   }
 
-  /** Tells whether packets wait to be confirmed; false where the system does not say. */
+  /** Returns whether packets are unacknowledged; false if the OS does not report it. */
   private static boolean isUnconfirmed(Channel channel) {
     return channel instanceof EpollSocketChannel socket && socket.tcpInfo().unacked() > 0;
   }

@@ -1,14 +1,14 @@
 package io.leasehold.server.contact;
 
-/** Says what is known of a client's connection. */
+/** Lists the observed states of a client's connection. */
 public enum ConnectionState {
-  /** Nothing is known, or nobody has asked the client. */
+  /** The state is unknown, or the client has not been probed. */
   UNKNOWN,
   /** The client's process answers. */
   ANSWERS,
   /** The connection was closed: by the client, or with its process. */
   CLOSED,
-  /** The client's machine confirms what it is sent, and its process does not answer. */
+  /** The client's host acknowledges packets, but its process does not respond. */
   SILENT,
   /** Nothing confirms what the client is sent. */
   UNREACHABLE

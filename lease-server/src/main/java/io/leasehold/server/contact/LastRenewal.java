@@ -7,9 +7,8 @@ import io.leasehold.core.command.ClientIdentity;
  *
  * @param millis when it was, since 1970 by that member's clock
  * @param client who sent it
- * @param connection what is known of the client's connection; of an expired lease, what was found
- *     out then
- * @param member the member that has told of it; empty for this one
+ * @param connection state of the client's connection; for an expired lease, its state at expiry
+ * @param member the member that reported it; empty for this one
  */
 public record LastRenewal(
     long leaseId,

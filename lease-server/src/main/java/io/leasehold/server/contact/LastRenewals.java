@@ -16,19 +16,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the last renewal of each lease that a client of this member has renewed, also for some
- * time after the lease has ended; and what other members have told of expired leases.
+ * Tracks the last renewal of each lease renewed through this member, including recently ended
+ * leases. Also stores other members' reports of expired leases.
  *
- * <p>A live lease remembers it itself, see {@link Lease#renewed}. Any thread.
+ * <p>A live lease stores its own last renewal, see {@link Lease#renewed}. Any thread.
  */
 public final class LastRenewals {
   /** Ended leases that are remembered; each takes some 50 bytes. */
   private static final int ENDED_MAX = 1 << 17;
 
-  /** Expired leases that wait until the other members are told of them. More are not told of. */
+  /** Maximum expired leases queued for reporting to other members. The excess is not reported. */
   private static final int UNTOLD_MAX = 1000;
 
-  /** Expired leases of which other members have told; each takes some 300 bytes. */
+  /** Maximum expired leases reported by other members; each takes about 300 bytes. */
   private static final int TOLD_MAX = 1 << 14;
 
   private final LeaseTable leases;
@@ -36,7 +36,10 @@ public final class LastRenewals {
   private final WallClock wallClock;
   private final ClientConnections connections;
 
-  /** The last renewals of ended leases, as a ring. Guarded by itself, as are the next. */
+  /**
+   * The last renewals of ended leases, in a ring buffer. Its monitor guards it and the following
+   * fields.
+   */
   private final List<Ended> ended = new ArrayList<>();
 
   private int nextEnded;
@@ -48,7 +51,7 @@ public final class LastRenewals {
   /**
    * A lease that has ended.
    *
-   * @param probe how its client was then; null if nobody has asked
+   * @param probe its client's state at that time; null if not probed
    */
   private record Ended(long leaseId, long millis, Renewer renewer, @Nullable Probe probe) {
     LastRenewal renewal() {
@@ -72,16 +75,16 @@ public final class LastRenewals {
     this.connections = connections;
   }
 
-  /** Returns what leases remember of a client that begins to renew them. */
+  /** Returns the client record that leases store when this caller renews them. */
   public Renewer renewer(Caller caller) {
     return new ConnectedRenewer(caller.identity(), connections.find(caller.address()));
   }
 
   /**
-   * Notes renewals that another member, or the log, has answered.
+   * Records renewals answered by another member or through the log.
    *
-   * @param positions where the leases stand in {@code leaseIds}
-   * @param ttlMillis in step with them; 0 when there is no such lease
+   * @param positions indexes into {@code leaseIds}
+   * @param ttlMillis TTL for each position; 0 if there is no such lease
    */
   public void note(Renewer by, long[] leaseIds, int[] positions, long[] ttlMillis) {
     int moment = Renewer.moment(leaseClock.nanoTime());
@@ -93,7 +96,7 @@ public final class LastRenewals {
     }
   }
 
-  /** Keeps what leases remember that have ended, and asks silent clients for a sign of life. */
+  /** Retains the last renewals of ended leases, and probes silent clients. */
   public void ended(EndedLeases ends) {
     long wallMillis = wallClock.millis();
     long leaseNanos = leaseClock.nanoTime();
@@ -133,7 +136,7 @@ public final class LastRenewals {
 
   /**
    * Returns the last renewals of leases that had keys and have expired since the last call, as soon
-   * as it is known what became of their clients.
+   * as their clients' state is known.
    */
   public List<LastRenewal> takeExpired() {
     List<LastRenewal> expired = new ArrayList<>();
@@ -149,7 +152,7 @@ public final class LastRenewals {
     return expired;
   }
 
-  /** Remembers what another member has told of an expired lease. */
+  /** Stores another member's report of an expired lease. */
   public void remember(LastRenewal renewal) {
     synchronized (ended) {
       LastRenewal known = told.remove(renewal.leaseId());
@@ -164,8 +167,8 @@ public final class LastRenewals {
   }
 
   /**
-   * Returns the last renewal of a lease as far as this member knows; null when it knows of none. Of
-   * a lease that is overdue the client is asked for a sign of life, which the next call tells of.
+   * Returns the last renewal of a lease known to this member; null if none. If the lease is
+   * overdue, probes its client; the next call includes the result.
    */
   public @Nullable LastRenewal find(long leaseId) {
     Lease lease = leases.get(leaseId);

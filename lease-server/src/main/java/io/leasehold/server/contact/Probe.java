@@ -3,8 +3,8 @@ package io.leasehold.server.contact;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds what a client's connection said at one time, and keeps it: a connection that was silent
- * when a lease expired is closed some time later, which says nothing about the lease. Any thread.
+ * Preserves the state of a client's connection at one point in time. A connection that was silent
+ * at lease expiry closes later, which says nothing about the lease. Any thread.
  */
 final class Probe {
   private volatile ClientConnection.@Nullable Finding finding;
@@ -18,7 +18,7 @@ final class Probe {
     return finding != null;
   }
 
-  /** Returns what was found out; nothing while the client still has time to answer. */
+  /** Returns the result; nothing while the client still has time to respond. */
   ClientConnection.Finding finding() {
     ClientConnection.Finding found = finding;
     return found == null ? ClientConnection.Finding.NOTHING : found;

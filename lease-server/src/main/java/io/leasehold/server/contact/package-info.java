@@ -1,6 +1,6 @@
 /**
- * Remembers when clients of this member renewed their leases last, and what became of their
- * connections. Nothing of it is replicated: each member is asked for what it knows.
+ * Tracks the last renewals and connection states of this member's clients. This data is not
+ * replicated: each member is queried for its own.
  */
 @NullMarked
 package io.leasehold.server.contact;

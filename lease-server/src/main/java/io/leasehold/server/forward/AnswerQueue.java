@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Batches answers to one follower, so that many leases cleared by one log entry take one message.
  * Any thread.
  *
- * <p>Bounded by the follower, which has a limit on requests without an answer.
+ * <p>Bounded by the follower, which has a limit on in-flight requests.
  */
 final class AnswerQueue<T extends Message> {
   private final ServerCallStreamObserver<T> stream;
@@ -56,7 +56,7 @@ final class AnswerQueue<T extends Message> {
     Message.Builder due = gathered;
     gathered = null;
     if (due != null) {
-      @SuppressWarnings("unchecked") // it began as a T, and only those were added
+      @SuppressWarnings("unchecked") // the builder came from a T, and only Ts were added
       T answers = (T) due.build();
       send(answers);
     }

@@ -13,8 +13,8 @@ import java.util.function.Function;
 /**
  * Forwards requests to other members, mostly to the leader, over one pair of streams each.
  *
- * <p>A stream to a member that does not lead any more is cut, so that whatever it holds is asked
- * again elsewhere. Any thread.
+ * <p>A stream to a member that does not lead any more is closed, so that its requests are retried
+ * elsewhere. Any thread.
  */
 public final class ForwardClient implements AutoCloseable {
   private final Function<String, Channel> channels;
@@ -26,7 +26,7 @@ public final class ForwardClient implements AutoCloseable {
 
   /**
    * @param channels gives the channel to the peer port of the member of that name
-   * @param pending hears of commands that were refused, and of streams that ended
+   * @param pending notified of commands that were refused, and of streams that ended
    * @param afterReads runs a task once the calling event loop has read what else has arrived
    */
   public ForwardClient(
@@ -57,7 +57,7 @@ public final class ForwardClient implements AutoCloseable {
     }
     Channel channel = channels.apply(memberName);
     if (channel instanceof ManagedChannel managed) {
-      // The member may just have come back: do not sit out the pause after a failed connect.
+      // The member may have just returned: skip the reconnect backoff.
       managed.resetConnectBackoff();
     }
     leader.open(channel);
@@ -65,8 +65,8 @@ public final class ForwardClient implements AutoCloseable {
   }
 
   /**
-   * Cuts every stream that does not go to the leader. While no leader is known none is cut: a
-   * follower that a late heartbeat made doubt may find the same leader again in the same term.
+   * Closes every stream that does not go to the leader. Closes none while no leader is known: after
+   * a late heartbeat, a follower may find the same leader again in the same term.
    */
   public void leadershipChanged(Replica.Leadership leadership) {
     if (leadership.leader() == null) {

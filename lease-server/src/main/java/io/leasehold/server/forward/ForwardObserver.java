@@ -8,7 +8,7 @@ public interface ForwardObserver {
   /** A message with {@code requests} requests came from a follower. */
   void batchReceived(int requests);
 
-  /** Hears nothing. */
+  /** Ignores all batches. */
   ForwardObserver NONE =
       new ForwardObserver() {
         @Override

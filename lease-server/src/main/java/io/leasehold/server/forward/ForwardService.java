@@ -21,9 +21,9 @@ import java.util.function.Consumer;
 
 /**
  * Serves the requests that followers forward to the leader. A member that does not lead, or is not
- * yet promoted, refuses; the follower asks again.
+ * yet promoted, refuses; the follower retries.
  *
- * <p>Runs on the thread that read the message; answers that come later are gathered and sent by the
+ * <p>Runs on the thread that read the message; later responses are batched and sent by the
  * executor.
  */
 public final class ForwardService extends ForwardGrpc.ForwardImplBase {
@@ -38,8 +38,8 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
   private final ForwardedCommands commands = new ForwardedCommands();
 
   /**
-   * @param leaseClock by which leases last
-   * @param proposalObserver told what became of each command
+   * @param leaseClock measures lease lifetimes
+   * @param proposalObserver receives each command's outcome
    * @param answerExecutor sends answers
    * @param listExecutor lists all leases, one list at a time
    */
@@ -108,7 +108,7 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
       ListLeasesRequest request, StreamObserver<ListLeasesPart> observerOfParts) {
     ServerCallStreamObserver<ListLeasesPart> parts =
         (ServerCallStreamObserver<ListLeasesPart>) observerOfParts;
-    // Without a handler, sending to a member that gave up would throw.
+    // Without a handler, sending to a member that cancelled would throw.
     parts.setOnCancelHandler(() -> {});
     listExecutor.execute(() -> list(parts));
   }

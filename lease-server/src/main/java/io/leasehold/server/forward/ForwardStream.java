@@ -15,30 +15,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends renewals and questions for the time that leases have left to one member, many in a message.
+ * Forwards renewals and time-to-live queries to one member in batches.
  *
- * <p>Batches form by themselves: with few batches on the way a request goes out at once, else it
- * joins the next batch, which leaves when the leader has taken one up. When the stream ends, what
- * has no answer fails, and is asked again elsewhere.
+ * <p>With few batches in flight, a request is sent at once. Otherwise it joins the next batch,
+ * which is sent when the leader has accepted one. When the stream ends, unanswered requests fail
+ * and are retried elsewhere.
  *
- * <p>Any thread. The lock guards everything here and is never held while an answer is delivered.
+ * <p>Any thread. The lock guards all state and is never held while a response is delivered.
  */
 final class ForwardStream {
   /**
-   * Batches sent and not taken up. Two keep the leader busy during the way there and back; the more
-   * there are, the smaller each.
+   * Maximum batches sent but not yet accepted. Two keep the leader busy during a round trip; more
+   * would make each smaller.
    */
   private static final int BATCHES_ON_THE_WAY_MAX = 2;
 
   /** Requests in a batch: some 50 KB, which the leader serves in a millisecond. */
   private static final int BATCH_MAX = 4096;
 
-  /** Requests without an answer, each lease counted. Beyond it they wait at the router. */
+  /** Maximum in-flight requests, counting each lease. Further requests wait at the router. */
   private static final int OUTSTANDING_MAX = 1 << 18;
 
   /**
-   * A correlation number is the slot of what was asked together, and the position in it. Slots are
-   * used again, the last one first, so the numbers stay small and short on the wire.
+   * A correlation number combines a request group's slot and a position in that group. Slots are
+   * reused last-in first-out, so the numbers stay short on the wire.
    */
   private static final int POSITION_BITS =
       Integer.SIZE - Integer.numberOfLeadingZeros(RequestRouter.BATCH_LEASES_MAX - 1);
@@ -58,8 +58,8 @@ final class ForwardStream {
   }
 
   void open(Channel channel) {
-    // Not a part of the client's call that happens to be the first to need it: it would be
-    // cancelled when that call ends.
+    // Detach from the client call that first needs the stream, or it would be cancelled when that
+    // call ends.
     Context.ROOT.run(() -> ForwardGrpc.newStub(channel).withWaitForReady().forward(new Answers()));
   }
 
@@ -153,7 +153,7 @@ final class ForwardStream {
     }
   }
 
-  /** Sends what was gathered, if the stream is open yet. */
+  /** Sends the current batch, if the stream is still open. */
   private void send() {
     ClientCallStreamObserver<ForwardRequests> to = requests;
     if (to == null) {
@@ -225,7 +225,10 @@ final class ForwardStream {
       }
     }
 
-    /** Returns who waits for an answer, and lets go of them with the last. Under the lock. */
+    /**
+     * Returns the request group awaiting a response, and removes it on its last response. Under the
+     * lock.
+     */
     private @Nullable PendingAnswers take(long correlation) {
       long slot = slot(correlation);
       PendingAnswers pending = outstanding.get(slot);
@@ -239,7 +242,7 @@ final class ForwardStream {
       return pending;
     }
 
-    /** Hands on in one go what stands side by side and was asked together. */
+    /** Delivers adjacent responses of the same request group together. */
     @SuppressWarnings("ReferenceEquality") // each is one message that was sent
     private void answerRenewals(ForwardAnswers answers, @Nullable PendingAnswers[] answered) {
       int count = answers.getRenewCorrelationsCount();

@@ -21,14 +21,14 @@ import org.slf4j.LoggerFactory;
  * Appends the commands that followers forward, and drops those that were sent twice. A follower
  * sends a command again when its stream broke.
  *
- * <p>Any thread; the lock is never held while anything is called.
+ * <p>Any thread; the lock is never held during outside calls.
  */
 final class ForwardedCommands {
   private static final Logger LOG = LoggerFactory.getLogger(ForwardedCommands.class);
 
   /**
-   * Processes whose requests are remembered, those that sent last. Each member has one; the others
-   * have ended and send nothing again.
+   * Maximum sender processes tracked; the most recent are kept. Each member has one; the others
+   * have exited and never resend.
    */
   private static final int SENDERS_MAX = 256;
 
@@ -36,10 +36,10 @@ final class ForwardedCommands {
 
   /** What one process of another member has sent. */
   private static final class Sender {
-    /** The numbers that were appended, or are about to be, and may come again. */
+    /** The numbers that were appended, or are about to be, and may be resent. */
     private final TreeSet<Long> appended = new TreeSet<>();
 
-    /** No lower number is sent again; one that comes all the same was held up on its way. */
+    /** No lower number is resent; one that still arrives was delayed in transit. */
     private long oldest;
 
     private AnswerQueue<CommandRefusals> refusals;
@@ -52,9 +52,9 @@ final class ForwardedCommands {
   private final Map<SenderId, Sender> senders = new LinkedHashMap<>(16, 0.75f, true);
 
   /**
-   * Has the commands of a batch appended, but for those that were before.
+   * Appends the commands of a batch, skipping duplicates.
    *
-   * @param refusals leads to the member that sent it
+   * @param refusals returns refusals to the sender
    * @param leader this member, which reports to {@link #refused}
    * @return how many commands the batch has
    */

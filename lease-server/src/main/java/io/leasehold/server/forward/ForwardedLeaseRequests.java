@@ -42,7 +42,7 @@ final class ForwardedLeaseRequests {
     for (int i = 0; i < count; i++) {
       leaseIds[i] = requests.getRenewLeaseIds(i);
     }
-    // The answers take the place of the IDs, which the message still has.
+    // The results overwrite the IDs, which the message still has.
     long[] ttls = leaseIds;
     int waiting = count - leader.renew(leaseIds, count, ttls);
     long[] waitingIds = new long[waiting];
@@ -62,7 +62,7 @@ final class ForwardedLeaseRequests {
     }
   }
 
-  /** Sends the answers to renewals that took more than memory. */
+  /** Sends the responses to renewals that could not be served from memory. */
   private final class LateRenewals implements RenewalReply {
     private final long[] correlations;
 

@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds requests without an answer yet, by correlation number. Numbers are slots, used again after
- * the answer came. Not thread-safe.
+ * Holds in-flight requests by correlation number. Numbers are slots, reused after the response
+ * arrives. Not thread-safe.
  */
 final class InFlightRequests<T> {
   private final int sizeMax;

@@ -17,10 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lists the leases that this member knows, that with the least time left first. Time is the
- * leader's to know: a follower asks it for the order alone, and lists by ID when it gets no answer.
+ * Lists this member's leases by remaining time, shortest first. Only the leader knows remaining
+ * times: a follower asks it for just the order, and sorts by ID if it gets no response.
  *
- * <p>Blocks, for some seconds at worst; one thread at a time.
+ * <p>Blocks, for a few seconds at worst; one thread at a time.
  */
 public final class LeaseLists {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseLists.class);

@@ -10,8 +10,8 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * Tracks the missing answers to requests that were forwarded together. Under the stream's lock
- * until the stream has ended, but for the methods that answer.
+ * Tracks outstanding responses to requests that were forwarded together. Guarded by the stream's
+ * lock until the stream ends, except for the methods that respond.
  */
 abstract class PendingAnswers {
   /** Returns how many answers it takes. */
@@ -19,7 +19,7 @@ abstract class PendingAnswers {
     return 1;
   }
 
-  /** Notes that the answer for a position has come; false if it came before. */
+  /** Records the response for a position; false if it is a duplicate. */
   boolean takeNote(int position) {
     return true;
   }
@@ -63,7 +63,7 @@ abstract class PendingAnswers {
       return open == 0;
     }
 
-    /** Passes on the answers from one index of a message to below another. */
+    /** Delivers the responses in an index range of a message, end exclusive. */
     void answer(ForwardAnswers message, int from, int to) {
       int[] positions = new int[to - from];
       long[] ttlMillis = new long[to - from];

@@ -24,11 +24,11 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends what needs the leader to one other member. Commands have a stream of their own, beside the
+ * Sends leader-only requests to one other member. Commands have a stream of their own, beside the
  * {@link ForwardStream}, so that no renewal waits behind a large value.
  *
- * <p>All commands that an event loop reads in one turn go in one message. Their outcomes are in the
- * log; only refusals come back.
+ * <p>All commands that an event loop reads in one iteration go in one message. Their outcomes are
+ * in the log; only refusals come back.
  *
  * <p>Any thread. The lock guards the stream of commands and is never held while a refusal is
  * reported.
@@ -67,7 +67,7 @@ final class RemoteLeader implements LeaderOperations {
 
   void open(Channel channel) {
     leases.open(channel);
-    // As for ForwardStream: not a part of the call that happens to need it first.
+    // As in ForwardStream: detach from the call that first needs the stream.
     Context.ROOT.run(
         () -> ForwardGrpc.newStub(channel).withWaitForReady().forwardCommands(new Refusals()));
   }

@@ -1,8 +1,7 @@
 /**
- * Requests that need the leader, on their way from the member a client talks to: two streams to the
- * leader carry all of them, many in a message. Commands have a stream of their own, so that no
- * renewal waits behind a large value. Their outcomes do not come back: the member finds them in the
- * log.
+ * Forwards leader-only requests from a client's member to the leader, batched over two streams.
+ * Commands have a stream of their own, so that no renewal waits behind a large value. Their
+ * outcomes do not come back: the member finds them in the log.
  *
  * <p>{@link io.leasehold.server.forward.ForwardClient} is the follower's end, {@link
  * io.leasehold.server.forward.ForwardService} the leader's. Nothing blocks; streams are written

@@ -11,18 +11,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Translates the headers of an HTTP request to those of a gRPC call. */
 final class CallMetadata {
-  /** Where gRPC clients have the token that a login returned. */
+  /** The header in which gRPC clients send their login token. */
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** Stands before the names of headers that are meant for gRPC, as in etcd's gateway. */
+  /** Prefix of headers that are meant for gRPC, as in etcd's gateway. */
   private static final String PREFIX = "grpc-metadata-";
 
   private static final Pattern TEXT_HEADER = Pattern.compile("[0-9a-z_.-]+(?<!-bin)");
 
   private CallMetadata() {}
 
-  /** Returns what a service is to know. {@code Authorization} holds the token alone. */
+  /** Returns the metadata for the service. {@code Authorization} holds only the token. */
   static Metadata of(HttpHeaders headers) {
     Metadata metadata = new Metadata();
     for (Iterator<Map.Entry<String, String>> all = headers.iteratorAsString(); all.hasNext(); ) {

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Knows how JSON names the fields of messages. Any thread. */
+/** Maps message fields to and from their JSON names. Any thread. */
 final class FieldNames {
-  /** A field with its name as answers have it. */
+  /** A field and its name in responses. */
   record Named(FieldDescriptor field, SerializedString name) {}
 
   /**

@@ -41,10 +41,10 @@ public final class Gateway implements HttpService {
   private final BodyMemory memory;
 
   /**
-   * @param services those of etcd's API at least, with all that is to intercept their calls
+   * @param services at least those of etcd's API, with their interceptors
    * @param messageBytesMax the largest message that a client may send
-   * @param memory what long requests take their room from
-   * @param longTexts reads long requests; may refuse when the member stops
+   * @param memory memory budget for large requests
+   * @param longTexts parses large requests; may reject tasks when the member stops
    */
   public Gateway(
       List<ServerServiceDefinition> services,
@@ -87,7 +87,7 @@ public final class Gateway implements HttpService {
         .toList();
   }
 
-  /** Returns this service with another one for all paths that are not the API's. */
+  /** Returns this service with a fallback for paths outside the API. */
   public HttpService beside(HttpService others) {
     return exchange -> isApi(exchange.path()) ? begin(exchange) : others.begin(exchange);
   }

@@ -6,13 +6,13 @@ import io.leasehold.server.call.EtcdError;
 
 /** Translates gRPC's status codes to HTTP's, as etcd's gateway does. */
 final class HttpStatuses {
-  /** A number that nginx began to use for clients that are gone. */
+  /** The status code that nginx introduced for disconnected clients. */
   private static final HttpResponseStatus CLIENT_CLOSED_REQUEST =
       new HttpResponseStatus(499, "Client Closed Request");
 
   private HttpStatuses() {}
 
-  /** Returns what a client is told whose request has no room. */
+  /** Returns the client error for a request that does not fit. */
   static HttpResponseStatus of(EtcdError refusal) {
     return switch (refusal) {
       case REQUEST_TOO_LARGE -> HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE;

@@ -19,13 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the answers of one call as JSON, in the order in which the service gives them.
+ * Sends the responses of one call as JSON, in the order in which the service produces them.
  *
- * <p>Any thread gives answers; the event loop writes them. A stream is told to wait while {@link
- * #WAITING_BYTES_MAX} wait here, or the client does not read.
+ * <p>Any thread may respond; the event loop writes. A stream is paused while {@link
+ * #WAITING_BYTES_MAX} are buffered, or the client does not read.
  */
 final class JsonAnswers {
-  /** From here on a message is turned into JSON by whoever sends it: others wait for the loop. */
+  /** From this size, the sending thread encodes the JSON, to keep the event loop free. */
   static final int LARGE_BYTES = 32 * 1024;
 
   /** Of messages in gRPC's form. */
@@ -38,7 +38,7 @@ final class JsonAnswers {
 
   private static final Logger LOG = LoggerFactory.getLogger(JsonAnswers.class);
 
-  /** Learns what becomes of the answers, on the event loop. */
+  /** Observes the delivery of responses, on the event loop. */
   interface Listener {
     /** Called when there is room again. */
     void ready();
@@ -67,13 +67,13 @@ final class JsonAnswers {
   private final AtomicBoolean isPlanned = new AtomicBoolean();
   private volatile boolean isRoomAwaited;
 
-  /** The answer of a call that has only one, until the service says that it is good. */
+  /** The response of a unary call, held until the service reports success. */
   private @Nullable ByteBuf only;
 
   private boolean isEnded;
 
   /**
-   * @param stream the form of its messages; null for a call that has one answer
+   * @param stream the message format; null for a unary call
    */
   JsonAnswers(
       JsonWriter writer, HttpExchange exchange, @Nullable StreamForm stream, Listener listener) {
@@ -94,7 +94,9 @@ final class JsonAnswers {
     plan(status);
   }
 
-  /** Tells whether more should be sent; if not, the listener is told when there is room. */
+  /**
+   * Returns whether more should be sent; if not, the listener is notified when there is capacity.
+   */
   boolean hasRoom() {
     if (isRoom()) {
       return true;
@@ -171,7 +173,7 @@ final class JsonAnswers {
 
   private void finish(Status status) {
     if (EtcdError.STOPPED.text().equals(status.getDescription()) && !exchange.isStarted()) {
-      // Clients go to another member when a connection ends, and some only then.
+      // Clients fail over when a connection closes, and some only then.
       close();
       exchange.hangUp();
       listener.ended(false);
@@ -221,7 +223,7 @@ final class JsonAnswers {
     }
   }
 
-  /** Tells the listener that there is room, if it waits for that. */
+  /** Notifies the listener of free capacity, if it is waiting. */
   void tellRoom() {
     if (isRoomAwaited && !isEnded && isRoom()) {
       isRoomAwaited = false;

@@ -22,11 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries one call of a gRPC method over an HTTP exchange.
+ * Carries one gRPC call over an HTTP exchange.
  *
- * <p>The service is called in a turn of the event loop after the one in which the request was read.
- * By then the end of a connection is known, too: what a client gave up while this member stood
- * still does not run. The service answers on any thread, one message at a time.
+ * <p>The service is called in a later event loop iteration than the one that read the request. By
+ * then a closed connection has been detected, so requests abandoned while this member was stalled
+ * do not run. The service responds on any thread, one message at a time.
  */
 final class JsonCall<Q, A> extends ServerCall<Q, A>
     implements HttpExchange.Listener, JsonAnswers.Listener {
@@ -38,7 +38,7 @@ final class JsonCall<Q, A> extends ServerCall<Q, A>
   private final Executor longTexts;
   private final JsonAnswers answers;
 
-  /** Requests that the service has asked for and not got. */
+  /** Requests that the service has asked for but not yet received. */
   private final AtomicLong requested = new AtomicLong();
 
   private volatile boolean isCancelled;
@@ -136,7 +136,7 @@ final class JsonCall<Q, A> extends ServerCall<Q, A>
     }
   }
 
-  /** Ends the call, and returns whom to tell. */
+  /** Ends the call, and returns the listener to notify. */
   private ServerCall.@Nullable Listener<Q> over() {
     isOver = true;
     requests.release();
@@ -153,9 +153,9 @@ final class JsonCall<Q, A> extends ServerCall<Q, A>
     }
   }
 
-  /* The road to the service, on the event loop. */
+  /* Delivery to the service, on the event loop. */
 
-  /** Calls the service as far as it wants and the text goes. */
+  /** Delivers requests while the service has demand and input is available. */
   private void deliver() {
     if (isDelivering || isReadElsewhere) {
       return;
@@ -169,11 +169,11 @@ final class JsonCall<Q, A> extends ServerCall<Q, A>
     } finally {
       isDelivering = false;
     }
-    // A client whose requests wait is not read from.
+    // Stop reading from a client whose requests are queued.
     exchange.wantBody(next == null);
   }
 
-  /** Goes one step on. Returns false when there is nothing to do for now. */
+  /** Advances one step. Returns false when there is nothing to do for now. */
   private boolean deliverNext() {
     JsonRequests.Read<Q> read = next == null ? requests.next() : null;
     if (read != null) {
@@ -218,7 +218,7 @@ final class JsonCall<Q, A> extends ServerCall<Q, A>
     }
   }
 
-  /* What becomes of the answers, on the event loop. */
+  /* Response callbacks, on the event loop. */
 
   @Override
   public void ready() {
@@ -252,7 +252,7 @@ final class JsonCall<Q, A> extends ServerCall<Q, A>
 
   @Override
   public void sendHeaders(Metadata headers) {
-    // The head of an HTTP answer tells how the call went, which only the first message shows.
+    // The HTTP response head carries the status, which is known only with the first message.
   }
 
   @Override
@@ -276,8 +276,8 @@ final class JsonCall<Q, A> extends ServerCall<Q, A>
   }
 
   /**
-   * Returns who calls, as the connection knows it. For a page of another site only a token names
-   * the user, since a browser shows its certificate whichever page sends the request.
+   * Returns the caller's connection attributes. For a cross-origin page, only a token identifies
+   * the user, since a browser presents its certificate for any page.
    */
   @Override
   public Attributes getAttributes() {

@@ -3,8 +3,8 @@ package io.leasehold.server.gateway;
 import java.util.concurrent.Executor;
 
 /**
- * Holds what calls need to read and write JSON messages.
+ * Holds the JSON reader and writer that calls share.
  *
- * @param longTexts reads requests that would keep an event loop from its other connections
+ * @param longTexts parses requests that would delay an event loop's other connections
  */
 record JsonFormat(JsonReader reader, JsonWriter writer, Executor longTexts) {}

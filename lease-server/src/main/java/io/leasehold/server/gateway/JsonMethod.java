@@ -10,8 +10,8 @@ import io.grpc.ServerMethodDefinition;
 /**
  * Describes a gRPC method with the types of its messages.
  *
- * @param request any request
- * @param answer any answer
+ * @param request any instance of the request type
+ * @param answer any instance of the response type
  */
 record JsonMethod<Q, A>(
     MethodDescriptor<Q, A> descriptor,

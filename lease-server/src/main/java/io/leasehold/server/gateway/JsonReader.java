@@ -25,7 +25,7 @@ import java.util.Map;
  * alphabets of base64. Unknown fields are skipped. Any thread.
  */
 final class JsonReader {
-  /** Transactions within transactions, three levels each, go as deep as gRPC lets them. */
+  /** Allows transactions, at three levels each, to nest as deeply as in gRPC. */
   private static final int DEPTH_MAX = 200;
 
   /** The longest number of 64 bits has 20 digits; there may be a sign, a point and an exponent. */
@@ -41,7 +41,7 @@ final class JsonReader {
     this.names = names;
     this.factory =
         new JsonFactoryBuilder()
-            // JSON is in UTF-8, and names that clients make up are not worth keeping.
+            // JSON is UTF-8, and client-supplied field names are not worth interning.
             .disable(JsonFactory.Feature.CHARSET_DETECTION)
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .streamReadConstraints(
@@ -53,7 +53,7 @@ final class JsonReader {
   }
 
   /**
-   * Returns the message that the text begins with; without any text, one that has only defaults.
+   * Parses the first message in the text; empty text yields the default message.
    *
    * @param type any message of the type
    */
@@ -67,7 +67,7 @@ final class JsonReader {
     return message.build();
   }
 
-  /** Returns what is wrong with a text, and where, in one line. */
+  /** Describes a parse error and its location in one line. */
   static String problem(JsonProcessingException cause) {
     JsonLocation location = cause.getLocation();
     String where =

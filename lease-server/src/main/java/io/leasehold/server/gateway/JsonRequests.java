@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Parses the requests of one call from its text. Confined to the event loop, but for {@link
+ * Parses the requests of one call from its text. Confined to the event loop, except for {@link
  * #readAll}.
  */
 final class JsonRequests<Q> {
@@ -24,7 +24,7 @@ final class JsonRequests<Q> {
   private final RequestText text;
   private boolean isComplete;
 
-  /** The only request of a method that takes one was read. */
+  /** Whether the single request of a unary-request method has been read. */
   private boolean isRead;
 
   JsonRequests(JsonMethod<Q, ?> method, JsonReader reader, RequestText text) {
@@ -34,10 +34,10 @@ final class JsonRequests<Q> {
   }
 
   /**
-   * What was read.
+   * A parse result.
    *
-   * @param request null if it is none
-   * @param status says why
+   * @param request null if invalid
+   * @param status the reason
    */
   record Read<T>(@Nullable T request, Status status) {}
 
@@ -68,18 +68,18 @@ final class JsonRequests<Q> {
     return read(text.all());
   }
 
-  /** Tells whether reading the request would keep the event loop from its other connections. */
+  /** Returns whether parsing the request would delay the event loop's other connections. */
   boolean isLong() {
     return !method.takesStream() && text.all().readableBytes() >= JsonAnswers.LARGE_BYTES;
   }
 
-  /** Takes out the text of the only request. It is to be given to {@link #readAll}. */
+  /** Removes and returns the text of the single request, for {@link #readAll}. */
   ByteBuf takeAll() {
     isRead = true;
     return text.all().retain();
   }
 
-  /** Reads a request that was taken out. Any thread. */
+  /** Parses the removed text of a request. Any thread. */
   Read<Q> readAll(ByteBuf json) {
     try {
       return read(json);

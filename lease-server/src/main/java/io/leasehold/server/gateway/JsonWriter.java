@@ -20,7 +20,7 @@ import java.io.UncheckedIOException;
  * objects, and no field that has its default. Any thread.
  */
 final class JsonWriter {
-  /** Room for the names of fields beside what a message takes in gRPC's form. */
+  /** Allowance for field names on top of a message's protobuf size. */
   private static final int NAMES_BYTES = 256;
 
   /** The index of a value that its enum does not have. */
@@ -33,12 +33,12 @@ final class JsonWriter {
     this.names = names;
   }
 
-  /** Returns the answer to a call that has only one. */
+  /** Encodes a unary response. */
   ByteBuf answer(Message message, ByteBufAllocator allocator) {
     return write(message.getSerializedSize(), allocator, json -> write(message, json));
   }
 
-  /** Returns one of the answers of a stream: a line. */
+  /** Encodes one streaming response as a line. */
   ByteBuf part(Message message, ByteBufAllocator allocator) {
     return write(
         message.getSerializedSize(),

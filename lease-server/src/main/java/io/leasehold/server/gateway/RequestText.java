@@ -6,13 +6,14 @@ import io.leasehold.server.http.BodyMemory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the text of a request, within the bounds of a request and of the member, and cuts it
- * into objects where it holds several.
+ * Buffers a request body within per-request and per-member limits, and splits it into JSON objects.
  *
- * <p>A request keeps its room until it is over. Confined to the connection's event loop.
+ * <p>A request keeps its memory reservation until it ends. Confined to the connection's event loop.
  */
 final class RequestText {
-  /** Shorter texts are not counted: connections, of which there is a limit, take as much. */
+  /**
+   * Shorter bodies are not counted: a connection uses as much memory, and connections are limited.
+   */
   private static final int SMALL_BYTES = 64 * 1024;
 
   /** A request is in memory as text and as the message that was read from it. */
@@ -24,7 +25,7 @@ final class RequestText {
   private long takenBytes;
   private boolean isReleased;
 
-  /** How much of the text was looked at for the end of an object. */
+  /** How much of the text was scanned for the end of an object. */
   private int scannedBytes;
 
   /** Objects and lists that are open at that point. */
@@ -42,7 +43,7 @@ final class RequestText {
     this.memory = memory;
   }
 
-  /** Takes room for a text of a length. Returns why there is none, or null. */
+  /** Reserves memory for a body of this length. Returns the reason for failure, or null. */
   @Nullable EtcdError expect(long bytes) {
     if (bytes > bytesMax) {
       return EtcdError.REQUEST_TOO_LARGE;
@@ -57,7 +58,9 @@ final class RequestText {
     return null;
   }
 
-  /** Adds what the client sent, which stays the caller's. Returns why it cannot, or null. */
+  /**
+   * Appends received bytes; the caller keeps ownership. Returns the reason for failure, or null.
+   */
   @Nullable EtcdError add(ByteBuf bytes) {
     EtcdError refusal = expect((long) text.readableBytes() + bytes.readableBytes());
     if (refusal == null) {
@@ -67,13 +70,13 @@ final class RequestText {
     return refusal;
   }
 
-  /** Returns all that is there, which stays this object's. */
+  /** Returns all buffered text; this object keeps ownership. */
   ByteBuf all() {
     return text;
   }
 
   /**
-   * Takes out the next object. The result is valid until more is added.
+   * Removes and returns the next object. The result is valid until more is added.
    *
    * @param isComplete whether no more text will come: what is left then is returned as it is
    * @return null when no object is complete
@@ -99,7 +102,7 @@ final class RequestText {
     return object;
   }
 
-  /** What is no object ends with its first character, and is refused by whoever reads it. */
+  /** A non-object ends at its first character, and the parser rejects it. */
   private boolean isEndOfValue(byte next) {
     if (isInString) {
       isInString = isEscaped || next != '"';
@@ -118,7 +121,7 @@ final class RequestText {
     return depth <= 0;
   }
 
-  /** Gives the room back. May be called again. */
+  /** Releases the memory reservation. Idempotent. */
   void release() {
     if (!isReleased) {
       isReleased = true;

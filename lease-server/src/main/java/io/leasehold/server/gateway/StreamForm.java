@@ -6,7 +6,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 
-/** Names the form in which a client gets the messages of a stream. */
+/** Lists the formats in which a client receives streamed messages. */
 enum StreamForm {
   /** A line of JSON for each message, as from etcd's gateway. */
   LINES("application/json"),
@@ -16,7 +16,7 @@ enum StreamForm {
 
   private static final ByteBuf BEFORE = constant("data: ");
 
-  /** The line has an end of its own; an empty line after it ends the event. */
+  /** The line already ends in a newline; an empty line after it ends the event. */
   private static final ByteBuf AFTER = constant("\n");
 
   private final String contentType;

@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Authenticates the client of each call, and refuses the call if the request alone shows that a
- * permission is missing. What depends on leases and keys is decided where it is read or applied.
+ * permission is missing. Permissions that depend on leases and keys are checked at read or apply
+ * time.
  */
 public final class AccessInterceptor implements ServerInterceptor {
   /** As etcd's clients and its gateway name it. */
@@ -100,7 +101,9 @@ public final class AccessInterceptor implements ServerInterceptor {
     return guarded;
   }
 
-  /** Tells whether a call is no stream of requests, about which its service would decide. */
+  /**
+   * Returns whether a call sends a single request. Request streams are authorized by their service.
+   */
   static boolean sendsOneRequest(ServerCall<?, ?> call) {
     return call.getMethodDescriptor().getType().clientSendsOneMessage();
   }
@@ -122,7 +125,7 @@ public final class AccessInterceptor implements ServerInterceptor {
     private final ServerCall<?, ?> call;
     private final Metadata metadata;
 
-    /** The revision of users and roles by which the caller was recognised. */
+    /** The auth revision at which the caller was authenticated. */
     private long recognisedAt;
 
     CallDecisions(Rule rule, ServerCall<?, ?> call, Metadata metadata) {
@@ -149,7 +152,7 @@ public final class AccessInterceptor implements ServerInterceptor {
         return null;
       }
       if (rule.kind() == Kind.STREAM) {
-        // Expiry ends no open stream, but a new password does at the next watch.
+        // Token expiry does not end an open stream, but a password change does at the next watch.
         boolean isTokenVoid =
             request instanceof WatchRequest watch
                 && watch.hasCreateRequest()
@@ -158,7 +161,7 @@ public final class AccessInterceptor implements ServerInterceptor {
         return isTokenVoid ? EtcdError.INVALID_TOKEN : null;
       }
       if (rule.kind() == Kind.RENEWALS) {
-        // A message may hold no lease about which the stream could decide.
+        // A message may contain no lease for the stream to authorize.
         return caller.user().isEmpty() ? access.refusal(caller, RpcRules.USER) : null;
       }
       List<RequiredPermission> needs;
@@ -175,7 +178,7 @@ public final class AccessInterceptor implements ServerInterceptor {
       }
       EtcdError refusal = access.refusal(caller, needs);
       if (refusal == null && auth.revision() != recognisedAt && caller() == null) {
-        // The call was opened before a change, such as a new password, that ended its token.
+        // The call was opened before a change, such as a new password, that invalidated its token.
         return EtcdError.INVALID_TOKEN;
       }
       return refusal == null && !needs.isEmpty() && !rates.request(auth, caller.user())

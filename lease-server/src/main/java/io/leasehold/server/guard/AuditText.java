@@ -12,7 +12,7 @@ import java.util.Set;
 
 /** Describes a request for the audit log: its keys, leases and names, but no values. Stateless. */
 final class AuditText {
-  /** Everything else is left out, so that no value or password gets in by a new field. */
+  /** Everything else is left out, so that no value or password leaks through a new field. */
   private static final Set<String> SHOWN =
       Set.of(
           "key",
@@ -38,7 +38,7 @@ final class AuditText {
 
   private static final Set<String> LEASES = Set.of("lease", "ID");
 
-  /** Of a transaction with very many operations the first are named. */
+  /** Only the first operations of a very large transaction are logged. */
   private static final int LENGTH_MAX = 1024;
 
   private AuditText() {}
@@ -86,7 +86,7 @@ final class AuditText {
         : AuditLog.nameOf(value.toString());
   }
 
-  /** Returns the revision of the keys that an answer names; 0 when it names none. */
+  /** Returns the key revision in a response; 0 if it has none. */
   static long revisionOf(Object answer) {
     if (!(answer instanceof Message message)) {
       return 0;

@@ -11,9 +11,7 @@ import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.guard.RpcRules.Kind;
 import java.util.Set;
 
-/**
- * Writes how a call ended to the audit log, if it was a change or was refused for want of rights.
- */
+/** Writes a call's outcome to the audit log, if it was a change or permission was denied. */
 final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   private static final Set<String> REFUSALS =
       Set.of(
@@ -71,7 +69,7 @@ final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     super.close(status, trailers);
   }
 
-  /** Of leases that may not be renewed there is a line for each already. */
+  /** Refused renewals are already logged per lease. */
   private boolean isRefusal(String told) {
     return REFUSALS.contains(told)
         && !(kind == Kind.RENEWALS && told.equals(EtcdError.PERMISSION_DENIED.text()));

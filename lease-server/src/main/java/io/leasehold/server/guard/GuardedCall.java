@@ -17,24 +17,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes a call on to its service as long as nothing stands against it. What this member would
- * refuse is looked at once more behind a read barrier: a user or a right may have been added
- * through another member just now. The call waits meanwhile.
+ * Passes a call to its service only while it is authorized. A denial is rechecked after a read
+ * barrier, since a user or permission may just have been added through another member. The call
+ * waits meanwhile.
  *
- * <p>Events come from the call's event loop, and what waited goes on there.
+ * <p>Events arrive on the call's event loop, and deferred work resumes there.
  */
 final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
   private static final Logger LOG = LoggerFactory.getLogger(GuardedCall.class);
 
   /** What is decided about calls. */
   interface Decisions {
-    /** Returns who calls, or null when the token is void. */
+    /** Returns the caller, or null if the token is invalid. */
     @Nullable Caller caller();
 
     /** Returns why a request is refused, or null. */
     @Nullable EtcdError refusal(Caller caller, Object request);
 
-    /** Calls back behind a read barrier, or tells why there is none. */
+    /** Calls back after a read barrier, or reports why it failed. */
     void whenCaughtUp(Runnable passed, java.util.function.Consumer<EtcdError> failed);
   }
 
@@ -51,7 +51,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
   private Caller caller = Caller.UNKNOWN;
   private ServerCall.@Nullable Listener<Q> service;
 
-  /** The request of a call that sends one: it is decided about when the service is to act. */
+  /** The request of a single-request call, authorized just before the service acts. */
   private @Nullable Q request;
 
   private final Queue<Runnable> waiting = new ArrayDeque<>();

@@ -4,9 +4,7 @@ import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 
-/**
- * Adds the lifetime of the token to the answer of a login, which etcd's answer has no field for.
- */
+/** Adds the token's TTL to a login response, since etcd's response has no field for it. */
 final class LoginCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   private static final Metadata.Key<String> TOKEN_TTL =
       Metadata.Key.of("leasehold-token-ttl-ms", Metadata.ASCII_STRING_MARSHALLER);

@@ -30,14 +30,11 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Says of every call that this member serves which rights it needs. A call without a rule is
- * refused. Immutable.
- */
+/** Defines the permissions that each RPC requires. A call without a rule is refused. Immutable. */
 final class RpcRules {
   private static final List<RequiredPermission> NOTHING = List.of();
 
-  /** The right of whoever has logged in. */
+  /** The permission that every authenticated user has. */
   static final List<RequiredPermission> USER = List.of(RequiredPermission.Standing.USER);
 
   private static final List<RequiredPermission> ADMIN = List.of(RequiredPermission.Standing.ADMIN);
@@ -49,17 +46,17 @@ final class RpcRules {
     READ,
     /** It may change something, and is written to the audit log. */
     CHANGE,
-    /** It is a stream that decides about each of its messages. */
+    /** A stream that authorizes each message itself. */
     STREAM,
-    /** It is a stream of renewals, for which a token may have run out. */
+    /** A renewal stream, which accepts an expired token. */
     RENEWALS
   }
 
   /**
    * The rule of a call.
    *
-   * @param needs what a request needs; throws {@link IllegalArgumentException} for one that makes
-   *     no sense
+   * @param needs the permissions that a request requires; throws {@link IllegalArgumentException}
+   *     for a malformed request
    */
   record Rule(Kind kind, Function<Object, List<RequiredPermission>> needs) {}
 
@@ -83,7 +80,7 @@ final class RpcRules {
     return rules.get(fullMethodName);
   }
 
-  @SuppressWarnings("unchecked") // the method's own requests are what the rule is asked about
+  @SuppressWarnings("unchecked") // the rule only receives requests of its own method
   private <Q> void add(
       MethodDescriptor<Q, ?> method, Kind kind, Function<Q, List<RequiredPermission>> needs) {
     rules.put(method.getFullMethodName(), new Rule(kind, request -> needs.apply((Q) request)));
@@ -109,7 +106,7 @@ final class RpcRules {
         LeaseGrpc.getLeaseKeepAliveMethod(),
         Kind.RENEWALS,
         request -> List.of(new RequiredPermission.HoldLease(request.getID())));
-    // The service looks at the keys that the answers tell of.
+    // The service checks the keys in the responses.
     add(LeaseGrpc.getLeaseTimeToLiveMethod(), Kind.READ, USER);
     add(LeaseGrpc.getLeaseLeasesMethod(), Kind.READ, USER);
   }
@@ -212,9 +209,9 @@ final class RpcRules {
     add(MembersGrpc.getReplaceMethod(), Kind.CHANGE, ADMIN);
     add(MembersGrpc.getForceAddMethod(), Kind.CHANGE, ADMIN);
     add(MembersGrpc.getForceRemoveMethod(), Kind.CHANGE, ADMIN);
-    // The stream decides about each lease of a message.
+    // The stream authorizes each lease of a message.
     add(RenewalsGrpc.getRenewBatchMethod(), Kind.RENEWALS, NOTHING);
-    // What is told is limited to the keys that the user may read.
+    // Responses are limited to the keys that the user may read.
     add(InsightGrpc.getWhyMethod(), Kind.READ, USER);
     add(InsightGrpc.getHoldsMethod(), Kind.READ, USER);
     add(InsightGrpc.getEndingSoonMethod(), Kind.READ, USER);

@@ -1,6 +1,6 @@
 /**
- * Stands before every service of the client port: finds the caller, applies the rule that each call
- * has, and tells the audit log.
+ * Intercepts every call on the client port: authenticates the caller, applies the call's rule, and
+ * writes the audit log.
  *
  * <p>Entry class: {@link io.leasehold.server.guard.AccessInterceptor}.
  */

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * Compacts the history of keys that is older than the retention while this member leads, and more
  * when this member runs short of space.
  *
- * <p>Every member records how old revisions are, so a new leader goes on with what it knows. Checks
- * twice a second, on the executor; answers come on other threads.
+ * <p>Every member records how old revisions are, so a new leader continues from its own records.
+ * Checks twice a second, on the executor; answers come on other threads.
  */
 public final class AutoCompactor {
   private static final Logger LOG = LoggerFactory.getLogger(AutoCompactor.class);
@@ -40,9 +40,9 @@ public final class AutoCompactor {
   private volatile long compactedRevision;
 
   /**
-   * @param name this member's
-   * @param growth is told of all changes of keys
-   * @param maintenance runs what takes minutes, one after the other
+   * @param name this member's name
+   * @param growth notified of all key changes
+   * @param maintenance runs tasks that take minutes, one at a time
    */
   public AutoCompactor(
       String name,

@@ -11,10 +11,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>The apply thread counts, any thread reads.
  */
 public final class HistoryGrowth implements KeyListener {
-  /** A key stands in its current row, in its version and in the history of the revision. */
+  /** A key is stored in its current row, in its version and in the history of the revision. */
   private static final int ROWS_WITH_KEY = 3;
 
-  /** A value stands in the current row and in the version. */
+  /** A value is stored in the current row and in the version. */
   private static final int ROWS_WITH_VALUE = 2;
 
   /** Numbers in these rows. */

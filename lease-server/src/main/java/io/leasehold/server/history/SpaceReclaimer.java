@@ -22,31 +22,31 @@ import org.slf4j.LoggerFactory;
  * <p>Each member does so for itself, since each has a quota and a disk of its own. The first run
  * begins when half of the quota is used, the next when half of what the last one left free is used.
  * A start counts as a run, so that restarts cost no history. A run keeps the newest changes, as
- * many as fill a part of the quota. Only when a run under the alarm was not enough, nothing but the
- * newest revision is kept.
+ * many as fill a part of the quota. Only when a run under the alarm was not enough, is everything
+ * except the newest revision compacted.
  *
- * <p>Members that hold the same data fall short at the same time. They take turns, the leader last,
- * so that no more than one disk at a time is kept busy. A member that fills up fast does not wait
- * for its turn, nor does one that has raised its alarm.
+ * <p>Members that hold the same data run short of space at the same time. They take turns, the
+ * leader last, so that no more than one disk at a time is kept busy. A member that fills up fast
+ * does not wait for its turn, nor does one that has raised its alarm.
  *
  * <p>One run at a time. {@link #check} is called on one thread; the steps of a run follow on the
- * threads that answer, and on that for maintenance.
+ * threads that answer, and on the maintenance thread.
  */
 final class SpaceReclaimer {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
 
-  /** The part of the quota whose worth of newest changes stays. */
+  /** Fraction of the quota retained for the newest changes. */
   private static final int KEPT_PART = 8;
 
   /** The same when more than three quarters of the quota are used. */
   private static final int KEPT_PART_WHEN_TIGHT = 64;
 
-  /** The state grows by this part of the quota at least between two runs. */
+  /** Minimum growth of the state between two runs, as a fraction of the quota. */
   private static final int GROWTH_PART_MIN = 64;
 
   /**
-   * A run that leaves no history, or could not rewrite the state, is repeated after this many times
-   * as long as it took.
+   * A run that leaves no history, or could not rewrite the state, is repeated after this multiple
+   * of its duration.
    */
   private static final int REST_FACTOR = 9;
 
@@ -55,10 +55,10 @@ final class SpaceReclaimer {
   /** As long as no key changes, each pause is twice as long as the last one, up to this. */
   private static final long IDLE_REST_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
 
-  /** How long each member lets the next one wait. */
+  /** Delay between the turns of consecutive members. */
   static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** A member that has grown by this part of the quota for each turn waits no longer. */
+  /** A member that has grown by this fraction of the quota for each turn waits no longer. */
   static final int GROWTH_PART_PER_TURN = 32;
 
   private final String name;
@@ -73,7 +73,7 @@ final class SpaceReclaimer {
   private final AtomicBoolean isRunning = new AtomicBoolean();
 
   /**
-   * What a run goes by.
+   * The parameters of a run.
    *
    * @param newest the newest revision when it begins
    * @param isUnderAlarm whether it begins under the alarm NOSPACE
@@ -85,9 +85,8 @@ final class SpaceReclaimer {
    * The pause between a run and the next under the alarm.
    *
    * @param newest the newest revision when the run began
-   * @param nanos how long it is at least
-   * @param idleNanos how long it is while no revision is newer: another run would find nothing to
-   *     free
+   * @param nanos minimum duration
+   * @param idleNanos duration while no revision is newer: another run would find nothing to free
    */
   private record Rest(long beginNanos, long newest, long nanos, long idleNanos) {
     boolean isOver(long nowNanos, long newestNow) {
@@ -205,7 +204,7 @@ final class SpaceReclaimer {
   }
 
   /**
-   * Compacts history, and goes on when that has taken effect here.
+   * Compacts history, and continues when that has taken effect here.
    *
    * @param passed the newest revision that need not be kept; 0 when that is not known yet
    */
@@ -220,7 +219,8 @@ final class SpaceReclaimer {
     if (run.isLastResort()) {
       revision = newest;
     } else if (passed == 0 && isUnderAlarm) {
-      // Little was written since the start, and how much before is not known: its older half goes.
+      // Little was written since the start, and the earlier volume is unknown: compact its older
+      // half.
       revision = compacted + (firstRevision - compacted) / 2;
     } else {
       revision = passed;
@@ -283,8 +283,8 @@ final class SpaceReclaimer {
   }
 
   /**
-   * @param isRewritten false when the state could not be rewritten: then it is not known whether
-   *     what was compacted is enough, and there is no reason to give up more
+   * @param isRewritten false if the state could not be rewritten: then it is unknown whether the
+   *     compaction sufficed, and there is no reason to discard more
    */
   private void planNext(long beginNanos, Run run, boolean isRewritten) {
     dueBytes = nextDueBytes();

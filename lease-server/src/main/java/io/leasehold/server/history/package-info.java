@@ -1,6 +1,6 @@
 /**
- * Automatic compaction: which history of keys is given up, when, and how its room comes back. Entry
- * class: {@link io.leasehold.server.history.AutoCompactor}.
+ * Compacts key history automatically and reclaims its disk space. Entry class: {@link
+ * io.leasehold.server.history.AutoCompactor}.
  */
 @NullMarked
 package io.leasehold.server.history;

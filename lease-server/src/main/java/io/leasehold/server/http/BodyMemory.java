@@ -1,8 +1,8 @@
 package io.leasehold.server.http;
 
-/** Bounds the memory that long request bodies take together. Any thread. */
+/** Limits the total memory of large request bodies. Any thread. */
 public interface BodyMemory {
-  /** Takes room for so many bytes, or returns false when others have it. */
+  /** Reserves bytes, or returns false if other requests hold them. */
   boolean take(long bytes);
 
   void giveBack(long bytes);

@@ -15,11 +15,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses requests that a page of another site sends from a browser.
+ * Rejects cross-origin browser requests.
  *
- * <p>A page may send requests to any port that its reader's machine reaches, ports on loopback
- * included. The browser names the page's site in {@code Origin}. A site whose name was made to lead
- * to this port passes for the port's own, so a name must be known to be taken for ours. Immutable.
+ * <p>A page can send requests to any port that the browser's machine reaches, including loopback.
+ * The browser names the page's site in {@code Origin}. With DNS rebinding, another site appears to
+ * be same-origin, so only known host names are trusted. Immutable.
  */
 public final class BrowserGuard implements HttpService {
   private static final String ANY = "*";
@@ -34,7 +34,7 @@ public final class BrowserGuard implements HttpService {
   /**
    * @param origins sites whose pages are served, such as {@code https://console.example}; {@code *}
    *     for all
-   * @param hosts names that lead to this port, beside {@code localhost}; {@code *} for all
+   * @param hosts host names of this port, besides {@code localhost}; {@code *} for all
    */
   public BrowserGuard(Collection<String> origins, Collection<String> hosts, HttpService guarded) {
     this.origins = lowerCase(origins);
@@ -84,7 +84,10 @@ public final class BrowserGuard implements HttpService {
     return guarded.begin(exchange);
   }
 
-  /** Tells whether a request for a host belongs here. Only on loopback without TLS may it not. */
+  /**
+   * Returns whether requests for a host are accepted. They can be rejected only on loopback without
+   * TLS.
+   */
   private boolean isServed(String host, HttpExchange exchange) {
     return host.isEmpty() // which no browser sends
         || hosts.contains(ANY)
@@ -112,8 +115,8 @@ public final class BrowserGuard implements HttpService {
   }
 
   /**
-   * Tells whether a web page sends the request that this port has not served over TLS. An allowed
-   * site may use the port, but not in the name of the browser's certificate.
+   * Returns whether the request comes from a page that this port did not serve over TLS. An allowed
+   * site may use the port, but cannot authenticate with the browser's certificate.
    */
   public static boolean isOfOtherSite(HttpExchange exchange) {
     HttpHeaders headers = exchange.request().headers();

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * Serves the requests of one HTTP/1.1 connection in their order, one at a time.
  *
  * <p>While an answer is under way the connection is still read, since its end cancels the request.
- * What the client sends ahead waits here, within bounds. Confined to the connection's event loop.
+ * Pipelined requests wait in a bounded queue. Confined to the connection's event loop.
  */
 public final class HttpConnection extends ChannelDuplexHandler {
   static final int LINE_BYTES_MAX = 8 * 1024;
@@ -42,20 +42,20 @@ public final class HttpConnection extends ChannelDuplexHandler {
   /** Room for long tokens and what proxies add. */
   static final int HEADER_BYTES_MAX = 64 * 1024;
 
-  /** Requests that a client may send ahead of its answers. */
+  /** Maximum pipelined requests. */
   static final int WAITING_REQUESTS_MAX = 1000;
 
   private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
-  /** Parts of requests that wait, of some kilobytes each, before no more is read. */
+  /** Maximum queued request chunks, a few kilobytes each, before reading pauses. */
   private static final int WAITING_PARTS_MAX = 32;
 
   /** Scrapers keep their connections between two scrapes, which are minutes apart at the most. */
   private static final int IDLE_SECONDS = 300;
 
   /**
-   * Silence after which the system asks whether the client's machine is there. It finds clients
-   * that vanished, and keeps a silent watch alive in firewalls and balancers.
+   * Idle time before TCP keepalive probes. They detect vanished clients, and keep an idle watch
+   * open through firewalls and load balancers.
    */
   private static final int PROBE_SECONDS = 30;
 
@@ -68,10 +68,10 @@ public final class HttpConnection extends ChannelDuplexHandler {
   /** Guards against calls from within. */
   private boolean isServing;
 
-  /** The client sent too much ahead, and what follows is dropped. */
+  /** The client pipelined too much; further input is dropped. */
   private boolean isFlooded;
 
-  /** The last answer is out, and what comes is dropped. */
+  /** The last response was sent; further input is dropped. */
   private boolean isEnding;
 
   private HttpConnection(HttpService service, Attributes client) {
@@ -79,15 +79,15 @@ public final class HttpConnection extends ChannelDuplexHandler {
     this.client = client;
   }
 
-  /** Returns what a new connection's pipeline needs to be served, in its order. */
+  /** Returns the handlers for a new connection's pipeline, in order. */
   public static List<ChannelHandler> handlers(HttpService service) {
     return handlers(service, Attributes.EMPTY);
   }
 
   /**
-   * As {@link #handlers(HttpService)}, for a service that asks who the client is.
+   * As {@link #handlers(HttpService)}, for a service that needs the client's identity.
    *
-   * @param client what is known of the client, as calls of gRPC have it
+   * @param client the client's gRPC call attributes
    */
   public static List<ChannelHandler> handlers(HttpService service, Attributes client) {
     return List.of(
@@ -119,7 +119,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
     if (part instanceof HttpRequest) {
       waitingRequests++;
       if (waitingRequests > WAITING_REQUESTS_MAX) {
-        // Refused when its turn comes, so that each answer belongs to its request.
+        // Rejected in order, so that each response matches its request.
         isFlooded = true;
         part.setDecoderResult(DecoderResult.failure(new TooManyRequestsException()));
       }
@@ -149,7 +149,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
         .setAutoRead(isEnding || (isTaken && isRead && waiting.size() < WAITING_PARTS_MAX));
   }
 
-  /** Goes one step on. Returns false when there is nothing to do for now. */
+  /** Advances one step. Returns false when there is nothing to do for now. */
   private boolean serveNext(ChannelHandlerContext ctx) {
     HttpExchange exchange = current;
     if (exchange != null && exchange.isAnswered() && !exchange.isKept()) {
@@ -230,7 +230,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
     }
     HttpExchange exchange = current;
     if (exchange == null || exchange.isAnswered()) {
-      // Without a word: the client would take it for the answer to its next request.
+      // Send nothing: the client would mistake it for the response to its next request.
       var unused = ctx.close();
     } else if (!exchange.isBodyRead() && !exchange.isStarted()) {
       exchange.fail(
@@ -262,7 +262,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
     super.channelInactive(ctx);
   }
 
-  /** Lets the request under way be answered when the port closes. */
+  /** Lets the in-flight request finish when the port closes. */
   @Override
   public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
     HttpExchange exchange = current;
@@ -284,7 +284,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
     var unused = ctx.close();
   }
 
-  /** Marks the first request that has no room to wait. */
+  /** Marks the first request that overflows the queue. */
   private static final class TooManyRequestsException extends CodecException {
     private static final long serialVersionUID = 1;
   }

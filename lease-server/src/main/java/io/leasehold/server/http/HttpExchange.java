@@ -25,16 +25,16 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Answers one request over HTTP/1.1, with a whole body or with parts that are sent as they come.
+ * Answers one request over HTTP/1.1, with a whole body or streamed chunks.
  *
- * <p>What is sent after the client is gone is dropped. Confined to the connection's event loop,
+ * <p>Output is dropped once the client has disconnected. Confined to the connection's event loop,
  * except for {@link #isWritable}.
  */
 public final class HttpExchange {
-  /** Takes no body, and does not care whether the client stays. */
+  /** Ignores the body and client disconnects. */
   public static final Listener SKIPS_BODY = new Listener() {};
 
-  /** A longer body that nobody takes ends the connection instead of being read off. */
+  /** A longer unconsumed body closes the connection instead of being drained. */
   static final int SKIPPED_BYTES_MAX = 64 * 1024;
 
   private final ChannelHandlerContext ctx;
@@ -44,7 +44,7 @@ public final class HttpExchange {
   private final HttpHeaders headers = new DefaultHttpHeaders();
   private Listener listener = SKIPS_BODY;
 
-  /** The client sends the body only after it was asked to. */
+  /** The client waits for 100 Continue before sending the body. */
   private boolean isContinueAwaited;
 
   private boolean isBodyWanted = true;
@@ -52,11 +52,11 @@ public final class HttpExchange {
   private boolean isStarted;
   private boolean isAnswered;
 
-  /** The connection takes a further request after this one. */
+  /** The connection is kept alive after this request. */
   private boolean isKept;
 
   /**
-   * @param changed run when the connection may go on with the next request, or read on
+   * @param changed runs when the connection may serve the next request, or resume reading
    */
   HttpExchange(
       ChannelHandlerContext ctx, HttpRequest request, Attributes client, Runnable changed) {
@@ -67,15 +67,15 @@ public final class HttpExchange {
     this.isKept = HttpUtil.isKeepAlive(request);
   }
 
-  /** Takes the body of a request, and learns what becomes of its connection. */
+  /** Receives a request's body and its connection events. */
   public interface Listener {
-    /** Takes the next bytes of the body, which stay the caller's. */
+    /** Receives the next bytes of the body; the caller keeps ownership. */
     default void bodyPart(ByteBuf bytes) {}
 
     /** Called once the body is complete. */
     default void bodyEnded() {}
 
-    /** Called when the connection takes more, after it was full. */
+    /** Called when the connection becomes writable again. */
     default void writable() {}
 
     /** Called when the client is gone before the end of its answer. Nothing follows. */
@@ -90,29 +90,29 @@ public final class HttpExchange {
     return ctx.channel();
   }
 
-  /** Returns what a handshake has shown of the client, as calls of gRPC have it. */
+  /** Returns the client's handshake details as gRPC call attributes. */
   public Attributes client() {
     return client;
   }
 
-  /** Returns what stands before the question mark of the request, still encoded. */
+  /** Returns the request path, still encoded. */
   public String path() {
     int question = request.uri().indexOf('?');
     return question < 0 ? request.uri() : request.uri().substring(0, question);
   }
 
-  /** Returns what follows the question mark, still encoded; empty when there is none. */
+  /** Returns the query string, still encoded; empty when there is none. */
   public String query() {
     int question = request.uri().indexOf('?');
     return question < 0 ? "" : request.uri().substring(question + 1);
   }
 
-  /** Returns headers that the answer will have, whoever gives it. */
+  /** Returns headers added to any response to this request. */
   public HttpHeaders headers() {
     return headers;
   }
 
-  /** Says whether more of the body is to be read. */
+  /** Sets whether to read more of the body. */
   public void wantBody(boolean isWanted) {
     if (isBodyWanted != isWanted) {
       isBodyWanted = isWanted;
@@ -168,7 +168,7 @@ public final class HttpExchange {
     var unused = ctx.write(response);
   }
 
-  /** Writes the next part, as a chunk of its own. It leaves with the next {@link #flush}. */
+  /** Writes the next part, as a chunk of its own. It is sent with the next {@link #flush}. */
   public void write(ByteBuf part) {
     if (isAnswered) {
       part.release();
@@ -182,14 +182,14 @@ public final class HttpExchange {
     ctx.flush();
   }
 
-  /** Ends an answer in parts. The result tells whether all of it has left this member. */
+  /** Ends a chunked response. The result tells whether all of it has left this member. */
   public ChannelFuture end() {
     return isAnswered
         ? ctx.newFailedFuture(new ClosedChannelException())
         : answered(ctx.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT));
   }
 
-  /** Ends the connection without an answer, as when this member were not there. */
+  /** Closes the connection without a response, as if this member were down. */
   public void hangUp() {
     isAnswered = true;
     isKept = false;
@@ -208,12 +208,12 @@ public final class HttpExchange {
     if (isKept) {
       HttpUtil.setKeepAlive(response.headers(), request.protocolVersion(), true);
     } else {
-      // Said to each client: the request that could not be read counts as one of HTTP/1.0.
+      // Sent to every client: an unparsable request counts as HTTP/1.0.
       response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
     }
   }
 
-  /** Tells whether what is to come of the body is known to be short. */
+  /** Returns whether the rest of the body is known to be short. */
   private boolean canSkipBody() {
     return request.decoderResult().isSuccess()
         && !isContinueAwaited
@@ -263,7 +263,7 @@ public final class HttpExchange {
     }
   }
 
-  /** Tells the service that the client is gone, unless it was answered. */
+  /** Notifies the service that the client is gone, unless it was answered. */
   void abandon() {
     if (!isAnswered) {
       isAnswered = true;
@@ -272,7 +272,7 @@ public final class HttpExchange {
     }
   }
 
-  /** Ends the connection after saying why, if the answer was not begun. */
+  /** Closes the connection, first sending the error if the response has not started. */
   void fail(Page why) {
     if (isStarted || isAnswered) {
       abandon();

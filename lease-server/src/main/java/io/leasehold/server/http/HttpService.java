@@ -7,7 +7,7 @@ public interface HttpService {
    * Begins to serve a request, of which only the head was read. The answer may be given at once or
    * later.
    *
-   * @return what takes the body; {@link HttpExchange#SKIPS_BODY} where none is needed
+   * @return the listener for the body; {@link HttpExchange#SKIPS_BODY} where none is needed
    */
   HttpExchange.Listener begin(HttpExchange exchange);
 }

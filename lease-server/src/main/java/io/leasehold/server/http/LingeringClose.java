@@ -7,11 +7,12 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Closes a connection so that the client gets the last answer, even if it is still sending.
+ * Closes a connection so that the client receives the last response, even while it is still
+ * sending.
  *
- * <p>To close a socket that holds unread bytes resets the connection, and a client that is told so
- * may drop the answer unread. So this side ends first, and what still comes is to be read and
- * dropped by the caller's handler until the client ends its side, or for a moment.
+ * <p>Closing a socket with unread bytes resets the connection, and the client may then drop the
+ * response unread. So this side half-closes first. The caller's handler must drain further input
+ * until the client closes or a short timeout passes.
  */
 public final class LingeringClose {
   private static final long LINGER_SECONDS = 2;
@@ -29,7 +30,7 @@ public final class LingeringClose {
       if (tls == null) {
         end(duplex);
       } else {
-        // Without a word of its end, a client takes the answer for one that was cut off.
+        // Without a TLS close_notify, a client treats the response as truncated.
         var unusedTold = tls.closeOutbound().addListener(told -> end(duplex));
       }
       var unusedTimer =

@@ -1,6 +1,6 @@
 package io.leasehold.server.http;
 
-/** Holds one answer to a request over HTTP/1.1. */
+/** Holds one HTTP/1.1 response. */
 public record Page(int status, String contentType, String body) {
   private static final String TEXT = "text/plain; charset=utf-8";
   private static final int OK = 200;

@@ -5,18 +5,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the page for a request over HTTP/1.1. Called on event loops; must not block. */
 public interface Pages {
-  /** Returns what is served at a path, or null when that is nothing. */
+  /** Returns the page source for a path, or null if there is none. */
   @Nullable Source at(String path);
 
-  /** Returns what a client is told that asks for something else: a line with its end. */
+  /** Returns the response text for an unknown path: one line, with its newline. */
   String nothingHere();
 
   /** Makes a page. */
   interface Source {
     /**
-     * Starts to make the page.
+     * Starts rendering the page.
      *
-     * @param query what follows the question mark, still encoded; empty when there is none
+     * @param query the query string, still encoded; empty if there is none
      */
     CompletableFuture<Page> get(String query);
   }

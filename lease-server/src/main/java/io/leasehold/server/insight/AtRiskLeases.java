@@ -21,7 +21,7 @@ import java.util.function.Function;
  * thread.
  */
 final class AtRiskLeases {
-  /** Leases that are told of at once. */
+  /** Maximum leases reported at once. */
   private static final int LEASES_MAX = 100;
 
   private static final Seen NOTHING_SEEN = new Seen(Map.of(), List.of());
@@ -32,7 +32,7 @@ final class AtRiskLeases {
   private final PeerQuestions peers;
   private final InsightMessages messages;
 
-  /** Those that were told of. Guarded by this. */
+  /** Leases already reported. Guarded by this. */
   private Set<Long> known = new HashSet<>();
 
   AtRiskLeases(Replica replica, NanoClock leaseClock, WallClock wallClock, PeerQuestions peers) {
@@ -43,7 +43,7 @@ final class AtRiskLeases {
     this.messages = new InsightMessages(replica.leases());
   }
 
-  /** Looks for leases that have come to be at risk since the last call. */
+  /** Looks for leases that have become at risk since the last call. */
   void check(Consumer<Function<Visibility, List<Event.Builder>>> found) {
     ask(
         MemberEndingSoonRequest.newBuilder().setLimit(LEASES_MAX).setAtRisk(true).build(),
@@ -102,7 +102,7 @@ final class AtRiskLeases {
     return events;
   }
 
-  /** Passes on the one answer to a call, or what stands for none. */
+  /** Delivers a call's single response, or a fallback if there is none. */
   private static final class Single<A> implements StreamObserver<A> {
     private final Consumer<A> done;
     private A answer;

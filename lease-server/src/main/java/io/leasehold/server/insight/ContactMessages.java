@@ -7,7 +7,7 @@ import io.leasehold.server.contact.ClientConnection;
 import io.leasehold.server.contact.ConnectionState;
 import io.leasehold.server.contact.LastRenewal;
 
-/** Translates what a member remembers of renewals into messages. Stateless. */
+/** Converts a member's renewal records to messages. Stateless. */
 final class ContactMessages {
   private ContactMessages() {}
 

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the other members what became of the clients whose leases have expired, so that the answer
- * to "why" outlives this member. Confined to one thread.
+ * Shares the client state of expired leases with the other members, so that "why" queries still
+ * work without this member. Confined to one thread.
  */
 final class ContactSharing {
   /** Just longer than a client has to answer a probe. */
@@ -28,7 +28,7 @@ final class ContactSharing {
   private boolean isScheduled;
 
   /**
-   * @param thread the one that this is confined to
+   * @param thread the thread that this object is confined to
    */
   ContactSharing(
       String ownName, LastRenewals renewals, PeerQuestions peers, ScheduledExecutorService thread) {
@@ -38,7 +38,7 @@ final class ContactSharing {
     this.thread = thread;
   }
 
-  /** Leases may have expired: the other members are told soon. */
+  /** Schedules a report to the other members, since leases may have expired. */
   void expired() {
     if (isScheduled || !renewals.hasExpired()) {
       return;
@@ -61,7 +61,7 @@ final class ContactSharing {
               request.addContacts(ContactMessages.record(renewal).toBuilder().setMember(ownName)));
       peers.<RememberResponse>ask(
           (stub, observer) -> stub.remember(request.build(), observer),
-          answers -> LOG.debug("{} were not told of expired leases", answers.silent()));
+          answers -> LOG.debug("{} were not notified of expired leases", answers.silent()));
     }
     expired();
   }

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Asks all members when they last heard of leases, and takes the latest answers. Any thread. */
+/** Queries all members for the last renewals of leases, and keeps the latest. Any thread. */
 final class Contacts {
   private final String ownName;
   private final LastRenewals own;
@@ -23,7 +23,7 @@ final class Contacts {
   }
 
   /**
-   * Asks about leases, dead or alive.
+   * Queries live or ended leases.
    *
    * @param done called once, on any thread
    */
@@ -47,7 +47,9 @@ final class Contacts {
         });
   }
 
-  /** Names the member that a renewal came through, which may have told the one that answers. */
+  /**
+   * Names the member that received a renewal, which may have reported it to the responding member.
+   */
   private static Seen.Contact contact(String answering, ContactRecord record) {
     return new Seen.Contact(record.getMember().isEmpty() ? answering : record.getMember(), record);
   }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Makes of recorded events what a user may learn of them. Reads keys; any thread. */
+/** Converts recorded events to those that a user may see. Reads keys; any thread. */
 final class EventFeed {
   private static final Seen NOTHING_SEEN = new Seen(Map.of(), List.of());
 
@@ -33,8 +33,8 @@ final class EventFeed {
   /**
    * Events for a user.
    *
-   * @param next from where to go on
-   * @param isMissing whether events before these are forgotten
+   * @param next position to resume from
+   * @param isMissing whether earlier events were discarded
    */
   record Batch(List<Event> events, EventPosition next, boolean isMissing) {}
 
@@ -43,7 +43,7 @@ final class EventFeed {
     return new EventPosition(journal.lastIndex(), Integer.MAX_VALUE);
   }
 
-  /** Returns all that a user may learn of what happened behind a position. */
+  /** Returns all events after a position that a user may see. */
   Batch behind(EventPosition position, Visibility visibility) {
     try (KeyReading view = replica.openKeys()) {
       EventJournal.Behind behind = journal.behind(position, view.revision());

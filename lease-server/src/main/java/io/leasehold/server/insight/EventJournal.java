@@ -11,8 +11,8 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Remembers the events of late in the form in which they were recorded, so that streams can go on
- * after a break. The apply thread adds, any thread reads.
+ * Retains recent events as recorded, so that streams can resume after an interruption. The apply
+ * thread adds, any thread reads.
  */
 final class EventJournal {
   /** Some 50 000 events. */
@@ -26,26 +26,26 @@ final class EventJournal {
 
   private int bytes;
 
-  /** The last entry whose events are not remembered, if it had any. Guarded by this. */
+  /** The last entry whose events are not retained, if it had any. Guarded by this. */
   private long forgottenIndex;
 
   private volatile long lastIndex;
 
   /**
-   * Events behind a position.
+   * Events after a position.
    *
-   * @param isMissing whether some of them are not remembered any more
+   * @param isMissing whether some were already discarded
    */
   record Behind(List<TimedEvent> events, boolean isMissing) {}
 
   /**
-   * @param appliedIndex of the last entry of which no events come here
+   * @param appliedIndex index of the last entry whose events this journal does not receive
    */
   EventJournal(long appliedIndex) {
     startOver(appliedIndex);
   }
 
-  /** Forgets everything: a snapshot has replaced the state, and its events were not told. */
+  /** Clears the journal: a snapshot has replaced the state, and its events were not delivered. */
   synchronized void startOver(long appliedIndex) {
     entries.clear();
     bytes = 0;
@@ -73,7 +73,7 @@ final class EventJournal {
     return lastIndex;
   }
 
-  /** Returns the events behind a position and up to a revision of the keys, in order. */
+  /** Returns the events after a position and up to a revision of the keys, in order. */
   Behind behind(EventPosition position, long revision) {
     ArrayDeque<EntryEvents> wanted = new ArrayDeque<>();
     boolean isMissing;

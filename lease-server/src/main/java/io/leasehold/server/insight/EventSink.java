@@ -2,7 +2,7 @@ package io.leasehold.server.insight;
 
 import io.leasehold.api.v1.EventsResponse;
 
-/** Receives the events that somebody follows. Called on one thread; must not block. */
+/** Receives a subscriber's events. Called on one thread; must not block. */
 public interface EventSink {
   /** Tells whether more may be sent without piling up. */
   boolean isReady();
@@ -15,6 +15,6 @@ public interface EventSink {
   /** Nothing more is sent, because of a failure of this member. */
   void failed();
 
-  /** Tells whether nobody reads any more. */
+  /** Returns whether the subscriber has stopped reading. */
   boolean isClosed();
 }

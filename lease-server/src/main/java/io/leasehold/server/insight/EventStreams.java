@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends events to those who follow them, on one thread that looks for new ones some times a second
- * while anybody does. Who does not read holds up nothing: what waits for it stays in the journal.
+ * Streams events to subscribers, on one thread that polls several times a second while there are
+ * any. A slow subscriber blocks nothing: its pending events stay in the journal.
  */
 final class EventStreams {
   private static final Logger LOG = LoggerFactory.getLogger(EventStreams.class);
@@ -53,7 +53,7 @@ final class EventStreams {
   /**
    * Sends the events that a request names, until the sink is closed.
    *
-   * @return whether there was room for one more
+   * @return whether there was capacity for another subscriber
    */
   boolean follow(EventsRequest request, Visibility visibility, EventSink sink) {
     if (streams.size() >= STREAMS_MAX) {
@@ -116,9 +116,7 @@ final class EventStreams {
 
     private EventPosition position;
 
-    /**
-     * How many of the events that are remembered are wanted; 0 once they are found, and for all.
-     */
+    /** Number of retained events requested; 0 once they are found, or if all are requested. */
     private int last;
 
     Stream(EventsRequest request, Visibility visibility, EventSink sink) {
@@ -153,7 +151,7 @@ final class EventStreams {
             EventFeed.Batch batch = feed.behind(position, visibility);
             position = batch.next();
             waiting.addAll(wanted(batch.events()));
-            // Who asks for the last events does not miss those before them.
+            // If only the last events were requested, earlier ones do not count as missing.
             message.setMissed(batch.isMissing() && last == 0);
             last = 0;
             if (batch.isMissing() && batch.events().isEmpty()) {
@@ -177,7 +175,10 @@ final class EventStreams {
           : wanted;
     }
 
-    /** Takes some events; those with one position go together, so that none is lost in a break. */
+    /**
+     * Takes the next events. Those at the same position stay together, so that an interruption
+     * loses none.
+     */
     private List<Event> nextEvents() {
       List<Event> next = new ArrayList<>();
       while (!waiting.isEmpty()) {

@@ -11,11 +11,11 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Judges what members tell of themselves, and names what mends it. Immutable.
+ * Diagnoses cluster problems from members' reports, and suggests fixes. Immutable.
  *
  * @param facts of each member that answered
- * @param clockRates by how much the clock of each runs quicker than this member's, as a share
- * @param clockOffsets by how much its time of day is ahead of this member's, in milliseconds
+ * @param clockRates how much faster each member's clock runs than this member's, as a fraction
+ * @param clockOffsets how far its wall clock is ahead of this member's, in milliseconds
  * @param silent members that did not answer
  * @param voters names of the members that vote
  * @param shortLeases leases with a TTL below three election timeouts
@@ -29,7 +29,7 @@ record Examination(
     boolean hasLeader,
     List<String> alarms,
     long shortLeases) {
-  /** Leases count on clocks that differ by less: the client's margin is a hundredth. */
+  /** Leases rely on less clock drift than this: the client's margin is 1%. */
   private static final double CLOCK_RATE_MAX = 0.005;
 
   private static final long CLOCK_OFFSET_MAX_MILLIS = 1000;

@@ -12,11 +12,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/**
- * Asks all members for facts, twice, so that the rates of their clocks can be compared. Any thread.
- */
+/** Collects diagnostic data from all members twice, to compare their clock rates. Any thread. */
 final class Examiner {
-  /** From start to start, so that all is over within 3 s even if a member is silent. */
+  /**
+   * Measured start to start, so that the examination ends within 3 s even if a member does not
+   * respond.
+   */
   private static final long BETWEEN_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
 
   private static final int ELECTIONS_PER_LEASE = 3;
@@ -35,7 +36,9 @@ final class Examiner {
 
   /** A member's answer, with when it was requested and received by this member's clocks. */
   record Told(FactsResponse facts, long sentNanos, long nanos, long millis) {
-    /** Returns by what share its clock ran faster than this one, beyond what delays can explain. */
+    /**
+     * Returns by what fraction its clock ran faster than this one, beyond what delays can explain.
+     */
     double driftSince(Told earlier) {
       long there = facts.getClockNanos() - earlier.facts.getClockNanos();
       long shortest = sentNanos - earlier.nanos;

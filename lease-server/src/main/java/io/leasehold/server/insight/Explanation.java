@@ -9,12 +9,13 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says in words who holds something, and what most likely ended the one before. Immutable.
+ * Explains in prose who holds a lock, key or lease, and what most likely ended the previous hold.
+ * Immutable.
  *
- * @param subject as it was asked for
- * @param holds what is held now, in the order of the queue
- * @param ends the last holders, the newest first
- * @param remainingMillis how much time the lease of the first has left; -1 when that is not known
+ * @param subject as requested
+ * @param holds current holds, in queue order
+ * @param ends previous holders, newest first
+ * @param remainingMillis remaining time of the first hold's lease; -1 if unknown
  */
 record Explanation(
     String subject,
@@ -93,7 +94,7 @@ record Explanation(
     return nowMillis - contact.record().getRenewedMillis() > remainingMillis;
   }
 
-  /** Returns since when the first of a queue holds it: it may have waited before. */
+  /** Returns when the head of a queue became the holder: it may have waited first. */
   long heldSince() {
     long since = holds.get(0).key().sinceMillis();
     return isQueue() && !ends.isEmpty() && since > 0
@@ -149,7 +150,7 @@ record Explanation(
         + endedAt;
   }
 
-  /** Returns what the connection of a client that fell silent says about it. */
+  /** Explains a client's silence from its connection state. */
   private static String because(Seen.Contact contact) {
     return switch (contact.record().getConnection()) {
       case CONNECTION_CLOSED ->
@@ -172,7 +173,7 @@ record Explanation(
     return " by " + (user.isEmpty() ? "" : user + " from ") + address;
   }
 
-  /** Returns who came next, and how soon. */
+  /** Describes the next holder, and how soon it took over. */
   private String successor(Held.End end) {
     if (!isQueue() || holds.isEmpty()) {
       return ".";

@@ -12,21 +12,21 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key that hangs on a lease, or hung; or a lease without a key.
+ * Describes a key that is or was attached to a lease, or a lease without keys.
  *
- * @param key empty for a lease without one
+ * @param key empty for a lease without keys
  */
 record Held(long leaseId, Holder holder, Attachment key) {
   static final Attachment NO_KEY = Attachment.of(Bytes.EMPTY);
 
-  /** Stands for what was held and is not on record. */
+  /** Placeholder for a hold that was not recorded. */
   static final Held UNKNOWN = new Held(0, Holder.UNKNOWN, NO_KEY);
 
   private static final Pattern NAMED = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[0-9:.]+Z (.+)");
   private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}|\uFFFD");
 
   /**
-   * The end of what was held.
+   * The end of a hold.
    *
    * @param held {@link #UNKNOWN} where a restore may have ended anything
    * @param by who revoked the lease, or took the key
@@ -72,7 +72,7 @@ record Held(long leaseId, Holder holder, Attachment key) {
     return name.isEmpty() ? "lease " + idOf(leaseId) : name;
   }
 
-  /** What lock holders without a description have written into their keys. */
+  /** The name that lock holders without a description write into their key's value. */
   private String nameInValue() {
     String text = new String(key.value().array(), StandardCharsets.UTF_8);
     Matcher named = NAMED.matcher(text);

@@ -22,16 +22,16 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
- * Lists what is held, a page at a time.
+ * Lists current holds, the keys attached to leases, a page at a time.
  *
- * <p>Reads the record of each key that hangs on a lease, as a rule once, and remembers no more than
- * the page takes. Any thread.
+ * <p>Reads the record of each attached key, usually once, and keeps only what the page needs. Any
+ * thread.
  */
 final class HoldTable {
   private static final int LIMIT = 100;
   private static final int LIMIT_MAX = 1000;
 
-  /** What is told of under one name. */
+  /** Maximum holds reported per name. */
   private static final int HOLDS_MAX = 20;
 
   private static final Comparator<Held> BY_TOKEN = Comparator.comparingLong(Held::token);
@@ -50,7 +50,7 @@ final class HoldTable {
   private static final class Group {
     private final HoldKind kind;
 
-    /** The first of the queue, and as many again at the most. */
+    /** The first entries of the queue; at most twice as many as are reported. */
     private final List<Held> holds = new ArrayList<>();
 
     private int count;
@@ -59,7 +59,7 @@ final class HoldTable {
       this.kind = kind;
     }
 
-    /** Makes a group of all that is held under a name, in the order of the queue. */
+    /** Groups all holds of a name, in queue order. */
     static Group of(KeyReading view, List<Held> holds) {
       Group group = new Group(PresentHolds.roleOf(holds.get(0)).kind());
       group.count = holds.size();
@@ -97,7 +97,7 @@ final class HoldTable {
     return page;
   }
 
-  /** Sets when each holder got its lock: a holder that waited, when its predecessor ended. */
+  /** Sets when each holder acquired its lock: for one that waited, when its predecessor ended. */
   private void addAcquired(HoldsResponse.Builder page) {
     Map<Bytes, Hold.Builder> holders = new HashMap<>();
     Map<Bytes, Long> tokens = new HashMap<>();
@@ -140,7 +140,8 @@ final class HoldTable {
 
   /**
    * Reads all keys of leases to choose the names, and then the keys of each name on the page. Only
-   * if a name has too many keys, or too many others stand between them, are all read a second time.
+   * if a name has too many keys, or too many other keys lie between them, are all read a second
+   * time.
    */
   private HoldsResponse.Builder listChosen(
       KeyReading view, Visibility visibility, HoldsRequest request, int limit) {

@@ -32,10 +32,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers questions about what is held, and streams events, for services of this member.
+ * Answers queries about lock, key and lease holders, and streams events, for this member's
+ * services.
  *
- * <p>Any thread; nothing blocks. Answers come on threads that may read the disk. Each question
- * names the caller, who learns only what it may read.
+ * <p>Any thread; nothing blocks. Responses arrive on threads that may read the disk. Each query
+ * names the caller, who sees only what it may read.
  */
 public final class Insight {
   private static final Logger LOG = LoggerFactory.getLogger(Insight.class);
@@ -66,8 +67,8 @@ public final class Insight {
 
   /**
    * @param channels gives the channel to the peer port of the member of that name
-   * @param thread looks after streams and ended leases; may read the disk
-   * @param counter told of all that happens, on the apply thread
+   * @param thread handles streams and ended leases; may read the disk
+   * @param counter receives all events, on the apply thread
    */
   public Insight(
       MemberFacts facts,
@@ -127,13 +128,13 @@ public final class Insight {
     }
   }
 
-  /** The state was replaced, and what happened meanwhile was not told. */
+  /** The state was replaced, and the intervening events were not delivered. */
   public void skipped() {
     journal.startOver(replica.status().appliedIndex());
   }
 
   /**
-   * Tells who holds something, who waits, and who held it before.
+   * Reports a subject's holder, waiters and previous holders.
    *
    * @param subject the name of a lock, election or service, a key, or the ID of a lease
    * @param zone for the times in the summary
@@ -158,7 +159,7 @@ public final class Insight {
     router.readBarrier(() -> stale.complete(false), failure -> stale.complete(true));
   }
 
-  /** Lists what is held, a page at a time. */
+  /** Lists current holds, a page at a time. */
   public void holds(
       Caller caller,
       HoldsRequest request,
@@ -209,12 +210,12 @@ public final class Insight {
                     .addAllExamined(Examination.EXAMINED)));
   }
 
-  /** Tells how each member is, and what the caller is. */
+  /** Reports each member's status, and describes the caller. */
   public void overview(Caller caller, Consumer<OverviewResponse.Builder> answer) {
     overview.describe(new Visibility(access, caller), answer);
   }
 
-  /** Counts the leases that ended of late, and those that end soon. */
+  /** Counts the leases that ended recently, and those that end soon. */
   public void expiryLoad(Consumer<ExpiryLoadResponse.Builder> answer) {
     MemberEndingSoonRequest question =
         MemberEndingSoonRequest.newBuilder().setSeconds(SoonestLeases.SECONDS_MAX).build();
@@ -229,7 +230,7 @@ public final class Insight {
   /**
    * Sends the events that a request names to a sink until it is closed.
    *
-   * @return false when too many follow already
+   * @return false when there are too many subscribers
    */
   public boolean follow(Caller caller, EventsRequest request, EventSink sink) {
     return streams.follow(request, new Visibility(access, caller), sink);

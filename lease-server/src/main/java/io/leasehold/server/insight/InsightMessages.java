@@ -11,7 +11,7 @@ import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.raft.proto.v1.ContactRecord;
 import io.leasehold.server.keys.KeyMessages;
 
-/** Translates what is held, and was, into the messages of {@code leasehold.v1}. Any thread. */
+/** Translates current and past holds into the messages of {@code leasehold.v1}. Any thread. */
 final class InsightMessages {
   private final LeaseTable leases;
 

@@ -29,7 +29,7 @@ import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 
-/** Serves what people ask of a cluster. Runs on event loops, and hands on to {@link Insight}. */
+/** Serves operators' diagnostic queries. Runs on event loops, and delegates to {@link Insight}. */
 public final class InsightService extends InsightGrpc.InsightImplBase {
   private static final Status TOO_MANY =
       Status.RESOURCE_EXHAUSTED.withDescription(

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.regex.Pattern;
 
 /**
- * Says what a key of a lease stands for, by the recipes of etcd's clients and of ours.
+ * Classifies an attached key by the client recipe, etcd's or ours, that it belongs to.
  *
  * @param name of the lock, election or service
  */
@@ -15,7 +15,7 @@ record KeyRole(HoldKind kind, Bytes name) {
   private static final Bytes READ = Bytes.utf8("/read");
   private static final Bytes WRITE = Bytes.utf8("/write");
 
-  /** What our client writes into the key of a lock: when it asked for it, and its name. */
+  /** The value that our client writes to a lock key: the request time and its name. */
   private static final Pattern LOCK_VALUE = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[0-9:.]+Z .*");
 
   /**
@@ -52,7 +52,7 @@ record KeyRole(HoldKind kind, Bytes name) {
     return new KeyRole(HoldKind.SEMAPHORE, parent);
   }
 
-  /** Tells whether one holds it and the others wait. */
+  /** Returns whether the keys form a queue of one holder and its waiters. */
   boolean isQueue() {
     return isQueue(kind);
   }

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Runs reads of all keys, a few at a time, so that many open consoles leave threads to other reads.
- * Further ones wait in order, and are refused when too many wait. Any thread.
+ * Limits concurrent full key scans, so that many open consoles cannot starve other reads. Further
+ * scans are queued in order, and rejected when the queue is full. Any thread.
  */
 final class KeyScans {
   static final int RUNNING_MAX = 2;
@@ -31,7 +31,7 @@ final class KeyScans {
   /**
    * Runs a scan on a view of the keys.
    *
-   * @param scan may run a second time if its view ends under it
+   * @param scan may run a second time if its view is invalidated
    * @param failed called instead of {@code answer} when the scan is refused or fails
    */
   <A> void read(Function<KeyReading, A> scan, Consumer<A> answer, Consumer<EtcdError> failed) {

@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Tells what an examination has to know of this member. Any thread.
+ * Collects this member's diagnostic data for a cluster examination. Any thread.
  *
- * @param leaseClock by which leases last
- * @param openPorts gives the URLs at which unknown clients can read and change everything
+ * @param leaseClock measures lease lifetimes
+ * @param openPorts gives the URLs at which unauthenticated clients can read and change everything
  * @param readablePorts gives the URLs at which users send their tokens in plain text
  */
 public record MemberFacts(

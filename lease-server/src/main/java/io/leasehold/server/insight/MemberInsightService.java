@@ -17,7 +17,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers what other members ask this one for people. It is there before the member is, and refuses
+ * Serves diagnostic queries from other members. It is created before the member, and rejects calls
  * until {@link #start}.
  */
 public final class MemberInsightService extends MemberInsightGrpc.MemberInsightImplBase {
@@ -38,7 +38,7 @@ public final class MemberInsightService extends MemberInsightGrpc.MemberInsightI
     sources = new Sources(renewals, facts);
   }
 
-  /** Without a handler, answering a member that gave up would throw. */
+  /** Without a handler, answering a member that cancelled would throw. */
   private static void expectCancellation(StreamObserver<?> observer) {
     ((ServerCallStreamObserver<?>) observer).setOnCancelHandler(() -> {});
   }

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Chooses names by their holders, or by how many wait for them. For that all keys of leases have to
- * be seen before the first name is certain. One thread.
+ * Selects the names to list, by holder or by number of waiters. All attached keys must be scanned
+ * before the first name is certain. One thread.
  */
 final class NameChoice {
   /** Names that are compared. Further ones are ignored, so that memory is bounded. */
@@ -84,7 +84,7 @@ final class NameChoice {
     return new String(name.array(), StandardCharsets.UTF_8);
   }
 
-  /** Returns how many hold a name, or wait for it. */
+  /** Returns the number of holders and waiters of a name. */
   int count(Bytes name) {
     Tally tally = tallies.get(name);
     return tally == null ? 0 : tally.holds;

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Asks all members how they are, and puts the answers side by side. Any thread. */
+/** Collects the status of all members into one overview. Any thread. */
 final class Overview {
   private final String ownName;
   private final MemberFacts own;
@@ -97,7 +97,7 @@ final class Overview {
     return response;
   }
 
-  /** Without the scheme: members record none that says whether they speak TLS. */
+  /** Omits the scheme: the stored one does not indicate TLS. */
   private static String address(ClusterMembers.Member member) {
     return member.peerUrl().replaceFirst("^https?://", "");
   }

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Finds what was held in the events that the cluster keeps. Reads the disk; any thread. */
+/** Finds past holders in the cluster's retained events. Reads the disk; any thread. */
 final class PastHolds {
   /** What is read at once. */
   private static final int READ_BYTES = 1 << 20;
@@ -30,9 +30,9 @@ final class PastHolds {
   }
 
   /**
-   * Returns the ends of what was held, the newest first, and restores of the cluster among them.
+   * Returns ended holds and cluster restores, newest first.
    *
-   * @param most how many are wanted
+   * @param most maximum number of results
    */
   List<Held.End> find(Predicate<Held> isWanted, int most) {
     // Events move to an earlier record when the log is reduced, and may then be read twice.

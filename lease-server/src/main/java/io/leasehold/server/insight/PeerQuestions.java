@@ -17,10 +17,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/**
- * Asks all other members one question, and waits for none of them longer than a second. Any thread;
- * nothing blocks.
- */
+/** Sends one query to all other members, with a one-second timeout. Any thread; nothing blocks. */
 final class PeerQuestions {
   private static final long ANSWER_MILLIS = 1000;
 
@@ -38,14 +35,14 @@ final class PeerQuestions {
   }
 
   /**
-   * What the members said, by name.
+   * The responses by member name.
    *
-   * @param silent those that did not answer, in order
+   * @param silent members that did not respond, in order
    */
   record Answers<A>(Map<String, A> byMember, List<String> silent) {}
 
   /**
-   * Asks all others.
+   * Queries all other members.
    *
    * @param done called once, on any thread
    */
@@ -68,7 +65,7 @@ final class PeerQuestions {
     }
   }
 
-  /** Returns what asks one member, which has to answer soon. */
+  /** Returns a stub for one member, with a short deadline. */
   MemberInsightStub stub(String member) {
     return MemberInsightGrpc.newStub(channels.apply(member))
         .withDeadlineAfter(ANSWER_MILLIS, TimeUnit.MILLISECONDS);

@@ -14,7 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Finds what is held under a name, or by a lease, in a view of the keys. Any thread. */
+/** Finds the current holds of a name or a lease in a view of the keys. Any thread. */
 final class PresentHolds {
   /** Keys that are looked at for one name. */
   private static final int VISITED_MAX = 10_000;
@@ -27,7 +27,7 @@ final class PresentHolds {
     this.leases = leases;
   }
 
-  /** Returns who holds a name, or waits for it, in the order of the queue. */
+  /** Returns the holders and waiters of a name, in queue order. */
   List<Held> ofName(KeyReading view, Bytes name, Predicate<Held> isVisible) {
     List<Held> found = new ArrayList<>();
     VersionedKeyValue self = view.get(name, view.revision());
@@ -54,7 +54,7 @@ final class PresentHolds {
     return found;
   }
 
-  /** Returns the keys of a lease; a lease without any is there itself. */
+  /** Returns the keys of a lease, or the lease itself if it has none. */
   List<Held> ofLease(KeyReading view, Lease lease, int most) {
     List<Held> found = new ArrayList<>();
     view.forEachAttachment(
@@ -82,7 +82,7 @@ final class PresentHolds {
     return new Held(keyValue.leaseId(), holderOf(keyValue.leaseId()), Attachment.of(keyValue, 0));
   }
 
-  /** Returns the same with the time since when it is held, as far as that is on record. */
+  /** Returns the hold with its start time, if recorded. */
   static Held withTime(KeyReading view, Held held) {
     Attachment[] found = {held.key()};
     int[] left = {VISITED_MAX};

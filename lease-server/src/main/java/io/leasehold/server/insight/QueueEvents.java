@@ -14,14 +14,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out which events handed a lock to whom. One thread.
+ * Derives lock handovers from a batch of events. One thread.
  *
- * <p>The queues are read as they are now. What the events did is undone first, from the last to the
- * first, and then done again while the head of each queue is watched.
+ * <p>Reads the current queues, undoes the events in reverse order, then replays them while tracking
+ * the head of each queue.
  */
 final class QueueEvents {
 
-  /** What a change did to the head of a queue: both null when nothing. */
+  /** An event's effect on the head of a queue: both null if none. */
   record Change(Bytes name, @Nullable Held former, @Nullable Held now) {}
 
   private final KeyReading view;
@@ -51,7 +51,7 @@ final class QueueEvents {
     }
   }
 
-  /** Returns the queue that a key stands in; null when it stands in none. */
+  /** Returns the queue that a key belongs to; null if none. */
   private @Nullable NavigableMap<Long, Held> queueOf(Held held) {
     KeyRole role = PresentHolds.roleOf(held);
     if (!role.isQueue() || held.token() == 0) {
@@ -67,7 +67,7 @@ final class QueueEvents {
     return known;
   }
 
-  /** Does again what an event of the batch did; to be called in order. */
+  /** Replays an event of the batch. Call in order. */
   List<Change> redo(ClusterEvent event) {
     List<Change> changes = new ArrayList<>();
     for (Held held : ended(event)) {

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Holds what all members together remember of renewals.
+ * Holds the last renewals collected from all members.
  *
  * @param latest the last renewal of each lease
- * @param silentMembers those that did not answer, in order
+ * @param silentMembers members that did not respond, in order
  */
 record Seen(Map<Long, Contact> latest, List<String> silentMembers) {
   /** The last renewal of a lease, and the member that it came through. */

@@ -13,7 +13,7 @@ import java.util.PriorityQueue;
 
 /** Finds the leases that end soonest, in one pass over the table of a leader. Stateless. */
 final class SoonestLeases {
-  /** A lease with less than this part of its TTL left has missed renewals. */
+  /** A lease with less than this fraction of its TTL left has missed renewals. */
   private static final int AT_RISK_PART = 3;
 
   /** How far ahead leases are counted. */
@@ -26,7 +26,7 @@ final class SoonestLeases {
 
   record Ending(long leaseId, long remainingMillis) {}
 
-  /** Answers what a member asks of the leader's table. */
+  /** Answers a member's query on the leader's lease table. */
   static MemberEndingSoonResponse answer(
       LeaseTable leases, long nowNanos, MemberEndingSoonRequest request) {
     MemberEndingSoonResponse.Builder response = MemberEndingSoonResponse.newBuilder();
@@ -61,9 +61,9 @@ final class SoonestLeases {
   }
 
   /**
-   * Finds so many leases.
+   * Finds up to the given number of leases.
    *
-   * @param nowNanos by the clock by which leases last
+   * @param nowNanos current time on the lease clock
    */
   private static List<Ending> find(
       LeaseTable leases, long nowNanos, MemberEndingSoonRequest request) {

@@ -8,7 +8,7 @@ import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.Caller;
 import java.util.List;
 
-/** Decides what a user may learn: of keys that it may read, and of its own leases. Any thread. */
+/** Restricts what a user sees to the keys that it may read and its own leases. Any thread. */
 record Visibility(AccessChecker access, Caller caller) {
   boolean isVisible(Held held) {
     if (!access.isOn() || isAdmin()) {

@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
  * before. Any thread.
  */
 final class Why {
-  /** Past holders that are told of. */
+  /** Maximum past holders reported. */
   private static final int ENDS_MAX = 20;
 
-  /** Ends that are looked at to find them: those who only waited end, too. */
+  /** Maximum ended holds scanned to find them: these include waiters. */
   private static final int ENDS_READ_MAX = 2000;
 
-  /** Holders and waiters that are told of. */
+  /** Maximum holders and waiters reported. */
   private static final int HOLDS_MAX = 100;
 
   private final LeaseTable leases;
@@ -60,7 +60,7 @@ final class Why {
   }
 
   /**
-   * Finds the answer, and asks the other members what they remember.
+   * Finds the answer, and asks the other members for their records.
    *
    * @param isStale whether no leader has confirmed the view, so that none is asked
    * @param done called once, on any thread
@@ -151,7 +151,7 @@ final class Why {
     return new Found(kind, queue, former.stream().limit(ENDS_MAX).toList());
   }
 
-  /** Leaves out the restores that the next holder has lived through. */
+  /** Omits restores that the next holder survived. */
   private static List<Held.End> withoutHarmlessRestores(List<Held> holds, List<Held.End> ends) {
     List<Held.End> told = new ArrayList<>();
     Held next = holds.isEmpty() ? null : holds.get(0);
@@ -181,7 +181,7 @@ final class Why {
         HoldKind.HOLD_KIND_UNSPECIFIED, holds, mayBeLost ? ends.stream().limit(1).toList() : own);
   }
 
-  /** Returns the ID that a text stands for; null for none. */
+  /** Parses a lease ID; null if the text is not one. */
   private static @Nullable Long leaseId(String text) {
     try {
       long leaseId = Long.parseUnsignedLong(text, 16);

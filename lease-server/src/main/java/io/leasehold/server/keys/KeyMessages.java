@@ -28,7 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Translates between etcd's messages and the words of the key space. Requests have passed {@link
+ * Translates between etcd's messages and the key space's types. Requests have passed {@link
  * KeyRequestCheck}. Keys and values are copied once on the way in and not at all on the way out.
  * Stateless; any thread.
  */
@@ -50,7 +50,7 @@ public final class KeyMessages {
     return KeyRange.of(bytes(key), bytes(rangeEnd));
   }
 
-  /** Returns an event as the key space has it. */
+  /** Converts an event to the key space's type. */
   public static KeyEvent event(Event event) {
     io.leasehold.api.mvccpb.KeyValue kv = event.getKv();
     return event.getType() == Event.EventType.DELETE
@@ -114,7 +114,7 @@ public final class KeyMessages {
         comparisons, operations(request.getSuccessList()), operations(request.getFailureList()));
   }
 
-  /** Tells whether all that a read-only transaction wants may be answered without a barrier. */
+  /** Returns whether all reads of a read-only transaction may skip the read barrier. */
   static boolean isSerializable(TxnRequest request) {
     return areSerializable(request.getSuccessList()) && areSerializable(request.getFailureList());
   }
@@ -154,7 +154,7 @@ public final class KeyMessages {
     return new Answers(changes(result) ? revision - 1 : revision).txn(result, header);
   }
 
-  /** Tells whether a transaction that answered this changed a key. */
+  /** Returns whether the transaction with this response changed a key. */
   private static boolean changes(TxnResult result) {
     for (TxnOpResult operation : result.results()) {
       if (changes(operation)) {
@@ -179,7 +179,7 @@ public final class KeyMessages {
           case LESS -> Comparison.Relation.LESS;
           case NOT_EQUAL -> Comparison.Relation.NOT_EQUAL;
         };
-    // A field that does not fit the target counts as not given.
+    // A field that does not match the target is treated as unset.
     return switch (comparison.getTarget()) {
       case VERSION, UNRECOGNIZED ->
           number(range, Comparison.Target.VERSION, relation, comparison.getVersion());
@@ -226,8 +226,8 @@ public final class KeyMessages {
   }
 
   /**
-   * Writes the answers of a transaction, in order. Those within it carry no more than a revision:
-   * the former one until the transaction has changed something, and then its own.
+   * Builds a transaction's responses in order. Inner responses carry only a revision: the previous
+   * one until the transaction has changed something, then its own.
    */
   private static final class Answers {
     private final long before;
@@ -249,7 +249,7 @@ public final class KeyMessages {
     private ResponseOp operation(TxnOpResult operation) {
       ResponseOp.Builder response = ResponseOp.newBuilder();
       if (operation instanceof TxnOpResult.Nested nested) {
-        // As in etcd: that of a transaction within another is there, and empty.
+        // As in etcd: a nested transaction's header is present but empty.
         return response
             .setResponseTxn(txn(nested.result(), ResponseHeader.getDefaultInstance()))
             .build();

@@ -27,8 +27,8 @@ public final class KeyReads implements AutoCloseable {
   private static final int QUEUE_MAX = 16_384;
 
   /**
-   * Threads for each one that reads single keys: large reads share the processors fairly, and one
-   * of a few keys in a wide range, as lock waiters ask for, seldom finds them all taken.
+   * Large-read threads per single-key thread. Large reads share the CPUs fairly, and a read of a
+   * few keys in a wide range, as by lock waiters, rarely finds all threads busy.
    */
   private static final int LARGE_FACTOR = 4;
 
@@ -56,10 +56,10 @@ public final class KeyReads implements AutoCloseable {
   }
 
   /**
-   * Runs a read on a view of its own; a second time if the first one's view ended under it.
+   * Runs a read on its own view, and retries once if the view is invalidated.
    *
-   * @param isSmall whether it reads a few keys at most
-   * @param failed told when it cannot run, or not to its end
+   * @param isSmall whether it reads at most a few keys
+   * @param failed called if it cannot run or complete
    */
   public void read(boolean isSmall, Consumer<KeyReading> read, Consumer<EtcdError> failed) {
     try {
@@ -69,7 +69,7 @@ public final class KeyReads implements AutoCloseable {
     }
   }
 
-  /** Runs what takes time but needs no view; here and now when there is no room for it. */
+  /** Runs a slow task that needs no view; on the calling thread if the pool is full. */
   public void execute(Runnable task) {
     try {
       large.execute(task);
@@ -82,7 +82,7 @@ public final class KeyReads implements AutoCloseable {
     try {
       readMaybeAnew(read, failed);
     } catch (RuntimeException e) {
-      // Whoever asked must not wait for ever.
+      // The caller must not wait forever.
       LOG.error("a read failed", e);
       failed.accept(EtcdError.FAILED);
     }
@@ -92,8 +92,8 @@ public final class KeyReads implements AutoCloseable {
     try {
       readOnce(read);
     } catch (StateStoreException ended) {
-      // A snapshot of the leader's took the place of what was being read: read that.
-      LOG.debug("reading keys anew", ended);
+      // A snapshot from the leader replaced the state during the read: read the new state.
+      LOG.debug("retrying key read", ended);
       try {
         readOnce(read);
       } catch (StateStoreException e) {

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyRequestCheck {
   /**
-   * Transactions within transactions. Beyond it a log entry would nest deeper than a parser of
-   * messages goes, and could never be read again.
+   * Maximum transaction nesting. A deeper log entry would exceed the message parser's limit, and
+   * could never be read again.
    */
   private static final int DEPTH_MAX = 24;
 
@@ -64,7 +64,7 @@ final class KeyRequestCheck {
     if (error != null) {
       return error;
     }
-    // Only one of the branches runs: what one writes does not concern the other.
+    // Only one branch runs, so their writes cannot conflict.
     if (!new Writes().addAll(request.getSuccessList())
         || !new Writes().addAll(request.getFailureList())) {
       return EtcdError.DUPLICATE_KEY;
@@ -90,7 +90,9 @@ final class KeyRequestCheck {
     return request.getKey().isEmpty() ? EtcdError.EMPTY_KEY : null;
   }
 
-  /** Checks a transaction, of whose longest list each nested one may only use what it left. */
+  /**
+   * Checks a transaction. Nested ones may use only the operation budget left by its longest list.
+   */
   private @Nullable EtcdError operations(TxnRequest request, int budget, int depth) {
     int longest =
         Math.max(
@@ -130,13 +132,11 @@ final class KeyRequestCheck {
   }
 
   /**
-   * What a list of operations writes, with all that is nested in it: keys put, and ranges deleted,
-   * which are kept apart from each other so that looking one up costs the same however many there
-   * are.
+   * The keys put and ranges deleted by a list of operations, including nested ones. They are kept
+   * apart so that lookup cost does not depend on their number.
    *
-   * <p>As in etcd, a put is held against the deletes of its own list and of what is nested beside
-   * or below it, but a delete within one nested transaction is not held against a put within
-   * another.
+   * <p>As in etcd, a put is checked against the deletes of its own list and of transactions nested
+   * beside or below it. A delete in one nested transaction is not checked against a put in another.
    */
   private static final class Writes {
     private final Set<Bytes> puts = new HashSet<>();

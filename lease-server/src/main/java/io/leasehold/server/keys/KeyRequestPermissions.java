@@ -31,27 +31,29 @@ public final class KeyRequestPermissions {
   }
 
   /**
-   * Returns what a transaction needs.
+   * Returns the permissions that a transaction requires.
    *
-   * @throws IllegalArgumentException when an operation says nothing
+   * @throws IllegalArgumentException if an operation is empty
    */
   public static List<RequiredPermission> of(TxnRequest request) {
     return TxnPermissions.of(KeyMessages.txn(request));
   }
 
-  /** Returns the right to read and write a key. */
+  /** Returns the permission to read and write a key. */
   public static List<RequiredPermission> readAndWrite(ByteString key) {
     return readAndWrite(KeyRange.single(KeyMessages.bytes(key)));
   }
 
-  /** Returns the right to read and write the keys of a range. */
+  /** Returns the permission to read and write the keys of a range. */
   public static List<RequiredPermission> readAndWrite(KeyRange range) {
     return List.of(
         new RequiredPermission.Keys(Verb.READ, range),
         new RequiredPermission.Keys(Verb.WRITE, range));
   }
 
-  /** Returns the range of the keys of a lock or an election: those below its name and a slash. */
+  /**
+   * Returns the range of the keys of a lock or an election: those prefixed by its name and a slash.
+   */
   public static KeyRange below(ByteString name) {
     return KeyRange.prefix(KeyMessages.bytes(name.concat(ByteString.copyFromUtf8("/"))));
   }

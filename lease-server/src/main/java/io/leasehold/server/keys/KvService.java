@@ -46,17 +46,17 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Serves etcd's KV service. What changes keys goes through the log, what reads them is served here:
- * behind a read barrier, or at once when the client says that it may be stale.
+ * Serves etcd's KV service. Writes go through the log. Reads are served locally, after a read
+ * barrier unless the client accepts stale data.
  *
  * <p>Checks run on event loops, reads and large answers on the threads of {@link KeyReads}, the
  * other answers on the thread that has them.
  */
 public final class KvService extends KVGrpc.KVImplBase {
-  /** What the apply thread may be kept with: some microseconds. */
+  /** Largest response built on the apply thread: a few microseconds of work. */
   private static final long SMALL_BYTES = 16 * 1024;
 
-  /** What a key takes beside its name and value. */
+  /** Overhead per key, besides its name and value. */
   private static final long KEY_OVERHEAD_BYTES = 32;
 
   private final AccessChecker access;
@@ -73,8 +73,8 @@ public final class KvService extends KVGrpc.KVImplBase {
   private final KeyMetrics metrics;
 
   /**
-   * @param access decides about reads; about changes the log does
-   * @param operationsMax most operations in a transaction
+   * @param access authorizes reads; writes are authorized when applied
+   * @param operationsMax maximum operations in a transaction
    */
   public KvService(
       AccessChecker access,
@@ -265,7 +265,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     router.readBarrier(() -> readNow(isSmall, answer, readIfAllowed), answer::failed);
   }
 
-  /** Reads, unless members differ: then one of them would show what the others do not have. */
+  /** Reads, unless members have diverged: one could then return data that the others lack. */
   private void readNow(boolean isSmall, KeyAnswer<?> answer, Consumer<KeyView> read) {
     if (replica.alarms().stream().anyMatch(record -> record.alarm() == Alarm.CORRUPT)) {
       answer.refuse(EtcdError.CORRUPT);
@@ -273,7 +273,7 @@ public final class KvService extends KVGrpc.KVImplBase {
       reads.read(
           isSmall,
           view -> {
-            // Clients reset many at once, which must not cost others the reading.
+            // Clients cancel many calls at once; those reads must not delay other clients.
             if (!answer.isGivenUp()) {
               read.accept(view);
             }
@@ -282,7 +282,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     }
   }
 
-  /** Has a transaction applied. A small answer leaves on the thread that has it. */
+  /** Proposes a transaction. A small response is sent from the thread that has the result. */
   private <T> void transact(
       Txn txn, KeyAnswer<T> answer, Function<Outcome.Transacted, T> response) {
     deletions.propose(
@@ -299,7 +299,7 @@ public final class KvService extends KVGrpc.KVImplBase {
             }));
   }
 
-  /** Tells whether a transaction that only reads asks for keys by name. */
+  /** Returns whether a read-only transaction reads only single keys. */
   private static boolean readsSingleKeys(Txn txn) {
     return txn.comparisons().stream().allMatch(comparison -> comparison.range().isSingle())
         && readSingleKeys(txn.success())

@@ -5,13 +5,14 @@ import io.leasehold.server.call.EtcdError;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Bounds the memory that answers to reads take together until they are on their way. One read that
- * asked for more than there is would otherwise end the member, and its repetition the next.
+ * Limits the total memory of read responses until they are sent. Otherwise one oversized read would
+ * crash the member, and its retry the next member.
  *
- * <p>Nobody waits: a read that finds no room is refused, alone or because of others. Any thread.
+ * <p>Reads never wait: one that does not fit, alone or because of other reads, is rejected. Any
+ * thread.
  */
 public final class ReadMemory {
-  /** Share of the heap: an answer stands there as keys, as a message and as bytes to be sent. */
+  /** Share of the heap: a response is held as keys, as a message and as bytes to be sent. */
   private static final int HEAP_SHARE = 8;
 
   private final long bytesMax;
@@ -21,21 +22,21 @@ public final class ReadMemory {
     this.bytesMax = bytesMax;
   }
 
-  /** Returns what a JVM with this much heap has for reads. */
+  /** Returns the read budget for a heap of this size. */
   public static ReadMemory ofHeap(long heapBytes) {
     return new ReadMemory(heapBytes / HEAP_SHARE);
   }
 
-  /** Returns the part of one read, to be closed when its answer was sent. */
+  /** Returns one read's reservation. Close it after sending the response. */
   Share share() {
     return new Share();
   }
 
-  /** What one read has taken. Used by one thread. */
+  /** One read's reservation. Used by one thread. */
   final class Share implements AnswerBudget, AutoCloseable {
     private long own;
 
-    /** Whether others held room, too, when there was none left. */
+    /** Whether other reads also held memory when it ran out. */
     private boolean isCrowded;
 
     @Override
@@ -56,7 +57,7 @@ public final class ReadMemory {
       taken.addAndGet(-bytes);
     }
 
-    /** Returns why a read with this share was refused for want of room. */
+    /** Returns why a read with this share was refused for lack of memory. */
     EtcdError refusal() {
       return isCrowded ? EtcdError.TOO_MANY_REQUESTS : EtcdError.REQUEST_TOO_LARGE;
     }

@@ -12,14 +12,14 @@ import io.leasehold.server.route.RequestRouter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proposes transactions, and has all members read ahead if one deletes very many keys. Announces
+ * Proposes transactions, and makes all members prefetch if one deletes very many keys. Announces
  * the deletion of a wide range first, so that every member reads the keys before it applies the
  * deletion, while all other writes wait.
  *
  * <p>The announcement is a transaction in the log that changes nothing. Any thread.
  */
 final class TransactionProposer {
-  /** Keys from which on this is worth a round through the log. */
+  /** Minimum number of keys that justifies an extra log entry. */
   static final long KEYS_MIN = 8192;
 
   private final Replica replica;
@@ -50,7 +50,8 @@ final class TransactionProposer {
               if (why == RequestFailure.NO_LEADER) {
                 reply.failed(why); // the deadline has passed and nothing was deleted
               } else {
-                // It needs no announcement, and reports the failure if that persists.
+                // The deletion works without the announcement, and reports the failure if it
+                // persists.
                 proposeDeletion.run();
               }
             }));

@@ -14,11 +14,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads how the client that asks for a lease describes itself: {@code leasehold-name}, and {@code
- * leasehold-labels} as {@code host=web-3,process=4711}. What is not ASCII, a comma or an equals
- * sign in it is percent-encoded.
+ * Parses the self-description of a client that requests a lease: {@code leasehold-name}, and {@code
+ * leasehold-labels} as {@code host=web-3,process=4711}. Non-ASCII characters, commas and equals
+ * signs within it are percent-encoded.
  *
- * <p>A description that is too long is cut, and never a reason to refuse a lease.
+ * <p>A description that is too long is truncated, and never a reason to refuse a lease.
  */
 public final class Descriptions implements ServerInterceptor {
   private static final Metadata.Key<String> NAME =

@@ -10,29 +10,29 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves a stream of renewals from its HTTP/2 frames. What arrived together is renewed together,
- * with one look at the clock and one at leadership, and answered in one frame.
+ * Serves a renewal stream directly from HTTP/2 frames. Requests that arrive together share one
+ * clock read, one leadership check and one response frame.
  *
- * <p>Confined to the event loop of its connection, but for {@link #answer} and {@link #end}, which
- * go there by {@link KeepAliveFrames#later}.
+ * <p>Confined to the connection's event loop, except for {@link #answer} and {@link #end}, which
+ * switch to it through {@link KeepAliveFrames#later}.
  */
 final class FramedKeepAlive extends KeepAliveStream {
   private final KeepAliveFrames connection;
   private final Http2Stream stream;
   private final int requestBytesMax;
 
-  /** The leases whose renewal was asked for and not yet done; {@link #WINDOW} at the most. */
+  /** Leases with a pending renewal; at most {@link #WINDOW}. */
   private long[] asked = new long[8];
 
   private int askedCount;
 
   /**
-   * What was read and not understood: the beginning of a message of which the rest is yet to come,
-   * or requests for which there is no room. The client's window bounds it.
+   * Unparsed input: a partial message, or requests waiting for capacity. Bounded by the client's
+   * flow-control window.
    */
   private @Nullable ByteBuf rest;
 
-  /** Whether requests wait for room. Until they are taken the client may send no more. */
+  /** Whether requests wait for capacity. The client may send no more until they are accepted. */
   private boolean isHeldUp;
 
   private boolean isResumePlanned;
@@ -42,10 +42,10 @@ final class FramedKeepAlive extends KeepAliveStream {
 
   private int answersCount;
 
-  /** Requests whose answers the connection has not yet put out. */
+  /** Requests whose responses the connection has not yet written. */
   private int unanswered;
 
-  /** Bytes that were read and that the client may not yet send anew. */
+  /** Bytes read but not yet returned to the client's flow-control window. */
   private int heldBytes;
 
   private boolean isInputEnded;
@@ -66,9 +66,9 @@ final class FramedKeepAlive extends KeepAliveStream {
     this.requestBytesMax = requestBytesMax;
   }
 
-  /* ------------------------------------------------------------ what the connection tells */
+  /* ------------------------------------------------------------ connection callbacks */
 
-  /** Takes in what one frame carries. What is asked is done by {@link #answerAsked}. */
+  /** Consumes one frame. {@link #answerAsked} processes its requests. */
   void received(ByteBuf data, boolean isLast) {
     heldBytes += data.readableBytes();
     if (isEnded || isInputEnded) {
@@ -81,8 +81,8 @@ final class FramedKeepAlive extends KeepAliveStream {
   /** Renews what was asked for. */
   void answerAsked() {
     if (askedCount > 0 && !isEnded) {
-      // Filled before renewing: a client may go on from this revision and miss nothing of the
-      // lease's end.
+      // Filled before renewing, so a client that resumes from this revision cannot miss the lease's
+      // end.
       ResponseHeader header = shared.headers().current();
       long startNanos = shared.clock().nanoTime();
       int admitted = admit(header, asked, askedCount);
@@ -117,7 +117,7 @@ final class FramedKeepAlive extends KeepAliveStream {
     return leaseIds;
   }
 
-  /** Adds an answer to those that go out next. */
+  /** Buffers a response for the next write. */
   private void add(ResponseHeader header, long leaseId, long ttlMillis) {
     if (isEnded) {
       return;
@@ -129,7 +129,7 @@ final class FramedKeepAlive extends KeepAliveStream {
     answersCount++;
   }
 
-  /** Hands the connection what is to go out, and lets the client send as much as was answered. */
+  /** Writes buffered responses, and returns flow-control window for the answered requests. */
   void send() {
     ByteBuf ready = answers;
     if (ready != null) {
@@ -142,7 +142,7 @@ final class FramedKeepAlive extends KeepAliveStream {
     giveCredit();
   }
 
-  /** The connection has put out so many answers, or never will. */
+  /** Called when the connection has written this many responses, or never will. */
   void sent(int count) {
     unanswered -= count;
     giveCredit();
@@ -162,7 +162,7 @@ final class FramedKeepAlive extends KeepAliveStream {
     }
   }
 
-  /** The stream is over, by whoever's doing. */
+  /** Called when either side has closed the stream. */
   void closed() {
     isEnded = true;
     heldBytes = 0;
@@ -194,7 +194,7 @@ final class FramedKeepAlive extends KeepAliveStream {
 
   /* ------------------------------------------------------------ reading */
 
-  /** Takes as many requests as there is room for. */
+  /** Accepts as many requests as capacity allows. */
   private void take(ByteBuf input) {
     isHeldUp = false;
     try {
@@ -268,7 +268,7 @@ final class FramedKeepAlive extends KeepAliveStream {
     }
   }
 
-  /** Ends a stream on which nothing can be understood any more; what was asked before is done. */
+  /** Ends a stream whose input can no longer be parsed; earlier requests are still served. */
   private void refuse(Status status) {
     answerAsked();
     finish(status);

@@ -11,16 +11,15 @@ import io.leasehold.server.call.SerializedWriter;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Serves a stream of renewals that grpc-java carries: one with a deadline, with compressed
- * messages, or with anything else that {@link KeepAliveFrames} leaves to it. Asks the client for
- * {@link #WINDOW} requests ahead of their answers; {@link SerializedWriter} keeps answers of
- * several threads apart.
+ * Serves a renewal stream through grpc-java, when it has a deadline, compression or anything else
+ * that {@link KeepAliveFrames} does not handle. Allows {@link #WINDOW} in-flight requests; {@link
+ * SerializedWriter} serializes responses from several threads.
  */
 final class GrpcKeepAlive extends KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
   private final ServerCallStreamObserver<LeaseKeepAliveResponse> call;
   private final SerializedWriter<LeaseKeepAliveResponse> sender;
 
-  /** Answered requests that were not yet replaced by asking for more. */
+  /** Answered requests whose flow-control credit has not been returned yet. */
   private final AtomicInteger credits = new AtomicInteger();
 
   /** The lease that is being renewed, and then its TTL. Confined to the event loop. */
@@ -47,7 +46,7 @@ final class GrpcKeepAlive extends KeepAliveStream implements StreamObserver<Leas
 
   @Override
   public void onNext(LeaseKeepAliveRequest request) {
-    // Filled before renewing: a client may go on from this revision and miss nothing of the lease's
+    // Filled before renewing, so a client that resumes from this revision cannot miss the lease's
     // end.
     ResponseHeader header = shared.headers().current();
     long leaseId = request.getID();

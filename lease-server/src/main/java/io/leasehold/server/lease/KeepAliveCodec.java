@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes the messages of LeaseKeepAlive streams. On the wire, a flag for compression
- * and four bytes of length precede each protobuf message. Reads and writes without objects between.
- * Confined to one thread, since it keeps the last header in its encoded form.
+ * and four bytes of length precede each protobuf message. Reads and writes without intermediate
+ * objects. Confined to one thread, since it keeps the last header in its encoded form.
  */
 final class KeepAliveCodec {
   /** What stands before each message. */
@@ -30,8 +30,8 @@ final class KeepAliveCodec {
   private byte[] lastHeaderField = {};
 
   /**
-   * Reads the request in the next {@code length} bytes, which are there, and returns the lease's
-   * ID. A request as clients write it is read here, any other by protobuf.
+   * Parses the request in the next {@code length} bytes, which must be available, and returns the
+   * lease ID. The usual encoding is parsed here, any other by protobuf.
    */
   static long readRequest(ByteBuf input, int length) throws InvalidProtocolBufferException {
     int begin = input.readerIndex();
@@ -70,7 +70,7 @@ final class KeepAliveCodec {
   @SuppressWarnings("ReferenceEquality") // equal ones are the same while nothing happens
   private byte[] encoded(ResponseHeader header) {
     if (header != lastHeader) {
-      // One message with nothing but the header is the field and no more.
+      // A message with only the header encodes to exactly that field.
       lastHeaderField = LeaseKeepAliveResponse.newBuilder().setHeader(header).build().toByteArray();
       lastHeader = header;
     }

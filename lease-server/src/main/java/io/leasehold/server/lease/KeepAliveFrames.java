@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
  * do all other calls: they are passed on. A renewal stream that asks for anything out of the
  * ordinary is passed on, too, and served by {@link GrpcKeepAlive}.
  *
- * <p>Renewals are done when everything has been taken in that had arrived, all together. Confined
- * to the event loop, but for {@link #later}.
+ * <p>Renewals are processed together once all available input has been read. Confined to the event
+ * loop, except for {@link #later}.
  */
 public final class KeepAliveFrames extends Http2FrameListenerDecorator {
   private static final Logger LOG = LoggerFactory.getLogger(KeepAliveFrames.class);
@@ -52,7 +52,7 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
   /** The handler's place in the pipeline, known when the first stream opens. */
   private @Nullable ChannelHandlerContext context;
 
-  /** Streams that have something to do when all is read. */
+  /** Streams with work to do when the read completes. */
   private final List<FramedKeepAlive> touched = new ArrayList<>();
 
   /** What other threads have for streams. */
@@ -77,7 +77,7 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
   }
 
   /**
-   * Has the renewals of a new connection served here. To be called before it reads anything.
+   * Installs renewal handling on a new connection. To be called before it reads anything.
    *
    * @param requestBytesMax the largest message a client may send
    */
@@ -143,7 +143,7 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
     }
     Caller caller = shared.callers().ofRenewals(ctx.channel(), KeepAliveHeaders.token(headers));
     if (caller == null || (caller.isAsked() && caller.user().isEmpty())) {
-      return false; // it will be refused, which the audit log hears of there
+      return false; // gRPC will refuse it and write the audit log
     }
     open(ctx, streamId, headers, caller);
     return true;
@@ -158,7 +158,7 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
       return super.onDataRead(ctx, streamId, data, padding, endOfStream);
     }
     received(stream, data, endOfStream);
-    // The rest is given back when the answers are out.
+    // The rest of the window is returned once the responses are written.
     return padding;
   }
 
@@ -180,8 +180,7 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
   private void open(ChannelHandlerContext ctx, int streamId, Http2Headers headers, Caller caller) {
     if (context == null) {
       context = ctx;
-      // Hears of the end of what has arrived just before the connection's handler does, which then
-      // puts out what was written.
+      // Receives read-complete just before the connection's handler, which then flushes the writes.
       ctx.pipeline().addBefore(ctx.name(), null, new ReadEnd());
     }
     Http2Stream stream = connection.stream(streamId);
@@ -203,8 +202,8 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
   }
 
   /**
-   * Has something done for a stream on the event loop, in the order of the calls. Any thread. It
-   * may never be done, if the connection is over.
+   * Runs a stream's task on the event loop, in call order. Any thread. The task may never run if
+   * the connection has closed.
    */
   void later(FramedKeepAlive stream, Runnable action) {
     late.add(new Late(stream, action));
@@ -240,7 +239,7 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
     touched.clear();
   }
 
-  /** Where an exception that nobody expected ends, as in {@link FailureBarrier}. */
+  /** Catches unexpected exceptions, like {@link FailureBarrier}. */
   private static void guarded(FramedKeepAlive stream, Runnable action) {
     try {
       action.run();
@@ -256,7 +255,7 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
     return messages;
   }
 
-  /** Returns room for so many answers of the router, good until the next call. */
+  /** Returns a buffer for this many router results, valid until the next call. */
   long[] ttls(int count) {
     if (ttls.length < count) {
       ttls = new long[Math.max(count, ttls.length * 2)];
@@ -268,7 +267,7 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
     return context().alloc().buffer(BUFFER_BYTES);
   }
 
-  /* What becomes of a write is told to its listener, and to the stream when it closes. */
+  /* A write's outcome is reported to its listener, and to the stream when it closes. */
 
   void writeAnswers(FramedKeepAlive stream, ByteBuf answers, boolean isFirst, int count) {
     if (isFirst) {
@@ -283,8 +282,8 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
   void writeEnd(FramedKeepAlive stream, Status status, boolean isFirst) {
     Http2Headers trailers = AnswerHeaders.trailers(status, isFirst);
     ChannelPromise out = context().newPromise();
-    // A client that has not ended its side may be sending yet, and does so when it reads this. If
-    // the stream were closed before, each frame on its way would be answered by a reset.
+    // A client that has not half-closed may still be sending, and half-closes when it reads this.
+    // Closing the stream earlier would trigger a reset for each in-flight frame.
     var unused =
         out.addListener(
             done -> {

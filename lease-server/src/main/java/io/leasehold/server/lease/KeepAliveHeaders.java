@@ -24,7 +24,7 @@ final class KeepAliveHeaders {
 
   private KeepAliveHeaders() {}
 
-  /** Tells whether a request opens a stream of renewals, and one without anything special. */
+  /** Returns whether a request opens a renewal stream without special options. */
   static boolean isOrdinary(Http2Headers request) {
     if (!PATH.contentEquals(request.path()) || !POST.contentEquals(request.method())) {
       return false;

@@ -12,23 +12,23 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Serves one client's stream of renewals, whatever carries it. Each request gets one answer; one
- * that must wait holds up no other.
+ * Serves one client's stream of renewals, independent of the transport. Each request gets one
+ * answer; one that must wait does not delay the others.
  *
- * <p>Requests arrive on the event loop, which answers most of them there and then. The others are
+ * <p>Requests arrive on the event loop, which answers most of them immediately. The others are
  * answered by whatever thread has the answer.
  */
 abstract class KeepAliveStream implements OpenStreams.OpenStream {
   /**
-   * Requests that may be without an answer, or answered but unread, before no more are taken from
-   * the network: a client that does not read is not read from.
+   * Maximum requests that are unanswered, or whose responses are unread, before reading pauses.
+   * Applies backpressure to a client that does not read.
    */
   static final int WINDOW = 1024;
 
-  /** Room for requests is used in portions, since each use of it costs. */
+  /** Request capacity is used in chunks, since each use has overhead. */
   static final int PORTION = 64;
 
-  /** Of the renewals that need memory alone one in so many is timed. */
+  /** One in this many in-memory renewals is timed. */
   static final int SAMPLE = 64;
 
   final KeepAlives shared;
@@ -37,10 +37,10 @@ abstract class KeepAliveStream implements OpenStreams.OpenStream {
   /** What the leases remember of this stream. */
   final Renewer renewer;
 
-  /** Whether a renewal was allowed: then one that is not must not end the stream. */
+  /** Whether any renewal was allowed; if so, a denied one must not end the stream. */
   private volatile boolean isInUse;
 
-  /** Renewals that wait, and one more while the client may send. */
+  /** Pending renewals, plus one while the client may still send. */
   private final AtomicInteger open = new AtomicInteger(1);
 
   KeepAliveStream(KeepAlives shared, Caller caller) {
@@ -50,10 +50,10 @@ abstract class KeepAliveStream implements OpenStreams.OpenStream {
   }
 
   /**
-   * Sends answers. Any thread.
+   * Sends responses. Any thread.
    *
-   * @param positions where the leases stand in {@code leaseIds}
-   * @param ttlMillis in step with them; 0 when there is no such lease
+   * @param positions indexes into {@code leaseIds}
+   * @param ttlMillis TTL for each position; 0 if there is no such lease
    */
   abstract void answer(ResponseHeader header, long[] leaseIds, int[] positions, long[] ttlMillis);
 
@@ -65,13 +65,13 @@ abstract class KeepAliveStream implements OpenStreams.OpenStream {
     shared.openStreams().add(this, requiresLeader);
   }
 
-  /** To be called when the stream is over, for whatever reason; any number of times. */
+  /** Call when the stream ends for any reason. Idempotent. */
   final void ended() {
     shared.openStreams().remove(this);
   }
 
   /**
-   * Moves the leases that the client may renew before the others, and sees to those.
+   * Moves the leases that the client may renew to the front, and handles the rest.
    *
    * @return how many may be renewed at once
    */
@@ -86,7 +86,7 @@ abstract class KeepAliveStream implements OpenStreams.OpenStream {
     return admitted;
   }
 
-  /** Renews those leases that the client may renew, which is yet to be found out. */
+  /** Checks which leases the client may renew, then renews them. */
   private void decide(ResponseHeader header, long[] leaseIds) {
     if (caller.user().isEmpty()) {
       cut(caller.mustLogIn() ? EtcdError.LOG_IN_NOW : EtcdError.EMPTY_USER_NAME);
@@ -118,7 +118,10 @@ abstract class KeepAliveStream implements OpenStreams.OpenStream {
             });
   }
 
-  /** Clients take the end of a stream for the loss of all its leases, and a TTL of 0 for one. */
+  /**
+   * Clients treat the end of a stream as the loss of all its leases, and a TTL of 0 as the loss of
+   * one.
+   */
   private void refuse(ResponseHeader header, long[] leaseIds) {
     if (isInUse) {
       answerZero(header, leaseIds);

@@ -10,7 +10,7 @@ import io.leasehold.server.contact.LastRenewals;
 import io.leasehold.server.metrics.ServerMetrics;
 import io.leasehold.server.route.RequestRouter;
 
-/** Holds what all LeaseKeepAlive streams of a member share. */
+/** Holds the dependencies shared by all LeaseKeepAlive streams of a member. */
 public record KeepAlives(
     RequestRouter router,
     Callers callers,

@@ -51,7 +51,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   /** What a lease takes on disk, roughly. */
   private static final int GRANT_BYTES = 64;
 
-  /** What etcd answers as the time left of a lease that does not exist. */
+  /** The remaining TTL that etcd reports for a lease that does not exist. */
   private static final long NO_LEASE = -1;
 
   private final AccessChecker access;
@@ -143,8 +143,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   }
 
   /**
-   * Has a revoke refused here, if possible: renewals of the lease wait for one that is in the log.
-   * This member may be behind, so what it would refuse it looks at once more.
+   * Rejects an unauthorized revoke locally if possible, since a revoke in the log delays the
+   * lease's renewals. This member may lag, so a denial is rechecked.
    */
   private void revokeIfAllowed(
       Caller caller,
@@ -272,7 +272,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         answer::failed);
   }
 
-  /** Returns the leases that a client may know of. */
+  /** Returns the leases that a client may see. */
   private LeaseLeasesResponse leases(LongPredicate isKnown) {
     LeaseLeasesResponse.Builder response =
         LeaseLeasesResponse.newBuilder().setHeader(headers.current());

@@ -27,29 +27,29 @@ import java.util.stream.LongStream;
 
 /**
  * Serves one client's stream of batches of renewals. Each batch gets one answer; one that must wait
- * holds up no other.
+ * does not delay the others.
  *
- * <p>Batches arrive on the event loop and most are answered there and then. The others are answered
- * by whatever thread has the answer; {@link SerializedWriter} keeps the two apart. At most {@link
+ * <p>Batches arrive on the event loop and most are answered immediately. The others are answered by
+ * whatever thread has the answer; {@link SerializedWriter} serializes the writes. At most {@link
  * #WINDOW} batches are without an answer, or answered but unread.
  *
- * <p>Nobody else on the event loop waits for more than one full batch: when so many leases have
- * been renewed, the next message is taken in the loop's next turn.
+ * <p>No other stream on the event loop waits for more than one full batch: once that many leases
+ * have been renewed, the next message is read in the loop's next iteration.
  */
 final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenStreams.OpenStream {
   /**
-   * Batches taken from the client ahead of their answers having been handed to the network. A
-   * client with a million leases can have a quarter of them under way.
+   * Maximum accepted batches whose responses are not yet written. A client with a million leases
+   * can have a quarter of them in flight.
    */
   static final int WINDOW = 64;
 
   /**
-   * How long the rest of a batch may wait once something is known of some of its leases: some
-   * commits long. The interface names it.
+   * How long the rest of a batch may wait after its first results: the time of a few commits. The
+   * API documents this value.
    */
   private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** Of the batches that need memory alone one in so many is timed. */
+  /** One in this many in-memory batches is timed. */
   private static final int SAMPLE = 64;
 
   private static final long[] NONE = {};
@@ -73,26 +73,26 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
   /** Counts down to the next batch that is timed. Confined to the event loop. */
   private int untilSample = SAMPLE;
 
-  /** Whether a renewal was allowed: then one that is not must not end the stream. */
+  /** Whether any renewal was allowed; if so, a denied one must not end the stream. */
   private volatile boolean isInUse;
 
-  /** Leases renewed since this stream last let others have their turn. */
+  /** Leases renewed since this stream last yielded. */
   private int leasesThisTurn;
 
-  /* Guarded by this, which is never held while anything is called. */
+  /* Guarded by this, which is never held during outside calls. */
 
   private int unanswered;
 
-  /** Whether a message was asked for that has not come. */
+  /** Whether a requested message has yet to arrive. */
   private boolean isAsked;
 
-  /** Whether the others have their turn before the next message is asked for. */
+  /** Whether this stream yields before requesting the next message. */
   private boolean isYielding;
 
   private boolean isHalfClosed;
 
   /**
-   * @param nextTurn runs on the event loop of this stream, after it has turned to the others
+   * @param nextTurn runs on the event loop of this stream, after it has served other streams
    */
   RenewBatchStream(
       ServerCallStreamObserver<RenewBatchResponse> call,
@@ -159,7 +159,7 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
     return leaseIds;
   }
 
-  /** Renews a batch at once if memory says that the client may renew all of it. */
+  /** Renews a batch at once if in-memory state shows that the client may renew all of it. */
   private void admit(RenewBatchRequest request) {
     long[] leaseIds = leaseIds(request);
     int admitted = rights.sift(caller, leaseIds, leaseIds.length);
@@ -205,15 +205,15 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
   /**
    * Renews all leases of a batch.
    *
-   * @param leaseIds those of the request; belongs to this method
+   * @param leaseIds the request's IDs; this method takes ownership
    * @param others further leases, which do not exist, or not for this client
    */
   private void renew(RenewBatchRequest request, long[] leaseIds, long[] others, boolean isSampled) {
-    // Filled before renewing: a client may go on from this revision and miss nothing of a lease's
+    // Filled before renewing, so a client that resumes from this revision cannot miss a lease's
     // end.
     ResponseHeader header = headers.current();
     long startNanos = isSampled ? clock.nanoTime() : 0;
-    // The answers take the place of the IDs, which the request still has.
+    // The results overwrite the IDs, which the request still has.
     long[] ttls = leaseIds;
     int renewed = router.renewNow(renewer, leaseIds, leaseIds.length, ttls);
     if (renewed < ttls.length) {
@@ -228,7 +228,7 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
     answered();
   }
 
-  /** Returns an answer with the shortest TTL of those that are above 0. */
+  /** Returns a response with the shortest positive TTL. */
   private static RenewBatchResponse.Builder answer(
       ResponseHeader header, RenewBatchRequest request, long[] others, long[] ttls) {
     long ttlMillisMin = Long.MAX_VALUE;
@@ -286,7 +286,7 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
     ended();
   }
 
-  /** Asks for the next message, if there is room for it and none was asked for. Any thread. */
+  /** Requests the next message, if there is capacity and none is outstanding. Any thread. */
   private void ask() {
     synchronized (this) {
       if (isAsked || isYielding || unanswered >= WINDOW || !call.isReady()) {
@@ -313,8 +313,8 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
   /**
    * Answers a batch of which some leases wait for another member, the log or a proof of leadership.
    *
-   * <p>A lease that waits must not hold up the others for long: once something is known of some,
-   * the rest has {@link #GRACE_NANOS} and is then reported as undecided.
+   * <p>A lease that waits must not hold up the others for long: after the first results, the rest
+   * has {@link #GRACE_NANOS} and is then reported as undecided.
    */
   private final class WaitingBatch implements RenewalReply {
     private final ResponseHeader header;
@@ -322,12 +322,12 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
     private final long[] others;
     private final long startNanos = clock.nanoTime();
 
-    /** Where the leases that the router was asked for stand in the batch. */
+    /** Batch indexes of the leases passed to the router. */
     private final int[] positions;
 
-    /* Guarded by this, which is never held while anything is called. */
+    /* Guarded by this, which is never held during outside calls. */
 
-    /** What is known of each lease of the batch: its TTL, 0 if it does not exist, else below. */
+    /** Result for each lease of the batch: its TTL, 0 if it does not exist, otherwise negative. */
     private final long[] ttls;
 
     /** The leases that the router was asked for. */
@@ -398,7 +398,7 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
       }
     }
 
-    /** Returns true once, when the first is known and not all are. Under the lock. */
+    /** Returns true once, when some but not all results are known. Under the lock. */
     private boolean isGraceDue() {
       boolean isDue = !isAnswered && !isGraceRunning && open < ttls.length;
       isGraceRunning |= isDue;
@@ -437,7 +437,7 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
       }
     }
 
-    /** Sends what is known. Called once, after which nothing changes any more. */
+    /** Sends the known results. Called once, after which nothing changes any more. */
     private void send() {
       RenewBatchResponse.Builder answer = answer(header, request, others, ttls);
       for (int i = 0; i < ttls.length; i++) {

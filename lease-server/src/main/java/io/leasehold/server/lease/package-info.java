@@ -1,9 +1,9 @@
 /**
  * Serves etcd's lease service and renewals of many leases at once.
  *
- * <p>Entry class: {@link io.leasehold.server.lease.LeaseService}. Most renewals pass it by: {@link
- * io.leasehold.server.lease.KeepAliveFrames} answers them beneath gRPC. Runs on event loops and
- * never blocks.
+ * <p>Entry class: {@link io.leasehold.server.lease.LeaseService}. Most renewals bypass it: {@link
+ * io.leasehold.server.lease.KeepAliveFrames} answers them directly from HTTP/2 frames. Runs on
+ * event loops and never blocks.
  */
 @NullMarked
 package io.leasehold.server.lease;

@@ -122,7 +122,7 @@ public final class ClientKeyAccess implements KeyAccess {
     answer.completeExceptionally(error.status().asRuntimeException());
   }
 
-  /** Tells a watcher of changes as long as the client may read all of its ranges. */
+  /** Notifies a watcher of changes as long as the client may read all of its ranges. */
   private final class RightfulWatcher implements Watcher {
     private final List<KeyRange> ranges;
     private final Watcher watcher;
@@ -158,7 +158,7 @@ public final class ClientKeyAccess implements KeyAccess {
     }
   }
 
-  /** Hands events on. It is always ready: what comes of them happens elsewhere. */
+  /** Forwards events. Always ready, since they are processed elsewhere. */
   record Sink(Watcher watcher) implements WatchSink {
     @Override
     public boolean isReady() {

@@ -14,19 +14,19 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observes an election: each new leader, and each value that a leader publishes. That nobody is
- * first any more is not told, as etcd does it.
+ * Observes an election: each new leader, and each value that a leader publishes. As in etcd, the
+ * absence of a leader is not reported.
  *
- * <p>Keeps a copy of the line, so that what is told is exact at each revision. State is guarded by
- * {@code this}; the listener is called under it, one call at a time, and must not block.
+ * <p>Keeps a copy of the queue, so that notifications are exact at each revision. State is guarded
+ * by {@code this}; the listener is called under it, one call at a time, and must not block.
  */
 public final class ElectionObserver implements AutoCloseable {
-  /** Hears what is observed. */
+  /** Receives election updates. */
   public interface Listener {
     /**
-     * Hears of a new first key, or of a new value of it.
+     * Called for a new leader key, or a new value of it.
      *
-     * @param revision the revision at which it came to be so, or of the look at the start
+     * @param revision the revision of the change, or of the initial read
      */
     void leads(VersionedKeyValue first, long revision);
 
@@ -37,7 +37,7 @@ public final class ElectionObserver implements AutoCloseable {
   private final LockQueue line;
   private final Listener listener;
 
-  /** The line by creation; keys created at one revision stand in order of the keys. */
+  /** The queue in creation order; keys created at the same revision are ordered by key. */
   private final TreeMap<Turn, VersionedKeyValue> turns = new TreeMap<>();
 
   private final Map<Bytes, Turn> turnOf = new HashMap<>();
@@ -94,7 +94,7 @@ public final class ElectionObserver implements AutoCloseable {
     begun.start(revision + 1);
   }
 
-  /** One watch of the line, from a copy of it on. */
+  /** One watch on the queue, starting from a copy of it. */
   private final class Following implements KeyAccess.Watcher {
     private KeyAccess.@Nullable Watching watching;
     private boolean over;
@@ -125,7 +125,7 @@ public final class ElectionObserver implements AutoCloseable {
     public void ended(Status why) {
       close();
       if (why.getCode() == Status.Code.OUT_OF_RANGE) {
-        begin(); // history was compacted away: what it held does not matter, only who is first now
+        begin(); // history was compacted: only the current leader matters
       } else {
         fail(why.asRuntimeException());
       }

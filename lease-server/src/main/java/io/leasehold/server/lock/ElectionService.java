@@ -39,7 +39,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
   private static final Status NO_LEADER_KEY =
       Status.UNKNOWN.withDescription("\"leader\" field must be provided");
 
-  /** Of the lease that is granted to a candidate who brings none, as with etcd. */
+  /** TTL of the lease granted to a candidate that supplies none, as in etcd. */
   private static final long OWN_LEASE_TTL_SECONDS = 60;
 
   private final Function<Caller, KeyAccess> keysOf;
@@ -47,7 +47,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
   private final OpenStreams openCalls;
 
   /**
-   * @param keysOf gives the key space as a caller may use it
+   * @param keysOf gives the key space with a caller's permissions
    */
   public ElectionService(
       Function<Caller, KeyAccess> keysOf, ResponseHeaders headers, OpenStreams openCalls) {
@@ -56,7 +56,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
     this.openCalls = openCalls;
   }
 
-  /** Returns the key space as the caller may use it. */
+  /** Returns the key space with the caller's permissions. */
   private KeyAccess keys() {
     return keysOf.apply(Caller.current());
   }

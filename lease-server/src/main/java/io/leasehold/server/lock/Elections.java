@@ -10,14 +10,14 @@ public final class Elections {
   private Elections() {}
 
   /**
-   * Who leads.
+   * The leader of an election.
    *
-   * @param revision the revision at which it was so
-   * @param leader the leader's key, or null when nobody leads
+   * @param revision the revision of the read
+   * @param leader the leader's key, or null if there is no leader
    */
   public record Found(long revision, @Nullable VersionedKeyValue leader) {}
 
-  /** Returns who leads the election of a name. */
+  /** Returns the leader of the named election. */
   public static CompletableFuture<Found> leader(KeyAccess keys, Bytes name) {
     LockQueue line = LockQueue.named(name);
     return keys.read(

@@ -10,7 +10,7 @@ import java.util.List;
 public final class GuardedTransactions {
   private GuardedTransactions() {}
 
-  /** Returns the transaction that publishes a value with a place. */
+  /** Returns the transaction that publishes a value in a queue entry. */
   public static Txn whileCreatedAt(Bytes key, long createRevision, long leaseId, Bytes value) {
     return new Txn(
         List.of(LockQueue.createdAt(key, createRevision)),
@@ -18,7 +18,7 @@ public final class GuardedTransactions {
         List.of());
   }
 
-  /** Returns the transaction that writes a place anew and leaves its value. */
+  /** Returns the transaction that rewrites a queue entry, keeping its value. */
   static Txn again(Bytes key, long createRevision, long leaseId) {
     return new Txn(
         List.of(LockQueue.createdAt(key, createRevision)),
@@ -26,7 +26,9 @@ public final class GuardedTransactions {
         List.of());
   }
 
-  /** Returns the transaction that gives a place up if nobody wrote it after that revision. */
+  /**
+   * Returns the transaction that deletes a queue entry unless it was written after that revision.
+   */
   static Txn leavingUnlessRewritten(Bytes key, long modRevision) {
     return new Txn(
         List.of(LockQueue.writtenAt(key, modRevision)),
@@ -34,7 +36,7 @@ public final class GuardedTransactions {
         List.of());
   }
 
-  /** Returns the transaction that gives a place up. */
+  /** Returns the transaction that deletes a queue entry. */
   public static Txn leaving(Bytes key, long createRevision) {
     return new Txn(
         List.of(LockQueue.createdAt(key, createRevision)),

@@ -12,8 +12,8 @@ import java.util.function.Function;
 
 /**
  * Defines the operations on keys that locks and elections use. Any thread; nothing blocks. Futures
- * complete on any thread, when they fail with a {@link io.grpc.StatusRuntimeException} that says
- * what a client is told.
+ * complete on any thread. They fail with a {@link io.grpc.StatusRuntimeException} that carries the
+ * status for the client.
  */
 public interface KeyAccess {
   /** Runs a transaction and answers once this member has applied it. */
@@ -22,30 +22,30 @@ public interface KeyAccess {
   /**
    * Reads from a view that has everything that was committed before the call.
    *
-   * @param range the keys that are looked at
+   * @param range the keys to read
    */
   <T> CompletableFuture<T> read(KeyRange range, Function<KeyView, T> reading);
 
-  /** Grants a lease of an ID the cluster chooses, and answers its ID. */
+  /** Grants a lease with a cluster-chosen ID, and returns the ID. */
   CompletableFuture<Long> grant(long ttlSeconds);
 
   /**
-   * Tells of each revision from {@code firstRevision} on that changes a key of the ranges, of each
-   * range by itself.
+   * Reports each revision from {@code firstRevision} on that changes a key in the ranges,
+   * separately for each range.
    *
-   * @return to be closed when no more is wanted; one more call may come even so
+   * @return close it to cancel; one more callback may still arrive
    */
   Watching watch(List<KeyRange> ranges, long firstRevision, Watcher watcher);
 
-  /** Hears of changes, one revision at a time, in order. Must not block. */
+  /** Receives changes, one revision at a time, in order. Must not block. */
   interface Watcher {
     void changed(long revision, List<KeyEvent> events);
 
     /**
-     * No more will be heard.
+     * Called when the watch ends.
      *
-     * @param why OUT_OF_RANGE when history was compacted away, and it is worth while to read and
-     *     watch anew; with any other code it is not
+     * @param why OUT_OF_RANGE if history was compacted; only then is it useful to read and watch
+     *     again
      */
     void ended(Status why);
   }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Builds the keys and transactions of a lock's queue, as etcd's clients do, so that both can share
  * it.
  *
- * @param prefix the line's name and a slash
+ * @param prefix the queue's name and a slash
  */
 record LockQueue(Bytes prefix) {
   static LockQueue named(Bytes name) {
@@ -39,15 +39,15 @@ record LockQueue(Bytes prefix) {
   }
 
   /**
-   * Returns the transaction that takes a place, or writes the place anew that was taken before. It
-   * answers, after the write, who stands before a place that is new: nobody or one; or else what
-   * stands at the old one, and who is first.
+   * Returns the transaction that creates a queue entry, or rewrites the existing one. After the
+   * write, it reads a new entry's predecessor, if any. For an existing entry, it reads that entry
+   * and the head of the queue.
    */
   Txn entering(Bytes key, long leaseId, Bytes value) {
     TxnOp write = new TxnOp.Put(key, value, leaseId, false, false, false);
     return new Txn(
         List.of(createdAt(key, 0)),
-        // Whoever has just come stands behind all others.
+        // A new entry is last in the queue.
         List.of(write, new TxnOp.Range(byCreation(SortOrder.DESCEND, 2))),
         List.of(
             write,
@@ -75,7 +75,7 @@ record LockQueue(Bytes prefix) {
     return KeyRange.prefix(prefix);
   }
 
-  /** Returns who is first in line at a revision of the view; null when nobody is. */
+  /** Returns the head of the queue at a revision of the view; null if the queue is empty. */
   @Nullable VersionedKeyValue first(KeyView view, long revision) {
     AtomicReference<@Nullable VersionedKeyValue> first = new AtomicReference<>();
     view.forEach(
@@ -91,7 +91,7 @@ record LockQueue(Bytes prefix) {
     return first.get();
   }
 
-  /** Returns who stands just before a key that was created at a revision; null when it is first. */
+  /** Returns the predecessor of a key that was created at a revision; null when it is first. */
   @Nullable VersionedKeyValue before(KeyView view, long createRevision) {
     AtomicReference<@Nullable VersionedKeyValue> last = new AtomicReference<>();
     view.forEach(

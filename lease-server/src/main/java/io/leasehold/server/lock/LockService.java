@@ -23,11 +23,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Serves etcd's Lock service, where the first in a queue holds the lock. A call waits in line for
- * as long as its client waits; a client that gives up leaves the line. Any thread, nothing blocks.
+ * Serves etcd's Lock service, where the first in a queue holds the lock. A call stays queued as
+ * long as its client waits; a client that cancels leaves the queue. Any thread, nothing blocks.
  */
 public final class LockService extends LockGrpc.LockImplBase {
-  /** Of the lease that is granted to a caller who brings none; nobody renews it, as with etcd. */
+  /** TTL of the lease granted to a caller that supplies none. It is never renewed, as in etcd. */
   private static final long OWN_LEASE_TTL_SECONDS = 60;
 
   private static final Status EXPIRED = Status.UNKNOWN.withDescription("mutex: session is expired");
@@ -37,7 +37,7 @@ public final class LockService extends LockGrpc.LockImplBase {
   private final OpenStreams openCalls;
 
   /**
-   * @param keysOf gives the key space as a caller may use it
+   * @param keysOf gives the key space with a caller's permissions
    */
   public LockService(
       Function<Caller, KeyAccess> keysOf, ResponseHeaders headers, OpenStreams openCalls) {

@@ -16,19 +16,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Waits until a lease's key is first in a lock's queue.
  *
- * <p>It takes a place, and learns with that who stands before it; or it finds the one its lease
- * took before, and looks. It waits until the key before it, or its own, is deleted: then it looks.
- * Each waits for its predecessor alone, so that the end of one wakes only the next. It is told that
- * it is first only after a read that saw its own key there: a lease that ends while it waits is
- * noticed at once.
+ * <p>It creates a queue entry, which also returns the predecessor, or finds the lease's existing
+ * entry and reads the queue. It reads again when the predecessor's key or its own is deleted. Each
+ * waiter waits only for its predecessor, so a release wakes only the next. It reports being first
+ * only after a read that saw its own key there. A lease that ends while waiting is noticed at once.
  *
- * <p>Calls of one lease, on whichever members, share one place, and one of them may give up while
- * another goes on. So each writes the key anew when it enters, and what is given up is deleted only
- * if that write is still the last: the delete may come late. A call whose turn comes after another
- * wrote writes once more, so that the other takes nothing from it. And a place that was first
- * already when a call wrote it may be held by another call, and is not that call's to give up.
+ * <p>Calls with the same lease, on any members, share one entry, and one may cancel while another
+ * continues. So each call rewrites the key on entering. A cancelled call deletes the key only if
+ * its write is still the latest, since the delete may arrive late. A call that becomes first after
+ * another call's write writes again, so the other cannot delete its entry. An entry that was
+ * already first when a call wrote it may be held by another call, so this call must not release it.
  *
- * <p>Any thread. State is guarded by {@code this}; the future completes outside.
+ * <p>Any thread. State is guarded by {@code this}; the future completes outside the lock.
  */
 public final class LockWaiter {
   private final KeyAccess keys;
@@ -43,15 +42,15 @@ public final class LockWaiter {
   /** The revision at which this call wrote the key last, 0 for not yet. */
   private long writtenRevision;
 
-  /** Another call of the lease may have been told that the place is first. */
+  /** Another call with this lease may have been notified that the entry is first. */
   private boolean mayBeHeld;
 
   private @Nullable Waiting waiting;
 
   /**
-   * @param name the line's name
-   * @param value what to write into the key when the place is taken
-   * @param expired what to fail with when the own key is gone
+   * @param name the queue's name
+   * @param value the key's value when the queue entry is created
+   * @param expired the error to fail with when this waiter's key is gone
    */
   public LockWaiter(KeyAccess keys, Bytes name, long leaseId, Bytes value, Status expired) {
     this.keys = keys;
@@ -62,7 +61,7 @@ public final class LockWaiter {
     this.expired = expired;
   }
 
-  /** Takes a place and waits for the first one; completes once it is this contender's. */
+  /** Joins the queue; completes once this waiter is first. */
   public CompletableFuture<QueueHead> enter() {
     if (!first.isDone()) {
       watchOver(keys.transact(line.entering(key, leaseId, value)).thenAccept(this::entered));
@@ -70,9 +69,7 @@ public final class LockWaiter {
     return first;
   }
 
-  /**
-   * Leaves the line, unless the wait is over: the place is given up, as well as that can be done.
-   */
+  /** Leaves the queue, unless the wait is over. Deleting the entry is best effort. */
   public void leave() {
     if (first.cancel(false)) {
       stopWaiting();
@@ -81,8 +78,8 @@ public final class LockWaiter {
   }
 
   /**
-   * Gives up the place, of which the client was not told, for the next in line. Does nothing if
-   * there is none yet, or if another call of the lease may have it.
+   * Releases a queue entry that the client was never notified of. Does nothing if there is none
+   * yet, or if another call with this lease may hold it.
    */
   public void giveBack() {
     long written;
@@ -108,7 +105,7 @@ public final class LockWaiter {
       mayBeHeld = !isNew && isFirst;
     }
     if (first.isDone()) {
-      giveBack(); // who left meanwhile had nothing to give up yet
+      giveBack(); // a waiter that left meanwhile had no entry to delete yet
     } else if (isFirst) {
       succeed(entered.revision());
     } else if (isNew) {
@@ -165,7 +162,10 @@ public final class LockWaiter {
     }
   }
 
-  /** Makes the first place this call's too, whatever becomes of the call that wrote it last. */
+  /**
+   * Rewrites the head entry, so that this call keeps it whatever happens to the call that wrote it
+   * last.
+   */
   private void writeAgain() {
     watchOver(
         keys.transact(GuardedTransactions.again(key, createRevision(), leaseId))
@@ -184,7 +184,7 @@ public final class LockWaiter {
     succeed(written.revision());
   }
 
-  /** Waits until one of two keys is deleted, and then looks once. */
+  /** Waits until one of two keys is deleted, and then reads the queue once. */
   private final class Waiting implements KeyAccess.Watcher {
     private KeyAccess.@Nullable Watching watching;
     private boolean over;
@@ -215,7 +215,7 @@ public final class LockWaiter {
     @Override
     public void ended(Status why) {
       if (why.getCode() == Status.Code.OUT_OF_RANGE) {
-        wake(); // history was compacted away: a look tells what it held
+        wake(); // history was compacted: read the current state instead
       } else if (end()) {
         fail(why.asRuntimeException());
       }
@@ -273,7 +273,7 @@ public final class LockWaiter {
     first.completeExceptionally(expired.asRuntimeException());
   }
 
-  /** Whoever cannot wait any longer stands in nobody's way. */
+  /** A waiter that fails must not block the queue. */
   private void fail(Throwable cause) {
     if (first.completeExceptionally(cause)) {
       giveBack();
@@ -284,7 +284,7 @@ public final class LockWaiter {
     return createRevision;
   }
 
-  /** Sees to it that a step that fails ends the wait. */
+  /** Ensures that a failed step ends the wait. */
   private void watchOver(CompletableFuture<Void> step) {
     CompletableFuture<Void> unused =
         step.whenComplete(

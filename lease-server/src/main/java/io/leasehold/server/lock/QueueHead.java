@@ -5,7 +5,7 @@ import io.leasehold.core.key.Bytes;
 /**
  * Describes the first entry of a queue, which holds the lock or leads.
  *
- * @param key the key that stands for it; gone when the place is lost
+ * @param key the entry's key; deleted when the entry is lost
  * @param createRevision the fencing token: grows with every holder
  * @param revision a revision at which the key was there and first
  */

@@ -1,6 +1,6 @@
 /**
- * Serves etcd's locks and elections: lines of keys under a prefix, each on the lease of its client.
- * The first in line holds the lock, or leads.
+ * Serves etcd's locks and elections: queues of keys under a prefix, each attached to its client's
+ * lease. The head of the queue holds the lock, or leads.
  *
  * <p>Entry classes: {@link io.leasehold.server.lock.LockService} and {@link
  * io.leasehold.server.lock.ElectionService}.

@@ -8,7 +8,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Locale;
 import java.util.function.Consumer;
 
-/** Counts ends by their reasons, as applied by this member. Apply thread. */
+/** Counts ended leases and holds by cause, as this member applies them. Apply thread. */
 public final class EventMetrics implements Consumer<EntryEvents> {
   private final Counter expired;
   private final Counter revoked;

@@ -30,9 +30,9 @@ public final class KeyMetrics implements KeyListener {
   /** How a call ended. */
   public enum Result {
     ANSWERED,
-    /** For what the request, the key space or an alarm says. */
+    /** Rejected because of the request, the key space or an alarm. */
     REFUSED,
-    /** For want of a leader, time or room for more requests. */
+    /** Failed because of a missing leader, a timeout or overload. */
     FAILED;
 
     private String label() {
@@ -105,11 +105,11 @@ public final class KeyMetrics implements KeyListener {
 
   @Override
   public void deletedAttached(long revision, long leaseId) {
-    // Nobody knows yet how many: the state's figure of swept keys tells.
+    // The count is not known yet: the state's statistic of cleaned-up keys reports it.
   }
 
   @Override
   public void compacted(long revision) {
-    // The gauge of the compacted revision tells.
+    // Reported by the compacted revision gauge.
   }
 }

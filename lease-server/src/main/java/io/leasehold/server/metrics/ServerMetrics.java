@@ -15,11 +15,14 @@ import java.util.concurrent.atomic.LongAdder;
 /**
  * Counts and times the requests that a member serves. No metric carries a lease ID.
  *
- * <p>Any thread. The counters of renewals are plain adders, since renewals come by the hundred
- * thousand in a second.
+ * <p>Any thread. The counters of renewals are plain adders, since there are hundreds of thousands
+ * per second.
  */
 public final class ServerMetrics implements ReplicaObserver, ForwardObserver {
-  /** Bounds of what is asked of expiry: half a second usually, some seconds with 100 000 due. */
+  /**
+   * Buckets around the targets for expiry lag: half a second usually, some seconds with 100 000
+   * due.
+   */
   private static final Duration[] LAG_BUCKETS = {
     Duration.ofMillis(1),
     Duration.ofMillis(5),
@@ -175,7 +178,7 @@ public final class ServerMetrics implements ReplicaObserver, ForwardObserver {
         .register(registry);
   }
 
-  /** Counts a message of a client that renews so many leases. */
+  /** Counts a client batch that renews this many leases. */
   public void clientBatch(int leases) {
     clientBatches.record(leases);
   }
@@ -192,7 +195,7 @@ public final class ServerMetrics implements ReplicaObserver, ForwardObserver {
     renewalsFailed.increment(failed);
   }
 
-  /** Notes how long a renewal took, or a client's batch of them. */
+  /** Records the latency of a renewal or a client batch. */
   public void renewalAnswered(long nanos) {
     renewalAnswers.record(nanos, TimeUnit.NANOSECONDS);
   }

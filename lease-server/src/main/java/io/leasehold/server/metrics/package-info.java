@@ -1,6 +1,7 @@
 /**
- * What the member tells Prometheus. {@link io.leasehold.server.metrics.ServerMetrics} is written by
- * everybody, on any thread; nothing here takes a lock on the way of a renewal.
+ * Exposes the member's Prometheus metrics. All components update {@link
+ * io.leasehold.server.metrics.ServerMetrics}, on any thread; nothing here takes a lock on the
+ * renewal path.
  */
 @NullMarked
 package io.leasehold.server.metrics;

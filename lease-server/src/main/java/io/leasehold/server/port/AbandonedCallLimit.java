@@ -15,25 +15,25 @@ import io.leasehold.core.time.NanoClock;
  * Closes a connection whose client resets calls faster than a member could answer them.
  *
  * <p>A reset costs a member something only if the call was not answered: the client gets a free
- * place for its next call while the work for the last one goes on. Calls that were answered before
- * they were reset are not counted, whoever reset them. Clients that do their job reset many: etcd's
- * Go client ends each single renewal so, and every call that times out ends so.
+ * slot for its next call while work on the last one continues. Calls that were answered before they
+ * were reset are not counted, whichever side reset them. Well-behaved clients reset many calls:
+ * etcd's Go client resets each one-off renewal, and every timed-out call is reset.
  *
  * <p>Confined to the event loop of the connection.
  */
 final class AbandonedCallLimit extends Http2FrameListenerDecorator {
-  /** What one abandoned call uses up: 10,000 in a second are as many as a member serves. */
+  /** Budget cost of one abandoned call: a member serves 10,000 per second. */
   static final long CALL_NANOS = 100_000;
 
   /**
-   * How far a client may be ahead: 100,000 calls, which is more than the socket of a member that
-   * was paused holds when all of them have timed out.
+   * Burst allowance: 100,000 calls, more than the timed-out calls that a paused member's socket can
+   * hold.
    */
   static final long AHEAD_NANOS_MAX = 100_000 * CALL_NANOS;
 
   private final NanoClock clock;
 
-  /** When everything that was abandoned so far will have been paid for. */
+  /** When the budget will have recovered from all calls abandoned so far. */
   private long paidNanos;
 
   private AbandonedCallLimit(NanoClock clock, Http2FrameListener next) {

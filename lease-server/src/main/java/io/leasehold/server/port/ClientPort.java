@@ -40,19 +40,19 @@ import org.jspecify.annotations.Nullable;
  * them.
  */
 public final class ClientPort implements AutoCloseable {
-  /** How long the last answers of a member that stops may take to get out. */
+  /** Time allowed to flush the last responses at shutdown. */
   private static final long ANSWERS_MILLIS = 100;
 
   /** etcd's allowance on top of the largest request for what gRPC and the envelope add. */
   private static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
 
   /**
-   * Clients keep further calls waiting without a word, and some use one call for each watcher or
-   * lock, so that this is far above what one has open.
+   * Set far above normal use: clients silently queue calls beyond it, and some use one call per
+   * watcher or lock.
    */
   private static final int CALLS_PER_CONNECTION_MAX = 100_000;
 
-  /** Room for long tokens and what tracing adds; clients refuse to send more than they are told. */
+  /** Allows for long tokens and tracing headers; clients refuse to exceed the advertised limit. */
   private static final int HEADER_BYTES_MAX = 128 * 1024;
 
   /**
@@ -84,7 +84,7 @@ public final class ClientPort implements AutoCloseable {
    * @param interceptors for the calls of all services
    * @param connected gets the handler of each new connection before it reads anything, and how many
    *     bytes a message may have
-   * @param http1 makes what is served over HTTP/1.1
+   * @param http1 creates the HTTP/1.1 service
    * @param tls begins connections with TLS; null for plain text
    */
   @SuppressWarnings("deprecation") // older grpcurl and friends know only the older reflection
@@ -151,7 +151,7 @@ public final class ClientPort implements AutoCloseable {
     health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, ServingStatus.NOT_SERVING);
   }
 
-  /** Returns the services as gRPC calls them: the last interceptor is asked first. */
+  /** Returns the services as gRPC calls them: the last interceptor runs first. */
   private static List<ServerServiceDefinition> intercepted(
       List<BindableService> services, List<ServerInterceptor> interceptors) {
     List<ServerInterceptor> all = new ArrayList<>(interceptors);
@@ -169,19 +169,19 @@ public final class ClientPort implements AutoCloseable {
     return server.getPort();
   }
 
-  /** Returns the addresses that are listened on, with the ports that were found. */
+  /** Returns the listen addresses, with the ports actually bound. */
   public List<InetSocketAddress> listening() {
     return server.getListenSockets().stream().map(InetSocketAddress.class::cast).toList();
   }
 
-  /** Says whether this member serves, to those who ask the health service. */
+  /** Sets the status that the health service reports. */
   public void setServing(boolean isServing) {
     health.setStatus(
         HealthStatusManager.SERVICE_NAME_ALL_SERVICES,
         isServing ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
   }
 
-  /** Says for good that this member does not serve any more. */
+  /** Permanently marks this member as not serving. */
   public void stopServing() {
     health.enterTerminalState();
   }
@@ -192,9 +192,10 @@ public final class ClientPort implements AutoCloseable {
   }
 
   /**
-   * Takes no more calls, lets those under way end for {@code graceMillis}, and cuts the rest.
+   * Stops accepting calls, gives in-flight calls {@code graceMillis} to finish, and aborts the
+   * rest.
    *
-   * @param answerRest run before the cut, while the connections still carry answers
+   * @param answerRest runs before the abort, while connections can still carry responses
    */
   public void close(long graceMillis, Runnable answerRest) {
     server.shutdown();
@@ -202,7 +203,7 @@ public final class ClientPort implements AutoCloseable {
       boolean isOver = server.awaitTermination(graceMillis, TimeUnit.MILLISECONDS);
       answerRest.run();
       if (!isOver) {
-        // Answers that were given just now take a moment to get out.
+        // The latest responses need a moment to be flushed.
         isOver = server.awaitTermination(ANSWERS_MILLIS, TimeUnit.MILLISECONDS);
       }
       if (!isOver) {
@@ -226,9 +227,9 @@ public final class ClientPort implements AutoCloseable {
     /**
      * Returns the service for requests over HTTP/1.1.
      *
-     * @param services those of gRPC, with all that intercepts their calls
+     * @param services the gRPC services, with their interceptors
      * @param messageBytesMax the largest message a client may send to them
-     * @param memory what long requests take their room from
+     * @param memory memory budget for large requests
      */
     HttpService over(
         List<ServerServiceDefinition> services, int messageBytesMax, BodyMemory memory);

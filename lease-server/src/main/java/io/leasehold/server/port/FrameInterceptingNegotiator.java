@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Begins connections with a {@link ProtocolDetector}, and passes the handler of each to a listener
- * before it reads anything. What it uses of grpc-java is public and called internal: a version that
- * changes it does not compile here, or fails {@code KeepAliveTest}.
+ * before it reads anything. Uses grpc-java APIs that are public but marked internal: a version that
+ * changes them does not compile here, or fails {@code KeepAliveTest}.
  */
 final class FrameInterceptingNegotiator implements ProtocolNegotiator {
   private final ProtocolNegotiator ordinary = InternalProtocolNegotiators.serverPlaintext();

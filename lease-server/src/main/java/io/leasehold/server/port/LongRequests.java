@@ -14,16 +14,16 @@ import io.leasehold.server.call.AnswerHeaders;
 import io.leasehold.server.call.EtcdError;
 
 /**
- * Refuses a long request by its announced length, when other requests leave no memory for it.
- * Requests that fit into one frame pass: what they take together is bounded by the router.
+ * Rejects a large request by its declared length when other requests leave no memory for it.
+ * Single-frame requests pass, since the router bounds their total.
  *
- * <p>A call keeps the room for its longest message until it is over. Confined to the connection's
- * event loop.
+ * <p>A call keeps the reservation for its largest message until it ends. Confined to the
+ * connection's event loop.
  */
 final class LongRequests extends Http2FrameListenerDecorator {
   private static final int PREFIX_BYTES = 5;
 
-  /** What a compressed message is taken for, since only reading it would tell. */
+  /** Assumed expansion of a compressed message, whose real size is unknown until it is read. */
   private static final int COMPRESSION = 32;
 
   private final RequestMemory memory;
@@ -45,7 +45,7 @@ final class LongRequests extends Http2FrameListenerDecorator {
     this.key = connection.newKey();
   }
 
-  /** Looks after a new connection. To be called before it reads anything. */
+  /** Installs the limit on a new connection. To be called before it reads anything. */
   static void install(
       RequestMemory memory, int messageBytesMax, GrpcHttp2ConnectionHandler handler) {
     LongRequests requests =
@@ -81,7 +81,7 @@ final class LongRequests extends Http2FrameListenerDecorator {
       messages.isRefused = true;
       refuse(ctx, stream);
     }
-    // Of a call that was refused the client gets no more window, and what has come is dropped.
+    // A rejected call gets no more flow-control window, and its received data is dropped.
     return messages.isRefused
         ? padding
         : super.onDataRead(ctx, streamId, data, padding, endOfStream);
@@ -124,19 +124,22 @@ final class LongRequests extends Http2FrameListenerDecorator {
     super.onRstStreamRead(ctx, stream.id(), Http2Error.CANCEL.code());
   }
 
-  /** Finds the lengths in the messages of one call, however they are cut into frames. */
+  /** Finds the lengths in the messages of one call, however they are split into frames. */
   private static final class Messages {
     private long takenBytes;
     private boolean isRefused;
 
-    /** What is still to come of the message under way. */
+    /** Remaining bytes of the current message. */
     private long leftBytes;
 
     private int prefixBytes;
     private boolean isCompressed;
     private long length;
 
-    /** Reads on, and returns the length of the longest message that begins here; 0 without one. */
+    /**
+     * Continues parsing, and returns the length of the longest message that begins here; 0 without
+     * one.
+     */
     long longestIn(ByteBuf data) {
       long longest = 0;
       int at = data.readerIndex();

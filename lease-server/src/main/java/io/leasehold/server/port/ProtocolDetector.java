@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
  * refused.
  *
  * <p>It does the same for what a TLS handler before it has decrypted: a client speaks the protocol
- * that was negotiated, and one without ALPN is recognised like one without TLS. What the handshake
- * has shown of the client goes with the connection.
+ * that was negotiated, and one without ALPN is recognised like one without TLS. The client's
+ * handshake details are attached to the connection.
  *
  * <p>Confined to the connection's event loop.
  */
 final class ProtocolDetector extends ByteToMessageDecoder {
-  /** A client that connects and says nothing for so long is none. */
+  /** Timeout for a new connection that sends nothing. */
   private static final long SILENCE_SECONDS = 10;
 
-  /** The first three letters tell HTTP/2 ("PRI") from each method of HTTP/1.1. */
+  /** The first three letters distinguish HTTP/2 ("PRI") from each method of HTTP/1.1. */
   private static final int BYTES_NEEDED = 3;
 
   private static final int TLS_HANDSHAKE = 0x16;
@@ -39,7 +39,9 @@ final class ProtocolDetector extends ByteToMessageDecoder {
   private final HttpService http1;
   private final LogThrottle tlsRefusals;
 
-  /** What grpc-java starts an HTTP/2 connection with. It has what a handshake showed. */
+  /**
+   * The event with which grpc-java starts an HTTP/2 connection. It carries the handshake details.
+   */
   private @Nullable ProtocolNegotiationEvent start;
 
   private @Nullable Future<?> silence;
@@ -91,7 +93,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     } else if (isMethod(in, at)) {
       hand(ctx, HttpConnection.handlers(http1, client()));
     } else {
-      // What is neither is told so by the handler of HTTP/2.
+      // The HTTP/2 handler rejects any other protocol.
       hand(ctx, List.of(http2));
       if (start != null) {
         ctx.fireUserEventTriggered(start);
@@ -101,7 +103,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     ctx.pipeline().remove(this);
   }
 
-  /** Returns what is known of the client, as calls of gRPC have it. */
+  /** Returns the client's details as gRPC call attributes. */
   private Attributes client() {
     return start == null ? Attributes.EMPTY : InternalProtocolNegotiationEvent.getAttributes(start);
   }
@@ -116,7 +118,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     return in.getByte(at) != 'P' || in.getByte(at + 1) != 'R' || in.getByte(at + 2) != 'I';
   }
 
-  /** Puts handlers right behind this one, in their order. */
+  /** Inserts handlers directly after this one, in order. */
   private static void hand(ChannelHandlerContext ctx, List<ChannelHandler> handlers) {
     for (int i = handlers.size() - 1; i >= 0; i--) {
       ctx.pipeline().addAfter(ctx.name(), null, handlers.get(i));

@@ -7,15 +7,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Bounds the memory that long requests take together, including those still being read. Any thread.
- */
+/** Limits the total memory of large requests, including those still being read. Any thread. */
 final class RequestMemory implements BodyMemory {
   private static final Logger LOG = LoggerFactory.getLogger(RequestMemory.class);
 
   /**
-   * Share of the heap: a request stands there as a message, as a command, as a log entry and in
-   * what is sent to each follower, in objects that waste up to half of what they take.
+   * Share of the heap: a request is held as a message, as a command, as a log entry and in what is
+   * sent to each follower, in objects that waste up to half of what they take.
    */
   private static final int HEAP_SHARE = 8;
 
@@ -28,12 +26,15 @@ final class RequestMemory implements BodyMemory {
     this.throttle = throttle;
   }
 
-  /** Returns what a JVM with this much heap has for requests. */
+  /** Returns the request budget for a heap of this size. */
   static RequestMemory ofHeap(long heapBytes, NanoClock clock) {
     return new RequestMemory(heapBytes / HEAP_SHARE, new LogThrottle(clock));
   }
 
-  /** Takes room for a request, or returns false when there is none. A single one always fits. */
+  /**
+   * Reserves memory for a request, or returns false if there is not enough. A single request always
+   * fits.
+   */
   @Override
   public boolean take(long bytes) {
     long before = taken.getAndAdd(bytes);

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * Drops calls that clients cancelled while this member was paused, before they run. After a pause
  * it holds calls back until their client has answered a ping.
  *
- * <p>A client that gave up resets its call, but the reset stands in the socket behind the call and
- * maybe behind megabytes. So after a stall a ping is sent: everything the client had to say stands
- * before its answer. What was reset by then is dropped, the rest goes on. Without this, a member
- * that was frozen writes values over newer ones, for clients that were told of a failure long ago.
+ * <p>A client cancels a call with a reset, which follows the call in the socket, possibly by
+ * megabytes. So after a stall a ping is sent: everything the client sent earlier precedes the
+ * acknowledgement. Calls reset by then are dropped, and the rest proceed. Without this, a member
+ * that was frozen writes values over newer ones, for clients that saw a failure long ago.
  *
  * <p>A call is held by its last frame, without which it does not begin. At most one frame for each
  * call is held, and its bytes stay in the client's window. Renewals are served before they come
@@ -33,7 +33,7 @@ final class StaleCallFilter extends Http2FrameListenerDecorator {
   /** Differs from those of grpc-java. */
   private static final long PING = 0x6c61_7465_6361_6c6cL;
 
-  /** A client that does not answer for so long is gone. */
+  /** A client that does not respond within this time is considered gone. */
   private static final long ANSWER_SECONDS = 20;
 
   private final StallDetector detector;
@@ -61,7 +61,10 @@ final class StaleCallFilter extends Http2FrameListenerDecorator {
     this.confirmedStalls = detector.stalls();
   }
 
-  /** Looks after a new connection. To be called on its event loop, before it reads anything. */
+  /**
+   * Installs the filter on a new connection. To be called on its event loop, before it reads
+   * anything.
+   */
   static void install(StallDetector detector, GrpcHttp2ConnectionHandler handler) {
     StaleCallFilter calls =
         new StaleCallFilter(detector, handler, handler.decoder().frameListener());
@@ -113,7 +116,7 @@ final class StaleCallFilter extends Http2FrameListenerDecorator {
       return;
     }
     if (detector.stalls() != confirmedStalls) {
-      // It stood still once more while the answer was on its way.
+      // The member stalled again while the acknowledgement was in flight.
       ping(ctx);
       return;
     }
@@ -129,7 +132,7 @@ final class StaleCallFilter extends Http2FrameListenerDecorator {
       ByteBuf data = call.getValue();
       calls.remove();
       try {
-        // Its bytes are given back by whoever reads them, as of any frame.
+        // Its reader returns the bytes to the flow-control window, as for any frame.
         super.onDataRead(ctx, streamId, data, 0, true);
       } finally {
         data.release();

@@ -5,11 +5,11 @@ import io.leasehold.core.time.NanoClock;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Counts how often an event loop stood still, since what it reads next may have waited in the
- * sockets for as long. Confined to the loop.
+ * Counts event loop stalls, since input read after a stall may have waited in the sockets for as
+ * long. Confined to the loop.
  */
 final class StallDetector {
-  /** Shorter pauses are shorter than the patience of clients. */
+  /** Shorter pauses stay below client timeouts. */
   static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static final long TICK_MILLIS = 100;

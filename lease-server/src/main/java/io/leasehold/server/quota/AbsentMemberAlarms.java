@@ -22,11 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the alarm NOSPACE of members that are down, while this member leads. They cannot do so
- * themselves, and the others have room. A member that is still full when it returns raises its
- * alarm again.
+ * Clears the NOSPACE alarms of members that are down, while this member leads. They cannot do so
+ * themselves, and the other members have space. A member that is still full when it returns raises
+ * its alarm again.
  *
- * <p>Checks twice a second, on the executor; answers come on other threads. One proposal at a time.
+ * <p>Checks twice a second, on the executor; responses arrive on other threads. One proposal at a
+ * time.
  */
 public final class AbsentMemberAlarms {
   private static final Logger LOG = LoggerFactory.getLogger(AbsentMemberAlarms.class);
@@ -62,7 +63,7 @@ public final class AbsentMemberAlarms {
             this::check, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /** Ends the alarm of a member that has been absent for long enough. Executor. */
+  /** Clears the alarm of a member that has been absent long enough. Runs on the executor. */
   void check() {
     try {
       Set<Long> absent = absentWithAlarm();

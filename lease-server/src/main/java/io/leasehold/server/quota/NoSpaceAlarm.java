@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises this member's alarm NOSPACE, and ends it again unless a client raised it.
+ * Raises this member's NOSPACE alarm, and clears it unless a client raised it.
  *
  * <p>The replicated record does not say who raised an alarm, so this member remembers that it did.
  * One proposal at a time. Any thread.
@@ -42,8 +42,8 @@ final class NoSpaceAlarm {
   }
 
   /**
-   * Takes an alarm that is raised now for one of this member's own. Called once this member knows
-   * everything that was committed before its start: its former process may have raised it.
+   * Treats a currently raised alarm as this member's own, since its previous process may have
+   * raised it. Called once this member has caught up with everything committed before its start.
    */
   synchronized void adopt() {
     observe();
@@ -68,7 +68,7 @@ final class NoSpaceAlarm {
       if (wasRaised || !isChanging.compareAndSet(false, true)) {
         return;
       }
-      // Before the answer: it may be lost, and the alarm be raised all the same.
+      // Set before the response, which may be lost even though the alarm was raised.
       isOwn = true;
     }
     LOG.warn(
@@ -99,9 +99,8 @@ final class NoSpaceAlarm {
   }
 
   /**
-   * Forgets a proposal to raise the alarm that failed, so that an alarm of a client is not taken
-   * for this member's own. The proposal may have taken effect all the same, which a read barrier
-   * tells.
+   * Forgets a failed proposal to raise the alarm, so that a client's alarm is not mistaken for this
+   * member's own. A read barrier shows whether the proposal took effect anyway.
    */
   private void disown() {
     router.readBarrier(

@@ -9,19 +9,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this member's state within its quota: refuses what does not fit, and raises an alarm for
- * the whole cluster when it is full. The alarm ends when there is room again, or when an operator
- * ends it.
+ * Enforces this member's storage quota: rejects writes that do not fit, and raises a cluster-wide
+ * alarm when full. The alarm clears when space is available again, or when an operator clears it.
  *
- * <p>The size is looked up twice a second and after a defragmentation, and what was let through
- * since is added to it. Any thread; looking runs on the executor, or on the thread that
- * defragments.
+ * <p>The size is measured twice a second and after defragmentation; writes admitted since then are
+ * added. Any thread; measuring runs on the executor or the defragmenting thread.
  */
 public final class SpaceQuota {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceQuota.class);
   private static final long LOOK_MILLIS = 500;
 
-  /** The part of the quota that must be free before the alarm ends, or it would soon be back. */
+  /** Fraction of the quota that must be free before the alarm clears, to avoid flapping. */
   private static final int FREE_PART = 8;
 
   private final long quotaBytes;
@@ -74,14 +72,14 @@ public final class SpaceQuota {
     return quotaBytes;
   }
 
-  /** Returns what the state takes, with what was let through since that was looked up. */
+  /** Returns the last measured size of the state, plus writes admitted since. */
   public long usedBytes() {
     return stateBytes + letThroughBytes.sum();
   }
 
   /**
-   * Returns whether the alarm NOSPACE of any member is raised, and this member takes too much
-   * itself: it would soon raise its own once writes go on.
+   * Returns whether any member's NOSPACE alarm is raised and this member also uses too much space:
+   * it would soon raise its own once writes resume.
    */
   public boolean isExceeded() {
     return !hasRoom() && alarm.isRaisedAnywhere();
@@ -92,12 +90,12 @@ public final class SpaceQuota {
     return alarm.isOwn();
   }
 
-  /** Returns whether so much is free that there is no reason for an alarm. */
+  /** Returns whether enough space is free to need no alarm. */
   public boolean hasRoom() {
     return stateBytes <= quotaBytes - quotaBytes / FREE_PART;
   }
 
-  /** Lets a request through, or tells that it does not fit; the alarm is then raised soon. */
+  /** Admits a request, or reports that it does not fit; the alarm is then raised soon. */
   public boolean takes(int bytes) {
     if (quotaBytes == Long.MAX_VALUE) {
       return true;
@@ -111,8 +109,8 @@ public final class SpaceQuota {
   }
 
   /**
-   * Looks the size up. Whoever made it smaller does so before saying so: the next request is not to
-   * be judged by what was there before. Blocks on figures of the engine.
+   * Measures the size. Call after shrinking the state and before reporting that, so that the next
+   * request is not checked against the old size. Blocks on engine statistics.
    */
   public synchronized void look() {
     try {

@@ -1,5 +1,5 @@
 /**
- * How much of the disk the state may take, and what happens beyond. Entry class: {@link
+ * Enforces the disk quota of a member's state. Entry class: {@link
  * io.leasehold.server.quota.SpaceQuota}.
  */
 @NullMarked

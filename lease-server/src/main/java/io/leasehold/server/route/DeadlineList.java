@@ -3,7 +3,7 @@ package io.leasehold.server.route;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the requests under way in order of deadline. Nearly all have the same timeout, so a new one
+ * Holds in-flight requests in order of deadline. Nearly all have the same timeout, so a new one
  * belongs at or near the end. Any thread; each call holds the lock for a few writes.
  */
 final class DeadlineList {

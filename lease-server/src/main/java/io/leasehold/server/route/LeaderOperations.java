@@ -6,13 +6,13 @@ import io.leasehold.core.command.LoggedCommand;
  * Defines the requests that only the leader can serve. This member serves them itself, or sends
  * them to another.
  *
- * <p>Any thread may call; nothing blocks. What fails here may be asked for again, of any member.
+ * <p>Any thread may call; nothing blocks. Failed requests may be retried on any member.
  */
 public interface LeaderOperations {
   /**
-   * Renews leases, each by itself: some may be answered earlier than others.
+   * Renews leases independently: some may be answered earlier than others.
    *
-   * @param leaseIds not to be changed any more
+   * @param leaseIds must not be modified afterwards
    */
   void renew(long[] leaseIds, RenewalReply reply);
 
@@ -20,8 +20,8 @@ public interface LeaderOperations {
   void remaining(long leaseId, Reply<TimeLeft> reply);
 
   /**
-   * Has a command appended to the log in {@code term} or not at all. The answer is in the log:
-   * {@link PendingCommands} finds it there, and alone hears of a refusal.
+   * Appends a command to the log in {@code term} or not at all. {@link PendingCommands} finds the
+   * outcome in the log, and is the only recipient of refusals.
    */
   void append(LoggedCommand command, long term);
 }

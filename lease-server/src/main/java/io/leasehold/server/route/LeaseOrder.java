@@ -19,7 +19,7 @@ public final class LeaseOrder {
   }
 
   /**
-   * Returns the IDs of all leases in the table of a leader. Leases without a deadline stand first:
+   * Returns the IDs of all leases in the table of a leader. Leases without a deadline come first:
    * they are ending, new, or not yet visited after an election.
    */
   public static long[] byTimeLeft(LeaseTable leases) {
@@ -37,7 +37,8 @@ public final class LeaseOrder {
   }
 
   /**
-   * Sorts numbers instead of objects: each holds a deadline, as exactly as fits, and a position.
+   * Sorts numbers instead of objects: each packs a deadline, at the precision that fits, and a
+   * position.
    *
    * @param anyNanos one of the deadlines; the clock's zero may lie between them
    */
@@ -67,9 +68,9 @@ public final class LeaseOrder {
   }
 
   /**
-   * Returns IDs in the order of others: first those that the others have, then the rest.
+   * Orders IDs by a reference list: first those in that list, then the rest.
    *
-   * @param ids sorted by ID, each once
+   * @param ids sorted by ID, without duplicates
    */
   public static long[] inOrderOf(long[] ids, LongStream others) {
     long[] ordered = new long[ids.length];

@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves requests as the leader, and proves leadership before it promises anything (rule S6).
  *
- * <p>Here and nowhere else: a positive answer is given only after leadership was proven after the
- * lessor had answered, and "no such lease" only behind a read barrier. While this member does not
+ * <p>Only this class enforces the rule. A positive response requires a proof of leadership obtained
+ * after the lessor answered. "No such lease" requires a read barrier. While this member does not
  * lead or is not promoted, requests fail.
  *
  * <p>Any thread; nothing blocks.
  */
 public final class LocalLeader implements LeaderOperations {
-  /** Stands for the TTL of a lease that was renewed without a proof of leadership. */
+  /** Sentinel TTL for a lease that was renewed without a proof of leadership. */
   private static final long UNPROVEN = -4;
 
   private final Replica replica;
@@ -37,8 +37,8 @@ public final class LocalLeader implements LeaderOperations {
   private final BiConsumer<RequestId, Rejection> refused;
 
   /**
-   * @param observer told what became of each command, as far as the leader learns it
-   * @param refused told of each request whose command was not appended. Both are called from any
+   * @param observer receives each command's outcome, if the leader learns it
+   * @param refused receives each request whose command was not appended. Both are called from any
    *     thread and must not block
    */
   public LocalLeader(
@@ -53,12 +53,12 @@ public final class LocalLeader implements LeaderOperations {
   }
 
   /**
-   * Renews leases as far as that needs nothing but memory. Reads the clock once and proves
-   * leadership once for all of them; allocates nothing.
+   * Renews the leases that can be renewed from memory. Reads the clock once and proves leadership
+   * once for all of them; allocates nothing.
    *
    * @param answers filled with a number for each lease: the TTL in milliseconds if the renewal may
-   *     be acknowledged; else a negative one, and {@link #renew(long[], RenewalReply)} goes on. May
-   *     be {@code leaseIds} itself
+   *     be acknowledged; else a negative one, and {@link #renew(long[], RenewalReply)} takes over.
+   *     May be {@code leaseIds} itself
    * @return how many renewals may be acknowledged
    */
   public int renew(long[] leaseIds, int count, long[] answers) {
@@ -66,7 +66,8 @@ public final class LocalLeader implements LeaderOperations {
   }
 
   /**
-   * As {@link #renew(long[], int, long[])}, for a client of this member, which the leases remember.
+   * As {@link #renew(long[], int, long[])}, for a client of this member, which is recorded in the
+   * leases.
    *
    * @param by null for the clients of another member
    */
@@ -84,7 +85,7 @@ public final class LocalLeader implements LeaderOperations {
       answers[i] = answer;
       renewed += answer > 0 ? 1 : 0;
     }
-    // Asked after the lessor has answered for all of them (rule S6).
+    // Checked after the lessor has answered for all of them (rule S6).
     if (renewed == 0 || replica.isCertainlyLeader(lessor.term())) {
       return renewed;
     }
@@ -95,8 +96,8 @@ public final class LocalLeader implements LeaderOperations {
   }
 
   /**
-   * Renews leases and waits for what that takes: a proof of leadership, the log, or a read barrier
-   * before it says that a lease does not exist.
+   * Renews leases, waiting as needed for a proof of leadership, the log, or a read barrier before
+   * reporting a missing lease.
    */
   @Override
   public void renew(long[] leaseIds, RenewalReply reply) {
@@ -153,7 +154,7 @@ public final class LocalLeader implements LeaderOperations {
         .toArray();
   }
 
-  /** Passes on what became of a renewal that went through the log, which proves leadership. */
+  /** Delivers the outcome of a renewal that went through the log, which proves leadership. */
   private static void answerLogged(int position, long answer, RenewalReply reply) {
     int[] positions = {position};
     if (answer > 0) {
@@ -197,8 +198,8 @@ public final class LocalLeader implements LeaderOperations {
   }
 
   /**
-   * As {@link LeaderOperations#append}. The end of a lease passes its lessor, which lets no renewal
-   * through from before the append until the log has answered (rule S3).
+   * As {@link LeaderOperations#append}. A revoke goes through the lessor, which blocks the lease's
+   * renewals from before the append until the log has answered (rule S3).
    */
   @Override
   public void append(LoggedCommand command, long term) {

@@ -19,22 +19,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Ensures that each client command is applied once, and finds its outcome in the log.
  *
- * <p>Each attempt to have a command appended has a number in its request ID, and is for the leader
- * of one term. It was applied when this member applies an entry with that ID. It was not, and never
- * will be, when this member applies an entry of a later term, and has applied every entry since the
- * attempt began. A leader's refusal says the same, of a command that was sent once. Only then is
+ * <p>Each attempt to append a command has a number in its request ID, and is for the leader of one
+ * term. It was applied when this member applies an entry with that ID. It was not, and never will
+ * be, when this member applies an entry of a later term, and has applied every entry since the
+ * attempt began. A leader's refusal proves the same for a command that was sent once. Only then is
  * there another attempt.
  *
- * <p>When the stream to the leader breaks and the term goes on, the same ID is sent again; the
+ * <p>When the stream to the leader breaks and the term is unchanged, the same ID is sent again; the
  * leader appends it once. Numbers below {@link #oldest} are never sent again.
  *
- * <p>Any thread. The lock guards the attempts of all requests, and is never held while anything is
- * called.
+ * <p>Any thread. The lock guards the attempts of all requests, and is never held during outside
+ * calls.
  */
 public final class PendingCommands implements EntryListener {
   /**
-   * Attempts of unknown fate. More commands are queued, so that a few members do not send their
-   * leader more than it takes.
+   * Maximum attempts with an unknown outcome. Further commands are queued, so that a few members
+   * cannot overload the leader.
    */
   static final int ATTEMPTS_MAX = 1 << 14;
 
@@ -44,12 +44,12 @@ public final class PendingCommands implements EntryListener {
   private final long member;
   private final long start;
 
-  /** Requests whose last attempt has an unknown fate, by its number, ascending. */
+  /** Requests whose last attempt has an unknown outcome, by its number, ascending. */
   private final LinkedHashMap<Long, Request> attempts = new LinkedHashMap<>();
 
   private int attemptsWeight;
 
-  /** Requests that wait for room among the attempts, in order. The router has a limit on them. */
+  /** Requests that wait for an attempt slot, in order. The router has a limit on them. */
   private final LinkedHashSet<Request> queued = new LinkedHashSet<>();
 
   private long lastNumber;
@@ -64,7 +64,7 @@ public final class PendingCommands implements EntryListener {
     this.start = start;
   }
 
-  /** Returns a request to have a client's command applied. */
+  /** Returns a request that proposes a client's command. */
   RoutedRequest request(
       RequestRouter router,
       long deadlineNanos,
@@ -97,7 +97,7 @@ public final class PendingCommands implements EntryListener {
       }
     }
     if (isFinal && why == Rejection.NO_SPACE) {
-      // As the cluster answers under the alarm for want of space.
+      // The same response as under the NOSPACE alarm.
       long revision = request.router.replica().revision();
       RequestRouter.guarded(
           request, () -> request.answer(new Outcome.KeysRefused(KeyRefusal.NO_SPACE, revision)));
@@ -107,9 +107,9 @@ public final class PendingCommands implements EntryListener {
   }
 
   /**
-   * Notes that the stream to a leader has ended: what was sent to it is sent again.
+   * Handles the end of the stream to a leader: its commands are resent.
    *
-   * @param term the last that commands were sent for on that stream
+   * @param term the last term for which commands were sent on that stream
    */
   public void streamEnded(long term) {
     List<Request> again = new ArrayList<>();
@@ -186,9 +186,9 @@ public final class PendingCommands implements EntryListener {
   }
 
   /**
-   * Has queued requests tried again, as far as there is room for them now.
+   * Retries queued requests as capacity allows.
    *
-   * @return whether any is in the queue
+   * @return whether any request is queued
    */
   boolean admitQueued() {
     List<Request> admitted = new ArrayList<>();
@@ -231,7 +231,7 @@ public final class PendingCommands implements EntryListener {
 
     /* The last attempt. Guarded by the lock. */
 
-    /** Its number; 0 when the fate of all attempts is known. */
+    /** Its number; 0 when the outcome of all attempts is known. */
     private long number;
 
     /** The term that it is for. */
@@ -243,7 +243,7 @@ public final class PendingCommands implements EntryListener {
     /** Whether a copy is with the leader, or on its way there, as far as this member knows. */
     private boolean isSent;
 
-    /** Whether its entry may be among those that a snapshot took the place of. */
+    /** Whether its entry may have been replaced by a snapshot. */
     private boolean isMaybeSkipped;
 
     /** Whether it is in the queue, and its turn has come. */
@@ -283,7 +283,9 @@ public final class PendingCommands implements EntryListener {
       }
     }
 
-    /** Queues the request, and returns true, if there is no room for it or others wait for that. */
+    /**
+     * Queues the request and returns true if there is no capacity or other requests are waiting.
+     */
     private boolean joinsQueue() {
       synchronized (PendingCommands.this) {
         boolean isItsTurn =
@@ -328,7 +330,7 @@ public final class PendingCommands implements EntryListener {
       }
     }
 
-    /** The command was applied on this member, or refused for good. */
+    /** The command was applied on this member, or refused permanently. */
     void answer(Outcome outcome) {
       if (settle()) {
         reply.answered(outcome);

@@ -7,22 +7,22 @@ import java.util.Arrays;
  * same time. Each position in the array of lease IDs comes once. Must not block.
  */
 public interface RenewalReply {
-  /** Stands for the TTL of a lease that does not exist, as of a moment after it was asked for. */
+  /** Sentinel TTL for a lease that did not exist at some point after the request. */
   long NO_LEASE = 0;
 
   /**
-   * Gives final answers.
+   * Delivers final results.
    *
-   * @param positions where the leases stand in the array that was asked for
-   * @param ttlMillis in step with them: a lease lives for so long from a moment after it was asked
-   *     for, proven (rule S6); or {@link #NO_LEASE}
+   * @param positions indexes into the requested array
+   * @param ttlMillis for each position, the lease's proven lifetime from some point after the
+   *     request (rule S6), or {@link #NO_LEASE}
    */
   void answered(int[] positions, long[] ttlMillis);
 
-  /** Nothing was promised about these leases. To ask again, any member, is safe. */
+  /** Nothing was promised about these leases. Retrying on any member is safe. */
   void failed(int[] positions, RequestFailure why);
 
-  /** Says of several leases that they do not exist. */
+  /** Reports that several leases do not exist. */
   default void notFound(int[] positions) {
     long[] ttlMillis = new long[positions.length];
     Arrays.fill(ttlMillis, NO_LEASE);

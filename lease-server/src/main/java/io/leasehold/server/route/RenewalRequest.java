@@ -4,12 +4,12 @@ import java.util.Arrays;
 
 /**
  * Renews leases that the leader cannot answer from memory, and retries those without an answer.
- * Each lease goes by itself: one that waits for the log holds up no other.
+ * Leases are independent: one that waits for the log does not delay the others.
  *
  * <p>Any thread. At most {@link RequestRouter#BATCH_LEASES_MAX} leases.
  */
 final class RenewalRequest extends RoutedRequest {
-  /** So many IDs take about as much memory as a request does. */
+  /** This many IDs take about as much memory as a request does. */
   private static final int LEASES_PER_UNIT = 16;
 
   /* States of a lease, in the order in which it passes them; from ASKED it may go back. */
@@ -20,12 +20,12 @@ final class RenewalRequest extends RoutedRequest {
   private final long[] leaseIds;
   private final RenewalReply reply;
 
-  /* Guarded by this, which is never held while anything is called. */
+  /* Guarded by this, which is never held during outside calls. */
 
   private final byte[] states;
   private int unanswered;
 
-  /** Whether the router has this request among those that it tries again. */
+  /** Whether the router holds this request for a retry. */
   private boolean isParked;
 
   RenewalRequest(RequestRouter router, long deadlineNanos, long[] leaseIds, RenewalReply reply) {
@@ -58,7 +58,7 @@ final class RenewalRequest extends RoutedRequest {
     }
   }
 
-  /** Receives the answers to one attempt, whose positions are those in what was asked then. */
+  /** Receives the responses to one attempt; positions are relative to that attempt. */
   private final class Attempt implements RenewalReply {
     private final int[] asked;
 
@@ -113,7 +113,7 @@ final class RenewalRequest extends RoutedRequest {
     }
   }
 
-  /** Asks no leader any more. Answers that are under way are still told. */
+  /** Stops retrying. In-flight responses are still delivered. */
   void giveUp() {
     settle();
   }
@@ -130,7 +130,10 @@ final class RenewalRequest extends RoutedRequest {
     }
   }
 
-  /** Returns the leases that have come no further than one state, which are in another now. */
+  /**
+   * Moves the leases at or before state {@code from} to state {@code to}, and returns their
+   * positions.
+   */
   private int[] advance(byte from, byte to) {
     int[] positions = new int[states.length];
     int count = 0;

@@ -16,7 +16,7 @@ public interface Reply<T> {
     return false;
   }
 
-  /** Returns a reply of two functions, for requests that no client gives up. */
+  /** Returns a reply of two functions, for requests that no client can cancel. */
   static <T> Reply<T> of(Consumer<? super T> answered, Consumer<RequestFailure> failed) {
     return new Reply<>() {
       @Override

@@ -23,10 +23,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends requests that need the leader to the current leader, and retries them until their deadline.
  *
- * <p>A request that meets no leader, or a leader that is just losing or taking up office, waits and
- * is tried again until its deadline, seven seconds after it came; nothing is refused because
- * leadership moved. A command is answered when this member applies it, so that a client reads its
- * own writes here, and tried again only when it is certain that it was not applied.
+ * <p>A request that finds no leader, or one being demoted or promoted, is retried until its
+ * deadline, seven seconds after it came; nothing is refused because leadership moved. A command is
+ * answered when this member applies it, so that a client reads its own writes here, and tried again
+ * only when it is certain that it was not applied.
  *
  * <p>Any thread; nothing blocks. Owns no thread: retries and deadlines run on the scheduler it is
  * given.
@@ -40,24 +40,24 @@ public final class RequestRouter implements AutoCloseable {
   /** etcd's limit for requests, which its clients know. */
   public static final long DEADLINE_NANOS = TimeUnit.SECONDS.toNanos(7);
 
-  /** What a small request takes while it waits; a large one counts as so many. */
+  /** Memory used by a small waiting request; a large one counts as a multiple. */
   static final int REQUEST_BYTES = 200;
 
-  /** Requests waiting for anything but memory; beyond that they are refused. */
+  /** Maximum waiting requests, excluding those served from memory; more are rejected. */
   static final int REQUESTS_MAX = 500_000;
 
   /**
-   * How soon a request is tried again when no change of leadership was heard of: the other member
-   * may have been promoted, or the connection may be back.
+   * Retry delay when no leadership change was observed: the other member may have been promoted, or
+   * the connection may be back.
    */
   private static final long RETRY_MILLIS = 20;
 
   private static final long SWEEP_MILLIS = 50;
 
-  /** A member that runs so late has stood still. Shorter pauses are shorter than clients wait. */
+  /** A delay this long counts as a stall. Shorter pauses stay below client timeouts. */
   private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** After a stall it takes less to read what clients have sent meanwhile. */
+  /** Enough time to read what clients sent during a stall. */
   private static final long CATCH_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final String memberName;
@@ -76,12 +76,12 @@ public final class RequestRouter implements AutoCloseable {
   /** When this member was last seen to run. Confined to the scheduler. */
   private long ranNanos;
 
-  /** When it was found that this member had stood still. */
+  /** When the last stall was detected. */
   private volatile long stalledNanos;
 
   /**
    * @param remoteLeaders gives the stream to the member of that name
-   * @param pending hears of refusals from all leaders
+   * @param pending receives refusals from all leaders
    */
   public RequestRouter(
       String memberName,
@@ -114,11 +114,11 @@ public final class RequestRouter implements AutoCloseable {
   }
 
   /**
-   * Renews leases as far as this member leads and nothing but memory is needed.
+   * Renews leases from memory where possible, if this member leads.
    *
-   * @param by the client, which the leases remember
+   * @param by the client, which is recorded in the leases
    * @param answers filled with the TTL in milliseconds of each lease that was renewed, else with a
-   *     negative number: {@link #renew} goes on with those. May be {@code leaseIds} itself
+   *     negative number: {@link #renew} handles those. May be {@code leaseIds} itself
    * @return how many leases were renewed
    */
   public int renewNow(Renewer by, long[] leaseIds, int count, long[] answers) {
@@ -126,10 +126,10 @@ public final class RequestRouter implements AutoCloseable {
   }
 
   /**
-   * Renews leases, each by itself. The array belongs to the router from now on.
+   * Renews leases independently. The router takes ownership of the array.
    *
-   * @param leaseIds {@link #BATCH_LEASES_MAX} at the most
-   * @return what gives up the leases that have no answer yet
+   * @param leaseIds at most {@link #BATCH_LEASES_MAX}
+   * @return a handle that cancels the unanswered renewals
    */
   public Runnable renew(long[] leaseIds, RenewalReply reply) {
     RenewalRequest request = new RenewalRequest(this, deadline(), leaseIds, reply);
@@ -144,7 +144,7 @@ public final class RequestRouter implements AutoCloseable {
             this, deadline(), (leader, answer) -> leader.remaining(leaseId, answer), reply));
   }
 
-  /** Tells whether all members can read how the holder of a lease describes itself. */
+  /** Returns whether all members can read lease holder descriptions. */
   public boolean recordsHolders() {
     return replica.clusterVersion() >= ClusterVersion.EVENTS;
   }
@@ -188,10 +188,10 @@ public final class RequestRouter implements AutoCloseable {
   }
 
   /**
-   * Has a command applied, and answers when this member has applied it.
+   * Proposes a command, and responds when this member has applied it.
    *
-   * @param client who asks for it, whose rights are checked there; {@link ClientIdentity#MEMBER}
-   *     when this member does so itself
+   * @param client the requester, whose permissions are checked at apply time; {@link
+   *     ClientIdentity#MEMBER} for this member's own commands
    */
   public void propose(ClientIdentity client, Command command, Reply<Outcome> reply) {
     propose(client, command, deadline(), reply);
@@ -237,7 +237,10 @@ public final class RequestRouter implements AutoCloseable {
     return replica.leadership().leader() != null;
   }
 
-  /** Returns how many requests wait for more than memory; of renewals each lease counts. */
+  /**
+   * Returns the number of waiting requests, excluding those served from memory. Renewals count once
+   * per lease.
+   */
   public int waiting() {
     return underWay.size();
   }
@@ -250,8 +253,8 @@ public final class RequestRouter implements AutoCloseable {
       try {
         request.end(RequestFailure.STOPPING);
       } catch (RuntimeException e) {
-        // Its client is gone; the others, and the rest of the stop, must not suffer from it.
-        LOG.debug("a request that waited could not be told of the stop", e);
+        // Its client is gone; that must not affect other requests or the shutdown.
+        LOG.debug("could not notify a waiting request of the shutdown", e);
       }
     }
   }
@@ -277,17 +280,17 @@ public final class RequestRouter implements AutoCloseable {
   }
 
   /**
-   * Returns whether the client of a request may have given up without this member having read that:
-   * it has just gone on after it stood still.
+   * Returns whether a client's cancellation may still be unread, because this member has just
+   * resumed after a stall.
    *
-   * @param beganNanos when the request came
+   * @param beganNanos when the request arrived
    */
   boolean mayMissReset(long beganNanos) {
     long stalled = stalledNanos;
     return stalled - beganNanos > 0 && clock.nanoTime() - stalled < CATCH_UP_NANOS;
   }
 
-  /** Notes whether this member has stood still. On the scheduler, often. */
+  /** Detects stalls of this member. Runs frequently on the scheduler. */
   private void lookForStall() {
     long nowNanos = clock.nanoTime();
     if (nowNanos - ranNanos > STALL_NANOS) {
@@ -311,7 +314,7 @@ public final class RequestRouter implements AutoCloseable {
     planRetry(RETRY_MILLIS);
   }
 
-  /** Has the queue of {@link PendingCommands} looked at soon. */
+  /** Schedules a prompt check of the {@link PendingCommands} queue. */
   void retrySoon() {
     planRetry(RETRY_MILLIS);
   }
@@ -321,7 +324,7 @@ public final class RequestRouter implements AutoCloseable {
     planRetry(0);
   }
 
-  /** Runs something after a while, on the scheduler; not at all when that is shut down before. */
+  /** Runs a task on the scheduler after a delay, unless the scheduler shuts down first. */
   public void later(Runnable action, long delayNanos) {
     try {
       var unused = scheduler.schedule(action, delayNanos, TimeUnit.NANOSECONDS);
@@ -349,7 +352,7 @@ public final class RequestRouter implements AutoCloseable {
 
   private void attempt(RoutedRequest request) {
     if (request.isGivenUp() || clock.nanoTime() - request.deadlineNanos >= 0) {
-      // Nobody waits for it any more: to do it now could undo what was done since.
+      // The client no longer waits, and running the request now could undo later changes.
       fail(request);
       return;
     }
@@ -406,7 +409,7 @@ public final class RequestRouter implements AutoCloseable {
     }
   }
 
-  /** Keeps one request's failure from those that come after it. */
+  /** Isolates one request's failure from later requests. */
   static void guarded(RoutedRequest request, Runnable action) {
     try {
       action.run();

@@ -27,15 +27,18 @@ abstract class RoutedRequest {
   /** Asks the leader of {@code term}. */
   abstract void attempt(LeaderOperations leader, long term);
 
-  /** Reports that there is no answer. Called once, after this request was settled. */
+  /**
+   * Reports that there is no answer. Called once, after this request was claimed by {@link
+   * #settle}.
+   */
   abstract void fail(RequestFailure failure);
 
-  /** Returns as how many requests this one counts among those that wait. */
+  /** Returns how many waiting requests this one counts as. */
   int size() {
     return 1;
   }
 
-  /** Returns how much of the room for waiting requests this one takes; most take one unit. */
+  /** Returns how much of the capacity for waiting requests this one takes; most take one unit. */
   int weight() {
     return 1;
   }

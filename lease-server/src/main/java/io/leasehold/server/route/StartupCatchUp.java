@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delays reads after a start until this member has applied all that was committed before. Its state
  * on disk may be behind by all that happened since it was last written, and what has been committed
- * since is known only once a leader says so. Until then nobody may be shown that state, not even
- * who puts up with a stale one: a follower is behind by moments, this by hours maybe. etcd opens
- * its port for clients only then.
+ * since is known only once a leader says so. Until then, even clients that accept stale reads must
+ * not see that state: a follower lags by moments, but this state may lag by hours. etcd opens its
+ * port for clients only then.
  *
  * <p>Any thread.
  */
@@ -21,7 +21,7 @@ public final class StartupCatchUp {
   private final RequestRouter router;
   private final ScheduledExecutorService scheduler;
 
-  /** Those that wait, in order; null once it is over. Guarded by this. */
+  /** Waiting tasks, in order; null once caught up. Guarded by this. */
   private @Nullable List<Runnable> waiting = new ArrayList<>();
 
   private volatile boolean isOver;
@@ -45,14 +45,14 @@ public final class StartupCatchUp {
     }
   }
 
-  /** Returns whether all is applied here that was committed when this member was started. */
+  /** Returns whether this member has applied everything committed before its start. */
   public boolean isOver() {
     return isOver;
   }
 
   /**
-   * Runs something once it is over: at once, or later on a thread that it must not block. Never, if
-   * the member is stopped before.
+   * Runs a task once caught up: immediately, or later on a thread that it must not block. Never
+   * runs it if the member stops first.
    */
   public void whenOver(Runnable action) {
     synchronized (this) {

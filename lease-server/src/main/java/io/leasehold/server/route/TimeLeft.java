@@ -1,11 +1,11 @@
 package io.leasehold.server.route;
 
 /**
- * Says how long a lease lives if it is not renewed.
+ * Holds a lease's remaining lifetime without further renewals.
  *
- * @param ttlMillis what it had after its last renewal
+ * @param ttlMillis its TTL at the last renewal
  */
 public record TimeLeft(long remainingMillis, long ttlMillis) {
-  /** Stands for a lease that does not exist, as of a moment after it was asked for. */
+  /** Sentinel for a lease that did not exist at some point after the request. */
   public static final TimeLeft NO_LEASE = new TimeLeft(-1, 0);
 }

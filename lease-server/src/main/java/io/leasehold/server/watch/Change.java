@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * Holds the changes of one revision.
  *
- * @param bytes what it takes in memory, about
+ * @param bytes approximate size in memory
  */
 record Change(long revision, List<KeyEvent> events, long bytes) {
   /** Objects and references around the bytes of an event, on a 64-bit JVM. */

@@ -13,18 +13,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds changes to {@link RecentChanges} in order, and reads those from disk that are not in memory.
- * What comes after them waits here.
+ * Adds changes to {@link RecentChanges} in order, reading from disk those that are not in memory.
+ * Later changes are queued meanwhile.
  *
- * <p>The view to read from is opened at once, since compaction may give that history up before its
- * turn comes. What waits is bounded as the recent changes are. When it is too much, or cannot be
- * read, there is a gap instead, and watchers read on from disk. Any thread; the lock is never held
- * while reading.
+ * <p>The read view is opened immediately, since compaction may discard that history before it is
+ * read. The queue has the same bound as the recent changes. Overflow or a failed read leaves a gap,
+ * and watchers continue from disk. Any thread; the lock is never held while reading.
  */
 final class ChangeIntake {
   private static final Logger log = LoggerFactory.getLogger(ChangeIntake.class);
 
-  /** Views that are open at a time; of what comes beyond them there is a gap. */
+  /** Maximum open views; further changes leave a gap. */
   private static final int WAITING_TO_BE_READ_MAX = 256;
 
   private final RecentChanges recent;
@@ -51,7 +50,7 @@ final class ChangeIntake {
   private record Unread(long revision, KeyReading view) implements Waiting {}
 
   /**
-   * @param bytesMax of what waits, and of what is read
+   * @param bytesMax limit on queued changes, and on changes read
    * @param readers may block
    * @param wake called when there are more recent changes
    */
@@ -83,7 +82,7 @@ final class ChangeIntake {
     wake.run();
   }
 
-  /** The next revision, which is committed, changed what history tells. */
+  /** Adds the next committed revision, whose changes must be read from history. */
   void addFromHistory(long revision) {
     KeyReading view;
     try {
@@ -114,7 +113,7 @@ final class ChangeIntake {
     return last;
   }
 
-  /** Everything up to a revision is to be read from disk by whoever wants it. */
+  /** Skips to a revision; watchers must read everything up to it from disk. */
   void skipTo(long revision) {
     synchronized (this) {
       last = Math.max(last, revision);
@@ -152,7 +151,7 @@ final class ChangeIntake {
       view.forEachEvent(revision, revision, event -> events.add(event) && room.isLeftAfter(event));
       isRead = !events.isEmpty() && room.isLeft();
     } catch (RuntimeException | Error e) {
-      // The state is replaced or closed, or watchers will find out as well.
+      // Either the state was replaced or closed, or watchers will hit the same error.
       log.warn("cannot read what revision {} changed: {}", revision, e.toString());
     }
     synchronized (this) {
@@ -182,7 +181,7 @@ final class ChangeIntake {
     }
   }
 
-  /** Room in memory that events take. Used by one thread. */
+  /** Memory budget for events. Used by one thread. */
   private static final class Room {
     private long left;
 

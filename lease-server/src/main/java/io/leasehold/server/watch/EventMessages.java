@@ -7,14 +7,14 @@ import io.leasehold.server.keys.KeyValueMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts changes of keys to etcd's events. Keys and values are shared, not copied: nobody changes
- * them.
+ * Converts changes of keys to etcd's events. Keys and values are shared, not copied: they are never
+ * modified.
  */
 final class EventMessages {
   private EventMessages() {}
 
   /**
-   * @param previous the key before the change, when that is to be told and it existed
+   * @param previous the key before the change, if requested and the key existed
    */
   static Event of(KeyEvent event, @Nullable VersionedKeyValue previous) {
     Event.Builder message = Event.newBuilder();

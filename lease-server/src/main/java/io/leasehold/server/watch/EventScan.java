@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the events for many watchers in one pass over the changes. A message is made once for each
- * event that somebody wants, and shared. Used by one thread at a time.
+ * event that any watcher wants, and shared. Used by one thread at a time.
  *
  * <p>A pass ends at the end of the revision that brings it to one of its bounds, so that it costs a
  * bounded time and memory; only a revision that is larger by itself exceeds them.
@@ -38,8 +38,8 @@ final class EventScan {
   private @Nullable Event messageWithPrevious;
 
   /**
-   * @param view where to look up what keys were before; without it, watchers that want that are
-   *     told that they missed something
+   * @param view source of previous key values; without it, watchers that want them are marked as
+   *     having missed an event
    */
   EventScan(RangeIndex<WatcherEvents> index, @Nullable KeyView view) {
     this.index = index;
@@ -47,7 +47,7 @@ final class EventScan {
     this.compactedRevision = view == null ? 0 : view.compactedRevision();
   }
 
-  /** Goes over changes as far as the bounds allow. */
+  /** Scans changes up to the limits. */
   void over(List<Change> changes) {
     for (Change change : changes) {
       if (isFull()) {
@@ -58,7 +58,7 @@ final class EventScan {
     }
   }
 
-  /** Goes over history as far as the bounds allow. */
+  /** Scans history up to the limits. */
   void over(KeyView history, long first, long last) {
     throughRevision = last;
     history.forEachEvent(
@@ -75,7 +75,7 @@ final class EventScan {
         });
   }
 
-  /** Returns the revision up to which, and including which, everything was found. */
+  /** Returns the last fully scanned revision. */
   long throughRevision() {
     return throughRevision;
   }

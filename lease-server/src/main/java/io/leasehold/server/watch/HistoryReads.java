@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 @FunctionalInterface
 public interface HistoryReads {
   /**
-   * Opens a view of this moment, to be closed by the caller. Any thread; does not block, but
-   * reading does, on the disk.
+   * Opens a point-in-time view, to be closed by the caller. Any thread; does not block, but reading
+   * does, on the disk.
    *
    * @throws RuntimeException when the storage fails or is closed
    */

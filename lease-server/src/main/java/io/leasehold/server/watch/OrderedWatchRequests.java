@@ -11,7 +11,7 @@ import java.util.function.Predicate;
  * Passes on the requests of a watch stream in order. One that starts in the past waits until this
  * member has applied every compaction before it, since the client must learn that events are gone.
  *
- * <p>As many requests wait as the stream takes ahead of its answers. Any thread.
+ * <p>The stream's request window bounds the queue. Any thread.
  */
 final class OrderedWatchRequests {
   private final RequestRouter router;
@@ -21,12 +21,12 @@ final class OrderedWatchRequests {
   /** Guarded by this. */
   private final List<WatchRequest> waiting = new ArrayList<>();
 
-  /** Whether a thread or a read barrier will see to what waits. Guarded by this. */
+  /** Whether a thread or a read barrier will process the queue. Guarded by this. */
   private boolean isBusy;
 
   /**
-   * @param wouldRefuse tells whether a request is refused for rights that this member may not know
-   *     of yet; it is then passed on when it knows them
+   * @param wouldRefuse whether a request would be denied under this member's possibly stale
+   *     permissions; it is then passed on once they are current
    */
   OrderedWatchRequests(
       RequestRouter router, Predicate<WatchRequest> wouldRefuse, Consumer<WatchRequest> next) {
@@ -48,7 +48,7 @@ final class OrderedWatchRequests {
 
   private void passOn() {
     for (List<WatchRequest> batch = take(); !batch.isEmpty(); batch = take()) {
-      // Without a leader a member serves what it has, as etcd's do.
+      // Without a leader, a member serves its local state, as in etcd.
       if (router.knowsLeader() && batch.stream().anyMatch(this::hasToWait)) {
         List<WatchRequest> delayed = batch;
         Runnable goOn =

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the ranges that contain a key, in an interval tree. The tree is balanced as a treap, and
- * equal ranges share a node. Asking costs the logarithm of the number of ranges for each that is
+ * equal ranges share a node. A query costs the logarithm of the number of ranges for each that is
  * found.
  *
- * <p>Watchers choose ranges at will, nested and overlapping; buckets by prefix would go wrong for
- * those that are no prefix, and a list of segments would copy wide ranges into all of them. Not
+ * <p>Watchers choose ranges at will, nested and overlapping; buckets by prefix would fail for
+ * ranges that are not prefixes, and a list of segments would copy wide ranges into all of them. Not
  * thread-safe.
  */
 final class RangeTree<T> {
@@ -24,7 +24,7 @@ final class RangeTree<T> {
     @Nullable Node<T> left;
     @Nullable Node<T> right;
 
-    /** The greatest end in this subtree; null when one has none. */
+    /** The greatest end in this subtree; null when a range is unbounded. */
     @Nullable Bytes maxEnd;
 
     Node(KeyRange range, long priority) {
@@ -53,7 +53,7 @@ final class RangeTree<T> {
     }
   }
 
-  /** Visits what belongs to ranges that hold the key. */
+  /** Visits the values of ranges that contain the key. */
   void forEachAt(Bytes key, Consumer<T> visitor) {
     visit(root, key, visitor);
   }
@@ -177,7 +177,7 @@ final class RangeTree<T> {
     return bEnd == null ? -1 : aEnd.compareTo(bEnd);
   }
 
-  /** Returns priorities that no order of keys goes along with, the same in each run. */
+  /** Returns deterministic priorities that are uncorrelated with key order. */
   private static long scrambled(long number) {
     long x = (number + 1) * 0x9e3779b97f4a7c15L;
     x = (x ^ (x >>> 30)) * 0xbf58476d1ce4e5b9L;

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * Holds the newest changes in memory, for watchers that are almost up to date. There is no gap
  * between its revisions.
  *
- * <p>Bounded by bytes: the oldest go when new ones come, whether the dispatcher has seen them or
- * not; it then finds a gap and has everybody replay from disk. The newest one stays whatever its
+ * <p>Bounded by bytes: new changes evict the oldest, whether the dispatcher has seen them or not;
+ * it then finds a gap and makes all watchers replay from disk. The newest one stays whatever its
  * size. Any thread; each call holds the lock for a few writes, or for copying a bounded slice.
  */
 final class RecentChanges {
@@ -36,7 +36,7 @@ final class RecentChanges {
     this.last = revision;
   }
 
-  /** Adds what comes next; passes over what {@link #restart} was told of already. */
+  /** Appends the next change, unless {@link #restart} already covered it. */
   synchronized void append(long revision, List<KeyEvent> events) {
     if (revision <= last) {
       return;
@@ -57,7 +57,7 @@ final class RecentChanges {
     last = revision;
   }
 
-  /** Forgets everything up to a revision that is newer; the next change is the one after it. */
+  /** Discards everything up to a newer revision; the next change is the one after it. */
   synchronized void restart(long revision) {
     if (revision > last) {
       clear();
@@ -76,7 +76,7 @@ final class RecentChanges {
   }
 
   /**
-   * Returns changes in order, or null when {@code from} is here no more.
+   * Returns changes in order, or null when {@code from} was evicted.
    *
    * @param eventsMax where to stop: at the end of the change that reaches it
    */

@@ -1,15 +1,15 @@
 package io.leasehold.server.watch;
 
 /**
- * Holds the state of one watcher of a stream. Confined to the dispatcher thread, but for what is
- * final.
+ * Holds the state of one watcher of a stream. Confined to the dispatcher thread, except for final
+ * fields.
  */
 final class StreamWatcher {
-  /** Where a watcher is on its way through history. */
+  /** A watcher's sync state. */
   enum State {
-    /** It hears of changes as they come. */
+    /** It receives changes as they occur. */
     SYNCED,
-    /** It is behind, and its turn has not come or its stream takes nothing. */
+    /** It is behind, and its turn has not come or its stream is not ready. */
     BLOCKED,
     /** It is behind and queued to be served. */
     QUEUED,
@@ -24,13 +24,13 @@ final class StreamWatcher {
   final WatchSpec spec;
   State state = State.BLOCKED;
 
-  /** The next revision it is to hear of; while it is synced, the first one it was to hear of. */
+  /** The next revision to deliver; while synced, the first one that was due. */
   long nextRevision;
 
-  /** What the sweep under way finds for it while it is synced. */
+  /** Events that the current scan finds for this watcher while it is synced. */
   WatcherEvents live;
 
-  /** Nothing was sent to it since it was last looked whether its progress is to be told. */
+  /** Nothing was sent to it since the last progress check. */
   boolean isQuiet = true;
 
   StreamWatcher(Subscriber subscriber, long id, WatchSpec spec, long nextRevision) {

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Holds the watchers of one client's stream. Its methods leave word for the dispatcher and return
- * at once; any thread may call them. What the dispatcher keeps here is confined to its thread.
+ * Holds the watchers of one client's stream. Its methods queue work for the dispatcher and return
+ * at once; any thread may call them. The dispatcher's state here is confined to its thread.
  */
 public final class Subscriber {
   private final WatchHub hub;
@@ -17,10 +17,10 @@ public final class Subscriber {
   /** Watchers that are behind and not being served, the one that waits longest first. */
   final Set<StreamWatcher> blocked = new LinkedHashSet<>();
 
-  /** Watchers that are behind and queued, or read for. */
+  /** Unsynced watchers that are queued or have a read in progress. */
   int served;
 
-  /** The least revision with which a wait for progress may be answered. */
+  /** Minimum revision for answering a progress request. */
   long progressRevision;
 
   /** Some watcher waits for a later revision: before this one there is no answer. */
@@ -43,7 +43,7 @@ public final class Subscriber {
     hub.submit(() -> hub.create(this, watchId, spec));
   }
 
-  /** Answers a request to create a watcher with a refusal, in its turn. */
+  /** Rejects a create request, preserving response order. */
   void refuse(WatchRefusal why) {
     hub.submit(() -> hub.refuse(this, why));
   }
@@ -53,13 +53,13 @@ public final class Subscriber {
     hub.submit(() -> hub.cancel(this, watchId));
   }
 
-  /** Asks to be told of progress once all watchers are synced. */
+  /** Requests a progress notification once all watchers are synced. */
   public void requestProgress() {
     hub.submit(() -> hub.requestProgress(this));
   }
 
   /**
-   * Tells of the progress of watchers that want that and have heard nothing since the last time.
+   * Sends progress notifications to watchers that want them and have been idle since the last call.
    */
   public void progressDue() {
     hub.submit(() -> hub.progressDue(this));

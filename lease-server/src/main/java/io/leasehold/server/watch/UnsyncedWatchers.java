@@ -17,23 +17,23 @@ import org.slf4j.LoggerFactory;
  * Sends events to watchers that are behind, in groups at about the same revision. Each group takes
  * one {@link EventScan} at a time, so that none delays the others for long.
  *
- * <p>Three lanes: who needs nothing but recent changes is served from memory on the dispatcher;
- * recent changes with what keys were before, and old changes, are read by readers, one sweep of
- * each kind at a time. Confined to the dispatcher thread, but for what readers run.
+ * <p>There are three kinds of scan. Watchers that need only recent changes are served from memory
+ * on the dispatcher. Reader threads scan recent changes with previous values, and old changes, one
+ * scan of each kind at a time. Confined to the dispatcher thread, except for reader tasks.
  */
 final class UnsyncedWatchers {
   private static final Logger log = LoggerFactory.getLogger(UnsyncedWatchers.class);
 
-  /** Watchers served by one sweep. */
+  /** Watchers served by one scan. */
   private static final int GROUP_MAX = 512;
 
-  /** How far apart watchers of one group are: those ahead wait for the others. */
+  /** Maximum revision spread in a group: watchers ahead wait for the others. */
   private static final long GROUP_REVISIONS_MAX = 4096;
 
   /** Watchers looked at to find a group. */
   private static final int SCAN_MAX = 4096;
 
-  /** What becomes of watchers that were served. On the dispatcher thread. */
+  /** Receives the results for watchers that were served. On the dispatcher thread. */
   interface Outcome {
     /** Everything wanted up to {@code throughRevision} is in the collector. */
     void served(WatcherEvents collector, long throughRevision);
@@ -56,7 +56,7 @@ final class UnsyncedWatchers {
 
   /**
    * @param readers may block; two threads are enough
-   * @param dispatcher runs what it is given on the dispatcher thread
+   * @param dispatcher runs tasks on the dispatcher thread
    */
   UnsyncedWatchers(
       RecentChanges recent,
@@ -91,9 +91,9 @@ final class UnsyncedWatchers {
   }
 
   /**
-   * Serves one group from memory and sets readers to work.
+   * Serves one group from memory and starts reader tasks.
    *
-   * @param dispatchedRevision as far as watchers are to be brought
+   * @param dispatchedRevision the revision to catch up to
    * @return whether there is more to do at once
    */
   boolean step(long dispatchedRevision) {
@@ -161,7 +161,7 @@ final class UnsyncedWatchers {
     }
   }
 
-  /** One sweep for one group. */
+  /** One scan for one group. */
   private final class Job {
     private final Lane lane;
     private final List<WatcherEvents> collectors;
@@ -187,7 +187,7 @@ final class UnsyncedWatchers {
       this.firstRevision = first;
     }
 
-    /** Takes what is needed of the recent changes; if it is gone, queues the group anew. */
+    /** Takes the required recent changes; requeues the group if they were evicted. */
     boolean takeRecent() {
       List<Change> slice = recent.slice(firstRevision, lastRevision, EventScan.EVENTS_MAX);
       if (slice == null) {

@@ -7,9 +7,9 @@ import io.leasehold.server.auth.RequestRates;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds what decides which keys a client may watch, and how many watchers it may have.
+ * Holds the permission checks and watcher limits for watch streams.
  *
- * @param audit told of each refusal; null when there is none
+ * @param audit records each refusal; null if there is no audit log
  */
 public record WatchAccess(
     AccessChecker access, AuthDryRun reporter, RequestRates rates, @Nullable AuditLog audit) {}

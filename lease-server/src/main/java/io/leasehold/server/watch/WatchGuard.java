@@ -21,14 +21,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Hides events from a client that has no permission to read their keys, as long as a watcher lives.
  *
- * <p>A client that was not asked for its user, and should have been since, is told to connect
- * again. Watchers are created in the order of the calls; what the hub tells comes on its dispatcher
- * thread.
+ * <p>A client that connected before login was required is asked to reconnect. Watchers are created
+ * in the order of the calls; the hub's callbacks arrive on its dispatcher thread.
  */
 final class WatchGuard implements WatchSink {
   private static final String REQUEST = "Watch";
 
-  /** A watcher that may be told of changes as long as the rights are those of {@code allowedBy}. */
+  /**
+   * A watcher that may receive changes as long as the permissions are those of {@code allowedBy}.
+   */
   private static final class Watched {
     private final KeyRange range;
     private AuthState allowedBy;
@@ -46,7 +47,10 @@ final class WatchGuard implements WatchSink {
   private final AccessChecker access;
   private final Subscriber subscriber;
 
-  /** Watchers that the hub has not answered yet; empty for clients that were not asked. */
+  /**
+   * Watchers that the hub has not answered yet; empty for clients that were not asked to
+   * authenticate.
+   */
   private final Queue<Watched> asked = new ConcurrentLinkedQueue<>();
 
   /** Confined to the dispatcher thread. */
@@ -55,7 +59,7 @@ final class WatchGuard implements WatchSink {
   /** Confined to the dispatcher thread. */
   private boolean isOwnRequest;
 
-  /** Watchers that count for the user. Guarded by this. */
+  /** Watchers that count against the user's limit. Guarded by this. */
   private long counted;
 
   /** Guarded by this. */
@@ -111,7 +115,7 @@ final class WatchGuard implements WatchSink {
     }
   }
 
-  /** The call goes on, so that its end does not say this. */
+  /** Audits a refusal here, since the call continues and its final status will not show it. */
   private void writeDown(KeyRange range, EtcdError refusal) {
     AuditLog log = rules.audit();
     if (log != null) {
@@ -119,7 +123,7 @@ final class WatchGuard implements WatchSink {
     }
   }
 
-  /** Ends the stream of a client that was not asked for its user if that counts by now. */
+  /** Ends the stream of a client that was not asked to authenticate, if login is now required. */
   private boolean isStillWelcome() {
     if (caller.mustLogIn() && access.isOn()) {
       stream.cut(EtcdError.LOG_IN_NOW);
@@ -149,7 +153,7 @@ final class WatchGuard implements WatchSink {
     subscriber.close();
   }
 
-  /* What the hub tells. */
+  /* Callbacks from the hub. */
 
   @Override
   public boolean isReady() {

@@ -23,16 +23,16 @@ import org.slf4j.LoggerFactory;
  * Sends each watcher every event that it wants, once and in order of revisions.
  *
  * <p>The apply thread only leaves changes in {@link RecentChanges}, by way of the {@link
- * ChangeIntake}, and wakes the dispatcher. The dispatcher sweeps over them for all synced watchers
- * at once, and lets {@link UnsyncedWatchers} bring the others up to the revision dispatched last,
- * at which they become synced: both happen on the dispatcher thread, between sweeps, so no change
- * falls between the two or is told twice.
+ * ChangeIntake}, and wakes the dispatcher. The dispatcher scans them for all synced watchers at
+ * once, and lets {@link UnsyncedWatchers} bring the others up to the revision dispatched last, at
+ * which they become synced: both happen on the dispatcher thread, between scans, so no change falls
+ * between the two or is delivered twice.
  *
- * <p>What is held in memory: the recent changes ({@code recentBytesMax} and one change); of a
- * watcher its wishes and a revision, some 500 bytes, for at most {@link #WATCHERS_MAX} of them; for
- * each stream what its sink takes until it is not ready; and the messages of at most three sweeps.
- * A watcher whose stream takes nothing more falls behind at the revision it could not be told of,
- * and whatever was collected for it is dropped.
+ * <p>What is held in memory: the recent changes ({@code recentBytesMax} and one change); for each
+ * watcher its options and a revision, some 500 bytes, for at most {@link #WATCHERS_MAX} of them;
+ * for each stream what its sink takes until it is not ready; and the messages of at most three
+ * scans. A watcher whose stream is not ready falls behind at the first undelivered revision, and
+ * its collected events are dropped.
  */
 public final class WatchHub implements KeyListener {
   private static final Logger log = LoggerFactory.getLogger(WatchHub.class);
@@ -43,7 +43,7 @@ public final class WatchHub implements KeyListener {
   /** Watchers of one stream that are served at a time: the rest would find it not ready. */
   static final int SERVED_PER_STREAM_MAX = 256;
 
-  /** Requests dealt with between two sweeps. */
+  /** Maximum requests handled between two scans. */
   private static final int REQUESTS_PER_TURN_MAX = 1024;
 
   private final RecentChanges recent;
@@ -55,7 +55,7 @@ public final class WatchHub implements KeyListener {
   private final AtomicBoolean isWoken = new AtomicBoolean();
   private final AtomicLong compactedRevision = new AtomicLong();
 
-  /* Confined to the dispatcher thread; some are read by others as figures. */
+  /* Confined to the dispatcher thread; some are read by other threads for metrics. */
 
   private final Set<Subscriber> subscribers = new LinkedHashSet<>();
   private final WatchProgress progress = new WatchProgress();
@@ -102,7 +102,7 @@ public final class WatchHub implements KeyListener {
   @Override
   public void deletedAttached(long revision, long leaseId) {
     if (watchers.get() == 0) {
-      intake.skipTo(revision); // nobody waits for it, and whoever comes can read it from disk
+      intake.skipTo(revision); // no watcher needs it now, and later ones can read it from disk
     } else {
       intake.addFromHistory(revision);
     }
@@ -118,13 +118,16 @@ public final class WatchHub implements KeyListener {
     intake.skipTo(revision);
   }
 
-  /** Everybody reads on from disk, up to this revision. Does nothing when it was told before. */
+  /**
+   * Makes all watchers read from disk up to this revision. Does nothing if the revision was already
+   * reported.
+   */
   @Override
   public void reset(long revision) {
     intake.skipTo(revision);
   }
 
-  /* Everybody's side. */
+  /* Methods for any thread. */
 
   /** Begins a stream. */
   public Subscriber open(WatchSink sink) {
@@ -197,7 +200,7 @@ public final class WatchHub implements KeyListener {
     return true;
   }
 
-  /** Sweeps over new changes for all synced watchers. */
+  /** Scans new changes for all synced watchers. */
   private boolean dispatch() {
     long first = dispatchedRevision + 1;
     if (recent.last() < first) {
@@ -227,7 +230,7 @@ public final class WatchHub implements KeyListener {
     collector.clear();
   }
 
-  /** There is a gap in what is in memory: synced watchers read on from disk. */
+  /** There is a gap in what is in memory: synced watchers continue from disk. */
   private void skipTo(long revision) {
     long first = dispatchedRevision + 1;
     dispatchedRevision = revision;
@@ -280,7 +283,7 @@ public final class WatchHub implements KeyListener {
     serve(watcher.subscriber);
   }
 
-  /** Has watchers of a stream served, those first that wait longest, if the stream takes more. */
+  /** Serves a stream's watchers, longest waiting first, if the stream is ready. */
   private void serve(Subscriber subscriber) {
     Iterator<StreamWatcher> blocked = subscriber.blocked.iterator();
     while (blocked.hasNext()

@@ -11,7 +11,9 @@ import java.util.Set;
 final class WatchProgress {
   private final Set<Subscriber> awaiting = new LinkedHashSet<>();
 
-  /** Has a stream told once all its watchers are synced; a stream without watchers is not told. */
+  /**
+   * Notifies a stream once all its watchers are synced; a stream without watchers is not notified.
+   */
   void request(Subscriber subscriber, long currentRevision) {
     if (!subscriber.watchers.isEmpty()) {
       subscriber.progressRevision = currentRevision;
@@ -24,12 +26,12 @@ final class WatchProgress {
     awaiting.remove(subscriber);
   }
 
-  /** Answers the streams that wait, as far as that can be done now. */
+  /** Answers the pending progress requests that can be answered now. */
   void answer(long dispatchedRevision) {
     awaiting.removeIf(subscriber -> isAnswered(subscriber, dispatchedRevision));
   }
 
-  /** Answers a wait if that can be done now; false when it must go on. */
+  /** Answers a progress request if possible; false if it must keep waiting. */
   private static boolean isAnswered(Subscriber subscriber, long dispatchedRevision) {
     if (subscriber.watchers.isEmpty()) {
       return true;
@@ -49,7 +51,7 @@ final class WatchProgress {
     return true;
   }
 
-  /** Tells watchers that want it and have heard nothing since the last time. */
+  /** Notifies watchers that want progress and have been idle since the last call. */
   void due(Subscriber subscriber, long dispatchedRevision) {
     for (StreamWatcher watcher : subscriber.watchers.values()) {
       if (!watcher.spec.wantsProgress()) {

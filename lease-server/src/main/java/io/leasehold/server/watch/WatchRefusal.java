@@ -8,12 +8,12 @@ public enum WatchRefusal {
   DUPLICATE_ID,
   /** No key can be in the range. */
   EMPTY_RANGE,
-  /** This member has as many watchers as it takes. */
+  /** This member has reached its watcher limit. */
   TOO_MANY_WATCHERS,
   /** The client has not logged in. */
   NO_USER,
-  /** The user has no right to read all of the keys. */
+  /** The user has no permission to read all of the keys. */
   NO_RIGHT,
-  /** The user has as many watchers as it may have. */
+  /** The user has reached its watcher limit. */
   USER_LIMIT
 }

@@ -17,7 +17,10 @@ import java.util.concurrent.ScheduledExecutorService;
 
 /** Serves etcd's Watch service. Runs on event loops. */
 public final class WatchService extends WatchGrpc.WatchImplBase {
-  /** Progress is told at most this part of the interval late, so that streams do not agree. */
+  /**
+   * Progress notifications are delayed by up to this fraction of the interval, so that streams do
+   * not synchronize.
+   */
   private static final int JITTER_FRACTION = 10;
 
   private final ServerEventLoops loops;
@@ -32,8 +35,8 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
   private final long progressIntervalMillis;
 
   /**
-   * @param progressIntervalMillis after which silence quiet watchers that want it are told how far
-   *     they are
+   * @param progressIntervalMillis idle time before a progress notification, for watchers that
+   *     request them
    */
   public WatchService(
       ServerEventLoops loops,

@@ -7,15 +7,16 @@ import java.util.List;
  * Receives the messages for one watch stream. Called on the dispatcher thread; never blocks.
  *
  * <p>Events are sent only while the sink is ready, so that it holds at most what it takes to become
- * unready and one message more. The other messages answer requests, and whoever reads the requests
- * sees to their number.
+ * unready and one message more. The other messages answer requests, and the request reader limits
+ * their number.
  */
 public interface WatchSink {
   /** The ID in messages that are about no watcher, or about all. */
   long NO_WATCHER = -1;
 
   /**
-   * Tells whether more can be taken; once it is again, {@link Subscriber#ready} is to be called.
+   * Returns whether the sink accepts more. Call {@link Subscriber#ready} when it becomes ready
+   * again.
    */
   boolean isReady();
 
@@ -36,7 +37,7 @@ public interface WatchSink {
   /** The watcher ended because the client asked for it. */
   void canceled(long watchId, long revision);
 
-  /** The watcher ended because it needs history that is gone. */
+  /** The watcher ended because it needs compacted history. */
   void compacted(long watchId, long revision, long compactedRevision);
 
   /** Everything wanted up to this revision has been sent. */

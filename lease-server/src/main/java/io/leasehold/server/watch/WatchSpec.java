@@ -7,9 +7,9 @@ import io.leasehold.core.key.KeyRange;
  * Describes what a watcher wants: its keys, its first revision and its options.
  *
  * @param startRevision the first revision wanted; 0 means whatever comes from now on
- * @param wantsPrevious events tell what the key was before
- * @param wantsProgress silence is broken now and then by word of how far the watcher is
- * @param mayFragment a large message may be cut into several
+ * @param wantsPrevious events include the previous key value
+ * @param wantsProgress an idle watcher gets periodic progress notifications
+ * @param mayFragment a large message may be split into several
  */
 public record WatchSpec(
     KeyRange range,
@@ -20,7 +20,7 @@ public record WatchSpec(
     boolean wantsProgress,
     boolean mayFragment) {
 
-  /** Returns the wish for all changes of a range, without extras. */
+  /** Returns a spec for all changes of a range, without options. */
   public static WatchSpec of(KeyRange range, long startRevision) {
     return new WatchSpec(range, startRevision, true, true, false, false, false);
   }

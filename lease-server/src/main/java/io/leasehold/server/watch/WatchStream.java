@@ -30,20 +30,22 @@ import org.jspecify.annotations.Nullable;
  * Serves one client's watch stream. Requests arrive on the event loop and are handed to the hub,
  * which answers on its dispatcher thread; the event loop writes the answers.
  *
- * <p>At most {@link #WINDOW} requests are without an answer, or answered but unread: a client that
- * does not read is not read from. Events are taken while the {@link EventLoopWriter} has room, so
- * that what a stream holds is bounded, however slow its client is.
+ * <p>At most {@link #WINDOW} requests are without an answer, or answered but unread: this applies
+ * backpressure to a client that does not read. Events are taken while the {@link EventLoopWriter}
+ * has room, so that what a stream holds is bounded, however slow its client is.
  *
- * <p>A client that says it will send no more requests keeps its watchers, as in etcd.
+ * <p>A client that half-closes the stream keeps its watchers, as in etcd.
  */
 final class WatchStream implements StreamObserver<WatchRequest>, OpenStreams.OpenStream {
-  /** Requests taken from the client ahead of their answers having been handed to the network. */
+  /** Maximum accepted requests whose responses are not yet written. */
   static final int WINDOW = 128;
 
-  /** Requests are asked for in portions, since each asking costs. */
+  /** Flow-control credit is returned in chunks, since each call has overhead. */
   private static final int PORTION = 32;
 
-  /** Messages that may be cut are cut at this size: etcd's, which is its largest request. */
+  /**
+   * Fragment size for messages that may be split: etcd's value, which is its maximum request size.
+   */
   static final int FRAGMENT_BYTES = 1536 * 1024;
 
   private static final ByteString ZERO_BYTE = ByteString.copyFrom(new byte[1]);
@@ -59,7 +61,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, OpenStreams.Ope
   private final Subscriber subscriber;
   private final OrderedWatchRequests requests;
 
-  /** Answered requests that were not yet replaced by asking for more. */
+  /** Answered requests whose flow-control credit has not been returned yet. */
   private final AtomicInteger credits = new AtomicInteger();
 
   /** Guarded by this. */
@@ -96,8 +98,8 @@ final class WatchStream implements StreamObserver<WatchRequest>, OpenStreams.Ope
   }
 
   /**
-   * Starts to read; not before this member knows what "from now on" means. Called while the service
-   * method runs.
+   * Starts reading once this member knows the current revision. Called while the service method
+   * runs.
    */
   void open(boolean requiresLeader) {
     call.disableAutoRequest();
@@ -211,7 +213,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, OpenStreams.Ope
     }
   }
 
-  /* The hub's side, as the guard lets it through. Called on the dispatcher thread. */
+  /* Callbacks from the hub, filtered by the guard. Called on the dispatcher thread. */
 
   boolean isReady() {
     return sender.hasRoom();

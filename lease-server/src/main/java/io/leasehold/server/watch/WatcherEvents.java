@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * Collects the events that one {@link EventScan} finds for one watcher, in messages that are ready
- * to be sent. Used by one thread at a time; of the watcher it reads only what never changes.
+ * to be sent. Used by one thread at a time; reads only the watcher's immutable fields.
  */
 final class WatcherEvents {
   /** A message is closed at the end of the revision with which it reaches this size. */
@@ -56,7 +56,7 @@ final class WatcherEvents {
     batch.bytes += event.getSerializedSize();
   }
 
-  /** Notes that there was an event which cannot be told from memory alone. */
+  /** Records an event that cannot be delivered from memory alone. */
   void miss(long revision) {
     if (missedRevision == 0) {
       missedRevision = revision;

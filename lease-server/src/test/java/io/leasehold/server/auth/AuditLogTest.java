@@ -36,7 +36,7 @@ final class AuditLogTest {
 
   /** JSON lets a client name half a character. */
   @Test
-  void whatIsNoCharacterCostsNoOtherLine() throws Exception {
+  void invalidCharacterDoesNotLoseOtherLines() throws Exception {
     Path file = directory.resolve("audit.log");
     try (AuditLog log = open(file)) {
       log.add(ANN, "Put", "half \ud800", 1, "OK");

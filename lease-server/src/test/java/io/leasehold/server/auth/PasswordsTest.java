@@ -75,14 +75,14 @@ final class PasswordsTest {
   }
 
   @Test
-  void nobodyLogsInWithoutPasswordOrAsNobody() {
+  void loginFailsWithoutPasswordOrForUnknownUser() {
     User certified = new User("ann", "", List.of(), 1, 1);
     assertThat(check(certified, "")).isEqualTo(Verdict.WRONG);
     assertThat(check(null, "right")).isEqualTo(Verdict.WRONG);
   }
 
   @Test
-  void whoGuessesHasToWaitAndWhoKnowsDoesNot() {
+  void wrongGuessesAreThrottledButCorrectPasswordIsNot() {
     User ann = user("right");
     assertThat(check(ann, "right")).isEqualTo(Verdict.RIGHT);
     Verdict last = Verdict.WRONG;
@@ -109,7 +109,7 @@ final class PasswordsTest {
   }
 
   @Test
-  void whatIsTooMuchIsTurnedAway() {
+  void excessRequestsAreRejected() {
     User ann = user("right");
     isFull = true;
     assertThat(check(ann, "right")).isEqualTo(Verdict.OVERLOADED);

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 final class BackupsTest {
-  /** More than a connection takes of what nobody reads. */
+  /** More than a connection buffers for a client that does not read. */
   private static final int LARGE_BYTES = 1 << 20;
 
   @TempDir private Path temp;
@@ -121,7 +121,7 @@ final class BackupsTest {
   }
 
   @Test
-  void fullDiskIsToldToTheClient() {
+  void fullDiskIsReportedToTheClient() {
     cluster.replica("n2").diskFull(true);
     assertRefused(
         () -> backup("n2").next(),

@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The event loop's turns are a queue of the test. */
+/** Tests batched stream writes, with a test-controlled queue as the event loop. */
 final class EventLoopWriterTest {
   private final ArrayDeque<Runnable> loop = new ArrayDeque<>();
   private final Call call = new Call();
@@ -22,7 +22,7 @@ final class EventLoopWriterTest {
       new EventLoopWriter<>(call, loop::add, () -> timesRoomAgain++, () -> timesGivenUp++);
 
   @Test
-  void whatGathersIsWrittenInOneTurn() {
+  void bufferedMessagesAreWrittenInOneIteration() {
     sender.send(message(1));
     sender.send(message(2));
     sender.send(message(3));
@@ -53,7 +53,7 @@ final class EventLoopWriterTest {
   }
 
   @Test
-  void largeMessageIsWrittenByWhoeverSendsIt() {
+  void largeMessageIsWrittenByTheSendingThread() {
     sender.send(message(1));
     BytesValue large = BytesValue.of(ByteString.copyFrom(new byte[EventLoopWriter.LARGE_BYTES]));
     sender.send(large);
@@ -63,7 +63,7 @@ final class EventLoopWriterTest {
   }
 
   @Test
-  void whatIsSentWhileAMessageIsWrittenFollowsIt() {
+  void messageSentDuringAWriteFollowsIt() {
     call.whileWriting = () -> sender.send(message(2));
     sender.send(message(1));
     runAll();
@@ -71,7 +71,7 @@ final class EventLoopWriterTest {
   }
 
   @Test
-  void roomIsToldOfWhenItWasAskedForInVain() {
+  void senderIsNotifiedWhenFullBufferHasCapacityAgain() {
     call.isReady = false;
     int sent = 0;
     while (sender.hasRoom()) {

@@ -20,7 +20,7 @@ final class ServerEventLoopsTest {
     EventLoop loop = loops.workers().next();
     loop.submit(() -> {}).get(GRACE_MILLIS, TimeUnit.MILLISECONDS);
     loops.close(QUIET_MILLIS, GRACE_MILLIS);
-    // The first turn of a loop that was told to end: without a quiet time it is its last.
+    // The loop's first iteration after shutdown begins: without a quiet period it is the last.
     loop.submit(() -> {}).get(GRACE_MILLIS, TimeUnit.MILLISECONDS);
     Future<?> late = loop.submit(() -> {});
     assertThat(late.await(GRACE_MILLIS, TimeUnit.MILLISECONDS)).isTrue();

@@ -92,7 +92,7 @@ class ClusterServiceTest {
   }
 
   @Test
-  void urlsThatNobodyCouldConnectToAreRefused() {
+  void unconnectableUrlsAreRefused() {
     for (String url : List.of("n3:2380", "http://n3", "ftp://n3:2380", "http://n3:2380/x", "")) {
       assertThatThrownBy(() -> add(url))
           .as(url)

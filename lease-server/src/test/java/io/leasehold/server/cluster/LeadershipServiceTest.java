@@ -20,7 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The leadership is moved through any member, and only if it is where the caller takes it to be.
+ * Tests that leadership can be transferred through any member, and only from the leader that the
+ * caller expects.
  */
 @Timeout(60)
 final class LeadershipServiceTest {

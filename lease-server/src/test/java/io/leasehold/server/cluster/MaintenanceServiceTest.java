@@ -47,7 +47,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Behaviour 106 of the wire contract. */
+/** Tests the Maintenance service: behaviour 106 of the wire contract. */
 @Timeout(60)
 final class MaintenanceServiceTest {
   private static TestCluster cluster;

@@ -115,7 +115,7 @@ final class ServerConfigTest {
   }
 
   @Test
-  void whoListensEverywhereIsToBeFoundSomewhere() throws Exception {
+  void wildcardListenerAdvertisesAConnectableAddress() throws Exception {
     for (String everywhere : List.of("http://0.0.0.0", "http://[::]")) {
       ServerConfig config =
           config(
@@ -141,7 +141,8 @@ final class ServerConfigTest {
       "--initial-advertise-peer-urls",
       "http://[::1]:2"
     };
-    // A first start that never found the others leaves this, and no reason to trust its settings.
+    // Left by a first start that never reached the other members, so its settings cannot be
+    // trusted.
     Files.writeString(directory.resolve("member.properties"), "");
     assertThatThrownBy(() -> config(settings)).hasMessageContaining("make them the same");
     for (String mark : List.of("started", "recorded")) {
@@ -471,7 +472,7 @@ final class ServerConfigTest {
   }
 
   @Test
-  void whatIsNotYamlIsOneLineWithThePlace() throws Exception {
+  void invalidYamlIsReportedInOneLineWithItsLocation() throws Exception {
     for (String yaml : List.of("name: [a\nb: }", "name: a\nname: b\n", "\tname: a", "- a\n- b\n")) {
       Path file = write(yaml);
       assertThatThrownBy(() -> config("--config-file", file.toString()))

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What etcd's options of TLS mean here. */
+/** Tests how etcd's TLS options are interpreted. */
 final class TlsReaderTest {
   private static final String CLIENT = "--listen-client-urls https://a:1 --listen-metrics-urls= ";
   private static final String PAIR = "--cert-file c --key-file k ";
@@ -33,7 +33,7 @@ final class TlsReaderTest {
   }
 
   @Test
-  void whoTrustsAnAuthorityAsksForItsCertificates() throws Exception {
+  void trustedCaRequiresClientCertificates() throws Exception {
     PortSecurity security =
         read(CLIENT + PAIR + "--trusted-ca-file ca --client-crl-file crl --client-cert-auth");
     assertThat(security.peer()).isNull();
@@ -55,7 +55,7 @@ final class TlsReaderTest {
   }
 
   @Test
-  void probesNeedACertificateOnlyWhenToldSo() throws Exception {
+  void probesNeedACertificateOnlyWhenConfigured() throws Exception {
     String line = PAIR + "--trusted-ca-file ca --listen-metrics-urls https://a:3 ";
     assertThat(read(line).client()).as("the client port stays as it is").isNull();
     assertThat(read(line).metrics().needsCertificate()).isFalse();

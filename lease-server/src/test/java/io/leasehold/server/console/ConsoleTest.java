@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The files of the console, over connections without a network. */
+/** Tests serving the console's files, over in-memory connections. */
 final class ConsoleTest {
   private static final Path SOURCES = Path.of("src/main/console");
   private static final Pattern REFERENCE =

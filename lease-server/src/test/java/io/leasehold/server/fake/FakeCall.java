@@ -2,7 +2,10 @@ package io.leasehold.server.fake;
 
 import io.grpc.stub.ServerCallStreamObserver;
 
-/** A call whose client is always ready and never gives up. Tests say what becomes of answers. */
+/**
+ * Fakes a call whose client is always ready and never cancels. Tests decide how responses are
+ * handled.
+ */
 public abstract class FakeCall<T> extends ServerCallStreamObserver<T> {
   @Override
   public void onError(Throwable cause) {

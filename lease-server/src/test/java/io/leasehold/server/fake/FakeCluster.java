@@ -14,8 +14,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replicas over one list of committed entries. The test decides who leads, whether entries commit,
- * and whether proposals get lost.
+ * Simulates replicas that share one list of committed entries. The test decides who leads, whether
+ * entries commit, and whether proposals get lost.
  */
 public final class FakeCluster implements AutoCloseable {
   /** An entry, with the time of day at which it was appended. */
@@ -30,9 +30,9 @@ public final class FakeCluster implements AutoCloseable {
     AT_ONCE,
     /** They wait until the mode changes. */
     HELD,
-    /** They take effect, but the proposer is told that nobody knows. */
+    /** They take effect, but the proposer gets an unknown outcome. */
     UNKNOWN_APPLIED,
-    /** They do not take effect, and the proposer is told that nobody knows. */
+    /** They do not take effect, and the proposer gets an unknown outcome. */
     UNKNOWN_LOST
   }
 

@@ -24,7 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** A fake replica with a real peer port on loopback. */
+/** Runs a fake replica with a real peer port on loopback. */
 public final class FakeEngine implements MemberEngine {
   private final FakeReplica replica;
   private final Server peerServer;
@@ -80,7 +80,7 @@ public final class FakeEngine implements MemberEngine {
     }
   }
 
-  /** Cuts the connections to another member; they are made anew when next asked for. */
+  /** Closes the connections to another member; they reopen on next use. */
   public void cutConnections(String memberName) {
     ManagedChannel channel = channels.remove(memberName);
     if (channel != null) {

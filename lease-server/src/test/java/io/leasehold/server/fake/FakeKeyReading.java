@@ -10,7 +10,7 @@ import io.leasehold.core.key.MemoryKeyStore;
 import io.leasehold.core.key.VersionedKeyValue;
 import org.jspecify.annotations.Nullable;
 
-/** A reader's own copy of the keys. */
+/** Holds a reader's private copy of the keys. */
 final class FakeKeyReading implements KeyReading {
   private final MemoryKeyStore keys;
 

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Members that change as soon as they are told to, or are refused as the test says. */
+/** Fakes membership changes, which apply immediately or are refused as the test specifies. */
 public final class FakeMembers implements ClusterMembers {
   private final List<Member> members = new ArrayList<>();
   private final List<MemberChange> forced = new ArrayList<>();

@@ -43,8 +43,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of a {@link FakeCluster}: the real state machine and the real lessor on one thread,
- * which is the apply thread and the lessor's owner.
+ * Simulates one member of a {@link FakeCluster} with the real state machine and lessor. One thread
+ * is both the apply thread and the lessor's owner thread.
  */
 public final class FakeReplica implements Replica {
   private static final long TICK_MILLIS = 5;
@@ -143,7 +143,7 @@ public final class FakeReplica implements Replica {
     isDiskFull = isFull;
   }
 
-  /** Who answers this member while it leads; all do at first. */
+  /** Members that respond to this one while it leads; initially all. */
   public void answering(String... names) {
     answering = List.of(names);
   }
@@ -169,7 +169,7 @@ public final class FakeReplica implements Replica {
     }
   }
 
-  /** Tells whether somebody waits for the deletion of what was compacted. */
+  /** Returns whether a caller waits for compacted history to be deleted. */
   public boolean hasScrubWaiters() {
     synchronized (scrubWaiters) {
       return !scrubWaiters.isEmpty();

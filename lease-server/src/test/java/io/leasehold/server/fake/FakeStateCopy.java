@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** A copy of a fake member's state in memory. */
+/** Holds an in-memory copy of a fake member's state. */
 final class FakeStateCopy implements StateCopy {
   private static final long CLUSTER_ID = 5;
 

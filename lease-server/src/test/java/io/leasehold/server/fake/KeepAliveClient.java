@@ -14,7 +14,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One keep-alive stream, as a client holds it. */
+/** Drives the client side of one keep-alive stream. */
 public final class KeepAliveClient
     implements ClientResponseObserver<LeaseKeepAliveRequest, LeaseKeepAliveResponse> {
   public static final Metadata.Key<String> HAS_LEADER =
@@ -36,7 +36,7 @@ public final class KeepAliveClient
     return client;
   }
 
-  /** Opens a stream whose answers nobody reads before {@link #read}. */
+  /** Opens a stream whose responses are not read before {@link #read}. */
   public static KeepAliveClient openUnread(LeaseGrpc.LeaseStub stub) {
     KeepAliveClient client = new KeepAliveClient(false);
     stub.leaseKeepAlive(client);

@@ -8,7 +8,7 @@ import io.leasehold.server.auth.RenewalRights;
 import io.leasehold.server.route.RequestRouter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 
-/** Rights as they are while nobody has to log in. */
+/** Provides permission checks for a cluster that requires no login. */
 public final class OpenRights {
   private OpenRights() {}
 

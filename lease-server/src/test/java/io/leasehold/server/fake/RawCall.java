@@ -20,8 +20,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * One call on a connection of its own, frame by frame (RFC 9113): whatever a client may do, and
- * what no client does. Reads nothing but what it is told to.
+ * Sends one call on its own connection, frame by frame (RFC 9113), including sequences that no real
+ * client sends. Reads only on request.
  */
 public final class RawCall implements AutoCloseable {
   private static final int DATA = 0;

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** One stream of batches, as a client holds it. */
+/** Drives the client side of one batch renewal stream. */
 public final class RenewBatchClient
     implements ClientResponseObserver<RenewBatchRequest, RenewBatchResponse> {
   private final BlockingQueue<RenewBatchResponse> answers = new LinkedBlockingQueue<>();
@@ -34,7 +34,7 @@ public final class RenewBatchClient
     return client;
   }
 
-  /** Opens a stream whose answers nobody reads before {@link #read}. */
+  /** Opens a stream whose responses are not read before {@link #read}. */
   public static RenewBatchClient openUnread(RenewalsGrpc.RenewalsStub stub) {
     RenewBatchClient client = new RenewBatchClient(false);
     stub.renewBatch(client);

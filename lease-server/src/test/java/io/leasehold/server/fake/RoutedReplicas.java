@@ -20,7 +20,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Fake replicas with a router each, and no servers around them. The first member leads. */
+/** Runs fake replicas with a router each, without servers. The first member leads. */
 public final class RoutedReplicas implements AutoCloseable {
   private final NanoClock clock;
   private final FakeCluster replicas;
@@ -102,7 +102,7 @@ public final class RoutedReplicas implements AutoCloseable {
   public void passDeadlines() {
     aheadNanos.addAndGet(RequestRouter.DEADLINE_NANOS);
     Await.until(() -> routers.values().stream().allMatch(router -> router.waiting() == 0));
-    // Failures are told on this thread.
+    // Failures are reported on this thread.
     CompletableFuture.runAsync(() -> {}, scheduler).join();
   }
 

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Real servers over fake replicas, with clients to talk to them. The first member leads. */
+/** Runs real servers over fake replicas, and provides clients for them. The first member leads. */
 public final class TestCluster implements AutoCloseable {
   private static final int ELECTION_TIMEOUT_MILLIS = 500;
 
@@ -146,7 +146,7 @@ public final class TestCluster implements AutoCloseable {
     return (FakeEngine) server(name).engine();
   }
 
-  /** Lets a member lead and waits until everybody knows. */
+  /** Makes a member leader and waits until all members know. */
   public void elect(@Nullable String name) {
     replicas.elect(name);
     for (String member : servers.keySet()) {
@@ -168,7 +168,7 @@ public final class TestCluster implements AutoCloseable {
     return channel;
   }
 
-  /** Returns what a member tells of itself in numbers. */
+  /** Returns a member's metrics. */
   public String metrics(String name) {
     URI page = URI.create("http://127.0.0.1:" + server(name).adminPort() + "/metrics");
     try (InputStream in = page.toURL().openStream()) {
@@ -178,7 +178,7 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  /** Returns one of those numbers; its name includes its labels. */
+  /** Returns one metric; its name includes its labels. */
   public double metric(String name, String metric) {
     return metrics(name)
         .lines()

@@ -16,7 +16,7 @@ import io.leasehold.api.etcdserverpb.AuthUserGrantRoleRequest;
 import io.leasehold.api.etcdserverpb.AuthenticateRequest;
 import java.util.concurrent.TimeUnit;
 
-/** The users of a test's cluster, and connections on which they are logged in. */
+/** Manages the users of a test cluster and their authenticated connections. */
 public final class Users {
   public static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
@@ -35,12 +35,12 @@ public final class Users {
     this.admin = cluster.channel("n1");
   }
 
-  /** Returns the calls of somebody who may change users and roles. */
+  /** Returns a stub with permission to change users and roles. */
   public AuthGrpc.AuthBlockingStub admin() {
     return AuthGrpc.newBlockingStub(admin).withDeadlineAfter(20, TimeUnit.SECONDS);
   }
 
-  /** Returns a connection of somebody who may do everything. */
+  /** Returns a connection with all permissions. */
   public Channel adminChannel() {
     return admin;
   }

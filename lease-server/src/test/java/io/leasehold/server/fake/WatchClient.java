@@ -19,7 +19,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One watch stream, as a client holds it. */
+/** Drives the client side of one watch stream. */
 public final class WatchClient implements ClientResponseObserver<WatchRequest, WatchResponse> {
   private final BlockingQueue<WatchResponse> answers = new LinkedBlockingQueue<>();
   private final CountDownLatch isEnded = new CountDownLatch(1);
@@ -37,7 +37,7 @@ public final class WatchClient implements ClientResponseObserver<WatchRequest, W
     return client;
   }
 
-  /** Opens a stream whose answers nobody reads before {@link #read}. */
+  /** Opens a stream whose responses are not read before {@link #read}. */
   public static WatchClient openUnread(Channel channel) {
     WatchClient client = new WatchClient(false);
     WatchGrpc.newStub(channel).watch(client);

@@ -1,2 +1,5 @@
-/** A cluster without a network and without disks, for tests of everything above the engine. */
+/**
+ * Simulates a cluster without a network and without disks, for tests of everything above the
+ * engine.
+ */
 package io.leasehold.server.fake;

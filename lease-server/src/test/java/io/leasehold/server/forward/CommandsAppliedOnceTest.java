@@ -43,8 +43,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Puts through all members, while leaders come and go, links lose, delay and repeat what they
- * carry, and leaders refuse. Each put has a key of its own, whose version says how often it was
+ * Tests that puts through any member apply once, despite leader changes, refusals, and lost,
+ * delayed or duplicated messages. Each put has its own key, whose version shows how often it was
  * applied.
  */
 @Timeout(120)

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** What a leader takes of the commands that other members send, some of them twice. */
+/** Tests how a leader deduplicates forwarded commands. */
 final class ForwardedCommandsTest {
   private static final long TERM = 3;
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Requests through followers while leaders and connections come and go. */
+/** Tests requests through followers during leader changes and connection failures. */
 @Timeout(60)
 final class ForwardingTest {
   private TestCluster cluster;

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** etcd's API as JSON, through the leader, n1, and through a follower. */
+/** Tests etcd's API as JSON, through the leader (n1) and through a follower. */
 @Timeout(60)
 final class GatewayTest {
   private static TestCluster cluster;
@@ -145,7 +145,7 @@ final class GatewayTest {
   }
 
   @Test
-  void textsThatAreNoRequestAreRefusedAndHarmNobody() throws Exception {
+  void malformedRequestsAreRefusedWithoutHarm() throws Exception {
     try (RawHttp http = open("n1")) {
       http.send(RawHttp.post("/v3/kv/put", "{\"key\":"));
       assertThat(http.answer())
@@ -224,7 +224,7 @@ final class GatewayTest {
   }
 
   @Test
-  void whoHoldsALockIsToldAsJson() throws Exception {
+  void lockHolderIsReportedAsJson() throws Exception {
     LeaseCalls.grant(cluster.leases("n1"), 0xabc, 30);
     String key = "\"key\":\"" + base64("told/abc") + "\"";
     post("n1", "/v3/kv/put", "{" + key + ",\"lease\":" + 0xabc + "}");

@@ -24,7 +24,10 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Random messages and random damage. {@code -Dseed} chooses another run. */
+/**
+ * Tests JSON conversion with random messages and random corruption. {@code -Dseed} chooses another
+ * run.
+ */
 final class JsonFuzzTest {
   private static final int ROUNDS = 2000;
   private static final int TEXT_BYTES_MAX = 1 << 20;
@@ -126,7 +129,7 @@ final class JsonFuzzTest {
   }
 
   @Test
-  void whatIsWrittenIsReadAsTheSame() throws Exception {
+  void messagesSurviveARoundTrip() throws Exception {
     for (int i = 0; i < ROUNDS; i++) {
       Message message = randomMessage();
       byte[] json = json(message);

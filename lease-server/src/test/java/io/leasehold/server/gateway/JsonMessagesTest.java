@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Messages as JSON: the texts are those that an etcd 3.5 gives, and that its clients send. */
+/** Tests JSON conversion against the texts that etcd 3.5 returns and its clients send. */
 final class JsonMessagesTest {
   private static final int TEXT_BYTES_MAX = 1 << 20;
 

@@ -8,7 +8,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** One HTTP/1.1 connection to a member, read as it comes. */
+/** Opens one raw HTTP/1.1 connection to a member, and reads data as it arrives. */
 final class RawHttp implements AutoCloseable {
   private static final int ANSWER_MILLIS_MAX = 20_000;
 

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A request has the rights of the moment at which it takes effect, however early it began. */
+/**
+ * Tests that a request is authorized by the permissions in force when it takes effect, however
+ * early it began.
+ */
 @Timeout(60)
 final class LateRequestsTest {
   private TestCluster cluster;
@@ -168,7 +171,7 @@ final class LateRequestsTest {
   }
 
   @Test
-  void aMemberThatIsBehindLetsNobodyRenewWhatItDoesNotKnow() throws Exception {
+  void laggingMemberDoesNotAuthorizeRenewalOfUnknownLeases() throws Exception {
     users.enable();
     Channel bob = users.as("bob", "n1");
     KeepAliveClient renewals = renewals(users.as("ann", "n2"));
@@ -181,7 +184,7 @@ final class LateRequestsTest {
   }
 
   @Test
-  void whoTakesANameTakesNeitherStreamsNorLeasesWithIt() throws Exception {
+  void newUserWithSameNameInheritsNeitherStreamsNorLeases() throws Exception {
     users.enable();
     Channel former = users.as("ann", "n1");
     WatchClient watch = WatchClient.open(former);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Streams of renewals: with tokens that have run out, and what the audit log says of refusals. */
+/** Tests renewal streams with expired tokens, and the auditing of refusals. */
 @Timeout(60)
 final class RenewalsByTokenTest {
   @TempDir private Path home;
@@ -72,7 +72,7 @@ final class RenewalsByTokenTest {
   }
 
   @Test
-  void whoHasNoUserLearnsNothingByABatchWithoutLeases() throws Exception {
+  void unauthenticatedClientLearnsNothingFromAnEmptyBatch() throws Exception {
     try (TestCluster cluster = TestCluster.start("n1")) {
       new Users(cluster).enable();
       RenewBatchClient nobody = RenewBatchClient.open(RenewalsGrpc.newStub(cluster.channel("n1")));

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Nobody reads, writes, watches or learns of a key without the right to it, whichever way is tried.
+ * Tests that no call can read, write, watch or reveal a key without permission.
  *
  * <p>Ann may read and write below {@code a/}, Bob below {@code b/}; Will may only write there, and
  * Rita only read.
@@ -102,7 +102,7 @@ final class RightsOfCallsTest {
   }
 
   @Test
-  void whoHasNotLoggedInMayDoNothing() {
+  void unauthenticatedClientMayDoNothing() {
     Channel nobody = cluster.channel("n1");
     ThrowingCallable read = () -> keys(nobody).range(rangeOf("a/x").build());
     ThrowingCallable write = () -> keys(nobody).put(putOf("a/x").build());
@@ -179,7 +179,7 @@ final class RightsOfCallsTest {
   }
 
   @Test
-  void whoMayOnlyWriteLearnsNothingOfWhatWasThere() {
+  void writeOnlyUserCannotSeePreviousValues() {
     Channel will = users.as("will", "n1");
     put(will, "b/w", 0);
     assertDenied(() -> keys(will).range(rangeOf("b/w").build()));
@@ -198,7 +198,7 @@ final class RightsOfCallsTest {
   }
 
   @Test
-  void aLeaseOfSomebodyElseIsLeftAlone() throws Exception {
+  void leaseOfAnotherUserIsProtected() throws Exception {
     long leaseId = grant(leases(bob), 0, 60).getID();
     put(bob, "b/leased", leaseId);
     assertDenied(() -> keys(ann).put(putOf("a/x").setLease(leaseId).build()));
@@ -213,7 +213,7 @@ final class RightsOfCallsTest {
         .noneMatch(lease -> lease.getID() == leaseId);
     assertThat(leases(bob).leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesList())
         .anyMatch(lease -> lease.getID() == leaseId);
-    // Who may write all of its keys may do with it what its owner may.
+    // A user who may write all keys of a lease has its owner's permissions on it.
     KeepAliveClient will = KeepAliveClient.open(LeaseGrpc.newStub(users.as("will", "n1")));
     will.send(leaseId);
     assertThat(will.next().getTTL()).isEqualTo(60);

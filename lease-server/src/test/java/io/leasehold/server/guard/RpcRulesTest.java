@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Whatever a member serves has a rule that says who may call it. */
+/** Tests that every RPC has an authorization rule. */
 @Timeout(60)
 final class RpcRulesTest {
   @Test

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** How a cluster in use begins to check rights. */
+/** Tests enabling permission checks on a cluster in use. */
 @Timeout(60)
 final class SwitchingOnTest {
   private TestCluster cluster;
@@ -52,7 +52,7 @@ final class SwitchingOnTest {
   }
 
   @Test
-  void reportingRefusesNobodyAndNamesWhoWouldBe() {
+  void dryRunRefusesNothingAndReportsAffectedCallers() {
     var unused =
         RightsGrpc.newBlockingStub(cluster.channel("n1"))
             .reportOnly(ReportOnlyRequest.getDefaultInstance());
@@ -71,7 +71,7 @@ final class SwitchingOnTest {
         .isGreaterThanOrEqualTo(1);
   }
 
-  /** The answers go by the place of a lease in its batch. */
+  /** Results are matched by a lease's index in its batch. */
   @Test
   void reportingDoesNotMixUpTheLeasesOfABatch() throws Exception {
     var unused =
@@ -88,7 +88,7 @@ final class SwitchingOnTest {
   }
 
   @Test
-  void streamsFromBeforeAreOpenedAnewWithAUser() throws Exception {
+  void existingStreamsAreReopenedWithAUser() throws Exception {
     Channel early = cluster.channel("n1");
     long leaseId = LeaseCalls.grant(cluster.leases("n1"), 0, 60).getID();
     KeepAliveClient renewals = KeepAliveClient.open(LeaseGrpc.newStub(early));
@@ -103,7 +103,7 @@ final class SwitchingOnTest {
     put(ann, "a/x");
     assertThat(watch.end().getCode()).isEqualTo(Code.UNAVAILABLE);
     assertThat(watch.waiting()).isZero();
-    // A lease from before belongs to nobody: who may write its keys renews it.
+    // An earlier lease has no owner: any user who may write its keys can renew it.
     KeepAliveClient again = KeepAliveClient.open(LeaseGrpc.newStub(ann));
     again.send(leaseId);
     assertThat(again.next().getTTL()).isEqualTo(60);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What one user takes is bounded, and costs no other. */
+/** Tests that per-user limits bound one user's usage without affecting other users. */
 @Timeout(60)
 final class UserLimitsTest {
   private TestCluster cluster;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Which history goes, and when, on a clock that the test sets. */
+/** Tests which history is compacted and when, with a test-controlled clock. */
 @Timeout(60)
 final class AutoCompactorTest {
   private static final HistoryRetention TEN_SECONDS = new HistoryRetention(10_000, 0, 10_000);
@@ -62,7 +62,7 @@ final class AutoCompactorTest {
   }
 
   @Test
-  void whatIsYoungerThanTheRetentionStays() {
+  void historyWithinTheRetentionIsKept() {
     AutoCompactor compactor = compactor("n1", TEN_SECONDS);
     long old = members.put("n1", "a", 1);
     compactor.check();
@@ -121,7 +121,7 @@ final class AutoCompactorTest {
   }
 
   @Test
-  void whatIsSwitchedOffNeverChecks() {
+  void disabledCompactorNeverChecks() {
     ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1);
     try {
       compactor("n1", HistoryRetention.OFF).start(executor);

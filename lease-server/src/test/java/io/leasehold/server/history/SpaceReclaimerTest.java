@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a member does about its space before, and after, its quota is used up. */
+/** Tests how a member reclaims space before and after it reaches its quota. */
 @Timeout(60)
 final class SpaceReclaimerTest {
   private static final long QUOTA_BYTES = 64 << 10;
@@ -162,7 +162,7 @@ final class SpaceReclaimerTest {
     Await.until(() -> members.replica("n1").defragmentations() == 1);
   }
 
-  /** Then nobody knows whether giving up more would help. */
+  /** It is then unknown whether discarding more history would help. */
   @Test
   void aMemberThatCannotRewriteItsStateDoesNotGiveUpAllHistory() {
     Member member = member("n1", 1);

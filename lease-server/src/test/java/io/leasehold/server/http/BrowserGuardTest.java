@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What web pages may do that a browser on this machine shows. */
+/** Tests which requests are allowed from web pages in a local browser. */
 @Timeout(60)
 final class BrowserGuardTest {
   private static TestCluster cluster;

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A connection without a network: requests go in as text, and answers come out. */
+/** Tests HTTP/1.1 handling on an in-memory connection, with requests given as text. */
 final class HttpConnectionTest {
   private static final String GET = " HTTP/1.1\r\nHost: localhost\r\n\r\n";
 
@@ -93,7 +93,7 @@ final class HttpConnectionTest {
   }
 
   @Test
-  void clientThatAsksFirstIsToldToGoOn() {
+  void clientThatExpectsContinueReceivesIt() {
     String head = "POST /1 HTTP/1.1\r\nContent-Length: 2\r\nExpect: 100-continue\r\n\r\n";
     send(head);
     assertThat(sent()).isEqualTo("HTTP/1.1 100 Continue\r\n\r\n");
@@ -129,7 +129,7 @@ final class HttpConnectionTest {
   }
 
   @Test
-  void whoDoesNotReadGetsNoFurtherAnswers() {
+  void clientThatDoesNotReadGetsNoFurtherResponses() {
     channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
     channel.runPendingTasks();
     send("GET /1" + GET);
@@ -146,7 +146,7 @@ final class HttpConnectionTest {
   }
 
   @Test
-  void whatIsTooLongOrNoHttpIsRefusedByName() {
+  void oversizedOrMalformedRequestGetsASpecificError() {
     send("GET /" + "x".repeat(HttpConnection.LINE_BYTES_MAX) + GET);
     assertThat(sent()).startsWith("HTTP/1.1 414 ").contains("connection: close\r\n");
     assertThat(channel.isOpen()).isFalse();

@@ -81,7 +81,7 @@ final class ExplanationTest {
   }
 
   @Test
-  void whoGivesALockBackIsToldFromWhoTakesIt() {
+  void releaseByHolderIsDistinguishedFromRemovalByAnotherClient() {
     Seen seen = seen(ConnectionRecord.CONNECTION_ANSWERS);
     assertThat(text(List.of(), ended(EndCause.DELETED, "10.0.0.3:4711"), seen))
         .startsWith("web-3 gave it back at 02:14:17.");
@@ -92,7 +92,7 @@ final class ExplanationTest {
   }
 
   @Test
-  void aRestoreIsToldWithWhoTookItLater() {
+  void restoreIsReportedWithTheLaterHolder() {
     Held.End restore =
         new Held.End(Held.UNKNOWN, EndCause.RESTORED, ClientIdentity.NONE, NIGHT + 17_000);
     assertThat(restore.isByHolder(null)).isFalse();
@@ -105,7 +105,7 @@ final class ExplanationTest {
   }
 
   @Test
-  void aLaterHolderIsToldWithTheTimeBetween() {
+  void laterHolderIsReportedWithTheGap() {
     Held later = held(1, "web-1", 9, NIGHT + 17_003);
     assertThat(
             text(

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Real members over fake replicas tell who holds what, whichever of them is asked. */
+/** Tests holder queries through any member, with real servers over fake replicas. */
 @Timeout(60)
 final class InsightServiceTest {
   private TestCluster cluster;
@@ -141,7 +141,7 @@ final class InsightServiceTest {
   }
 
   @Test
-  void holderWaiterAndFormerHolderAreTold() {
+  void holderWaiterAndFormerHolderAreReported() {
     grant("n1", 0xa, "web-1");
     grant("n2", 0xb, "web-2");
     take("n1", "nightly/a", 0xa);
@@ -170,7 +170,7 @@ final class InsightServiceTest {
   }
 
   @Test
-  void whoOnlyWaitedIsNoFormerHolder() {
+  void formerWaiterIsNotAFormerHolder() {
     grant("n1", 0xa, "web-1");
     grant("n1", 0xb, "web-2");
     take("n1", "nightly/a", 0xa);
@@ -195,7 +195,7 @@ final class InsightServiceTest {
   }
 
   @Test
-  void whatBecameOfAHolderIsKeptAndToldToTheOtherMembers() {
+  void holderStateIsKeptAndSharedWithOtherMembers() {
     grant("n1", 0xa, "web-1", 3);
     grant("n1", 0xb, "web-2", 3);
     take("n1", "gone/a", 0xa);
@@ -287,7 +287,7 @@ final class InsightServiceTest {
                     .setSearch("web")
                     .setAfter(ByteString.copyFromUtf8("Reports"))))
         .containsExactly("nightly");
-    // The whole queue is told of, and not what was found of it.
+    // The whole queue is reported, not just the matching entries.
     HoldsResponse found = insight("n2").holds(HoldsRequest.newBuilder().setSearch("batch").build());
     assertThat(found.getGroups(0).getHoldsList())
         .extracting(hold -> hold.getDisplayName())
@@ -445,7 +445,7 @@ final class InsightServiceTest {
   }
 
   @Test
-  void anExaminationNamesWhatMendsEachProblem() {
+  void examinationSuggestsAFixForEachProblem() {
     assertThat(insight("n1").examine(ExamineRequest.getDefaultInstance()).getFindingsList())
         .allSatisfy(
             finding -> {

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Refusals that need nothing but the request; the numbers are those of the wire contract. */
+/** Tests validation that needs only the request; the numbers are those of the wire contract. */
 final class KeyRequestCheckTest {
   private static final int BYTES_MAX = 4096;
 
@@ -216,7 +216,7 @@ final class KeyRequestCheckTest {
     assertThat(check.put(fits.setValue(large.substring(overhead)).build())).isNull();
   }
 
-  /** Whoever sends what is legal in size must not be able to hold a thread for long. */
+  /** A request within the size limit must not occupy a thread for long. */
   @Test
   @Timeout(20)
   void manyPutsAndDeletesAreCheckedInNoTime() {

@@ -38,15 +38,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What the service adds to the key space: routes, headers, codes. Through the leader, n1, and
- * through a follower; the numbers are those of the wire contract.
+ * Tests the KV service's routing, headers and status codes, through the leader (n1) and a follower.
+ * The numbers refer to the wire contract.
  */
 @Timeout(60)
 final class KvServiceTest {
   private static final AtomicInteger used = new AtomicInteger();
   private static TestCluster cluster;
 
-  /** A prefix of which nobody else makes use. */
+  /** A prefix that no other test uses. */
   private final String prefix = "test" + used.incrementAndGet() + "/";
 
   @BeforeAll

@@ -21,7 +21,7 @@ class ReadMemoryTest {
   }
 
   @Test
-  void whatAReadTookIsThereAgainWhenItEnds() {
+  void memoryIsReleasedWhenAReadEnds() {
     try (ReadMemory.Share share = memory.share()) {
       assertThat(share.take(10_000)).isTrue();
     }
@@ -31,7 +31,7 @@ class ReadMemoryTest {
   }
 
   @Test
-  void readThatIsLargeByItselfIsToldSo() {
+  void oversizedReadIsReportedAsTooLarge() {
     try (ReadMemory.Share share = memory.share()) {
       assertThat(share.take(9_999)).isTrue();
       assertThat(share.take(2)).isFalse();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What is announced, and how long that may take. Time stands still unless a test moves it. */
+/** Tests which deletions are announced, and how long that may take. The test controls the clock. */
 @Timeout(60)
 final class TransactionProposerTest {
   private static final String MEMBER = "n1";
@@ -104,7 +104,7 @@ final class TransactionProposerTest {
   void anAnnouncementThatIsLostDoesNotKeepTheDeletionFromBeingProposed() throws Exception {
     replicas.commits(Commits.HELD);
     CompletableFuture<Object> deletion = propose(Txn.of(DELETION));
-    replicas.elect(MEMBER); // nobody knows what became of the announcement
+    replicas.elect(MEMBER); // the announcement's outcome is unknown
     replicas.commits(Commits.AT_ONCE);
     assertThat(outcome(deletion)).isInstanceOf(Outcome.Transacted.class);
     assertThat(replica.keysAbout(WIDE)).isZero();

@@ -17,7 +17,7 @@ final class DescriptionsTest {
   }
 
   @Test
-  void whatIsTooLongOrNoDescriptionIsNoReasonToRefuse() {
+  void overlongOrMalformedDescriptionCausesNoRefusal() {
     Description read = Descriptions.read("x".repeat(1000), "=1,2,,a=" + "y".repeat(1000));
     assertThat(read.name()).hasSize(Description.LETTERS_MAX);
     assertThat(read.labels()).containsOnlyKeys("a");

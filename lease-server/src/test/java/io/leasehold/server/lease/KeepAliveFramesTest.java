@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Streams of renewals as their frames come: well and badly cut, and with what nobody sends. */
+/** Tests renewal streams at frame level, with aligned, split and abnormal frames. */
 @Timeout(60)
 final class KeepAliveFramesTest {
   private static final String PATH = "/etcdserverpb.Lease/LeaseKeepAlive";
@@ -116,7 +116,7 @@ final class KeepAliveFramesTest {
   }
 
   @Test
-  void whatIsNoRequestEndsTheStreamAfterThoseBefore() throws Exception {
+  void malformedRequestEndsTheStreamAfterEarlierRequests() throws Exception {
     for (byte[] garbage : List.of(new byte[] {8}, new byte[] {8, -1}, new byte[] {-1, -1, -1})) {
       try (RawCall call = open("n1")) {
         call.data(request(1));
@@ -197,7 +197,7 @@ final class KeepAliveFramesTest {
   }
 
   @Test
-  void whatIsOutOfTheOrdinaryIsLeftToGrpc() throws Exception {
+  void unusualStreamsAreLeftToGrpc() throws Exception {
     try (RawCall call = open("n1", "grpc-timeout", "1H")) {
       call.data(request(1));
       assertAnswer(call, 1, 30);
@@ -319,7 +319,7 @@ final class KeepAliveFramesTest {
   }
 
   @Test
-  void whatIsOnItsWayToAStreamThatEndedDoesTheConnectionNoHarm() throws Exception {
+  void inFlightFramesForAnEndedStreamDoNotHarmTheConnection() throws Exception {
     byte[] request = Arrays.copyOf(request(1), 1_000);
     try (RawCall call = open("n1")) {
       call.data(RawCall.message(new byte[] {8}));
@@ -335,7 +335,7 @@ final class KeepAliveFramesTest {
   }
 
   @Test
-  void paddingIsGivenBack() throws Exception {
+  void paddingIsReturnedToTheFlowControlWindow() throws Exception {
     try (RawCall call = open("n1")) {
       call.openWindows(10_000_000);
       // More than the windows hold.

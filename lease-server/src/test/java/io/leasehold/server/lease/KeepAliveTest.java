@@ -29,8 +29,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Renewals; the numbers are those of the wire contract. A stream with a deadline is carried by
- * grpc-java, any other beneath it.
+ * Tests renewals; the numbers refer to the wire contract. A stream with a deadline goes through
+ * grpc-java; any other bypasses it.
  */
 @Timeout(60)
 @ParameterizedClass
@@ -300,7 +300,7 @@ final class KeepAliveTest {
   }
 
   @Test
-  void clientThatDoesNotReadIsNotReadFromAndHurtsNobody() throws Exception {
+  void clientThatDoesNotReadGetsBackpressureWithoutAffectingOthers() throws Exception {
     grant(cluster.leases("n1"), 1, 30);
     KeepAliveClient lazy = KeepAliveClient.openUnread(stub("n1"));
     int sent = 0;

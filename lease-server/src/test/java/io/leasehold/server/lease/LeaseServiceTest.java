@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Unary calls against three members; the numbers are those of the wire contract. */
+/** Tests unary lease calls against three members; the numbers are those of the wire contract. */
 @Timeout(60)
 final class LeaseServiceTest {
   private static TestCluster cluster;
@@ -186,7 +186,7 @@ final class LeaseServiceTest {
 
   @Test
   void messageAboveTheLimitIsRefusedAndTheConnectionGoesOn() {
-    // Unknown fields count: they are read before anybody can tell.
+    // Unknown fields count toward the size: they are read before they can be recognised.
     byte[] large = new byte[2 * 1024 * 1024 + 1];
     com.google.protobuf.UnknownFieldSet unknown =
         com.google.protobuf.UnknownFieldSet.newBuilder()

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * When a stream answers, and when it asks its client for more. The event loop's turns are a queue
- * of the test.
+ * Tests when a batch stream responds and when it requests more, with a test-controlled queue as the
+ * event loop.
  */
 @Timeout(60)
 final class RenewBatchStreamTest {
@@ -181,7 +181,7 @@ final class RenewBatchStreamTest {
     assertThat(answer.getUndecidedList()).containsExactly(2L);
     assertThat(answer.getNotFoundList()).isEmpty();
     assertThat(router.waiting()).isZero();
-    // The log's answer is too late to matter, and told to nobody.
+    // The log's result arrives too late and is discarded.
     replicas.commits(FakeCluster.Commits.AT_ONCE);
     Await.until(() -> replica.leases().get(2) == null);
     send(1);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Batches of renewals through the leader (n1) and through a follower (n2). */
+/** Tests batch renewals through the leader (n1) and through a follower (n2). */
 @Timeout(60)
 final class RenewBatchTest {
   private static final List<String> MEMBERS = List.of("n1", "n2");
@@ -289,7 +289,7 @@ final class RenewBatchTest {
   }
 
   @Test
-  void clientThatDoesNotReadIsNotReadFromAndHurtsNobody() throws Exception {
+  void clientThatDoesNotReadGetsBackpressureWithoutAffectingOthers() throws Exception {
     grantAll(1, 1, 30);
     RenewBatchClient lazy = RenewBatchClient.openUnread(cluster.renewals("n1"));
     int sent = 0;

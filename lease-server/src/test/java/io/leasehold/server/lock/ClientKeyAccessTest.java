@@ -26,12 +26,12 @@ class ClientKeyAccessTest {
           });
 
   @Test
-  void watcherTooManyIsToldThatResourcesAreExhausted() {
+  void watcherOverTheLimitGetsResourceExhausted() {
     sink.refused(WatchRefusal.TOO_MANY_WATCHERS, 1);
     assertThat(ends).extracting(Status::getCode).containsExactly(Status.Code.RESOURCE_EXHAUSTED);
   }
 
-  /** Else whoever is refused tries again at once, and for ever. */
+  /** Otherwise a refused caller would retry immediately, forever. */
   @ParameterizedTest
   @EnumSource
   void refusalIsNotTakenForACompaction(WatchRefusal why) {
@@ -41,7 +41,7 @@ class ClientKeyAccessTest {
   }
 
   @Test
-  void compactionIsToldAsOne() {
+  void compactionIsReportedAsCompaction() {
     sink.compacted(0, 5, 4);
     assertThat(ends).extracting(Status::getCode).containsExactly(Status.Code.OUT_OF_RANGE);
   }

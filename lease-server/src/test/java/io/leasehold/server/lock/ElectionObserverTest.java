@@ -90,7 +90,7 @@ class ElectionObserverTest {
   }
 
   @Test
-  void closedHearsNothing() {
+  void closedObserverReceivesNothing() {
     observation.begin();
     keys.run();
     observation.close();

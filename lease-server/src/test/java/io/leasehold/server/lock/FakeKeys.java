@@ -23,9 +23,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key space in memory whose answers come when the test says so: requests wait in a queue until
- * {@link #run}. Watchers hear of changes in the same way. Transactions can be held up, as they are
- * without a leader, and overtaken meanwhile. Test thread only.
+ * Fakes an in-memory key space that queues requests and watch events until {@link #run}.
+ * Transactions can be delayed, as they are without a leader, and overtaken meanwhile. Test thread
+ * only.
  */
 public final class FakeKeys implements KeyAccess, KeyListener {
   private final MemoryKeyStore store = new MemoryKeyStore();
@@ -65,18 +65,18 @@ public final class FakeKeys implements KeyAccess, KeyListener {
     return store;
   }
 
-  /** From now on transactions wait until they are let go, or no longer do. */
+  /** Sets whether new transactions wait until released. */
   void parks(boolean isParking) {
     this.isParking = isParking;
   }
 
-  /** Lets go of all transactions that were held up. */
+  /** Releases all delayed transactions. */
   void unpark() {
     queue.addAll(parked);
     parked.clear();
   }
 
-  /** Lets go of any one of them. */
+  /** Releases an arbitrary delayed transaction. */
   void unparkOne(Random random) {
     if (!parked.isEmpty()) {
       queue.add(parked.remove(random.nextInt(parked.size())));

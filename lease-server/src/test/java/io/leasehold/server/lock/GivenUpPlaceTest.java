@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A client that gives up in the moment in which its turn comes leaves no key behind. */
+/** Tests that a client that cancels just as it becomes first in the queue leaves no key behind. */
 class GivenUpPlaceTest {
   private static final long LEASE = 7;
   private static final ByteString NAME = ByteString.copyFromUtf8("name");
@@ -113,7 +113,7 @@ class GivenUpPlaceTest {
     return keys.view().count(new KeyRange(Bytes.EMPTY, null), keys.view().revision());
   }
 
-  /** A client's call: what it sent, and what it is told. */
+  /** A client's call: what it sent, and what it receives. */
   private static final class Call<T> extends ServerCallStreamObserver<T> {
     private @Nullable Runnable cancelHandler;
     private boolean cancelled;

@@ -55,7 +55,7 @@ class LockWaiterTest {
   }
 
   @Test
-  void placeInTheMiddleThatIsGivenUpLetsNobodyIn() {
+  void removingAMiddleEntryDoesNotGrantTheLock() {
     settle(enter(1));
     CompletableFuture<QueueHead> second = settled(enter(2));
     CompletableFuture<QueueHead> third = settled(enter(3));
@@ -68,7 +68,7 @@ class LockWaiterTest {
   }
 
   @Test
-  void c102_leaseThatEndsWhileItWaitsIsToldAtOnce() {
+  void c102_waiterWhoseLeaseEndsIsNotifiedAtOnce() {
     settle(enter(1));
     CompletableFuture<QueueHead> second = settled(enter(2));
     keys.end(2);
@@ -81,7 +81,7 @@ class LockWaiterTest {
   void c105_ownKeyThatIsGoneWhenItsTurnComesIsNoSuccess() {
     settle(enter(1));
     CompletableFuture<QueueHead> second = settled(enter(2));
-    // Both before anybody hears of either.
+    // Both happen before any waiter is notified.
     keys.delete("lock/2");
     keys.delete("lock/1");
     settle(second);
@@ -103,7 +103,7 @@ class LockWaiterTest {
   void c98_deletionBetweenTheEntryAndTheWatchIsNotMissed() {
     settle(enter(1));
     CompletableFuture<QueueHead> second = enter(2);
-    keys.runOne(); // takes its place
+    keys.runOne(); // creates its queue entry
     keys.delete("lock/1");
     assertThat(settled(second)).isDone();
   }
@@ -113,14 +113,14 @@ class LockWaiterTest {
     settle(enter(1));
     settle(enter(2));
     CompletableFuture<QueueHead> again = enter(2);
-    keys.runOne(); // finds its place
+    keys.runOne(); // finds its queue entry
     keys.runOne(); // looks
     keys.delete("lock/1");
     assertThat(settled(again)).isDone();
   }
 
   @Test
-  void whoComesLastWaitsForNobodyButTheOneBefore() {
+  void lastWaiterWaitsOnlyForItsPredecessor() {
     settle(enter(9));
     settle(enter(1));
     CompletableFuture<QueueHead> third = settled(enter(5));
@@ -143,7 +143,7 @@ class LockWaiterTest {
   void compactionWhileWaitingLosesNothing() {
     settle(enter(1));
     CompletableFuture<QueueHead> second = enter(2);
-    keys.runOne(); // takes its place
+    keys.runOne(); // creates its queue entry
     keys.put("other", "1", 0);
     keys.delete("lock/1");
     keys.compact();
@@ -152,7 +152,7 @@ class LockWaiterTest {
   }
 
   @Test
-  void whoCannotWaitFailsAndIsNoLongerInLine() {
+  void waiterThatCannotWaitFailsAndLeavesTheQueue() {
     settle(enter(1));
     keys.refuseWatches(Status.RESOURCE_EXHAUSTED.withDescription("too many"));
     CompletableFuture<QueueHead> second = settled(enter(2));
@@ -175,7 +175,7 @@ class LockWaiterTest {
   }
 
   @Test
-  void whoLeavesIsNoLongerInLine() {
+  void leavingRemovesTheQueueEntry() {
     settle(enter(1));
     keys.lease(2);
     LockWaiter leaver = new LockWaiter(keys, Bytes.utf8("lock"), 2, Bytes.EMPTY, EXPIRED);
@@ -188,7 +188,7 @@ class LockWaiterTest {
   }
 
   @Test
-  void whoLeavesBeforeItsPlaceWasAnsweredIsNotLeftInLine() {
+  void leavingBeforeTheEntryIsConfirmedRemovesIt() {
     keys.lease(2);
     LockWaiter leaver = new LockWaiter(keys, Bytes.utf8("lock"), 2, Bytes.EMPTY, EXPIRED);
     CompletableFuture<QueueHead> place = leaver.enter();
@@ -206,7 +206,7 @@ class LockWaiterTest {
         .satisfies(found -> assertThat(found.value()).isEqualTo(Bytes.utf8("new")));
   }
 
-  /** Any order of arrivals, ends and departures: never two holders, and nobody waits for ever. */
+  /** Any order of arrivals, ends and departures: never two holders, and no waiter starves. */
   @Test
   void lineHasOneHolderAtATimeWhateverHappens() {
     for (long seed = 1; seed <= 200; seed++) {
@@ -233,7 +233,7 @@ class LockWaiterTest {
           space.delete("lock/x" + step);
         }
       }
-      // Everybody still alive gets a turn when those before have ended.
+      // Every live waiter gets the lock once its predecessors have ended.
       while (true) {
         space.run();
         List<Long> holders = new ArrayList<>();
@@ -259,7 +259,7 @@ class LockWaiterTest {
   }
 
   @Test
-  void whoLeavesBeforeItEntersTakesNoPlace() {
+  void leavingBeforeEnteringCreatesNoEntry() {
     keys.lease(1);
     LockWaiter contender = new LockWaiter(keys, Bytes.utf8("lock"), 1, Bytes.EMPTY, EXPIRED);
     contender.leave();
@@ -268,7 +268,7 @@ class LockWaiterTest {
   }
 
   @Test
-  void placeThatIsGivenBackIsLeftToTheNext() {
+  void releasedEntryPassesTheLockToTheNextWaiter() {
     keys.lease(1);
     LockWaiter contender = new LockWaiter(keys, Bytes.utf8("lock"), 1, Bytes.EMPTY, EXPIRED);
     settle(contender.enter());
@@ -278,7 +278,7 @@ class LockWaiterTest {
   }
 
   @Test
-  void placeOfALaterLifeIsNotGivenBack() {
+  void recreatedEntryIsNotReleased() {
     keys.lease(1);
     LockWaiter contender = new LockWaiter(keys, Bytes.utf8("lock"), 1, Bytes.EMPTY, EXPIRED);
     settle(contender.enter());
@@ -303,7 +303,7 @@ class LockWaiterTest {
     return place;
   }
 
-  /** Answers everything; what becomes of the place is not of interest, or looked at later. */
+  /** Answers all requests; the queue entry's outcome is irrelevant or checked later. */
   private void settle(CompletableFuture<QueueHead> place) {
     assertThat(place).isNotNull();
     keys.run();

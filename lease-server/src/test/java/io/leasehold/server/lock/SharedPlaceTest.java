@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Calls that give up their place while it is on its way into the log, or while another call of the
- * same lease, maybe through another member, has it too.
+ * Tests calls that cancel while their queue entry is being committed, or is shared with another
+ * call of the same lease on any member.
  */
 class SharedPlaceTest {
   private static final long LEASE = 1;
@@ -124,7 +124,7 @@ class SharedPlaceTest {
   }
 
   @Test
-  void placeThatIsTakenAfterTheCallWasGivenUpIsNotLeftInLine() {
+  void entryCreatedAfterCancellationIsRemoved() {
     assertThat(enter(OTHER)).isCompleted();
     LockWaiter leaver = contender(LEASE);
     keys.parks(true);
@@ -139,9 +139,9 @@ class SharedPlaceTest {
   }
 
   /**
-   * Whatever calls of whichever leases come, give up or miss their answers, and however late what
-   * they write comes: whoever was told that it holds the lock does so until it gives it back. With
-   * a lease for each call, no place is left that nobody holds.
+   * A call that was granted the lock holds it until release, despite other calls, cancellations,
+   * lost responses and late writes on any lease. With one lease per call, no orphaned queue entry
+   * remains.
    */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
@@ -258,7 +258,7 @@ class SharedPlaceTest {
     return place;
   }
 
-  /** Answers everything; what becomes of the place is looked at later. */
+  /** Answers all requests; the queue entry's outcome is checked later. */
   private void settle(CompletableFuture<QueueHead> place) {
     assertThat(place).isNotNull();
     keys.run();

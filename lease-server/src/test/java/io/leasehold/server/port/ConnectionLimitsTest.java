@@ -29,7 +29,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a client may do on one connection, and what ends it. */
+/** Tests per-connection limits, and what closes a connection. */
 @Timeout(60)
 final class ConnectionLimitsTest {
   /** More than two seconds of what a busy client resets. */
@@ -116,7 +116,7 @@ final class ConnectionLimitsTest {
           .write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
       socket.getOutputStream().write(new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0});
       assertThat(callsUntilCut(socket)).isBetween(50_000, 1_000_000);
-      // The member serves others.
+      // The member serves other clients.
       grant(cluster.leases("n1"), 1, 60);
     }
   }

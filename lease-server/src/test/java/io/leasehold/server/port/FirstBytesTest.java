@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
-/** What clients get on the client port that do not speak gRPC. */
+/** Tests the client port's responses to clients that do not use gRPC. */
 @Timeout(60)
 final class FirstBytesTest {
   private TestCluster cluster;
@@ -76,7 +76,7 @@ final class FirstBytesTest {
   }
 
   @Test
-  void whatIsNotThereSaysWhatThePortIsFor() throws Exception {
+  void unknownPathExplainsWhatThePortIsFor() throws Exception {
     assertThat(page("/"))
         .startsWith("HTTP/1.1 404 ")
         .contains("gRPC, which needs HTTP/2, and as JSON");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Long requests take no more memory than there is for them. */
+/** Tests that large requests stay within their memory budget. */
 @Timeout(120)
 final class LongRequestsTest {
   private static final int FRAME_BYTES = 16 * 1024;
@@ -54,7 +54,7 @@ final class LongRequestsTest {
   }
 
   @Test
-  void whatDoesNotFitIsRefusedBeforeItIsRead() throws Exception {
+  void requestThatDoesNotFitIsRefusedBeforeItIsRead() throws Exception {
     long fitting = Runtime.getRuntime().maxMemory() / 8 / (put.length - 5);
     for (int i = 0; i < fitting; i++) {
       begin();
@@ -64,7 +64,7 @@ final class LongRequestsTest {
         .containsEntry("grpc-message", "etcdserver: too many requests");
     // Renewals, reads and short writes go on.
     cluster.keys("n1").put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("b")).build());
-    // Whoever gives up makes room.
+    // A cancelled call releases its memory.
     RawCall first = calls.remove();
     first.reset();
     first.awaitRead();

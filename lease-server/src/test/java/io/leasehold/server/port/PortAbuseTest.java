@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
-/** What is not gRPC on the client port is cut off and hurts nobody. */
+/**
+ * Tests that non-gRPC traffic on the client port is disconnected without affecting other clients.
+ */
 @Timeout(60)
 final class PortAbuseTest {
   private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";

@@ -18,7 +18,7 @@ final class ProtocolDetectorTest {
   private static final Attributes.Key<String> NAME = Attributes.Key.create("name");
 
   @Test
-  void whatTheHandshakeHasShownOfTheClientGoesWithItsRequests() {
+  void clientHandshakeDetailsAreAttachedToItsRequests() {
     List<Attributes> clients = new ArrayList<>();
     ProtocolDetector detector =
         new ProtocolDetector(

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients, probes and scrapers at ports that speak TLS. */
+/** Tests clients, probes and scrapers on TLS ports. */
 @Timeout(60)
 final class SecuredPortsTest {
   private static final Duration VALIDITY = Duration.ofDays(1);
@@ -223,7 +223,7 @@ final class SecuredPortsTest {
   }
 
   @Test
-  void whoOffersHttp1FindsThePagesAndTheMetricsPortAsksNobody() throws Exception {
+  void http1ClientGetsThePagesAndMetricsPortRequiresNoCertificate() throws Exception {
     SSLContext known =
         ClientTls.context(file("ca.pem"), file("web.pem"), file("web.key"), why -> {});
     SSLContext unknown = ClientTls.context(file("ca.pem"), null, null, why -> {});

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a member does with the calls that it finds in its sockets after it stood still. */
+/** Tests how a member handles calls buffered in its sockets after a stall. */
 @Timeout(60)
 final class StaleCallFilterTest {
   private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(2);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The alarm NOSPACE of a member that cannot end it, since it is down. */
+/** Tests clearing the NOSPACE alarm of a member that is down. */
 @Timeout(60)
 final class AbsentMemberAlarmsTest {
   private static final AlarmRecord ALARM_OF_N3 = new AlarmRecord(3, Alarm.NO_SPACE);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Who ends the alarm NOSPACE, and when. */
+/** Tests who clears the NOSPACE alarm, and when. */
 @Timeout(60)
 final class NoSpaceAlarmTest {
   private static final long MEMBER_ID = 5;

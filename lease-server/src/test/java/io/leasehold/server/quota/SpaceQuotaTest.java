@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What is refused, and what goes on, when a member's disk has had enough. */
+/** Tests which requests are refused and which still work when a member reaches its quota. */
 @Timeout(60)
 final class SpaceQuotaTest {
   private static final long QUOTA_BYTES = 2L << 30;
@@ -133,7 +133,7 @@ final class SpaceQuotaTest {
   }
 
   @Test
-  void whatDoesNotFitIsRefusedBeforeItIsWrittenAndRaisesTheAlarm() {
+  void writeOverQuotaIsRefusedUpFrontAndRaisesTheAlarm() {
     cluster.replica("n2").stateBytes(QUOTA_BYTES - 5000);
     Await.until(
         () ->

@@ -46,7 +46,7 @@ final class LeaseOrderTest {
   }
 
   @Test
-  void whatTheLeaderDoesNotKnowYetOrAnyMoreComesLastOrNotAtAll() {
+  void leasesUnknownToTheLeaderComeLastOrAreOmitted() {
     assertThat(LeaseOrder.inOrderOf(new long[] {1, 2, 3, 4}, LongStream.of(3, 9, 1, 3)))
         .containsExactly(3, 1, 2, 4);
   }

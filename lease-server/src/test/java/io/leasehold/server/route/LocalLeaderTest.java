@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Renewals that need nothing but memory. Leases 1 and 2 exist. */
+/** Tests renewals served from memory. Leases 1 and 2 exist. */
 @Timeout(60)
 final class LocalLeaderTest {
   private final FakeCluster replicas =

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Commands that member n1 sends to a leader. The test says what the leader answers, and which
- * entries n1 applies.
+ * Tests commands that member n1 sends to a leader. The test controls the leader's responses and
+ * which entries n1 applies.
  */
 @Timeout(60)
 final class PendingCommandsTest {
@@ -128,7 +128,7 @@ final class PendingCommandsTest {
   }
 
   @Test
-  void entriesOfOtherMembersAndOfFormerProcessesAnswerNobody() throws Exception {
+  void entriesOfOtherMembersAndFormerProcessesCompleteNoRequest() throws Exception {
     CompletableFuture<Object> answer = propose();
     Sent command = next();
     for (RequestId other : List.of(new RequestId(9, START, 1), new RequestId(MEMBER, 9, 1))) {
@@ -312,7 +312,7 @@ final class PendingCommandsTest {
   }
 
   @Test
-  void answerThatFailsKeepsNobodyElseFromTheirs() throws Exception {
+  void failingReplyDoesNotBlockOtherReplies() throws Exception {
     router.propose(
         ClientIdentity.NONE,
         GRANT,

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Renewals on their way to a leader that answers when and what the test says. */
+/** Tests renewals routed to a leader whose responses and timing the test controls. */
 @Timeout(60)
 final class RenewalRequestTest {
   private static final long SECONDS_MAX = 20;
@@ -48,7 +48,7 @@ final class RenewalRequestTest {
     }
   }
 
-  /** What the client is told: position and TTL, or position and failure. */
+  /** What the client receives: position and TTL, or position and failure. */
   private static final class Told implements RenewalReply {
     private final List<String> answers = new CopyOnWriteArrayList<>();
     private Runnable giveUp;
@@ -106,7 +106,7 @@ final class RenewalRequestTest {
   }
 
   @Test
-  void partsAreToldAsTheyCome() throws Exception {
+  void partialResultsAreDeliveredAsTheyArrive() throws Exception {
     Told told = renew(10, 11, 12, 13);
     Asked attempt = nextAttempt();
     assertThat(attempt.leaseIds()).containsExactly(10L, 11L, 12L, 13L);
@@ -158,14 +158,14 @@ final class RenewalRequestTest {
     aheadNanos.set(RequestRouter.DEADLINE_NANOS);
     Await.until(() -> told.answers.size() == 3);
     assertThat(told.answers).containsExactly("1: 30000", "0: TIMED_OUT", "2: TIMED_OUT");
-    // Too late to matter, and told to nobody.
+    // Arrives too late and is discarded.
     attempt.renewed(30_000, 0, 2);
     assertThat(told.answers).hasSize(3);
     assertThat(router.waiting()).isZero();
   }
 
   @Test
-  void whatWasGivenUpIsNotAskedForAgain() throws Exception {
+  void cancelledRenewalsAreNotRetried() throws Exception {
     Told givenUp = renew(10);
     Asked attempt = nextAttempt();
     givenUp.giveUp.run();

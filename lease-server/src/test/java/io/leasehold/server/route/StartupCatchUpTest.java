@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A member that was started and does not know yet what has been committed. */
+/** Tests a newly started member that does not yet know what has been committed. */
 @Timeout(60)
 final class StartupCatchUpTest {
   private static final long NOT_AT_ONCE_MILLIS = 500;

@@ -9,7 +9,7 @@ import io.leasehold.core.key.VersionedKeyValue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Fails whenever something is read. */
+/** Fails every read. */
 record BrokenReading(Supplier<Throwable> failure) implements KeyReading {
 
   private RuntimeException fail() {

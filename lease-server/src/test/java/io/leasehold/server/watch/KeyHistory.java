@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The whole history of a key space in memory, with views that refuse to answer what the real ones
- * could not. Any thread.
+ * Holds the full history of a key space in memory, with views that reject reads that real views
+ * could not serve. Any thread.
  */
 public final class KeyHistory implements HistoryReads {
   private final List<List<KeyEvent>> revisions = new ArrayList<>();

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Watches through a member that has not applied yet what clients of others know of. */
+/**
+ * Tests watches through a member that has not yet applied changes that clients of other members
+ * have seen.
+ */
 @Timeout(60)
 final class LaggingMemberTest {
   private TestCluster cluster;

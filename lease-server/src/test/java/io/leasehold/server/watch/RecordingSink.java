@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Notes what it is sent. Ready for as many messages as the test says. */
+/** Records the watch messages that it receives. Ready for as many messages as the test allows. */
 final class RecordingSink implements WatchSink {
   /** One message; {@code text} says what it is and all that is in it. */
   record Message(String kind, long watchId, long revision, List<Event> events, String text) {

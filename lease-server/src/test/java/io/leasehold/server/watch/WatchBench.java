@@ -6,7 +6,10 @@ import io.leasehold.core.key.KeyRange;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/** A hub whose threads are queues: everything happens on the test's thread, when the test says. */
+/**
+ * Runs a watch hub with queues instead of threads, so that the test drives every step on its own
+ * thread.
+ */
 final class WatchBench {
   final KeyHistory keys = new KeyHistory();
   final ArrayDeque<Runnable> dispatcher = new ArrayDeque<>();

@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Random changes, compactions and snapshots; watchers that come, read slowly, stop and go; threads
- * that run in random order. What each watcher heard must be what history has for it. {@code
- * -Dwatch.seed} repeats a run.
+ * Tests that each watcher's events match history under random changes, compactions, snapshots and
+ * thread schedules. Watchers join, read slowly, stall and leave. {@code -Dwatch.seed} repeats a
+ * run.
  */
 @Timeout(120)
 final class WatchHubModelTest {
@@ -31,7 +31,7 @@ final class WatchHubModelTest {
   private static final int STREAMS = 5;
 
   @Test
-  void eachWatcherHearsExactlyItsPartOfHistory() {
+  void eachWatcherReceivesExactlyItsPartOfHistory() {
     long only = Long.getLong("watch.seed", -1);
     int[] ends = new int[3];
     for (long seed = only >= 0 ? only : 1; seed <= (only >= 0 ? only : RUNS); seed++) {
@@ -255,7 +255,7 @@ final class WatchHubModelTest {
       seen.toldRevision = Math.max(seen.toldRevision, revision);
     }
 
-    /** Compares what a watcher heard with what history has for it up to a revision. */
+    /** Compares a watcher's received events with history up to a revision. */
     void check(Seen seen, long through) {
       List<String> expected = new ArrayList<>();
       List<KeyEvent> all = bench.keys.all();

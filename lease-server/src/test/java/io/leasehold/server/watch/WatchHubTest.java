@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Watchers without threads and network; the numbers are those of the wire contract. */
+/** Tests watchers without threads and network; the numbers are those of the wire contract. */
 final class WatchHubTest {
   private final WatchBench bench = new WatchBench();
   private final RecordingSink sink = new RecordingSink();
@@ -47,7 +47,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c87_startZeroHearsOnlyWhatComesAfterItsCreation() {
+  void c87_startZeroReceivesOnlyChangesAfterItsCreation() {
     bench.put("a", "1");
     create(WatchSpec.of(key("a"), 0));
     bench.put("a", "2");
@@ -57,7 +57,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c87_startZeroDoesNotHearOfWhatIsCommittedAndNotYetDispatched() {
+  void c87_startZeroSkipsCommittedButUndispatchedChanges() {
     bench.put("a", "1");
     bench.hub.open(sink);
     stream.create(0, WatchSpec.of(key("a"), 0));
@@ -111,7 +111,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c87_futureStartHearsNothingBelow() {
+  void c87_futureStartReceivesNoEarlierRevisions() {
     create(WatchSpec.of(key("a"), 4));
     for (int i = 2; i <= 5; i++) {
       bench.put("a", String.valueOf(i));
@@ -267,7 +267,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c94_previousIsToldUnlessTheKeyIsNewOrItsHistoryGone() {
+  void c94_previousIsSentUnlessTheKeyIsNewOrItsHistoryCompacted() {
     create(withPrevious(key("a"), 0));
     bench.put("a", "1");
     bench.put("a", "2");
@@ -309,7 +309,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c95_progressIsToldOnceAllWatchersAreSynced() {
+  void c95_progressIsSentOnceAllWatchersAreSynced() {
     stream.requestProgress();
     bench.run();
     assertThat(sink.take()).isEmpty();
@@ -351,7 +351,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c96_silentWatchersThatWantItHearOfProgress() {
+  void c96_idleWatchersReceiveProgressIfRequested() {
     stream.create(0, new WatchSpec(key("a"), 0, true, true, false, true, false));
     stream.create(0, WatchSpec.of(key("b"), 0));
     bench.put("b", "1");
@@ -468,7 +468,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void whatTheEndOfALeaseDoesNotNameIsReadAndWhatComesNextWaitsForIt() {
+  void keysNotListedByARevokeAreReadBeforeLaterChanges() {
     create(WatchSpec.of(prefix(""), 0));
     create(withPrevious(key("b"), 0));
     bench.put("a", "1");
@@ -514,7 +514,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void compactionRightBehindTheEndOfALeaseCancelsNobody() {
+  void compactionRightAfterARevokeCancelsNoWatcher() {
     create(WatchSpec.of(key("a"), 0));
     create(WatchSpec.of(key("other"), 0));
     bench.put("a", "1");

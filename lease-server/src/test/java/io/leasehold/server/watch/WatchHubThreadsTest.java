@@ -17,7 +17,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The hub on real threads for two seconds: changes, slow streams and newcomers at once. */
+/**
+ * Tests the hub on real threads for two seconds, with concurrent changes, slow streams and new
+ * watchers.
+ */
 @Timeout(60)
 final class WatchHubThreadsTest {
   private static final long RUN_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -25,7 +28,7 @@ final class WatchHubThreadsTest {
   private static final int KEYS = 20;
   private static final int REVISIONS_MAX = 20_000;
 
-  /** Takes some messages, then none until somebody makes room. */
+  /** Accepts some messages, then none until it is given more capacity. */
   private static final class SlowSink implements WatchSink {
     final AtomicInteger room = new AtomicInteger();
     final List<Event> events = new ArrayList<>();
@@ -82,7 +85,7 @@ final class WatchHubThreadsTest {
   private record Watching(SlowSink sink, Subscriber stream, KeyRange range, long start) {}
 
   @Test
-  void slowStreamsAndNewcomersMissNothingAndHearNothingTwice() {
+  void slowStreamsAndNewWatchersReceiveEachEventOnce() {
     KeyHistory keys = new KeyHistory();
     ExecutorService dispatcher = Executors.newSingleThreadExecutor();
     ExecutorService readers = Executors.newFixedThreadPool(2);

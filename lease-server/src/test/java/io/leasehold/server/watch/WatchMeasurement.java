@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
- * What the hub costs without a network: sinks encode each message, as gRPC does, and drop it. Run
- * {@code main}; prints one line for each case.
+ * Measures the watch hub's cost without a network: sinks encode each message, as gRPC does, and
+ * drop it. Run {@code main}; prints one line for each case.
  */
 final class WatchMeasurement {
   private static final int WATCHERS = 10_000;

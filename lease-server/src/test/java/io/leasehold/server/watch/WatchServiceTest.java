@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Watching over the wire, on the leader and on a follower; the numbers are the contract's. */
+/**
+ * Tests watches over the network, on the leader and on a follower; the numbers refer to the wire
+ * contract.
+ */
 @Timeout(60)
 final class WatchServiceTest {
   private static TestCluster cluster;
@@ -221,7 +224,7 @@ final class WatchServiceTest {
   }
 
   @Test
-  void c95_progressIsToldForAllWatchersTogether() throws Exception {
+  void c95_progressIsSentForAllWatchersTogether() throws Exception {
     WatchClient client = WatchClient.open(cluster.channel("n1"));
     client.requestProgress(); // none without a watcher
     client.created(key("c95", 0));
@@ -235,7 +238,7 @@ final class WatchServiceTest {
   }
 
   @Test
-  void c96_silentWatcherIsToldOfProgressNowAndThen() throws Exception {
+  void c96_idleWatcherReceivesPeriodicProgress() throws Exception {
     WatchClient client = WatchClient.open(cluster.channel("n1"));
     client.created(key("c96", 0).setProgressNotify(true));
     for (int i = 0; i < 2; i++) {
