@@ -14,20 +14,20 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is there while a cluster is open: its members, the wires between them, and the data. Buttons
- * are pressed by one thread at a time; any thread may ask.
+ * Holds the members, network relays and data of an open test cluster. One thread at a time may
+ * control it; any thread may query it.
  */
 final class Assembly implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
 
-  /** Half of the product's, so that tests need not wait long for another leader. */
+  /** Half of the production default, so that tests need not wait long for another leader. */
   private static final int ELECTION_TIMEOUT_MILLIS = 500;
 
   private static final int HEARTBEAT_MILLIS = 50;
 
   /**
-   * How much lease time may pass at once: a lessor sleeps for a tenth of the election timeout, and
-   * takes it for a pause when it finds another quarter gone.
+   * The largest step of lease time. A lessor sleeps for a tenth of the election timeout, and treats
+   * a further quarter as a process pause.
    */
   private static final long STEP_NANOS = ELECTION_TIMEOUT_MILLIS * 1_000_000L / 8;
 
@@ -42,7 +42,7 @@ final class Assembly implements AutoCloseable {
   /** Null where members and clients speak plain text. */
   private final @Nullable ClusterCertificates certificates;
 
-  /** The way from one member to another, by their names. */
+  /** Describes the link from one member to another, by their names. */
   private record PeerWire(String from, String to, PortRelay wire) {
     boolean touches(LocalMember member) {
       return from.equals(member.name().name()) || to.equals(member.name().name());
@@ -58,9 +58,9 @@ final class Assembly implements AutoCloseable {
   }
 
   /**
-   * Makes a cluster of members that do not run yet.
+   * Creates a cluster whose members are not started yet.
    *
-   * @param isSecured whether they speak mutual TLS
+   * @param isSecured whether they use mutual TLS
    */
   static Assembly lay(
       int size, NanoClock clock, RandomSource random, Changes changes, boolean isSecured) {
@@ -113,7 +113,7 @@ final class Assembly implements AutoCloseable {
         });
   }
 
-  /** Lays wires from a member to all others, and returns the routes that lead through them. */
+  /** Creates relays from a member to all its peers, and returns the routes through them. */
   private PeerRoutes routesFrom(String name, Map<String, PeerAddress> peers) {
     Map<PeerAddress, PeerAddress> ways = new HashMap<>();
     peers.forEach(
@@ -133,7 +133,7 @@ final class Assembly implements AutoCloseable {
     return members;
   }
 
-  /** Returns what clients show; null where all speak plain text. */
+  /** Returns the certificates for clients; null for a plaintext cluster. */
   @Nullable ClusterCertificates certificates() {
     return certificates;
   }
@@ -147,7 +147,7 @@ final class Assembly implements AutoCloseable {
     return members.stream().map(LocalMember::condition).collect(Collectors.joining("; "));
   }
 
-  /** Starts members that are dead, side by side, since those of a new cluster wait for others. */
+  /** Starts stopped members concurrently, because members of a new cluster wait for each other. */
   void start(List<LocalMember> dead) {
     Map<Thread, CompletableFuture<Boolean>> starts = new HashMap<>();
     for (LocalMember member : dead) {
@@ -178,7 +178,7 @@ final class Assembly implements AutoCloseable {
     }
   }
 
-  /** Ends a start, which may wait for another member that failed to. */
+  /** Aborts a start, which may be waiting for a member that failed to start. */
   private void giveUp(Thread start) {
     start.interrupt();
     try {
@@ -188,7 +188,7 @@ final class Assembly implements AutoCloseable {
     }
   }
 
-  /** Cuts all wires of a member that is about to die. */
+  /** Cuts all relays of a member that is about to be killed. */
   void unplug(LocalMember member) {
     peerWires.stream()
         .filter(way -> way.touches(member))
@@ -196,7 +196,7 @@ final class Assembly implements AutoCloseable {
     member.cutClients();
   }
 
-  /** Has every wire behave as the members at its ends are. */
+  /** Sets each relay's state to match the members at its ends. */
   void wire() {
     for (PeerWire way : peerWires) {
       List<LocalMember> ends = members.stream().filter(way::touches).toList();
@@ -212,7 +212,7 @@ final class Assembly implements AutoCloseable {
   @Override
   public void close() {
     try {
-      // First, so that no member spends its last moments on being elected.
+      // Done first, so that no member starts an election during shutdown.
       wires.close();
       members.forEach(LocalMember::halt);
     } finally {

@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Lets threads wait for what others bring about. Any thread. */
+/** Blocks threads until a condition on the cluster holds. Any thread. */
 final class Changes {
-  /** What nobody tells of, such as an entry that a follower applies, is looked for this often. */
+  /** Polling interval for changes without a notification, such as a follower applying an entry. */
   private static final long LOOK_AGAIN_NANOS = 5_000_000;
 
   private final NanoClock clock;
@@ -22,7 +22,7 @@ final class Changes {
     this.patience = patience;
   }
 
-  /** Makes those who wait look again. */
+  /** Wakes the waiters to check their conditions again. */
   synchronized void changed() {
     count++;
     notifyAll();
@@ -37,10 +37,10 @@ final class Changes {
   }
 
   /**
-   * Waits until there is a value, and returns it.
+   * Waits for a value and returns it.
    *
-   * @param what says what is waited for, and how things stand
-   * @throws ClusterException when patience ends
+   * @param what describes the awaited condition and the current state
+   * @throws ClusterException on timeout
    */
   <T> T await(Supplier<@Nullable T> value, Supplier<String> what) {
     long deadlineNanos = clock.nanoTime() + patience.toNanos();
@@ -58,9 +58,9 @@ final class Changes {
   }
 
   /**
-   * Waits until the future is done, and returns what it brought.
+   * Waits for a future and returns its result.
    *
-   * @throws ClusterException when patience ends, or with what the future failed of
+   * @throws ClusterException on timeout, or with the cause of the future's failure
    */
   <T> T await(CompletableFuture<T> future, Supplier<String> what) {
     CompletableFuture<T> told = future.whenComplete((value, error) -> changed());

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** Issues what the members and the clients of one cluster show each other. Any thread. */
+/** Issues TLS certificates for the members and clients of one cluster. Any thread. */
 final class ClusterCertificates {
   private static final Duration VALIDITY = Duration.ofDays(1);
   private static final String CERTIFICATE = "client.pem";
@@ -21,7 +21,9 @@ final class ClusterCertificates {
   private static final String TRUSTED = "ca.pem";
   private static final String MEMBERS = "members";
 
-  /** The common name by which members know each other; the authority vouches for clients too. */
+  /**
+   * The common name that identifies members, because the same CA also signs client certificates.
+   */
   private static final String MEMBER = "member";
 
   private final Path directory;
@@ -35,7 +37,7 @@ final class ClusterCertificates {
     this.directory = directory;
   }
 
-  /** Makes an authority, and the certificate of the members, in a directory. */
+  /** Creates a CA and the members' certificate in a directory. */
   static ClusterCertificates in(Path directory) {
     ClusterCertificates made = new ClusterCertificates(directory);
     Path unused = made.issue(MEMBERS, MEMBER, Usage.MEMBER, List.of("localhost", "127.0.0.1"));
@@ -58,7 +60,7 @@ final class ClusterCertificates {
     }
   }
 
-  /** Returns the settings with which a member speaks TLS and asks for certificates. */
+  /** Returns the member settings that enable TLS and require certificates. */
   List<String> memberSettings() {
     Path own = directory.resolve(MEMBERS);
     String certificate = own.resolve(CERTIFICATE).toString();

@@ -2,7 +2,10 @@ package io.leasehold.testkit;
 
 import java.util.concurrent.CompletionException;
 
-/** The cluster did not do in time what a button asks for, or could not. The message says what. */
+/**
+ * Reports that an operation on the test cluster failed or timed out. The message names the
+ * operation.
+ */
 public final class ClusterException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -14,7 +17,7 @@ public final class ClusterException extends RuntimeException {
     super(message, cause);
   }
 
-  /** Returns one that says what the future failed of. */
+  /** Returns an exception with the cause of a future's failure. */
   static ClusterException of(CompletionException failure) {
     Throwable cause = failure.getCause() == null ? failure : failure.getCause();
     return new ClusterException(String.valueOf(cause.getMessage()), cause);

@@ -8,7 +8,10 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
-/** What {@link LeaseholdTest} does. Stateless: JUnit keeps the cluster with the test class. */
+/**
+ * Implements the JUnit extension behind {@link LeaseholdTest}. Stateless: JUnit keeps the cluster
+ * with the test class.
+ */
 final class ClusterParameters
     implements BeforeAllCallback, AfterAllCallback, AfterEachCallback, ParameterResolver {
   private static final ExtensionContext.Namespace NAMESPACE =
@@ -22,7 +25,7 @@ final class ClusterParameters
                 LeaseholdTest.class,
                 context.getEnclosingTestClasses())
             .orElseThrow(() -> new IllegalStateException("only LeaseholdTest registers this"));
-    // A nested class uses the cluster of the class around it.
+    // A nested class uses the cluster of its enclosing class.
     if (store(context).get(LeaseholdCluster.class) == null) {
       LeaseholdCluster cluster = LeaseholdCluster.of(annotation.members());
       store(context).put(LeaseholdCluster.class, cluster);
@@ -37,7 +40,7 @@ final class ClusterParameters
 
   @Override
   public void afterAll(ExtensionContext context) {
-    // Removes what was put with this class, not what a class around it has.
+    // Removes only this class's cluster, not that of an enclosing class.
     LeaseholdCluster own = store(context).remove(LeaseholdCluster.class, LeaseholdCluster.class);
     if (own != null) {
       own.close();

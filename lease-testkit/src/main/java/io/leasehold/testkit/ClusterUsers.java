@@ -18,7 +18,7 @@ import java.util.Map;
 
 /** Collects the users of a cluster, and lists the changes that add them. Not thread-safe. */
 final class ClusterUsers {
-  /** The lowest that bcrypt takes: tests log in often, and their passwords guard nothing. */
+  /** The minimum bcrypt cost: tests log in often, and their passwords guard nothing. */
   private static final int BCRYPT_COST = 4;
 
   private static final int TOKEN_KEY_LONGS = 4;
@@ -37,7 +37,7 @@ final class ClusterUsers {
     }
   }
 
-  /** Returns what adds all users and has rights checked; nothing when there are no users. */
+  /** Returns the changes that add all users and enable auth; empty if there are no users. */
   List<AuthChange> changes(RandomSource random) {
     List<AuthChange> changes = new ArrayList<>();
     if (logins.isEmpty()) {

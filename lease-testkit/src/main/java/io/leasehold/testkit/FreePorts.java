@@ -9,8 +9,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Finds free ports on loopback below the range from which the system takes ports for outgoing
- * connections: a member that was killed must find its ports free again. Confined to one thread.
+ * Finds free loopback ports below the ephemeral range, so that a killed member finds its ports
+ * still free on restart. Confined to one thread.
  */
 final class FreePorts {
   private static final int LOWEST = 12_000;

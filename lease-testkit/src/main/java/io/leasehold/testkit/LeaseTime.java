@@ -5,12 +5,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time by which the leases of one cluster last: that of the process, and whatever it was put
- * forward by. Any thread.
+ * Provides the lease clock of one test cluster: process time plus an offset that tests advance. Any
+ * thread.
  *
- * <p>It is put forward a step with each reading, until it is where it shall be. So it goes as fast
- * as the lessor looks at it, and the lessor, which takes a larger leap for a pause of its own and
- * would spare leases for as long again, sees none.
+ * <p>Each reading advances the offset one step toward its target, so the clock moves as fast as the
+ * lessor reads it. The lessor would treat a larger jump as its own pause, and extend leases by that
+ * time.
  */
 final class LeaseTime implements NanoClock {
   private final NanoClock process;
@@ -19,8 +19,8 @@ final class LeaseTime implements NanoClock {
   private final AtomicLong goalNanos = new AtomicLong();
 
   /**
-   * @param stepNanos more than the lessor sleeps, or it would sleep between readings; with twice as
-   *     much it must not be taken to have been paused
+   * @param stepNanos longer than the lessor's sleep, or it would sleep between readings; twice this
+   *     value must not count as a pause
    */
   LeaseTime(NanoClock process, long stepNanos) {
     this.process = process;
@@ -32,19 +32,19 @@ final class LeaseTime implements NanoClock {
     long ahead = aheadNanos.get();
     long goal = goalNanos.get();
     if (ahead < goal) {
-      // Whoever comes second finds that the first has put it forward.
+      // A thread that loses the race finds the time already advanced.
       boolean unused = aheadNanos.compareAndSet(ahead, Math.min(ahead + stepNanos, goal));
     }
-    // In this order: both only grow, so what was read never goes back.
+    // Read in this order: both values only grow, so the result is monotonic.
     return aheadNanos.get() + process.nanoTime();
   }
 
-  /** Has the time put forward for all members, by and by. */
+  /** Advances the time for all members, step by step. */
   void advance(long nanos) {
     goalNanos.addAndGet(nanos);
   }
 
-  /** Tells whether the time has been put forward as far as it shall be. */
+  /** Returns whether the time has reached its target. */
   boolean isThere() {
     return aheadNanos.get() == goalNanos.get();
   }
@@ -55,8 +55,8 @@ final class LeaseTime implements NanoClock {
   }
 
   /**
-   * One member's clock, which stands still while the member is paused and shows the time of all
-   * others afterwards. That is what a process finds that was stopped and continued.
+   * Provides one member's clock, which stops while the member is paused and then jumps to the
+   * shared time, as for a stopped and continued process.
    */
   static final class MemberClock implements NanoClock {
     private final NanoClock time;
@@ -66,7 +66,7 @@ final class LeaseTime implements NanoClock {
       this.time = time;
     }
 
-    /** Under a lock, so that nobody reads more than where it stops. */
+    /** Locked, so that no thread reads a time beyond the one at which the clock stops. */
     @Override
     public synchronized long nanoTime() {
       return stoppedAt == null ? time.nanoTime() : stoppedAt;

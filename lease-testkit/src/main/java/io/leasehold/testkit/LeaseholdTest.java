@@ -9,8 +9,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Runs a {@link LeaseholdCluster} for all tests of a class and hands it to whatever test, lifecycle
- * method or constructor has a parameter of that type. The same as a static field with {@code
+ * Runs a {@link LeaseholdCluster} for all tests of a class and injects it into test, lifecycle
+ * method and constructor parameters of that type. The same as a static field with {@code
  * RegisterExtension}.
  */
 @Documented

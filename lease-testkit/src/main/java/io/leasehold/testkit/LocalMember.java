@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One member with what is around it: its port for clients, its clock, its data. Buttons are pressed
- * by one thread at a time; any thread may ask.
+ * Runs one in-process member with its client port, clock and data. One thread at a time may control
+ * it; any thread may query it.
  */
 final class LocalMember {
   private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
@@ -78,7 +78,7 @@ final class LocalMember {
     return isIsolated;
   }
 
-  /** Tells whether clients and the other members may expect answers. */
+  /** Returns whether clients and other members can expect responses. */
   boolean isReachable() {
     return isRunning() && !isPaused && !isIsolated;
   }
@@ -89,7 +89,7 @@ final class LocalMember {
     return running == null || failure != null ? null : running.engine().replica();
   }
 
-  /** Returns what stands for the member in messages: how it is, and whom it follows. */
+  /** Describes the member's state and its leader, for messages. */
   String condition() {
     Replica replica = replica();
     if (replica == null) {
@@ -129,14 +129,14 @@ final class LocalMember {
     changes.changed();
   }
 
-  /** The member found that it must stop at once: a process would be gone. */
+  /** Handles a fatal error of the member, on which a real process would exit. */
   private void failed(String why) {
     LOG.error("{} fails: {}", name, why);
     failure = why;
     changes.changed();
   }
 
-  /** Ends the member at once, also one that is paused. Blocks until nothing of it runs. */
+  /** Stops the member at once, even if it is paused. Blocks until it has stopped completely. */
   void halt() {
     LeaseholdServer running = server;
     server = null;
@@ -167,7 +167,7 @@ final class LocalMember {
     clientWire.become(PortRelay.State.CUT);
   }
 
-  /** Has the port for clients behave as this member does. */
+  /** Sets the client port's state to match this member's. */
   void wireClients() {
     clientWire.become(
         !isRunning()

@@ -14,22 +14,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A relay from one port of loopback to another. State belongs to the thread of the {@link
+ * Relays connections from one loopback port to another. State belongs to the thread of the {@link
  * PortRelays}; the methods without "now" may be called from any other.
  */
 final class PortRelay implements PortRelays.Ready {
   private static final int BACKLOG = 1024;
 
-  /** What becomes of what somebody sends. */
+  /** Defines how the relay treats traffic. */
   enum State {
     /** It arrives. */
     CARRIES,
     /**
-     * It waits, in order and without an error, as it would for a process that stands still or a
-     * network that lets nothing through. New connections wait, too.
+     * Data is held in order and without an error, as for a paused process or a network partition.
+     * New connections wait, too.
      */
     HOLDS,
-    /** Connections are closed and new ones refused, as where no process is. */
+    /** Connections are closed and new ones refused, as if no process were listening. */
     CUT
   }
 
@@ -49,7 +49,7 @@ final class PortRelay implements PortRelays.Ready {
     this.toPort = toPort;
   }
 
-  /** Returns the port that this wire listens on unless it is cut. */
+  /** Returns the port that this relay listens on unless it is cut. */
   int fromPort() {
     return fromPort;
   }
@@ -102,7 +102,7 @@ final class PortRelay implements PortRelays.Ready {
     flushClosed();
   }
 
-  /** A channel is closed for good only when its selector has looked again. */
+  /** A channel is fully closed only after its selector's next select. */
   private void flushClosed() {
     try {
       selector.selectNow(key -> {});
@@ -119,7 +119,7 @@ final class PortRelay implements PortRelays.Ready {
     connections.remove(connection);
   }
 
-  /** Somebody connects. */
+  /** Accepts a connection. */
   @Override
   public void ready() throws IOException {
     ServerSocketChannel accepting = listener;
@@ -145,7 +145,7 @@ final class PortRelay implements PortRelays.Ready {
 
   @Override
   public void failed() {
-    // One connection failed, or the process has no files left: the next may do better.
+    // One connection failed, or the process is out of file descriptors; the next may succeed.
   }
 
   static void closeQuietly(java.nio.channels.Channel channel) {

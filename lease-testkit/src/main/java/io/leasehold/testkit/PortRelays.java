@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The network between the members of one cluster and their clients: relays on loopback, all of them
- * on one thread, which owns their state. The methods here may be called from any other thread; they
- * return when it is done.
+ * Simulates the network between one cluster's members and clients with loopback relays. One thread
+ * runs all relays and owns their state. Any other thread may call these methods, which block until
+ * done.
  */
 final class PortRelays implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PortRelays.class);
@@ -31,7 +31,7 @@ final class PortRelays implements AutoCloseable {
   interface Ready {
     void ready() throws IOException;
 
-    /** The channel failed: whatever hangs on it is given up. */
+    /** Handles a channel failure by abandoning everything that depends on the channel. */
     void failed();
   }
 
@@ -51,14 +51,14 @@ final class PortRelays implements AutoCloseable {
     thread.start();
   }
 
-  /** Lays a wire that leads from one port to another; it carries nothing yet. */
+  /** Creates a relay from one port to another; it carries no traffic yet. */
   PortRelay lay(int fromPort, int toPort) {
     PortRelay wire = new PortRelay(this, selector, fromPort, toPort);
     call(() -> wires.add(wire));
     return wire;
   }
 
-  /** Runs the task on the thread of the wires and waits for it. */
+  /** Runs the task on the relay thread and waits for it. */
   void call(Task task) {
     if (isClosing) {
       throw new RejectedExecutionException("the wires are closed");

@@ -9,7 +9,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import org.jspecify.annotations.Nullable;
 
-/** One connection through a wire. Confined to the thread of the {@link PortRelays}. */
+/** Forwards one connection through a relay. Confined to the thread of the {@link PortRelays}. */
 final class RelayConnection implements PortRelays.Ready {
   private static final int BUFFER_BYTES = 64 * 1024;
 
@@ -44,7 +44,7 @@ final class RelayConnection implements PortRelays.Ready {
     return caller.equals(channel);
   }
 
-  /** Looks to what can be done now, which has changed. */
+  /** Updates the selector's interest sets after a state change. */
   void interest() {
     if (callerKey == null || calledKey == null || !callerKey.isValid() || !calledKey.isValid()) {
       return;

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** A new directory that is deleted with all it holds. */
+/** Creates a temporary directory, and deletes it with its contents on close. */
 record TemporaryDirectory(Path path) implements AutoCloseable {
   static TemporaryDirectory create() {
     try {

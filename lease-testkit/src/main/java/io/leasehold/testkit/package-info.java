@@ -1,6 +1,6 @@
 /**
- * A cluster of real members in the JVM of a test. {@link io.leasehold.testkit.LeaseholdCluster} is
- * all there is to know; the rest is how it is done.
+ * Runs a cluster of real members in a test's JVM. {@link io.leasehold.testkit.LeaseholdCluster} is
+ * the entry point; the rest is implementation.
  */
 @NullMarked
 package io.leasehold.testkit;

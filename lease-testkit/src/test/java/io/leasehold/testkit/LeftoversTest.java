@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 
 final class LeftoversTest {
   /**
-   * Threads that JRaft and the JDK keep for the JVM, whoever uses them next. JRaft has at most 16
-   * of the first and starts them as they are needed; the others end when idle.
+   * Threads that JRaft and the JDK keep for reuse across the JVM. JRaft has at most 16 of the first
+   * and starts them as they are needed; the others end when idle.
    */
   private static final Set<String> OF_THE_JVM =
       Set.of(

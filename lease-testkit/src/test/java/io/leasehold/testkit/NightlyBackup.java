@@ -4,7 +4,7 @@ import io.leasehold.client.DistributedLock;
 import io.leasehold.client.LeaseLostException;
 import java.util.concurrent.CountDownLatch;
 
-/** A service as its authors would write it: it works for as long as it holds a lock. */
+/** Implements a sample service that works as long as it holds a lock. */
 final class NightlyBackup implements Runnable {
   /** What became of it. */
   enum End {

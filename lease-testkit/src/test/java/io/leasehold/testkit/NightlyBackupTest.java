@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The example of the document, as a user would write it. */
+/** Tests the documentation's example, written as a user would write it. */
 @Timeout(60)
 final class NightlyBackupTest {
   // tag::example
@@ -32,7 +32,7 @@ final class NightlyBackupTest {
     client =
         LeaseClient.builder()
             .endpoints(cluster.endpoints())
-            .requestTimeout(Duration.ofSeconds(2)) // where nobody answers, so long is waited
+            .requestTimeout(Duration.ofSeconds(2)) // the wait when no member responds
             .build();
     session = client.openSession(Duration.ofSeconds(3));
     backup = new NightlyBackup(session.lock("nightly"));

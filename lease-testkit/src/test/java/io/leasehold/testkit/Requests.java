@@ -13,7 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A plain gRPC client of one member, with neither retries nor other members to turn to. */
+/** Sends plain gRPC requests to one member, without retries or failover. */
 final class Requests implements AutoCloseable {
   private static final int SECONDS = 20;
 

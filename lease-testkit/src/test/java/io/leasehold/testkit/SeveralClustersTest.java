@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A service before one cluster, and the same service once a part of its keys has another. */
+/** Tests a service against one cluster, and again with some of its keys in a second cluster. */
 @Timeout(120)
 final class SeveralClustersTest {
   private static final Duration TTL = Duration.ofSeconds(10);

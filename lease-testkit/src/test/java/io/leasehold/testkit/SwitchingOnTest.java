@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Clients that are in use while their cluster begins to check rights. */
+/** Tests clients that are in use while their cluster enables auth. */
 @Timeout(60)
 final class SwitchingOnTest {
   /** A client asks once a minute by itself whether it has to log in. */

@@ -106,7 +106,7 @@ final class ThreeMembersTest {
   }
 
   @Test
-  void pausedLeaderAnswersNobodyAndServesWhatWaitedWhenItGoesOn() throws Exception {
+  void pausedLeaderDoesNotRespondAndServesPendingRequestsOnResume() throws Exception {
     Member paused = cluster.leader();
     try (Requests direct = new Requests(paused);
         LeaseClient client = client()) {
@@ -178,7 +178,7 @@ final class ThreeMembersTest {
   }
 
   @Test
-  void isolatedFollowerDisturbsNobody() {
+  void isolatedFollowerDoesNotDisruptTheCluster() {
     Member leader = cluster.leader();
     Member isolated = cluster.followers().get(0);
     cluster.isolate(isolated);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Members that speak TLS, and the client that needs three files to reach them. */
+/** Tests members that use TLS, and a client that connects with three PEM files. */
 @Timeout(120)
 final class TlsTest {
   @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(3).withTls();
@@ -40,7 +40,7 @@ final class TlsTest {
   }
 
   @Test
-  void whoShowsNothingIsRefused() {
+  void clientWithoutACertificateIsRejected() {
     Path trustedCa = cluster.clientFiles("nobody").resolve("ca.pem");
     try (LeaseClient client =
         client().tls(trustedCa).requestTimeout(Duration.ofSeconds(1)).build()) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A closed cluster: mutual TLS, and users with rights. */
+/** Tests a secured cluster with mutual TLS, users and permissions. */
 @Timeout(120)
 final class UsersTest {
   @RegisterExtension
@@ -46,14 +46,14 @@ final class UsersTest {
   }
 
   @Test
-  void whoHasNoUserIsRefused() {
+  void clientWithoutAUserIsRejected() {
     try (LeaseClient client = client("nobody").build()) {
       assertThatThrownBy(() -> client.leases().grant(Duration.ofSeconds(5)))
           .isInstanceOf(LeaseholdException.class);
     }
   }
 
-  /** Buttons need nobody's rights, and a session goes on through another leader. */
+  /** Testkit operations need no permissions, and a session survives a leader change. */
   @Test
   void buttonsWorkInAClosedCluster() {
     try (LeaseClient client = client("ops").build();

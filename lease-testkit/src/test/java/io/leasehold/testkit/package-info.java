@@ -1,2 +1,2 @@
-/** The cluster of the test kit, used as its users would. */
+/** Tests the testkit's cluster as its users would use it. */
 package io.leasehold.testkit;
