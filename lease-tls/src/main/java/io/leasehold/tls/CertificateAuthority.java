@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Issues certificates and revokes them. Keys are of the curve P-256, which every client knows and
- * which costs a server little. Any thread.
+ * Issues and revokes certificates. Keys use the P-256 curve, which every client supports and is
+ * cheap for servers. Any thread.
  */
 public final class CertificateAuthority {
   private static final String CURVE = "secp256r1";
@@ -23,9 +23,9 @@ public final class CertificateAuthority {
   private final Credentials own;
 
   /**
-   * Makes an authority of a key and certificate that exist.
+   * Creates a CA from an existing key and certificate.
    *
-   * @throws IllegalArgumentException if the certificate is not one of an authority
+   * @throws IllegalArgumentException if the certificate is not a CA certificate
    */
   public CertificateAuthority(Credentials own) {
     if (own.certificate().getBasicConstraints() < 0) {
@@ -35,7 +35,7 @@ public final class CertificateAuthority {
     this.own = own;
   }
 
-  /** Makes a new authority, which nobody trusts yet. */
+  /** Creates a new CA, which is not yet trusted anywhere. */
   public static CertificateAuthority create(
       String commonName, Instant notBefore, Duration validity) {
     return new CertificateAuthority(
@@ -43,7 +43,7 @@ public final class CertificateAuthority {
             new CertificateOrder(commonName, List.of(), Usage.AUTHORITY, notBefore, validity)));
   }
 
-  /** Returns a new key with a certificate that only who is given it can trust. */
+  /** Returns a new key with a self-signed certificate, which peers must trust explicitly. */
   public static Credentials selfSigned(CertificateOrder order) {
     KeyPair keys = newKeys();
     try {
@@ -56,8 +56,8 @@ public final class CertificateAuthority {
   }
 
   /**
-   * Returns a new key with a certificate of this authority, followed by those that lead from it to
-   * the one that is trusted.
+   * Returns a new key with a certificate issued by this CA, followed by the chain leading to the
+   * trusted CA.
    */
   public Credentials issue(CertificateOrder order) {
     KeyPair keys = newKeys();
@@ -76,10 +76,10 @@ public final class CertificateAuthority {
   }
 
   /**
-   * Returns a list, as PEM, of certificates that count no more.
+   * Returns a certificate revocation list as PEM.
    *
-   * @param revoked when each was revoked, by serial number
-   * @param validity after which time a new list is due
+   * @param revoked revocation times by serial number
+   * @param validity the time until a new list is due
    */
   public String revocationList(Map<BigInteger, Instant> revoked, Instant now, Duration validity) {
     try {

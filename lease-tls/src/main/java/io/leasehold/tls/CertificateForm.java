@@ -22,8 +22,8 @@ import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes certificates and revocation lists in the form of RFC 5280, which the JDK reads and has no
- * way to write. Stateless.
+ * Encodes certificates and revocation lists according to RFC 5280, which the JDK can read but not
+ * write. Stateless.
  */
 final class CertificateForm {
   private static final String KEY_IDENTIFIER = "2.5.29.14";
@@ -52,7 +52,7 @@ final class CertificateForm {
   /**
    * Writes a certificate.
    *
-   * @param issuer who signs it; null if the holder does
+   * @param issuer who signs it; null if self-signed
    * @param signer the issuer's key
    */
   static X509Certificate certificate(
@@ -73,7 +73,7 @@ final class CertificateForm {
     return Certificates.decode(signed(content, signer));
   }
 
-  /** Returns a number that no other certificate of the issuer has: keys are random. */
+  /** Returns a serial number, unique for the issuer because keys are random. */
   private static BigInteger serial(PublicKey holder, Instant notBefore)
       throws GeneralSecurityException {
     MessageDigest digest = MessageDigest.getInstance("SHA-256");
@@ -141,7 +141,7 @@ final class CertificateForm {
     return Arrays.copyOf(digest, IDENTIFIER_BYTES);
   }
 
-  /** Returns what an authority's certificate calls its key; empty if it has no name for it. */
+  /** Returns the key identifier in a CA's certificate; empty if it has none. */
   private static byte[] identifier(X509Certificate authority) {
     byte[] extension = authority.getExtensionValue(KEY_IDENTIFIER);
     return extension == null ? new byte[0] : Der.content(Der.content(extension));

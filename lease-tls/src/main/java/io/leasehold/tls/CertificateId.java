@@ -4,9 +4,7 @@ import java.math.BigInteger;
 import java.security.cert.X509Certificate;
 import javax.security.auth.x500.X500Principal;
 
-/**
- * Identifies a certificate among all there are: an authority gives each of its own another number.
- */
+/** Identifies a certificate uniquely by its issuer and serial number. */
 public record CertificateId(X500Principal issuer, BigInteger serial) {
   /** Returns the ID of a certificate. */
   public static CertificateId of(X509Certificate certificate) {

@@ -5,12 +5,12 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Describes a certificate that is to be issued.
+ * Describes a certificate to be issued.
  *
- * @param commonName whose it is; users are known by it
- * @param hosts the names and addresses at which the holder is reached
- * @param usage what the holder may do with it
- * @param notBefore from when on it counts
+ * @param commonName the subject's name, which identifies users
+ * @param hosts the subject's host names and addresses
+ * @param usage what the subject may use it for
+ * @param notBefore the start of its validity
  */
 public record CertificateOrder(
     String commonName, List<String> hosts, Usage usage, Instant notBefore, Duration validity) {

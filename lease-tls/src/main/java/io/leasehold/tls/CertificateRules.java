@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Says which certificates are accepted among those that a trusted authority has issued.
+ * Restricts which certificates of a trusted CA are accepted.
  *
- * @param commonNames if there are any, the holder must have one of them
- * @param hosts if there are any, the certificate must be for one of them
- * @param revocations what counts no more
+ * @param commonNames if not empty, the subject must have one of them
+ * @param hosts if not empty, the certificate must be for one of them
+ * @param revocations the revoked certificates
  */
 public record CertificateRules(
     List<String> commonNames, List<String> hosts, RevocationList revocations) {
@@ -28,7 +28,7 @@ public record CertificateRules(
   }
 
   /**
-   * Checks what the other side of a connection has shown.
+   * Checks the certificate chain that the peer presented.
    *
    * @param chain its own certificate first
    * @throws CertificateException if it is not accepted; the message is for the log

@@ -15,7 +15,7 @@ import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import javax.security.auth.x500.X500Principal;
 
-/** Reads certificates, and what they say of their holders. Stateless. */
+/** Reads certificates and the names of their subjects. Stateless. */
 public final class Certificates {
   private static final String TYPE_SUFFIX = "CERTIFICATE";
 
@@ -66,7 +66,7 @@ public final class Certificates {
             .generateCertificate(new ByteArrayInputStream(encoded));
   }
 
-  /** Tells whether one certificate was issued by the holder of the other. */
+  /** Returns whether one certificate was issued by the subject of the other. */
   static boolean isIssuedBy(X509Certificate certificate, X509Certificate issuer) {
     if (!certificate.getIssuerX500Principal().equals(issuer.getSubjectX500Principal())) {
       return false;
@@ -88,7 +88,7 @@ public final class Certificates {
     return hosts;
   }
 
-  /** Returns the common name of a certificate's holder; empty if it has none. */
+  /** Returns the common name of a certificate's subject; empty if it has none. */
   public static String commonName(X509Certificate certificate) {
     String commonName = "";
     try {

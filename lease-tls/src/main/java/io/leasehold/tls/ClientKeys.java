@@ -10,22 +10,22 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows a client's certificate to every server that asks for one, whichever authorities the server
- * names: one that does not trust it then says so, instead of missing a certificate. Any thread.
+ * Presents the client certificate to every server that requests one, whichever CAs the server
+ * lists. The server then reports an untrusted certificate rather than a missing one. Any thread.
  */
 final class ClientKeys extends X509ExtendedKeyManager {
   private final Supplier<@Nullable Credentials> source;
 
-  /** Counts the credentials there were, and is the alias of the newest. */
+  /** Counts the credentials used so far, and is the alias of the newest. */
   private int number;
 
   private @Nullable Credentials newest;
 
-  /** What a handshake may have begun with a moment ago. */
+  /** The previous credentials, which a handshake in progress may still use. */
   private @Nullable Credentials former;
 
   /**
-   * @param source returns what is to be shown from now on; null for nothing
+   * @param source returns the current credentials; null for none
    */
   ClientKeys(Supplier<@Nullable Credentials> source) {
     this.source = source;

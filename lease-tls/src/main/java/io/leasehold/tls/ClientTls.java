@@ -13,14 +13,13 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the TLS of a program that connects, from PEM files that may be replaced while it runs: each
- * handshake reads them and uses the new ones if they are whole. Until then the former ones stay in
- * use.
+ * Creates a client's TLS context from PEM files that may be replaced at run time. Each handshake
+ * reads them and uses the new ones if they are complete. Until then the former ones stay in use.
  *
  * <p>Any thread. A handshake reads up to three small files on the thread that it runs on.
  */
 public final class ClientTls {
-  /** A session that is resumed shows the certificate of the connection before. */
+  /** A resumed session keeps the previous connection's certificate. */
   private static final int SESSION_SECONDS = 1;
 
   private final @Nullable Path trustedCa;
@@ -50,13 +49,12 @@ public final class ClientTls {
   }
 
   /**
-   * Returns the TLS that the files describe.
+   * Returns a TLS context for the files.
    *
-   * @param trustedCa the authorities that members' certificates come from; null for those that the
-   *     JDK trusts
-   * @param certificate what is shown to members that ask for a certificate; null for none
+   * @param trustedCa the CAs that issue members' certificates; null for those that the JDK trusts
+   * @param certificate presented to members that request a certificate; null for none
    * @param key the key of that certificate
-   * @param refusals told, in one line, why files that were replaced are not used
+   * @param refusals receives a one-line reason when replaced files are rejected
    * @throws TlsException if a file cannot be used now
    */
   public static SSLContext context(
@@ -72,9 +70,9 @@ public final class ClientTls {
   }
 
   /**
-   * Returns TLS that encrypts, and trusts whoever answers.
+   * Returns a TLS context that encrypts but does not verify the server.
    *
-   * @param credentials what is shown to members that ask for a certificate; null for nothing
+   * @param credentials presented to members that request a certificate; null for none
    */
   public static SSLContext trustingEverybody(@Nullable Credentials credentials) {
     return context(new ClientKeys(() -> credentials), TrustManagers.ofEverybody());
@@ -108,7 +106,7 @@ public final class ClientTls {
         certificate == null || key == null ? null : Credentials.parse(certificate, key, contents));
   }
 
-  /** Returns what the files hold now, or held when they were last whole. */
+  /** Returns the files' current content, or their last valid content. */
   private synchronized Loaded current() {
     FileContents contents = FileContents.read(files);
     if (!contents.equals(last)) {

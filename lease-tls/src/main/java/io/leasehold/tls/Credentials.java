@@ -8,10 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds what one side of a connection shows the other: a private key, and the certificates that
- * lead from it to an authority.
+ * Holds a private key and the certificate chain presented to the peer.
  *
- * @param chain the key's own certificate first, each followed by the one of its issuer
+ * @param chain the key's own certificate first, each followed by its issuer's
  */
 public record Credentials(PrivateKey key, List<X509Certificate> chain) {
   public Credentials {

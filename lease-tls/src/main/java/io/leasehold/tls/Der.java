@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * Encodes values in DER, the binary form of certificates and keys (X.690), and finds parts of what
- * is encoded so. Stateless.
+ * Encodes values in DER, the binary form of certificates and keys (X.690), and finds parts of
+ * encoded values. Stateless.
  */
 final class Der {
   static final int OCTET_STRING = 0x04;
@@ -80,7 +80,7 @@ final class Der {
     return value(OCTET_STRING, content);
   }
 
-  /** Returns a string of bits that fills its last byte but for so many bits. */
+  /** Returns a bit string with the given number of unused bits in its last byte. */
   static byte[] bits(int unusedBits, byte... content) {
     return value(BIT_STRING, new byte[] {(byte) unusedBits}, content);
   }
@@ -93,7 +93,7 @@ final class Der {
     return value(NULL);
   }
 
-  /** Returns a value that is known by its place, and not by what it is. */
+  /** Returns a value with a context-specific tag. */
   static byte[] numbered(int number, boolean isConstructed, byte[]... parts) {
     return value(CONTEXT | (isConstructed ? CONSTRUCTED : 0) | number, parts);
   }
@@ -138,7 +138,7 @@ final class Der {
   /**
    * Returns what a value holds, without its tag and its length.
    *
-   * @throws IllegalArgumentException if the bytes are no value
+   * @throws IllegalArgumentException if the bytes are not a DER value
    */
   static byte[] content(byte[] encoded) {
     int begin = contentBegin(encoded, 0);
@@ -161,7 +161,7 @@ final class Der {
     return new byte[0];
   }
 
-  /** Returns the tag of a value that is numbered and holds others. */
+  /** Returns a context-specific, constructed tag. */
   static int numberedTag(int number) {
     return CONTEXT | CONSTRUCTED | number;
   }
@@ -177,7 +177,7 @@ final class Der {
   /**
    * Finds the end of a value.
    *
-   * @throws IllegalArgumentException if it ends behind all bytes, so that it is none
+   * @throws IllegalArgumentException if it extends past the end of the input
    */
   private static int valueEnd(byte[] encoded, int at) {
     int begin = contentBegin(encoded, at);

@@ -26,7 +26,7 @@ public record FileContents(Map<Path, String> texts, Map<Path, String> problems) 
     problems = Map.copyOf(problems);
   }
 
-  /** Reads all of the files; one that cannot be read is a problem only for who asks for it. */
+  /** Reads all files; an unreadable file causes an error only when its content is requested. */
   public static FileContents read(Collection<Path> files) {
     Map<Path, String> texts = new HashMap<>();
     Map<Path, String> problems = new HashMap<>();
@@ -61,7 +61,7 @@ public record FileContents(Map<Path, String> texts, Map<Path, String> problems) 
     return text;
   }
 
-  /** Says how much there is, and not what: some of it is secret. */
+  /** Shows the size but not the content, some of which is secret. */
   @Override
   public String toString() {
     return texts.keySet() + (problems.isEmpty() ? "" : " without " + problems);

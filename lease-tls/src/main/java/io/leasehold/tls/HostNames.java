@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Compares hosts with the names in a certificate, and asks no name server. Stateless. */
+/** Matches hosts against the names in a certificate, without DNS look-ups. Stateless. */
 final class HostNames {
   /** Kinds of alternative names, as RFC 5280 numbers them. */
   static final int DNS_NAME = 2;
@@ -20,7 +20,7 @@ final class HostNames {
 
   private static final String BYTE = "(25[0-5]|2[0-4]\\d|1?\\d?\\d)";
 
-  /** The JDK asks a name server for whatever else looks nearly so. */
+  /** The JDK does a DNS look-up for anything that only resembles an IPv4 address. */
   private static final Pattern IPV4 = Pattern.compile(BYTE + "(\\." + BYTE + "){3}");
 
   private static final Pattern IPV6 = Pattern.compile("[0-9A-Fa-f:][0-9A-Fa-f:.]*");
@@ -28,14 +28,14 @@ final class HostNames {
 
   private HostNames() {}
 
-  /** Returns the address that a text spells; null if it is a name. */
+  /** Parses an IP address literal; null if the text is a host name. */
   static @Nullable InetAddress address(String host) {
     boolean isIpv6 = host.indexOf(':') >= 0 && IPV6.matcher(host).matches();
     if (!isIpv6 && !IPV4.matcher(host).matches()) {
       return null;
     }
     try {
-      // An address is only decoded, so nobody is asked for it.
+      // An address literal is only parsed, with no DNS look-up.
       return InetAddress.getAllByName(host)[0];
     } catch (UnknownHostException e) {
       return null;
@@ -44,7 +44,7 @@ final class HostNames {
 
   /**
    * Tells whether a certificate is for a host: one of its alternative names has to be the host's
-   * address, or its name, where {@code *.} stands for one more part in front.
+   * address, or its name, where {@code *.} matches one leading label.
    */
   static boolean matches(X509Certificate certificate, String host) {
     InetAddress address = address(host);
@@ -86,7 +86,7 @@ final class HostNames {
         }
       }
     } catch (CertificateParsingException e) {
-      // Names that cannot be read are nobody's.
+      // Unreadable names match no host.
       return List.of();
     }
     return names;

@@ -6,10 +6,10 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * One part of a PEM file, from its BEGIN line to its END line.
+ * Holds one block of a PEM file, from its BEGIN line to its END line.
  *
- * <p>Files are taken as editors and tools leave them: with a byte-order mark, in UTF-16, with any
- * line ends, and with text before, between and after the blocks.
+ * <p>Files are accepted as editors and tools leave them: with a byte-order mark, in UTF-16, with
+ * any line ends, and with text before, between and after the blocks.
  */
 final class PemBlock {
   private static final String BEGIN = "-----BEGIN ";
@@ -35,7 +35,7 @@ final class PemBlock {
    * @throws TlsException if a block is damaged
    */
   static List<PemBlock> listOf(Path file, String text) throws TlsException {
-    // In UTF-16 each letter of PEM has a zero beside it.
+    // In UTF-16, each PEM character has a zero byte next to it.
     String plain = text.replace("\0", "");
     List<PemBlock> blocks = new ArrayList<>();
     int begin = plain.indexOf(BEGIN);
@@ -67,16 +67,16 @@ final class PemBlock {
       byte[] content = Base64.getMimeDecoder().decode(encoded.toString());
       return new PemBlock(type, isEncrypted, content);
     } catch (IllegalArgumentException e) {
-      throw new TlsException(file + ": the block " + type + " is damaged; copy the file anew");
+      throw new TlsException(file + ": the block " + type + " is damaged; copy the file again");
     }
   }
 
-  /** Returns what the BEGIN line calls it, such as CERTIFICATE. */
+  /** Returns the label of the BEGIN line, such as CERTIFICATE. */
   String type() {
     return type;
   }
 
-  /** Tells whether it takes a password to read it. */
+  /** Returns whether the block is password-protected. */
   boolean isEncrypted() {
     return isEncrypted;
   }

@@ -12,7 +12,7 @@ import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.List;
 
-/** Writes PEM files, so that nobody ever finds half of one. Stateless. */
+/** Writes PEM files atomically, so that readers never see a partial file. Stateless. */
 public final class PemText {
   static final String REVOCATION_LIST = "X509 CRL";
 
@@ -42,7 +42,7 @@ public final class PemText {
 
   /**
    * Writes a certificate with its chain, and its key, which only the owner of the file may read.
-   * The key comes last: who watches the files finds a pair that does not match until then.
+   * The key comes last: until then, a reader finds a mismatched pair.
    */
   public static void write(Credentials credentials, Path certificateFile, Path keyFile)
       throws IOException {
@@ -50,7 +50,7 @@ public final class PemText {
     write(keyFile, of("PRIVATE KEY", credentials.key().getEncoded()), true);
   }
 
-  /** Writes or replaces a file that everybody may read. */
+  /** Writes or replaces a world-readable file. */
   public static void write(Path file, String text) throws IOException {
     write(file, text, false);
   }

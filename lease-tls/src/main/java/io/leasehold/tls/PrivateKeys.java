@@ -12,13 +12,13 @@ import java.util.List;
 
 /**
  * Reads private keys as OpenSSL, etcd's tools and certificate managers write them: PKCS #8, PKCS #1
- * of RSA, and the form of its own that elliptic curves have. Stateless.
+ * (RSA) and SEC 1 (elliptic curves). Stateless.
  */
 final class PrivateKeys {
   private static final String RSA = "1.2.840.113549.1.1.1";
   private static final String ELLIPTIC_CURVE = "1.2.840.10045.2.1";
 
-  /** Where the key of an elliptic curve names its curve. */
+  /** The field of an EC key that names its curve. */
   private static final int CURVE = 0;
 
   private static final byte[] PROBE = {1};
@@ -39,7 +39,7 @@ final class PrivateKeys {
         if (block.isEncrypted()) {
           throw new TlsException(
               file
-                  + ": the key is encrypted, and nobody is there to type its password; write it"
+                  + ": the key is encrypted, and there is no password prompt; write it"
                   + " without one: openssl pkey -in "
                   + file
                   + " -out FILE");
@@ -89,7 +89,7 @@ final class PrivateKeys {
       try {
         return KeyFactory.getInstance(algorithm).generatePrivate(key);
       } catch (InvalidKeySpecException e) {
-        // The key says of what kind it is only to who can read it: the next one tries.
+        // The key's algorithm is known only once it is parsed, so try the next one.
         last = e;
       }
     }
@@ -112,7 +112,7 @@ final class PrivateKeys {
     }
   }
 
-  /** Returns how the JDK calls the way to sign with a key. */
+  /** Returns the JDK's name of the signature algorithm for a key. */
   static String signatureAlgorithm(PrivateKey key) {
     return switch (key.getAlgorithm()) {
       case "RSA" -> "SHA256withRSA";

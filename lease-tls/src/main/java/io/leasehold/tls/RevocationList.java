@@ -18,12 +18,11 @@ import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the certificates that count no more, by issuer and serial number. May be made of the lists
- * of several authorities. Whether a list is overdue changes nothing about what is on it.
+ * Lists revoked certificates by issuer and serial number. May combine the lists of several CAs. An
+ * overdue list still applies.
  *
- * @param revoked when each of them was revoked
- * @param nextUpdate when the first of the authorities will have published a new list; null if none
- *     said so
+ * @param revoked when each certificate was revoked
+ * @param nextUpdate the earliest time at which a CA's next list is due; null if none states one
  */
 public record RevocationList(Map<CertificateId, Instant> revoked, @Nullable Instant nextUpdate) {
   /** Revokes nothing. */
@@ -88,7 +87,7 @@ public record RevocationList(Map<CertificateId, Instant> revoked, @Nullable Inst
       return;
     }
     for (X509CRLEntry entry : entries) {
-      // Only a list that speaks for other authorities names them.
+      // Only an indirect CRL, which covers other CAs, names the issuers.
       X500Principal named = entry.getCertificateIssuer();
       revoked.put(
           new CertificateId(
@@ -107,7 +106,7 @@ public record RevocationList(Map<CertificateId, Instant> revoked, @Nullable Inst
     return nextUpdate != null && nextUpdate.isBefore(now);
   }
 
-  /** Says how long the list is, which may be very long. */
+  /** Shows only the size, since the list may be very long. */
   @Override
   public String toString() {
     return revoked.size() + " revoked certificates, next update " + nextUpdate;

@@ -10,11 +10,11 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Keeps a key and a certificate that it has signed itself in a directory, for a member that is to
- * encrypt without any preparation. One thread.
+ * Maintains a key and a self-signed certificate in a directory, so that a member can encrypt
+ * without any setup. One thread.
  */
 public final class SelfSignedFiles {
-  /** A new one is made when less than this share of the time is left. */
+  /** The certificate is renewed when less than this share of its validity remains. */
   private static final int RENEWED_FOR_LAST = 5;
 
   private final Path directory;
@@ -24,7 +24,7 @@ public final class SelfSignedFiles {
 
   /**
    * @param hosts where the member is reached
-   * @param validity how long each certificate counts
+   * @param validity how long each certificate is valid
    */
   public SelfSignedFiles(Path directory, String commonName, List<String> hosts, Duration validity) {
     this.directory = directory;
@@ -41,7 +41,7 @@ public final class SelfSignedFiles {
     return directory.resolve("key.pem");
   }
 
-  /** Makes the files, unless they are there and good for a while. */
+  /** Creates the files, unless they exist and remain valid long enough. */
   public void refresh(Instant now) throws TlsException {
     if (isGood(now)) {
       return;
@@ -70,7 +70,7 @@ public final class SelfSignedFiles {
       return now.isBefore(renewed)
           && hosts.stream().allMatch(host -> HostNames.matches(certificate, host));
     } catch (TlsException e) {
-      // Half of a pair, or damage: nobody else made it.
+      // An incomplete or damaged pair; safe to replace, since only this class writes it.
       return false;
     }
   }

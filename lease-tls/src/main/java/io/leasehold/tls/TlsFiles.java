@@ -6,14 +6,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the files with which a port speaks TLS.
+ * Names the TLS files of a port.
  *
- * @param certificate what is shown to who connects
+ * @param certificate presented on incoming connections
  * @param key the key of that certificate
- * @param dialCertificate what is shown where this side connects
+ * @param dialCertificate presented on outgoing connections
  * @param dialKey the key of that certificate
- * @param trustedCa the authorities that the other side's certificates come from; null for none
- * @param revocations the certificates that count no more; null for none
+ * @param trustedCa the CAs that issue the other side's certificates; null for none
+ * @param revocations the certificate revocation list; null for none
  */
 public record TlsFiles(
     Path certificate,

@@ -4,12 +4,12 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 
 /**
- * Holds what the files of a port contained when they were read, checked.
+ * Holds the validated content of a port's TLS files, as of when they were read.
  *
- * @param own what is shown to who connects
- * @param dialling what is shown where this side connects
- * @param authorities whom the other side's certificates come from; empty when nobody is trusted
- * @param revocations the certificates that count no more
+ * @param own presented on incoming connections
+ * @param dialling presented on outgoing connections
+ * @param authorities the CAs that issue the other side's certificates; empty if none is trusted
+ * @param revocations the revoked certificates
  */
 public record TlsMaterial(
     Credentials own,
@@ -21,7 +21,7 @@ public record TlsMaterial(
   }
 
   /**
-   * Makes sense of the files.
+   * Parses and validates the files.
    *
    * @param contents what {@link TlsFiles#all} held
    * @throws TlsException if one of them cannot be used, or two do not belong together

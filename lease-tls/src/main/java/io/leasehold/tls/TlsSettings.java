@@ -4,15 +4,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says how a port speaks TLS.
+ * Holds the TLS settings of a port.
  *
- * @param needsCertificate whether who connects must show a certificate of a trusted authority
- * @param commonNames if there are any, that certificate must have one of them
- * @param hosts if there are any, that certificate must be for one of them
- * @param cipherSuites what TLS 1.2 may use, the best first; empty for what is good today
- * @param versions of the protocol, as the JDK calls them
- * @param selfSigned keeps the certificate if it is made by the member itself; then whoever answers
- *     is trusted where this side connects. Null otherwise
+ * @param needsCertificate whether clients must present a certificate from a trusted CA
+ * @param commonNames if not empty, that certificate must have one of them
+ * @param hosts if not empty, that certificate must be for one of them
+ * @param cipherSuites the TLS 1.2 suites in order of preference; empty for secure defaults
+ * @param versions the protocol versions, by their JDK names
+ * @param selfSigned maintains the certificate if the member generates it; outgoing connections then
+ *     trust any server. Null otherwise
  */
 public record TlsSettings(
     TlsFiles files,
@@ -35,7 +35,7 @@ public record TlsSettings(
     versions = List.copyOf(versions);
   }
 
-  /** Returns the same settings for a port where nobody has to show a certificate. */
+  /** Returns the same settings for a port that requires no client certificate. */
   public TlsSettings withoutClientCertificates() {
     return new TlsSettings(files, false, List.of(), List.of(), cipherSuites, versions, selfSigned);
   }

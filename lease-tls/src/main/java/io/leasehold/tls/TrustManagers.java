@@ -14,20 +14,20 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Makes what decides whether the other side of a connection is trusted. Stateless. */
+/** Creates the trust managers that verify the other side of a connection. Stateless. */
 public final class TrustManagers {
   private TrustManagers() {}
 
-  /** Returns what trusts the authorities that the JDK trusts. */
+  /** Returns a trust manager for the CAs that the JDK trusts. */
   public static X509ExtendedTrustManager ofJdk() {
     return of((KeyStore) null);
   }
 
   /**
-   * Returns what trusts these authorities and nobody else, and accepts of their certificates what
-   * the rules let through.
+   * Returns a trust manager that accepts only certificates that these CAs issued and the rules
+   * allow.
    *
-   * @param authorities may be empty: then nobody is trusted
+   * @param authorities may be empty: then no certificate is trusted
    */
   public static X509ExtendedTrustManager of(
       List<X509Certificate> authorities, CertificateRules rules) {
@@ -60,17 +60,17 @@ public final class TrustManagers {
     throw new IllegalStateException("this JDK cannot check certificates");
   }
 
-  /** Returns what asks another each time, which may have been replaced by then. */
+  /** Returns a trust manager that delegates each call to the current one, which may be replaced. */
   static X509ExtendedTrustManager current(Supplier<X509ExtendedTrustManager> trust) {
     return new Ruled(trust, CertificateRules.NONE);
   }
 
-  /** Returns what trusts everybody: encryption without knowing who is there. */
+  /** Returns a trust manager that accepts any certificate: encryption without authentication. */
   public static X509ExtendedTrustManager ofEverybody() {
     return new Everybody();
   }
 
-  /** Has the JDK check who issued a certificate, then the rules what it says. */
+  /** Verifies a certificate's issuer with the JDK, then checks its content against the rules. */
   private static final class Ruled extends X509ExtendedTrustManager {
     private final Supplier<X509ExtendedTrustManager> trust;
     private final CertificateRules rules;

@@ -1,10 +1,10 @@
 /**
- * Reads certificates, private keys and revocation lists from PEM files, checks what the other side
- * of a connection shows, and issues certificates. Knows the JDK alone.
+ * Reads certificates, private keys and revocation lists from PEM files, verifies peer certificates,
+ * and issues certificates. Depends only on the JDK.
  *
  * <p>Entry classes: {@link io.leasehold.tls.Credentials} for files that exist, {@link
- * io.leasehold.tls.ClientTls} for programs that connect, {@link
- * io.leasehold.tls.CertificateAuthority} for certificates that are to be made.
+ * io.leasehold.tls.ClientTls} for clients, {@link io.leasehold.tls.CertificateAuthority} for new
+ * certificates.
  */
 @NullMarked
 package io.leasehold.tls;

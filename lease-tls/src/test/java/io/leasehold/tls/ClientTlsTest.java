@@ -26,7 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A client whose files are replaced, against a server that wants certificates. */
+/**
+ * Tests a client whose TLS files are replaced, against a server that requires client certificates.
+ */
 @Timeout(60)
 final class ClientTlsTest {
   private static final char[] PASSWORD = new char[0];
@@ -95,7 +97,7 @@ final class ClientTlsTest {
       caller.getOutputStream().write(1);
       return Certificates.commonName(shown);
     } catch (IOException e) {
-      // The caller showed nothing that is trusted, or hung up.
+      // The client presented no trusted certificate, or disconnected.
       return NOBODY;
     }
   }
@@ -139,7 +141,7 @@ final class ClientTlsTest {
   }
 
   @Test
-  void whatCannotBeUsedAtFirstIsRefused() throws Exception {
+  void initiallyUnusableFilesAreRejected() throws Exception {
     assertThatThrownBy(this::context)
         .isInstanceOf(TlsException.class)
         .hasMessage(file("ca.pem") + ": no such file; check the path");
@@ -151,7 +153,7 @@ final class ClientTlsTest {
   }
 
   @Test
-  void whoTrustsEverybodyIsStillKnown() throws Exception {
+  void clientThatSkipsVerificationStillPresentsItsCertificate() throws Exception {
     assertThat(connect(ClientTls.trustingEverybody(issue(authority, "web")))).isEqualTo("web");
     assertThat(connect(ClientTls.trustingEverybody(null))).isEqualTo(NOBODY);
   }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files as people have them, and what is said of those that cannot be used. */
+/** Tests reading real-world variants of PEM files, and the errors for unusable ones. */
 final class PemFilesTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
   private static final Duration YEAR = Duration.ofDays(365);
@@ -85,7 +85,7 @@ final class PemFilesTest {
     List<String> parts = new ArrayList<>();
     leaf.chain().forEach(one -> parts.add(PemText.of(List.of(one))));
     Collections.reverse(parts);
-    // One that has nothing to do with the others is left out.
+    // An unrelated certificate is left out.
     parts.add(0, certificates);
     assertThat(read(String.join("", parts), PemText.of("PRIVATE KEY", leaf.key().getEncoded())))
         .isEqualTo(leaf);
@@ -124,7 +124,7 @@ final class PemFilesTest {
   }
 
   @Test
-  void whatCannotBeUsedIsNamed() throws Exception {
+  void errorNamesTheUnusableFile() throws Exception {
     Path keyFile = home.resolve("key.pem");
     Path certificateFile = home.resolve("cert.pem");
     assertThatThrownBy(() -> Credentials.read(certificateFile, keyFile))

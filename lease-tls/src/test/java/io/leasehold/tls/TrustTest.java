@@ -16,7 +16,7 @@ import java.util.Map;
 import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.Test;
 
-/** Certificates that are issued here, judged by the JDK and by the rules. */
+/** Tests issued certificates against the JDK's validation and the certificate rules. */
 final class TrustTest {
   private static final String KIND = "ECDHE_ECDSA";
 
@@ -59,7 +59,7 @@ final class TrustTest {
   }
 
   @Test
-  void whoIsOfAnotherAuthorityIsNotTrusted() {
+  void certificateOfAnotherAuthorityIsNotTrusted() {
     CertificateAuthority other =
         CertificateAuthority.create("test CA", now.minusSeconds(60), Duration.ofDays(1));
     Credentials stranger =
@@ -99,7 +99,7 @@ final class TrustTest {
   }
 
   @Test
-  void whatIsRevokedCountsNoMoreHoweverOldTheListIs() throws Exception {
+  void revokedCertificateIsRejectedHoweverOldTheListIs() throws Exception {
     Credentials revoked = issue("web", Usage.CLIENT);
     Credentials other = issue("web", Usage.CLIENT);
     RevocationList list =

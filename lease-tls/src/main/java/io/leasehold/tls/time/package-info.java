@@ -1,4 +1,4 @@
-/** Reads the wall clock, by which certificates are valid. */
+/** Reads the wall clock, for certificate validity. */
 @NullMarked
 package io.leasehold.tls.time;
 
