@@ -62,7 +62,9 @@ public final class ReleasedData {
     System.out.println(expected + archive.toString() + ": " + Files.size(archive) + " bytes");
   }
 
-  /** Leaves something of each kind that a member keeps. The test knows what. */
+  /**
+ * Writes one sample of each kind of data that a member stores. The test expects these samples.
+ */
   private static void fill(LocalCluster cluster) {
     for (long leaseId : new long[] {1, 2, 3, 4, -5}) {
       expect(cluster, new Command.Grant(leaseId, DAY_MILLIS), Outcome.Granted.class);
