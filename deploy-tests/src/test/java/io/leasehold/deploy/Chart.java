@@ -7,7 +7,7 @@ import java.nio.file.Path;
 
 /** Renders and validates the Helm chart with Helm, without a cluster. */
 final class Chart {
-  static final Path DIRECTORY = Repository.path("deploy/helm/leasehold");
+  static final Path DIRECTORY = SourceTree.path("deploy/helm/leasehold");
 
   /** Helm takes a cluster to be of an old version when it has none to ask. */
   private static final String KUBERNETES = "1.31.0";

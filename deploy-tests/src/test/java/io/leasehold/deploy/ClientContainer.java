@@ -22,7 +22,7 @@ final class ClientContainer implements AutoCloseable {
     String endpoints =
         String.join(",", cluster.members().stream().map(one -> one.name() + ":2379").toList());
     id =
-        ContainerMember.docker()
+        ComposeMember.docker()
             .createContainerCmd(Compose.IMAGE)
             .withEntrypoint("bash", "-c", script)
             .withEnv("LEASECTL_ENDPOINTS=" + endpoints)
@@ -33,19 +33,19 @@ final class ClientContainer implements AutoCloseable {
                     .withTmpFs(Map.of("/tmp", "")))
             .exec()
             .getId();
-    ContainerMember.docker().startContainerCmd(id).exec();
+    ComposeMember.docker().startContainerCmd(id).exec();
   }
 
   boolean isRunning() {
     return Boolean.TRUE.equals(
-        ContainerMember.docker().inspectContainerCmd(id).exec().getState().getRunning());
+        ComposeMember.docker().inspectContainerCmd(id).exec().getState().getRunning());
   }
 
   /** Returns the lines that the clients have printed so far, complaints among them. */
   List<String> printed() {
     StringBuilder text = new StringBuilder();
     try {
-      ContainerMember.docker()
+      ComposeMember.docker()
           .logContainerCmd(id)
           .withStdOut(true)
           .withStdErr(true)
@@ -66,6 +66,6 @@ final class ClientContainer implements AutoCloseable {
 
   @Override
   public void close() {
-    ContainerMember.docker().removeContainerCmd(id).withForce(true).exec();
+    ComposeMember.docker().removeContainerCmd(id).withForce(true).exec();
   }
 }

@@ -18,11 +18,11 @@ final class ClosedClusterFilesTest {
   private static final YAMLMapper YAML = new YAMLMapper();
 
   private static JsonNode services(String file) throws IOException {
-    return YAML.readTree(Repository.text(file)).path("services");
+    return YAML.readTree(SourceTree.text(file)).path("services");
   }
 
   private static Job job() {
-    return new Manifests(Repository.text("deploy/kubernetes/users.yaml")).all(Job.class).get(0);
+    return new Manifests(SourceTree.text("deploy/kubernetes/users.yaml")).all(Job.class).get(0);
   }
 
   @Test
@@ -39,7 +39,7 @@ final class ClosedClusterFilesTest {
     Container container = job().getSpec().getTemplate().getSpec().getContainers().get(0);
     String ofCompose = services("deploy/secured.yml").at("/users/command/0").asText();
     assertThat(container.getCommand()).containsExactly("sh", "-euc", ofCompose.replace("$$", "$"));
-    assertThat(Repository.text("deploy/kubernetes/kustomization.yaml")).contains("- users.yaml");
+    assertThat(SourceTree.text("deploy/kubernetes/kustomization.yaml")).contains("- users.yaml");
   }
 
   /** Or clients would be sent to it. */

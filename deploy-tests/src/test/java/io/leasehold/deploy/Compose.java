@@ -25,7 +25,7 @@ final class Compose implements AutoCloseable {
   private static final Duration READY_MAX = Duration.ofMinutes(2);
 
   private final String file;
-  private final List<ContainerMember> members = new ArrayList<>();
+  private final List<ComposeMember> members = new ArrayList<>();
 
   /** Starts a cluster of the image that is there, and waits until it serves. */
   static Compose start(String file, int size) {
@@ -45,7 +45,7 @@ final class Compose implements AutoCloseable {
   private Compose(String file, int size) {
     this.file = file;
     for (int i = 0; i < size; i++) {
-      members.add(new ContainerMember(PROJECT, "n" + (i + 1), ADDRESS, PORTS.get(i)));
+      members.add(new ComposeMember(PROJECT, "n" + (i + 1), ADDRESS, PORTS.get(i)));
     }
   }
 
@@ -59,7 +59,7 @@ final class Compose implements AutoCloseable {
 
   private static boolean hasImage() {
     try {
-      return ContainerMember.docker().inspectImageCmd(IMAGE).exec().getId() != null;
+      return ComposeMember.docker().inspectImageCmd(IMAGE).exec().getId() != null;
     } catch (NotFoundException e) {
       return false;
     }
@@ -78,7 +78,7 @@ final class Compose implements AutoCloseable {
     return Programs.isInstalled("docker", "compose", "version");
   }
 
-  List<ContainerMember> members() {
+  List<ComposeMember> members() {
     return members;
   }
 
@@ -86,7 +86,7 @@ final class Compose implements AutoCloseable {
     return PROJECT + "_default";
   }
 
-  String volume(ContainerMember member) {
+  String volume(ComposeMember member) {
     return PROJECT + "_" + member.name();
   }
 
@@ -96,7 +96,7 @@ final class Compose implements AutoCloseable {
     command.addAll(List.of("-f", file, "-p", PROJECT));
     command.addAll(List.of(arguments));
     ProcessBuilder builder =
-        new ProcessBuilder(command).directory(Repository.ROOT.toFile()).redirectErrorStream(true);
+        new ProcessBuilder(command).directory(SourceTree.ROOT.toFile()).redirectErrorStream(true);
     builder.environment().put("LEASEHOLD_BIND", ADDRESS);
     builder.environment().put("LEASEHOLD_IMAGE", IMAGE);
     builder.environment().putAll(variables);
@@ -116,7 +116,7 @@ final class Compose implements AutoCloseable {
   }
 
   /** Returns the most memory that a member's process has held since it was started. */
-  long residentPeakMegabytes(ContainerMember member) {
+  long residentPeakMegabytes(ComposeMember member) {
     return run(Map.of(), "exec", "-T", member.name(), "cat", "/proc/1/status")
             .lines()
             .filter(line -> line.startsWith("VmHWM:"))
@@ -137,29 +137,29 @@ final class Compose implements AutoCloseable {
                 .collect(Collectors.toSet())
                 .size()
             == 1
-        && members.stream().anyMatch(ContainerMember::isLeading);
+        && members.stream().anyMatch(ComposeMember::isLeading);
   }
 
   /** Waits for a member that says it leads, and returns it. */
-  ContainerMember leader() {
+  ComposeMember leader() {
     return Conditions.awaitValue(
         "a leader",
         READY_MAX,
         () ->
             members.stream()
-                .filter(ContainerMember::isRunning)
-                .filter(ContainerMember::isLeading)
+                .filter(ComposeMember::isRunning)
+                .filter(ComposeMember::isLeading)
                 .findFirst()
                 .orElse(null));
   }
 
-  List<ContainerMember> without(ContainerMember one) {
+  List<ComposeMember> without(ComposeMember one) {
     return members.stream().filter(member -> member != one).toList();
   }
 
   @Override
   public void close() {
-    members.forEach(ContainerMember::close);
+    members.forEach(ComposeMember::close);
     run(Map.of(), "down", "-v", "-t", "5");
   }
 }

@@ -63,14 +63,14 @@ final class ContainersIT {
   @Test
   void killedLeadersContainerEndsNoRenewedLeaseAndNoneEarly() {
     try (RenewalLoad load = load()) {
-      ContainerMember killed = cluster.leader();
+      ComposeMember killed = cluster.leader();
       long grantedNanos = System.nanoTime();
       long idle = cluster.without(killed).get(0).grant(TTL.toSeconds());
       long grantAnsweredNanos = System.nanoTime();
       killed.kill();
       awaitAnswers(load, 5L * LEASES);
 
-      ContainerMember other = cluster.without(killed).get(0);
+      ComposeMember other = cluster.without(killed).get(0);
       Conditions.await(
           "the lease that nobody renews ends",
           TTL.multipliedBy(3),
@@ -93,7 +93,7 @@ final class ContainersIT {
 
   @Test
   void pausedLeadersContainerEndsNoLeaseRenewedThroughTheOthers() {
-    ContainerMember paused = cluster.leader();
+    ComposeMember paused = cluster.leader();
     try (RenewalLoad load = load(cluster.without(paused))) {
       paused.pause();
       Conditions.letPass(FAULT);
@@ -113,7 +113,7 @@ final class ContainersIT {
 
   @Test
   void leaderWithoutNetworkEndsNoLeaseRenewedThroughTheOthersAndComesBack() {
-    ContainerMember cut = cluster.leader();
+    ComposeMember cut = cluster.leader();
     try (RenewalLoad load = load(cluster.without(cut))) {
       cut.disconnect(cluster.network());
       Conditions.letPass(FAULT);
@@ -136,7 +136,7 @@ final class ContainersIT {
   @Test
   void leaderThatIsStoppedHandsItsLeadershipOver() {
     try (RenewalLoad load = load()) {
-      ContainerMember stopped = cluster.leader();
+      ComposeMember stopped = cluster.leader();
       load.resetFigures();
       stopped.stop();
       long pauseMillis = load.longestPauseMillis();
@@ -159,7 +159,7 @@ final class ContainersIT {
   @Test
   void memberThatLostItsVolumeTakesItsOldPlace() {
     try (RenewalLoad load = load()) {
-      ContainerMember lost = cluster.leader();
+      ComposeMember lost = cluster.leader();
       removeWithVolume(lost);
       awaitAnswers(load, LEASES);
       replace(lost);
@@ -175,7 +175,7 @@ final class ContainersIT {
 
   @Test
   void containerThatComesBackWithAnotherAddressRejoins() {
-    ContainerMember moved = cluster.without(cluster.leader()).get(0);
+    ComposeMember moved = cluster.without(cluster.leader()).get(0);
     List<String> squatters = new ArrayList<>();
     try (RenewalLoad load = load(cluster.without(moved))) {
       String before = moved.address();
@@ -183,13 +183,13 @@ final class ContainersIT {
       moved.remove();
       // The engine would reuse the free address, so another container takes it first.
       CreateContainerResponse squatter =
-          ContainerMember.docker()
+          ComposeMember.docker()
               .createContainerCmd(Compose.IMAGE)
               .withEntrypoint("sleep", "600")
               .withHostConfig(HostConfig.newHostConfig().withNetworkMode(cluster.network()))
               .exec();
       squatters.add(squatter.getId());
-      ContainerMember.docker().startContainerCmd(squatter.getId()).exec();
+      ComposeMember.docker().startContainerCmd(squatter.getId()).exec();
 
       cluster.run(Map.of(), "up", "-d", "--no-build", moved.name());
       moved.cameBack();
@@ -208,19 +208,18 @@ final class ContainersIT {
       assertThat(moved.address()).isNotEqualTo(before);
       assertThat(load.ended()).isEmpty();
     } finally {
-      squatters.forEach(
-          id -> ContainerMember.docker().removeContainerCmd(id).withForce(true).exec());
+      squatters.forEach(id -> ComposeMember.docker().removeContainerCmd(id).withForce(true).exec());
     }
   }
 
-  private void removeWithVolume(ContainerMember lost) {
+  private void removeWithVolume(ComposeMember lost) {
     lost.kill();
     lost.remove();
-    ContainerMember.docker().removeVolumeCmd(cluster.volume(lost)).exec();
+    ComposeMember.docker().removeVolumeCmd(cluster.volume(lost)).exec();
   }
 
   /** Brings a member back that has nothing left, by the recipe of the operations guide. */
-  private void replace(ContainerMember lost) {
+  private void replace(ComposeMember lost) {
     cluster.run(Map.of("LEASEHOLD_REPLACE_MEMBER", "true"), "up", "-d", "--no-build", lost.name());
     lost.cameBack();
     cluster.awaitReady();
@@ -251,7 +250,7 @@ final class ContainersIT {
       List<KeyValue> held = cluster.leader().keys("container/");
       assertThat(held).hasSize(2).allMatch(key -> key.getLease() != 0);
 
-      Map<String, Consumer<ContainerMember>> faults = new LinkedHashMap<>();
+      Map<String, Consumer<ComposeMember>> faults = new LinkedHashMap<>();
       faults.put("killed", this::killAndStart);
       faults.put("paused", this::pauseForAWhile);
       faults.put("cut off", this::cutOffForAWhile);
@@ -262,7 +261,7 @@ final class ContainersIT {
             cluster.awaitReady();
             // A client that lost its lease would have noticed by now.
             Conditions.letPass(TTL);
-            ContainerMember leader = cluster.leader();
+            ComposeMember leader = cluster.leader();
             assertThat(leader.keys("container/")).as("leader %s", name).isEqualTo(held);
             assertThat(held)
                 .as("leader %s", name)
@@ -276,25 +275,25 @@ final class ContainersIT {
     }
   }
 
-  private void killAndStart(ContainerMember leader) {
+  private void killAndStart(ComposeMember leader) {
     leader.kill();
     Conditions.letPass(FAULT);
     leader.start();
   }
 
-  private void pauseForAWhile(ContainerMember leader) {
+  private void pauseForAWhile(ComposeMember leader) {
     leader.pause();
     Conditions.letPass(FAULT);
     leader.unpause();
   }
 
-  private void cutOffForAWhile(ContainerMember leader) {
+  private void cutOffForAWhile(ComposeMember leader) {
     leader.disconnect(cluster.network());
     Conditions.letPass(FAULT);
     leader.connect(cluster.network());
   }
 
-  private void loseVolumeAndReplace(ContainerMember leader) {
+  private void loseVolumeAndReplace(ComposeMember leader) {
     removeWithVolume(leader);
     Conditions.letPass(FAULT);
     replace(leader);
@@ -302,7 +301,7 @@ final class ContainersIT {
 
   @Test
   void leasectlOfAMembersContainerAsksThatMemberAndPrintsNothingElse() {
-    for (ContainerMember member : cluster.members()) {
+    for (ComposeMember member : cluster.members()) {
       String printed =
           cluster.run(Map.of(), "exec", "-T", member.name(), "leasectl", "lease", "grant", "10");
       assertThat(printed.lines())
@@ -316,7 +315,7 @@ final class ContainersIT {
   @Test
   void startedContainerGrantsLeases() {
     List<String> seconds = new ArrayList<>();
-    for (ContainerMember started : cluster.members()) {
+    for (ComposeMember started : cluster.members()) {
       started.stop();
       long startNanos = System.nanoTime();
       started.start();
@@ -336,7 +335,7 @@ final class ContainersIT {
   }
 
   /** Returns a load of leases that are all being renewed already. */
-  private static RenewalLoad load(List<ContainerMember> through) {
+  private static RenewalLoad load(List<ComposeMember> through) {
     RenewalLoad load = new RenewalLoad(through, TTL, INTERVAL);
     List<Long> leases = Grants.many(through, LEASES, TTL.toSeconds(), 32, load::add);
     assertThat(leases).hasSize(LEASES);

@@ -27,7 +27,7 @@ final class DeploymentFilesTest {
   void everyAlertHasTestsAndPassesThem() throws Exception {
     Set<String> tested = new TreeSet<>();
     Pattern.compile("alertname: (\\w+)")
-        .matcher(Repository.text("deploy/prometheus/alerts.test.yml"))
+        .matcher(SourceTree.text("deploy/prometheus/alerts.test.yml"))
         .results()
         .forEach(match -> tested.add(match.group(1)));
     assertThat(tested).isEqualTo(alerts());
@@ -43,7 +43,7 @@ final class DeploymentFilesTest {
 
   @Test
   void operationsSayWhatToDoAboutEveryAlert() throws IOException {
-    String operations = Repository.text("docs/operations.md");
+    String operations = SourceTree.text("docs/operations.md");
     assertThat(alerts())
         .hasSizeGreaterThan(10)
         .allSatisfy(alert -> assertThat(operations).contains("`" + alert + "`"));
@@ -51,7 +51,7 @@ final class DeploymentFilesTest {
 
   private static Set<String> alerts() throws IOException {
     Set<String> alerts = new TreeSet<>();
-    JsonNode file = YAML.readTree(Repository.text("deploy/prometheus/alerts.yml"));
+    JsonNode file = YAML.readTree(SourceTree.text("deploy/prometheus/alerts.yml"));
     file.path("groups")
         .forEach(
             group -> group.path("rules").forEach(rule -> alerts.add(rule.path("alert").asText())));
@@ -119,7 +119,7 @@ final class DeploymentFilesTest {
         .isEqualTo(List.of("2379", "22379", "32379", "42379", "52379").subList(0, size));
     assertThat(services.has("n" + (size + 1))).isFalse();
     assertThat(services.has("prometheus") && services.has("grafana")).isTrue();
-    assertThat(Repository.text("deploy/prometheus/members." + size + ".yml"))
+    assertThat(SourceTree.text("deploy/prometheus/members." + size + ".yml"))
         .contains("\"n" + size + ":2381\"")
         .doesNotContain("\"n" + (size + 1) + ":2381\"");
   }
@@ -132,8 +132,8 @@ final class DeploymentFilesTest {
     Path unit = directory.resolve("leasehold.service");
     Files.writeString(
         unit,
-        Repository.text("deploy/systemd/leasehold.service")
-            .replace("/opt/leasehold", Repository.ROOT.normalize().toString()));
+        SourceTree.text("deploy/systemd/leasehold.service")
+            .replace("/opt/leasehold", SourceTree.ROOT.normalize().toString()));
     assertThat(output(".", "systemd-analyze", "verify", unit.toString())).isEmpty();
   }
 
@@ -161,7 +161,7 @@ final class DeploymentFilesTest {
       throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder(command)
-            .directory(Repository.path(directory).toFile())
+            .directory(SourceTree.path(directory).toFile())
             .redirectErrorStream(true)
             .start();
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

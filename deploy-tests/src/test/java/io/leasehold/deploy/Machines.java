@@ -61,7 +61,7 @@ final class Machines implements AutoCloseable {
 
   /** Returns the directory of a Debian, which is made once. */
   private static Path debian() throws IOException {
-    Path debian = Repository.path("deploy-tests/target/debian");
+    Path debian = SourceTree.path("deploy-tests/target/debian");
     if (!Files.exists(debian)) {
       Path making = debian.resolveSibling("debian.making");
       Shell.run("rm", "-rf", making.toString());

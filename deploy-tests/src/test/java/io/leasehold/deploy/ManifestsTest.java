@@ -31,13 +31,13 @@ final class ManifestsTest {
   /** The file, and the chart as it is without values of one's own: they say the same. */
   static Stream<Named<Manifests>> manifests() {
     return Stream.of(
-        Named.of("file", new Manifests(Repository.text(FILE))),
+        Named.of("file", new Manifests(SourceTree.text(FILE))),
         Named.of("chart", Chart.rendered()));
   }
 
   @Test
   void fieldThatKubernetesDoesNotKnowIsRefused() {
-    assertThatThrownBy(() -> new Manifests(Repository.text(FILE).replace("replicas:", "replica:")))
+    assertThatThrownBy(() -> new Manifests(SourceTree.text(FILE).replace("replicas:", "replica:")))
         .hasMessageContaining("replica")
         .hasCauseInstanceOf(JsonMappingException.class);
   }
@@ -91,8 +91,8 @@ final class ManifestsTest {
   /** What {@code kustomization.yaml} lays over the members has to replace each URL of theirs. */
   @Test
   void membersWithTlsHaveEveryUrlThatOthersHave() {
-    Manifests others = new Manifests(Repository.text(FILE));
-    Manifests secured = new Manifests(Repository.text("deploy/kubernetes/tls.yaml"));
+    Manifests others = new Manifests(SourceTree.text(FILE));
+    Manifests secured = new Manifests(SourceTree.text("deploy/kubernetes/tls.yaml"));
     assertThat(secured.members().getMetadata().getName())
         .isEqualTo(others.members().getMetadata().getName());
     assertThat(secured.member().getEnv().get(0).getName()).isEqualTo("POD_NAME");

@@ -75,7 +75,7 @@ final class MemoryLimitIT {
           () -> load.answers() >= LEASES || !load.ended().isEmpty());
 
       System.out.printf("%d leases with a key each after %.0f s%n", LEASES, filledSeconds);
-      for (ContainerMember member : cluster.members()) {
+      for (ComposeMember member : cluster.members()) {
         System.out.printf(
             "%s: at most %d MB resident, of a limit of %d MB%n",
             member.name(), cluster.residentPeakMegabytes(member), member.memoryLimitMegabytes());
@@ -90,13 +90,13 @@ final class MemoryLimitIT {
     }
   }
 
-  private static ListenableFuture<LeaseGrantResponse> grant(ContainerMember member) {
+  private static ListenableFuture<LeaseGrantResponse> grant(ComposeMember member) {
     return LeaseGrpc.newFutureStub(member.channel())
         .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS)
         .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(TTL.toSeconds()).build());
   }
 
-  private static ListenableFuture<PutResponse> putKeyOf(ContainerMember member, long lease) {
+  private static ListenableFuture<PutResponse> putKeyOf(ComposeMember member, long lease) {
     return KVGrpc.newFutureStub(member.channel())
         .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS)
         .put(
@@ -111,9 +111,9 @@ final class MemoryLimitIT {
    * Calls members in turn, and again where a call failed, as it may while another one is elected.
    */
   private static <T, A> void untilAllSucceed(
-      List<ContainerMember> through,
+      List<ComposeMember> through,
       List<T> todo,
-      BiFunction<ContainerMember, T, ListenableFuture<A>> call,
+      BiFunction<ComposeMember, T, ListenableFuture<A>> call,
       Consumer<A> succeeded)
       throws InterruptedException {
     for (int round = 0; !todo.isEmpty(); round++) {

@@ -37,11 +37,11 @@ final class MonitoringIT {
   void dashboardAndAlertsNameOnlyWhatMembersPublish() throws Exception {
     Set<String> expressions = new TreeSet<>();
     JsonNode dashboard =
-        new ObjectMapper().readTree(Repository.text("deploy/grafana/dashboards/leasehold.json"));
+        new ObjectMapper().readTree(SourceTree.text("deploy/grafana/dashboards/leasehold.json"));
     dashboard.findValues("expr").forEach(expression -> expressions.add(expression.asText()));
     int ofDashboard = expressions.size();
     new YAMLMapper()
-        .readTree(Repository.text("deploy/prometheus/alerts.yml"))
+        .readTree(SourceTree.text("deploy/prometheus/alerts.yml"))
         .findValues("expr")
         .forEach(expression -> expressions.add(expression.asText()));
     assertThat(ofDashboard).isGreaterThan(40);

@@ -13,14 +13,14 @@ import java.util.stream.Stream;
 final class Packages {
   static final String VERSION = version();
 
-  private static final Path DIRECTORY = Repository.path("dist/target");
+  private static final Path DIRECTORY = SourceTree.path("dist/target");
 
   private Packages() {}
 
   private static String version() {
     Matcher matcher =
         Pattern.compile("<artifactId>leasehold</artifactId>\\s*<version>([^<]+)<")
-            .matcher(Repository.text("pom.xml"));
+            .matcher(SourceTree.text("pom.xml"));
     if (!matcher.find()) {
       throw new AssertionError("pom.xml has no version");
     }
@@ -47,7 +47,7 @@ final class Packages {
   /** Returns the lines of the code in docs/deployment.md that contains a text. */
   static List<String> code(String text) {
     // Such code has no empty lines.
-    for (String part : Repository.text("docs/deployment.md").split("\n\n", -1)) {
+    for (String part : SourceTree.text("docs/deployment.md").split("\n\n", -1)) {
       boolean isCode = part.startsWith("    ") || part.startsWith("```");
       if (isCode && part.contains(text)) {
         return part.lines().filter(line -> !line.startsWith("```")).map(String::strip).toList();

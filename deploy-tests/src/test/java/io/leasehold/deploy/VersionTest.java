@@ -41,10 +41,10 @@ final class VersionTest {
 
   private static Set<Path> poms() throws IOException {
     Set<Path> poms = new TreeSet<>();
-    try (Stream<Path> files = Files.walk(Repository.ROOT, 4)) {
+    try (Stream<Path> files = Files.walk(SourceTree.ROOT, 4)) {
       files
           .filter(file -> file.endsWith("pom.xml"))
-          .filter(file -> !Repository.ROOT.relativize(file).toString().contains("target"))
+          .filter(file -> !SourceTree.ROOT.relativize(file).toString().contains("target"))
           .forEach(poms::add);
     }
     return poms;
@@ -82,10 +82,10 @@ final class VersionTest {
   @Test
   void pagesChartAndManifestsNameIt() throws IOException {
     List<Path> files = new ArrayList<>();
-    files.add(Repository.path("README.md"));
-    files.add(Repository.path("deploy/package/compose.yaml"));
+    files.add(SourceTree.path("README.md"));
+    files.add(SourceTree.path("deploy/package/compose.yaml"));
     for (String directory : List.of("docs", "deploy/kubernetes")) {
-      try (Stream<Path> all = Files.list(Repository.path(directory))) {
+      try (Stream<Path> all = Files.list(SourceTree.path(directory))) {
         all.filter(Files::isRegularFile)
             .filter(file -> !file.toString().endsWith(".png"))
             .forEach(files::add);
@@ -102,14 +102,14 @@ final class VersionTest {
       }
     }
     assertThat(named).isGreaterThan(10);
-    assertThat(Repository.text("deploy/helm/leasehold/Chart.yaml"))
+    assertThat(SourceTree.text("deploy/helm/leasehold/Chart.yaml"))
         .as(FIX)
         .contains("\nversion: " + Packages.VERSION + "\n", "\nappVersion: " + Packages.VERSION);
   }
 
   @Test
   void everyPublishedArtifactHasANameAndIsInTheBom() throws Exception {
-    String bom = Repository.text("leasehold-bom/pom.xml");
+    String bom = SourceTree.text("leasehold-bom/pom.xml");
     int published = 0;
     for (Path pom : poms()) {
       Document project = parse(pom);
@@ -133,7 +133,7 @@ final class VersionTest {
   @Test
   void parentAndBomSayWhoseTheyAre() throws Exception {
     for (String file : new String[] {"pom.xml", "leasehold-bom/pom.xml"}) {
-      Document project = parse(Repository.path(file));
+      Document project = parse(SourceTree.path(file));
       for (String path :
           new String[] {
             "name",

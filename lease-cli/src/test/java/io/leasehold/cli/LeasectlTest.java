@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.leasehold.cli.command.CliCommand;
 import io.leasehold.cli.command.CommandTable;
 import io.leasehold.cli.command.Terminal;
-import io.leasehold.cli.start.Stage;
+import io.leasehold.cli.start.StubMemberServer;
 import io.leasehold.cli.time.Clocks;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -27,14 +27,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests command lines and their results against a server that accepts every request. */
 @Timeout(60)
 final class LeasectlTest {
-  private static Stage stage;
+  private static StubMemberServer stage;
 
   /** What one run came to. */
   private record Result(int code, String out, String err) {}
 
   @BeforeAll
   static void open() throws IOException {
-    stage = Stage.open();
+    stage = StubMemberServer.open();
   }
 
   @AfterAll

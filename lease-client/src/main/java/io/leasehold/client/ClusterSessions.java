@@ -1,6 +1,6 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.Foundation;
+import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.internal.grpc.CallResults;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +20,7 @@ final class ClusterSessions {
   private final Session main;
 
   /** Completes when the lease is granted; failed ones are removed. */
-  private final Map<Foundation, CompletableFuture<Session>> all = new ConcurrentHashMap<>();
+  private final Map<ClientContext, CompletableFuture<Session>> all = new ConcurrentHashMap<>();
 
   /** Completed by the loss of a lease in any cluster. */
   private final Set<CompletableFuture<LossReason>> waiting = ConcurrentHashMap.newKeySet();
@@ -35,12 +35,12 @@ final class ClusterSessions {
    * @throws LeaseholdException if no lease can be granted there
    */
   Session of(String name) {
-    Foundation cluster = main.core().at(Bytes.of(name + "/"));
+    ClientContext cluster = main.core().at(Bytes.of(name + "/"));
     return cluster.equals(main.core()) ? main : CallResults.await(at(cluster));
   }
 
   /** Returns the ID of the session's lease in a cluster, which is granted if there is none. */
-  CompletableFuture<Long> leaseAt(Foundation cluster) {
+  CompletableFuture<Long> leaseAt(ClientContext cluster) {
     return at(cluster)
         .thenApply(
             session -> {
@@ -52,7 +52,7 @@ final class ClusterSessions {
             });
   }
 
-  private CompletableFuture<Session> at(Foundation cluster) {
+  private CompletableFuture<Session> at(ClientContext cluster) {
     CompletableFuture<Session> opened = new CompletableFuture<>();
     CompletableFuture<Session> known = all.putIfAbsent(cluster, opened);
     if (known != null) {

@@ -1,6 +1,6 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.Foundation;
+import io.leasehold.client.internal.ClientContext;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DistributedLock implements Lock {
   private final Session session;
-  private final Foundation core;
+  private final ClientContext core;
   private final LockTable table;
-  private final WaitQueue line;
+  private final WaitQueue queue;
 
   /** Orders the threads of this process, and guards the fields below. */
   private final ReentrantLock local = new ReentrantLock(true);
@@ -39,11 +39,11 @@ public final class DistributedLock implements Lock {
   /** A released queue entry whose deletion is not confirmed yet. */
   private CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
 
-  DistributedLock(Session session, LockTable table, WaitQueue line) {
+  DistributedLock(Session session, LockTable table, WaitQueue queue) {
     this.session = session;
     this.core = session.core();
     this.table = table;
-    this.line = line;
+    this.queue = queue;
   }
 
   /**
@@ -98,10 +98,10 @@ public final class DistributedLock implements Lock {
    * @throws LeaseLostException when the session's lease is lost
    */
   public boolean tryLock(Duration most) throws InterruptedException {
-    WaitTimeout patience = WaitTimeout.of(core.clock(), most);
+    WaitTimeout timeout = WaitTimeout.of(core.clock(), most);
     boolean isToWait = !most.isZero() && !most.isNegative();
-    return local.tryLock(patience.leftNanos(), TimeUnit.NANOSECONDS)
-        && acquireOrFree(isToWait ? patience : WaitTimeout.endless(core.clock()), isToWait);
+    return local.tryLock(timeout.leftNanos(), TimeUnit.NANOSECONDS)
+        && acquireOrFree(isToWait ? timeout : WaitTimeout.endless(core.clock()), isToWait);
   }
 
   @Override
@@ -125,11 +125,10 @@ public final class DistributedLock implements Lock {
   }
 
   /** Requires {@link #local}, and keeps it if and only if this returns true. */
-  private boolean acquireOrFree(WaitTimeout patience, boolean isToWait)
-      throws InterruptedException {
+  private boolean acquireOrFree(WaitTimeout timeout, boolean isToWait) throws InterruptedException {
     boolean isHeld = false;
     try {
-      isHeld = local.getHoldCount() > 1 ? heldAgain() : acquire(patience, isToWait);
+      isHeld = local.getHoldCount() > 1 ? heldAgain() : acquire(timeout, isToWait);
       return isHeld;
     } finally {
       if (!isHeld) {
@@ -146,43 +145,43 @@ public final class DistributedLock implements Lock {
     return true;
   }
 
-  private boolean acquire(WaitTimeout patience, boolean isToWait) throws InterruptedException {
+  private boolean acquire(WaitTimeout timeout, boolean isToWait) throws InterruptedException {
     KeptLease lease = session.lease();
     if (session.isLost()) {
       throw lost(null);
     }
-    boolean isReleased = isToWait ? awaitRelease(patience) : released.isDone();
+    boolean isReleased = isToWait ? awaitRelease(timeout) : released.isDone();
     if (!isReleased) {
       return false;
     }
-    QueueEntry place = seek(lease, patience, isToWait);
-    if (place == null) {
+    QueueEntry entry = seek(lease, timeout, isToWait);
+    if (entry == null) {
       return false;
     }
-    HeldKey taken = HeldKey.track(session, place);
+    HeldKey taken = HeldKey.track(session, entry);
     table.keepUntil(taken.released(), this);
     held = taken;
     return true;
   }
 
-  private @Nullable QueueEntry seek(KeptLease lease, WaitTimeout patience, boolean isToWait)
+  private @Nullable QueueEntry seek(KeptLease lease, WaitTimeout timeout, boolean isToWait)
       throws InterruptedException {
-    QueueWaiter admission =
+    QueueWaiter waiter =
         new QueueWaiter(
             session,
             lease,
-            line,
-            line.key(lease.id()),
+            queue,
+            queue.key(lease.id()),
             withdrawn -> {
               released = withdrawn.done();
               table.keepUntil(released, this);
             });
-    return isToWait ? admission.within(patience) : admission.now(patience);
+    return isToWait ? waiter.within(timeout) : waiter.now(timeout);
   }
 
-  private boolean awaitRelease(WaitTimeout patience) throws InterruptedException {
+  private boolean awaitRelease(WaitTimeout timeout) throws InterruptedException {
     try {
-      Void unused = patience.await(released);
+      Void unused = timeout.await(released);
       return true;
     } catch (TimeoutException e) {
       return false;

@@ -11,11 +11,11 @@ import java.util.Optional;
  */
 public final class DistributedSemaphore {
   private final Session session;
-  private final WaitQueue line;
+  private final WaitQueue queue;
 
   DistributedSemaphore(Session session, String name, int permits) {
     this.session = session;
-    this.line = WaitQueue.of(name, permits);
+    this.queue = WaitQueue.of(name, permits);
   }
 
   /**
@@ -24,11 +24,11 @@ public final class DistributedSemaphore {
    * @throws LeaseLostException when the session's lease is lost
    */
   public Hold acquire() throws InterruptedException {
-    return Hold.await(session, line);
+    return Hold.await(session, queue);
   }
 
   /** Takes a permit within a timeout; with zero, only if one is available now. */
   public Optional<Hold> tryAcquire(Duration most) throws InterruptedException {
-    return Hold.within(session, line, most);
+    return Hold.within(session, queue, most);
   }
 }

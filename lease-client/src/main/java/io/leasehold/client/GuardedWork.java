@@ -1,6 +1,6 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.Foundation;
+import io.leasehold.client.internal.ClientContext;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -60,7 +60,7 @@ final class GuardedWork {
     /** Interval for polling whether the work has noticed the interrupt. */
     private static final long LOOK_NANOS = Duration.ofMillis(20).toNanos();
 
-    private final Foundation core;
+    private final ClientContext core;
     private final Thread thread;
     private boolean isStopped;
     private boolean hasInterrupted;
@@ -68,7 +68,7 @@ final class GuardedWork {
     /** Whether the thread's interrupt flag, if set, comes from an external interrupt. */
     private boolean isMarkOfAnother;
 
-    Interrupter(Foundation core, Thread thread) {
+    Interrupter(ClientContext core, Thread thread) {
       this.core = core;
       this.thread = thread;
     }

@@ -4,7 +4,7 @@ import io.leasehold.client.Operation.Put;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.WatchEvent.Changed;
 import io.leasehold.client.WatchEvent.Compacted;
-import io.leasehold.client.internal.Foundation;
+import io.leasehold.client.internal.ClientContext;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -31,8 +31,8 @@ final class HeldKey {
   private static final long RETRY_NANOS = Duration.ofMillis(500).toNanos();
 
   private final Session session;
-  private final Foundation core;
-  private final QueueEntry place;
+  private final ClientContext core;
+  private final QueueEntry entry;
   private final LeaseListener leaseListener = this::heardOfLease;
 
   /** One for each piece of work that runs under this key now. */
@@ -60,17 +60,17 @@ final class HeldKey {
   /** The deadline for guarded work to stop; null while this is held. */
   private final AtomicReference<@Nullable Long> stopByNanos = new AtomicReference<>();
 
-  private HeldKey(Session session, QueueEntry place) {
+  private HeldKey(Session session, QueueEntry entry) {
     this.session = session;
     this.core = session.core();
-    this.place = place;
+    this.entry = entry;
   }
 
   /** Starts tracking the key of a queue entry that has been admitted. */
-  static HeldKey track(Session session, QueueEntry place) {
-    HeldKey held = new HeldKey(session, place);
+  static HeldKey track(Session session, QueueEntry entry) {
+    HeldKey held = new HeldKey(session, entry);
     session.addDirect(held.leaseListener);
-    place.lease().lossReason().ifPresent(held::end);
+    entry.lease().lossReason().ifPresent(held::end);
     held.watchSoon();
     return held;
   }
@@ -87,8 +87,8 @@ final class HeldKey {
       watcher =
           core.watches()
               .watch(
-                  KeyRange.of(place.key()),
-                  place.createRevision() + 1,
+                  KeyRange.of(entry.key()),
+                  entry.createRevision() + 1,
                   this::heardOfKey,
                   Runnable::run);
     }
@@ -96,7 +96,7 @@ final class HeldKey {
 
   /** Runs on the owner thread, or on the thread that closes the session. */
   private void heardOfLease(LeaseEvent event) {
-    if (event.leaseId() != place.lease().id()) {
+    if (event.leaseId() != entry.lease().id()) {
       return;
     }
     if (event instanceof LeaseEvent.AtRisk) {
@@ -119,7 +119,7 @@ final class HeldKey {
   }
 
   private void endAsDeleted() {
-    end(place.lease().lossReason().orElse(LossReason.REVOKED));
+    end(entry.lease().lossReason().orElse(LossReason.REVOKED));
   }
 
   /**
@@ -132,13 +132,13 @@ final class HeldKey {
     var unused =
         core.keys()
             .committed(
-                Txn.when(Condition.createdAt(place.key(), place.createRevision()))
-                    .then(Read.of(KeyRange.of(place.key())))
+                Txn.when(Condition.createdAt(entry.key(), entry.createRevision()))
+                    .then(Read.of(KeyRange.of(entry.key())))
                     .repeatable())
             .whenComplete(
                 (result, failure) -> {
                   if (failure != null) {
-                    LOG.debug("{} cannot be read yet", place.key(), failure);
+                    LOG.debug("{} cannot be read yet", entry.key(), failure);
                     var unusedRetry =
                         core.owner()
                             .executeAt(core.clock().nanoTime() + RETRY_NANOS, this::checkKey);
@@ -150,7 +150,7 @@ final class HeldKey {
 
   private void end(LossReason reason) {
     // A key that was deleted protects no work any more.
-    Duration toStop = reason == LossReason.REVOKED ? Duration.ZERO : place.lease().remaining();
+    Duration toStop = reason == LossReason.REVOKED ? Duration.ZERO : entry.lease().remaining();
     stopByNanos.compareAndSet(null, core.clock().nanoTime() + WaitTimeout.nanos(toStop));
     if (!ended.complete(reason)) {
       return;
@@ -170,25 +170,25 @@ final class HeldKey {
     }
   }
 
-  Foundation core() {
+  ClientContext core() {
     return core;
   }
 
   KeptLease lease() {
-    return place.lease();
+    return entry.lease();
   }
 
   Bytes key() {
-    return place.key();
+    return entry.key();
   }
 
   long fencingToken() {
-    return place.createRevision();
+    return entry.createRevision();
   }
 
   /** Returns the state of the key's lease, or lost once the key is released. */
   LeaseState state() {
-    return ended.isDone() || isOverLimit() ? LeaseState.LOST : place.lease().state();
+    return ended.isDone() || isOverLimit() ? LeaseState.LOST : entry.lease().state();
   }
 
   boolean isHeld() {
@@ -197,7 +197,7 @@ final class HeldKey {
 
   /** Returns whether this was lost, other than by being released. */
   boolean isLost() {
-    return place.lease().state() == LeaseState.LOST
+    return entry.lease().state() == LeaseState.LOST
         || isOverLimit()
         || (ended.isDone() && ended.join() != LossReason.CLOSED);
   }
@@ -207,7 +207,7 @@ final class HeldKey {
     if (ended.isDone()) {
       return Duration.ZERO;
     }
-    Duration ofLease = place.lease().remaining();
+    Duration ofLease = entry.lease().remaining();
     Long limit = limitNanos;
     if (limit == null) {
       return ofLease;
@@ -243,7 +243,7 @@ final class HeldKey {
   private void endAtLimit(Runnable release) {
     // The limit may just have been replaced.
     if (isOverLimit()) {
-      LOG.warn("{} reached its maximum hold time and is released", place.key());
+      LOG.warn("{} reached its maximum hold time and is released", entry.key());
       end(LossReason.EXPIRED);
       var unused = whenStopped().thenRunAsync(release, core.waiting());
     }
@@ -251,7 +251,7 @@ final class HeldKey {
 
   /** Asks the cluster whether this is held, unless it is known to be lost. */
   boolean confirm() {
-    return isHeld() && place.confirm() && isHeld();
+    return isHeld() && entry.confirm() && isHeld();
   }
 
   /**
@@ -269,7 +269,7 @@ final class HeldKey {
     }
     return isOverLimit()
         ? LossReason.EXPIRED
-        : place.lease().lossReason().orElse(LossReason.UNREACHABLE);
+        : entry.lease().lossReason().orElse(LossReason.UNREACHABLE);
   }
 
   /** Returns what to throw when this is found lost. */
@@ -277,12 +277,12 @@ final class HeldKey {
     LossReason reason = reason();
     if (isOverLimit()) {
       return new LeaseLostException(
-          "the time is over for which the lock may be held: " + place.key(), reason);
+          "the time is over for which the lock may be held: " + entry.key(), reason);
     }
     return new LeaseLostException(
-        place.lease().state() == LeaseState.LOST
+        entry.lease().state() == LeaseState.LOST
             ? "the lease that holds the lock is lost: " + reason
-            : "the key of the lock was deleted: " + place.key(),
+            : "the key of the lock was deleted: " + entry.key(),
         reason);
   }
 
@@ -332,7 +332,7 @@ final class HeldKey {
 
   /** Counts as released from now on; deletes nothing. */
   void giveUp() {
-    end(isOverLimit() ? LossReason.EXPIRED : place.lease().lossReason().orElse(LossReason.CLOSED));
+    end(isOverLimit() ? LossReason.EXPIRED : entry.lease().lossReason().orElse(LossReason.CLOSED));
   }
 
   /**
@@ -351,11 +351,11 @@ final class HeldKey {
       return false;
     }
     CompletableFuture<?> stopped = whenStopped();
-    QueueEntryCleanup withdrawal =
+    QueueEntryCleanup cleanup =
         QueueEntryCleanup.start(
-            session, place.lease(), () -> stopped.thenCompose(workEnd -> place.leave()));
-    var unused = withdrawal.done().thenAccept(released::complete);
-    boolean isGoneThere = withdrawal.awaitFirst().hasFoundNothing();
+            session, entry.lease(), () -> stopped.thenCompose(workEnd -> entry.leave()));
+    var unused = cleanup.done().thenAccept(released::complete);
+    boolean isGoneThere = cleanup.awaitFirst().hasFoundNothing();
     // A caller that closed the session before knows that it ended the lock.
     boolean isLost = isHeldHere ? isGoneThere : ended.join() != LossReason.CLOSED;
     if (isToWarn && isLost) {
@@ -390,7 +390,7 @@ final class HeldKey {
   void warnOfLoss() {
     LOG.warn(
         "{} was lost before it was released: its next holder may have met what was done under it",
-        place.key());
+        entry.key());
   }
 
   /**
@@ -408,8 +408,8 @@ final class HeldKey {
             lease ->
                 core.keys()
                     .committed(
-                        Txn.when(Condition.createdAt(place.key(), place.createRevision()))
-                            .then(new Put(place.key(), value, lease.id()))
+                        Txn.when(Condition.createdAt(entry.key(), entry.createRevision()))
+                            .then(new Put(entry.key(), value, lease.id()))
                             .repeatable()))
         .thenApply(
             result -> {

@@ -1,6 +1,6 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.Foundation;
+import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.internal.OpenSessions;
 import java.time.Duration;
 import java.util.Optional;
@@ -43,8 +43,8 @@ public final class Hold implements AutoCloseable {
     return new Hold(held, release, true);
   }
 
-  private static Hold track(Session session, QueueEntry place) {
-    HeldKey held = HeldKey.track(session, place);
+  private static Hold track(Session session, QueueEntry entry) {
+    HeldKey held = HeldKey.track(session, entry);
     return thatMayStay(held, held::release);
   }
 
@@ -56,31 +56,31 @@ public final class Hold implements AutoCloseable {
   }
 
   /** Takes a hold however long that takes. */
-  static Hold await(Session session, WaitQueue line) throws InterruptedException {
-    return track(session, admission(session, line).await());
+  static Hold await(Session session, WaitQueue queue) throws InterruptedException {
+    return track(session, admission(session, queue).await());
   }
 
   /** Acquires a hold within a timeout; with zero, tries once without waiting. */
-  static Optional<Hold> within(Session session, WaitQueue line, Duration most)
+  static Optional<Hold> within(Session session, WaitQueue queue, Duration most)
       throws InterruptedException {
-    WaitTimeout patience = WaitTimeout.of(session.core().clock(), most);
-    QueueWaiter admission = admission(session, line);
+    WaitTimeout timeout = WaitTimeout.of(session.core().clock(), most);
+    QueueWaiter admission = admission(session, queue);
     boolean isToWait = !most.isZero() && !most.isNegative();
-    QueueEntry place = isToWait ? admission.within(patience) : admission.now();
-    return place == null ? Optional.empty() : Optional.of(track(session, place));
+    QueueEntry entry = isToWait ? admission.within(timeout) : admission.now();
+    return entry == null ? Optional.empty() : Optional.of(track(session, entry));
   }
 
   /**
    * Prepares a queue entry with a single-use key, which need not be deleted before the next entry.
    */
-  private static QueueWaiter admission(Session session, WaitQueue line) {
+  private static QueueWaiter admission(Session session, WaitQueue queue) {
     KeptLease lease = session.lease();
     if (session.isLost()) {
       LossReason reason = session.lossReason().orElse(LossReason.CLOSED);
       throw new LeaseLostException("the session's lease is lost: " + reason, reason);
     }
-    Bytes key = line.key(lease.id(), session.nextHold());
-    return new QueueWaiter(session, lease, line, key, withdrawn -> {});
+    Bytes key = queue.key(lease.id(), session.nextHold());
+    return new QueueWaiter(session, lease, queue, key, withdrawn -> {});
   }
 
   /** Returns whether this is held, as far as this process knows. */
@@ -225,7 +225,7 @@ public final class Hold implements AutoCloseable {
     if (!isGivenBack.compareAndSet(false, true)) {
       return false;
     }
-    Foundation core = held.core();
+    ClientContext core = held.core();
     Long notBefore = notBeforeNanos;
     long restNanos = notBefore == null ? 0 : notBefore - core.clock().nanoTime();
     if (restNanos <= 0 || !held.isHeld()) {

@@ -1,6 +1,6 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.Foundation;
+import io.leasehold.client.internal.ClientContext;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -14,12 +14,12 @@ public final class KeyCache implements AutoCloseable {
   private final WatchedPrefix view;
   private @Nullable List<KeyEntry> told;
 
-  private KeyCache(Foundation core, Bytes prefix, KeyCacheListener listener) {
+  private KeyCache(ClientContext core, Bytes prefix, KeyCacheListener listener) {
     this.listener = listener;
     this.view = WatchedPrefix.start(core, prefix, this::changed);
   }
 
-  static KeyCache start(Foundation core, Bytes prefix, KeyCacheListener listener) {
+  static KeyCache start(ClientContext core, Bytes prefix, KeyCacheListener listener) {
     KeyCache cache = new KeyCache(core, prefix, listener);
     core.callbacks().execute(cache::changed);
     return cache;

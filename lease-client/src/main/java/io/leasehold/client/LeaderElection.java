@@ -6,8 +6,8 @@ import io.leasehold.client.ElectionEvent.AtRisk;
 import io.leasehold.client.ElectionEvent.Deposed;
 import io.leasehold.client.ElectionEvent.Elected;
 import io.leasehold.client.ElectionEvent.Recovered;
+import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.internal.EventQueue;
-import io.leasehold.client.internal.Foundation;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -40,8 +40,8 @@ public final class LeaderElection implements AutoCloseable {
   /** Polling interval of a thread that waits for leadership. */
   private static final long LOOK_NANOS = Duration.ofMillis(250).toNanos();
 
-  private final Foundation core;
-  private final WaitQueue line;
+  private final ClientContext core;
+  private final WaitQueue queue;
   private final Bytes value;
   private final Duration ttl;
   private final ExecutorService standing;
@@ -76,9 +76,9 @@ public final class LeaderElection implements AutoCloseable {
   private volatile boolean isClosedByListener;
 
   private LeaderElection(
-      Foundation core, String name, Bytes value, Duration ttl, ElectionListener listener) {
+      ClientContext core, String name, Bytes value, Duration ttl, ElectionListener listener) {
     this.core = core;
-    this.line = WaitQueue.of(name);
+    this.queue = WaitQueue.of(name);
     this.value = value;
     this.ttl = ttl;
     this.standing = Executors.newSingleThreadExecutor(daemon("leasehold-election-" + name));
@@ -91,11 +91,11 @@ public final class LeaderElection implements AutoCloseable {
               return thread;
             });
     this.events = new EventQueue<>(told, listener::on);
-    this.refusals = new RefusalLog("the candidate for " + line.own());
+    this.refusals = new RefusalLog("the candidate for " + queue.own());
   }
 
   static LeaderElection start(
-      Foundation core, String name, Bytes value, Duration ttl, ElectionListener listener) {
+      ClientContext core, String name, Bytes value, Duration ttl, ElectionListener listener) {
     if (ttl.isNegative() || ttl.isZero()) {
       throw new IllegalArgumentException("a TTL must be longer than nothing: " + ttl);
     }
@@ -124,11 +124,11 @@ public final class LeaderElection implements AutoCloseable {
         boolean unused = Thread.interrupted();
       } catch (LeaseholdException e) {
         // The request layer logs unanswered requests, and the session logs a lost lease.
-        LOG.debug("candidate for {} could not stand", line.own(), e);
+        LOG.debug("candidate for {} could not stand", queue.own(), e);
         refusals.failed(e);
         pause();
       } catch (RuntimeException | Error e) {
-        LOG.error("candidate for {} failed, and stands again", line.own(), e);
+        LOG.error("candidate for {} failed, and stands again", queue.own(), e);
         pause();
       }
     }
@@ -146,28 +146,28 @@ public final class LeaderElection implements AutoCloseable {
     try {
       String unused = closed.get(RETRY_MILLIS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      LOG.trace("candidate for {} stands again", line.own());
+      LOG.trace("candidate for {} stands again", queue.own());
     } catch (ExecutionException e) {
       throw new IllegalStateException(e.getCause());
     } catch (InterruptedException e) {
-      LOG.trace("candidate for {} is closed", line.own());
+      LOG.trace("candidate for {} is closed", queue.own());
     }
   }
 
   private void stand(Session under) throws InterruptedException {
     KeptLease lease = under.lease();
-    QueueEntry place = QueueEntry.take(core, line, line.key(lease.id()), lease, value);
+    QueueEntry entry = QueueEntry.take(core, queue, queue.key(lease.id()), lease, value);
     refusals.succeeded();
     CompletableFuture<LossReason> lost = under.whenLost(lease);
     try {
-      boolean unused = place.awaitTurn(lost, WaitTimeout.endless(core.clock()));
+      boolean unused = entry.awaitTurn(lost, WaitTimeout.endless(core.clock()));
       if (lease.state() != LeaseState.LOST) {
-        lead(under, place, lost);
+        lead(under, entry, lost);
       }
     } finally {
       try {
         if (lease.state() != LeaseState.LOST) {
-          leave(place, lost);
+          leave(entry, lost);
         }
       } finally {
         // Also when the cluster did not answer: closing has to wake a candidate that waits.
@@ -177,10 +177,10 @@ public final class LeaderElection implements AutoCloseable {
     }
   }
 
-  private static void leave(QueueEntry place, CompletableFuture<LossReason> lost) {
+  private static void leave(QueueEntry entry, CompletableFuture<LossReason> lost) {
     try {
       // What was lost needs no answer.
-      Object unused = CompletableFuture.anyOf(place.leave(), lost).get();
+      Object unused = CompletableFuture.anyOf(entry.leave(), lost).get();
     } catch (ExecutionException e) {
       // Closing the session deletes the key all the same.
       throw new UnavailableException("cannot remove a queue entry", e.getCause());
@@ -190,7 +190,7 @@ public final class LeaderElection implements AutoCloseable {
     }
   }
 
-  private void lead(Session under, QueueEntry place, CompletableFuture<LossReason> lost)
+  private void lead(Session under, QueueEntry entry, CompletableFuture<LossReason> lost)
       throws InterruptedException {
     LeaseListener risks =
         event -> {
@@ -201,7 +201,7 @@ public final class LeaderElection implements AutoCloseable {
           }
         };
     CompletableFuture<String> resign = new CompletableFuture<>();
-    HeldKey term = HeldKey.track(under, place);
+    HeldKey term = HeldKey.track(under, entry);
     resigned = resign;
     isKeyOfLeader = true;
     leading = term;
@@ -215,7 +215,7 @@ public final class LeaderElection implements AutoCloseable {
               return wasHeld;
             });
     notifyTurns();
-    events.tell(new Elected(place.createRevision()));
+    events.tell(new Elected(entry.createRevision()));
     CompletableFuture<Void> listening = under.work().begin(requireNonNull(listenerThread));
     under.addDirect(risks);
     String reason = "closed";
@@ -239,7 +239,7 @@ public final class LeaderElection implements AutoCloseable {
       if (isClosedByListener) {
         boolean unused = listening.complete(null);
       }
-      awaitWork(under, place.lease(), lost);
+      awaitWork(under, entry.lease(), lost);
     }
   }
 
@@ -256,7 +256,7 @@ public final class LeaderElection implements AutoCloseable {
             .executeAt(
                 core.clock().nanoTime() + lease.remaining().toNanos(),
                 () -> {
-                  LOG.warn("the work of {} has not ended with its leadership", line.own());
+                  LOG.warn("the work of {} has not ended with its leadership", queue.own());
                   boolean unused = late.complete(null);
                 });
     Object unused = CompletableFuture.anyOf(under.work().whenIdle(), late, lost).join();
@@ -313,9 +313,9 @@ public final class LeaderElection implements AutoCloseable {
    * @return whether it does; false on timeout, or if this or its client was closed
    */
   public boolean awaitLeadership(Duration most) throws InterruptedException {
-    WaitTimeout patience = WaitTimeout.of(core.clock(), most);
+    WaitTimeout timeout = WaitTimeout.of(core.clock(), most);
     for (var change = turns.next(); !isSafeLeader(); change = turns.next()) {
-      long leftNanos = patience.leftNanos();
+      long leftNanos = timeout.leftNanos();
       if (leftNanos == 0 || standing.isShutdown()) {
         return false;
       }
@@ -370,7 +370,7 @@ public final class LeaderElection implements AutoCloseable {
     notifyTurns();
     try {
       if (!standing.awaitTermination(END_SECONDS_MAX, TimeUnit.SECONDS)) {
-        LOG.warn("candidate for {} does not end", line.own());
+        LOG.warn("candidate for {} does not end", queue.own());
       }
     } catch (InterruptedException e) {
       wasInterrupted = true;

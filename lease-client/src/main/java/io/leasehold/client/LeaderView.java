@@ -1,6 +1,6 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.Foundation;
+import io.leasehold.client.internal.ClientContext;
 import java.util.Comparator;
 import java.util.Optional;
 
@@ -14,13 +14,13 @@ public final class LeaderView implements AutoCloseable {
   private final WatchedPrefix view;
   private Optional<Leader> told = Optional.empty();
 
-  private LeaderView(Foundation core, Bytes prefix, LeaderListener listener) {
+  private LeaderView(ClientContext core, Bytes prefix, LeaderListener listener) {
     this.prefix = prefix;
     this.listener = listener;
     this.view = WatchedPrefix.start(core, prefix, this::changed);
   }
 
-  static LeaderView start(Foundation core, String name, LeaderListener listener) {
+  static LeaderView start(ClientContext core, String name, LeaderListener listener) {
     LeaderView view = new LeaderView(core, Bytes.of(name).plus(Bytes.of("/")), listener);
     core.callbacks().execute(view::changed);
     return view;

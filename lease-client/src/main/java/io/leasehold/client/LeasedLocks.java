@@ -1,6 +1,6 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.Foundation;
+import io.leasehold.client.internal.ClientContext;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -11,23 +11,23 @@ final class LeasedLocks {
   private LeasedLocks() {}
 
   /** Takes a lock within a timeout; with zero, only if it is free now. */
-  static Optional<Hold> take(Foundation core, String name, Duration wait, Duration ttl)
+  static Optional<Hold> take(ClientContext core, String name, Duration wait, Duration ttl)
       throws InterruptedException {
     boolean isToWait = !wait.isZero() && !wait.isNegative();
-    WaitTimeout patience =
+    WaitTimeout timeout =
         isToWait ? WaitTimeout.of(core.clock(), wait) : WaitTimeout.endless(core.clock());
-    Session session = Session.openWithin(core, ttl, patience);
+    Session session = Session.openWithin(core, ttl, timeout);
     if (session == null) {
       return Optional.empty();
     }
     boolean isTaken = false;
     try {
-      QueueEntry place = seek(session, WaitQueue.of(name), isToWait ? patience : null);
-      if (place == null) {
+      QueueEntry entry = seek(session, WaitQueue.of(name), isToWait ? timeout : null);
+      if (entry == null) {
         return Optional.empty();
       }
       isTaken = true;
-      return Optional.of(hold(session, HeldKey.track(session, place)));
+      return Optional.of(hold(session, HeldKey.track(session, entry)));
     } finally {
       if (!isTaken) {
         session.closeInBackground();
@@ -36,11 +36,11 @@ final class LeasedLocks {
   }
 
   private static @Nullable QueueEntry seek(
-      Session session, WaitQueue line, @Nullable WaitTimeout patience) throws InterruptedException {
+      Session session, WaitQueue queue, @Nullable WaitTimeout timeout) throws InterruptedException {
     KeptLease lease = session.lease();
-    QueueWaiter admission =
-        new QueueWaiter(session, lease, line, line.key(lease.id()), withdrawn -> {});
-    return patience == null ? admission.now() : admission.within(patience);
+    QueueWaiter waiter =
+        new QueueWaiter(session, lease, queue, queue.key(lease.id()), withdrawn -> {});
+    return timeout == null ? waiter.now() : waiter.within(timeout);
   }
 
   private static Hold hold(Session session, HeldKey held) {
@@ -55,7 +55,7 @@ final class LeasedLocks {
 
   /** Takes a lock as above, on a thread of the client that waits for it. */
   static CompletableFuture<Optional<Hold>> takeAsync(
-      Foundation core, String name, Duration wait, Duration ttl) {
+      ClientContext core, String name, Duration wait, Duration ttl) {
     CompletableFuture<Optional<Hold>> result = new CompletableFuture<>();
     core.waiting()
         .execute(

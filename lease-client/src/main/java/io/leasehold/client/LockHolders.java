@@ -3,7 +3,7 @@ package io.leasehold.client;
 import io.leasehold.client.Operation.Delete;
 import io.leasehold.client.Operation.Order;
 import io.leasehold.client.Operation.Read;
-import io.leasehold.client.internal.Foundation;
+import io.leasehold.client.internal.ClientContext;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,14 +14,14 @@ final class LockHolders {
 
   private LockHolders() {}
 
-  static Optional<LockHolder> find(Foundation core, String lock) {
-    WaitQueue line = WaitQueue.of(lock);
-    Read oldest = Read.of(line.range()).order(Order.OLDEST_FIRST);
+  static Optional<LockHolder> find(ClientContext core, String lock) {
+    WaitQueue queue = WaitQueue.of(lock);
+    Read oldest = Read.of(queue.range()).order(Order.OLDEST_FIRST);
     long limit = 1;
     while (true) {
       List<KeyEntry> found = core.keys().read(oldest.limit(limit)).entries();
       Optional<KeyEntry> first =
-          found.stream().filter(entry -> line.isRival(entry.key())).findFirst();
+          found.stream().filter(entry -> queue.isRival(entry.key())).findFirst();
       if (first.isPresent() || found.size() < limit) {
         return first.map(LockHolder::of);
       }
@@ -30,7 +30,7 @@ final class LockHolders {
   }
 
   /** Deletes the holder's key; false if there is no holder. */
-  static boolean breakLock(Foundation core, String lock) {
+  static boolean breakLock(ClientContext core, String lock) {
     Optional<LockHolder> holder = find(core, lock);
     if (holder.isEmpty()) {
       return false;

@@ -28,13 +28,13 @@ final class OutageWait {
       return lock.tryLock(Duration.ZERO);
     }
     boolean isToWait = !most.isZero() && !most.isNegative();
-    WaitTimeout patience = WaitTimeout.of(session.core().clock(), isToWait ? most : BRIEF);
-    while (patience.leftNanos() > 0 && session.awaitOwnLease(left(patience))) {
+    WaitTimeout timeout = WaitTimeout.of(session.core().clock(), isToWait ? most : BRIEF);
+    while (timeout.leftNanos() > 0 && session.awaitOwnLease(left(timeout))) {
       try {
-        return lock.tryLock(isToWait ? left(patience) : Duration.ZERO);
+        return lock.tryLock(isToWait ? left(timeout) : Duration.ZERO);
       } catch (LeaseLostException | UnavailableException | OutcomeUnknownException e) {
         LOG.debug("a lock is asked for again", e);
-        awaitLoss(session, patience);
+        awaitLoss(session, timeout);
       }
     }
     return false;
@@ -44,11 +44,11 @@ final class OutageWait {
    * Waits briefly for the session to notice that its lease is lost. The cluster knows first, so
    * retries would otherwise keep using the lost lease.
    */
-  private static void awaitLoss(Session session, WaitTimeout patience) throws InterruptedException {
+  private static void awaitLoss(Session session, WaitTimeout timeout) throws InterruptedException {
     CompletableFuture<LossReason> lost = session.whenLost(session.lease());
     try {
       LossReason unused =
-          lost.get(Math.min(patience.leftNanos(), PAUSE_NANOS), TimeUnit.NANOSECONDS);
+          lost.get(Math.min(timeout.leftNanos(), PAUSE_NANOS), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       LOG.trace("the lease is not known to be lost", e);
     } catch (ExecutionException e) {
@@ -58,7 +58,7 @@ final class OutageWait {
     }
   }
 
-  private static Duration left(WaitTimeout patience) {
-    return Duration.ofNanos(patience.leftNanos());
+  private static Duration left(WaitTimeout timeout) {
+    return Duration.ofNanos(timeout.leftNanos());
   }
 }

@@ -8,7 +8,7 @@ import io.leasehold.client.OperationResult.Found;
 import io.leasehold.client.WatchEvent.Changed;
 import io.leasehold.client.WatchEvent.Compacted;
 import io.leasehold.client.WatchEvent.Ended;
-import io.leasehold.client.internal.Foundation;
+import io.leasehold.client.internal.ClientContext;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -27,8 +27,8 @@ final class QueueEntry {
    */
   private static final long READ_GROWTH = 64;
 
-  private final Foundation core;
-  private final WaitQueue line;
+  private final ClientContext core;
+  private final WaitQueue queue;
   private final KeptLease lease;
   private final Bytes key;
   private final long createRevision;
@@ -36,15 +36,15 @@ final class QueueEntry {
   private final boolean isUnclear;
 
   private QueueEntry(
-      Foundation core,
-      WaitQueue line,
+      ClientContext core,
+      WaitQueue queue,
       KeptLease lease,
       Bytes key,
       long createRevision,
       boolean isFirst,
       boolean isUnclear) {
     this.core = core;
-    this.line = line;
+    this.queue = queue;
     this.lease = lease;
     this.key = key;
     this.createRevision = createRevision;
@@ -53,9 +53,10 @@ final class QueueEntry {
   }
 
   /** Adds an entry to the end of a queue. Fails if the lease is gone. */
-  static QueueEntry take(Foundation core, WaitQueue line, Bytes key, KeptLease lease, Bytes value) {
+  static QueueEntry take(
+      ClientContext core, WaitQueue queue, Bytes key, KeptLease lease, Bytes value) {
     try {
-      return of(core, line, key, lease, core.keys().commit(taking(line, key, lease, value)));
+      return of(core, queue, key, lease, core.keys().commit(taking(queue, key, lease, value)));
     } catch (LeaseNotFoundException e) {
       throw noLease(lease);
     }
@@ -65,8 +66,8 @@ final class QueueEntry {
    * Returns the request that adds an entry to the end of a queue, or finds the existing one by its
    * key.
    */
-  static Txn taking(WaitQueue line, Bytes key, KeptLease lease, Bytes value) {
-    Read oldest = Read.of(line.range()).order(Order.OLDEST_FIRST).limit(line.permits());
+  static Txn taking(WaitQueue queue, Bytes key, KeptLease lease, Bytes value) {
+    Read oldest = Read.of(queue.range()).order(Order.OLDEST_FIRST).limit(queue.permits());
     return Txn.when(Condition.missing(key))
         .then(new Put(key, value, lease.id()), oldest)
         .otherwise(Read.of(KeyRange.of(key)), oldest)
@@ -75,20 +76,21 @@ final class QueueEntry {
 
   /** Returns the entry that a request created or found. */
   static QueueEntry of(
-      Foundation core, WaitQueue line, Bytes key, KeptLease lease, TxnResult result) {
+      ClientContext core, WaitQueue queue, Bytes key, KeptLease lease, TxnResult result) {
     long created =
         result.succeeded() ? result.revision() : result.found(0).entries().get(0).createRevision();
     List<KeyEntry> oldest = result.found(1).entries();
     long before =
         oldest.stream()
-            .filter(one -> one.createRevision() < created && line.isRival(one.key()))
+            .filter(one -> one.createRevision() < created && queue.isRival(one.key()))
             .count();
-    boolean mayBeFirst = before < line.permits();
+    boolean mayBeFirst = before < queue.permits();
     // Keys of nested lock names may have filled the read limit and hidden competing entries.
     boolean isComplete =
-        oldest.size() < line.permits() || oldest.stream().allMatch(one -> line.isRival(one.key()));
+        oldest.size() < queue.permits()
+            || oldest.stream().allMatch(one -> queue.isRival(one.key()));
     return new QueueEntry(
-        core, line, lease, key, created, mayBeFirst && isComplete, mayBeFirst && !isComplete);
+        core, queue, lease, key, created, mayBeFirst && isComplete, mayBeFirst && !isComplete);
   }
 
   /** Returns what to throw when the cluster has no such lease. */
@@ -98,7 +100,7 @@ final class QueueEntry {
   }
 
   /** Removes an entry that may or may not have been created. */
-  static CompletableFuture<TxnResult> abandon(Foundation core, Bytes key) {
+  static CompletableFuture<TxnResult> abandon(ClientContext core, Bytes key) {
     return core.keys()
         .committed(Txn.when(Condition.exists(key)).then(new Delete(KeyRange.of(key))).repeatable());
   }
@@ -122,12 +124,12 @@ final class QueueEntry {
   }
 
   /** Queries whether this entry is first, if that was unclear when it was created. */
-  boolean isFirstAfterAll(WaitTimeout patience) throws InterruptedException {
+  boolean isFirstAfterAll(WaitTimeout timeout) throws InterruptedException {
     try {
-      if (!isUnclear || readOlder(patience).keys().size() >= line.permits()) {
+      if (!isUnclear || readOlder(timeout).keys().size() >= queue.permits()) {
         return false;
       }
-      requireStillThere(patience);
+      requireStillThere(timeout);
       return true;
     } catch (TimeoutException e) {
       return false;
@@ -140,7 +142,7 @@ final class QueueEntry {
    *
    * @param lost completes when the lease is lost, and ends the wait
    */
-  boolean awaitTurn(CompletableFuture<LossReason> lost, WaitTimeout patience)
+  boolean awaitTurn(CompletableFuture<LossReason> lost, WaitTimeout timeout)
       throws InterruptedException {
     if (isFirst) {
       return true;
@@ -148,9 +150,9 @@ final class QueueEntry {
     while (true) {
       Older older;
       try {
-        older = readOlder(patience);
-        if (older.keys().size() < line.permits()) {
-          requireStillThere(patience);
+        older = readOlder(timeout);
+        if (older.keys().size() < queue.permits()) {
+          requireStillThere(timeout);
           return true;
         }
       } catch (TimeoutException e) {
@@ -164,7 +166,7 @@ final class QueueEntry {
         // The queue entry is kept as long as the lease lives.
         continue;
       }
-      if (!awaitFewer(older, lost, patience)) {
+      if (!awaitFewer(older, lost, timeout)) {
         return false;
       }
     }
@@ -177,13 +179,14 @@ final class QueueEntry {
    * Reads the competing entries ahead of this one; only the last of them if the queue has one
    * permit.
    */
-  private Older readOlder(WaitTimeout patience) throws InterruptedException, TimeoutException {
-    Read all = Read.of(line.range()).createdBefore(createRevision).order(Order.NEWEST_FIRST);
+  private Older readOlder(WaitTimeout timeout) throws InterruptedException, TimeoutException {
+    Read all = Read.of(queue.range()).createdBefore(createRevision).order(Order.NEWEST_FIRST);
     // The last key may belong to a nested name. If so, read on until a competing entry or the end.
-    long limit = line.permits() == 1 ? 1 : 0;
+    long limit = queue.permits() == 1 ? 1 : 0;
     while (true) {
-      Found found = patience.await(core.keys().found(all.limit(limit)));
-      List<Bytes> keys = found.entries().stream().map(KeyEntry::key).filter(line::isRival).toList();
+      Found found = timeout.await(core.keys().found(all.limit(limit)));
+      List<Bytes> keys =
+          found.entries().stream().map(KeyEntry::key).filter(queue::isRival).toList();
       if (limit == 0 || found.entries().size() < limit) {
         return new Older(keys, found.revision());
       }
@@ -208,20 +211,20 @@ final class QueueEntry {
     return lease.state() != LeaseState.LOST && isStillThere() && lease.state() != LeaseState.LOST;
   }
 
-  private void requireStillThere(WaitTimeout patience)
+  private void requireStillThere(WaitTimeout timeout)
       throws InterruptedException, TimeoutException {
-    if (!isOwn(patience.await(core.keys().found(Read.of(KeyRange.of(key)))).entries())) {
+    if (!isOwn(timeout.await(core.keys().found(Read.of(KeyRange.of(key)))).entries())) {
       throw new LeaseLostException(
           "the place in line is gone: " + key, lease.lossReason().orElse(LossReason.REVOKED));
     }
   }
 
   /** Waits until fewer entries are ahead than there are permits; false on timeout. */
-  private boolean awaitFewer(Older before, CompletableFuture<LossReason> lost, WaitTimeout patience)
+  private boolean awaitFewer(Older before, CompletableFuture<LossReason> lost, WaitTimeout timeout)
       throws InterruptedException {
     Set<Bytes> left = new HashSet<>(before.keys());
     // A waiter with a single predecessor must not be notified of all other entries.
-    KeyRange watched = line.permits() == 1 ? KeyRange.of(before.keys().get(0)) : line.range();
+    KeyRange watched = queue.permits() == 1 ? KeyRange.of(before.keys().get(0)) : queue.range();
     CompletableFuture<Void> gone = new CompletableFuture<>();
     Watcher watcher =
         core.watches()
@@ -235,7 +238,7 @@ final class QueueEntry {
                 },
                 Runnable::run);
     try {
-      Object unused = patience.await(CompletableFuture.anyOf(gone, lost));
+      Object unused = timeout.await(CompletableFuture.anyOf(gone, lost));
     } catch (TimeoutException e) {
       return false;
     } finally {
@@ -256,7 +259,7 @@ final class QueueEntry {
           boolean unused = left.remove(change.entry().key());
         }
       }
-      return left.size() < line.permits();
+      return left.size() < queue.permits();
     }
     return event instanceof Compacted || event instanceof Ended;
   }

@@ -1,6 +1,6 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.Foundation;
+import io.leasehold.client.internal.ClientContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -21,7 +21,7 @@ final class QueueEntryCleanup {
   /** Longer than a normal response time, but an acceptable delay for a caller. */
   private static final long BRIEF_NANOS = Duration.ofMillis(250).toNanos();
 
-  private final Foundation core;
+  private final ClientContext core;
   private final KeptLease lease;
   private final Supplier<CompletableFuture<TxnResult>> leave;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
@@ -29,7 +29,7 @@ final class QueueEntryCleanup {
   private volatile boolean hasFoundNothing;
 
   private QueueEntryCleanup(
-      Foundation core, KeptLease lease, Supplier<CompletableFuture<TxnResult>> leave) {
+      ClientContext core, KeptLease lease, Supplier<CompletableFuture<TxnResult>> leave) {
     this.core = core;
     this.lease = lease;
     this.leave = leave;
@@ -42,13 +42,13 @@ final class QueueEntryCleanup {
    */
   static QueueEntryCleanup start(
       Session session, KeptLease lease, Supplier<CompletableFuture<TxnResult>> leave) {
-    QueueEntryCleanup withdrawal = new QueueEntryCleanup(session.core(), lease, leave);
+    QueueEntryCleanup cleanup = new QueueEntryCleanup(session.core(), lease, leave);
     CompletableFuture<LossReason> lost = session.whenLost(lease);
     // A lost lease needs no response, and an unresponsive cluster sends none.
-    var unused = lost.thenRun(withdrawal::end);
-    var unusedEnd = withdrawal.done.whenComplete((end, failure) -> lost.cancel(false));
-    withdrawal.attempt();
-    return withdrawal;
+    var unused = lost.thenRun(cleanup::end);
+    var unusedEnd = cleanup.done.whenComplete((end, failure) -> lost.cancel(false));
+    cleanup.attempt();
+    return cleanup;
   }
 
   private void attempt() {

@@ -1,6 +1,6 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.Foundation;
+import io.leasehold.client.internal.ClientContext;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueWaiter {
   private final Session session;
-  private final Foundation core;
+  private final ClientContext core;
   private final KeptLease lease;
-  private final WaitQueue line;
+  private final WaitQueue queue;
   private final Bytes key;
   private final Consumer<QueueEntryCleanup> withdrawn;
   private final Bytes value;
@@ -28,13 +28,13 @@ final class QueueWaiter {
   QueueWaiter(
       Session session,
       KeptLease lease,
-      WaitQueue line,
+      WaitQueue queue,
       Bytes key,
       Consumer<QueueEntryCleanup> withdrawn) {
     this.session = session;
     this.core = session.core();
     this.lease = lease;
-    this.line = line;
+    this.queue = queue;
     this.key = key;
     this.withdrawn = withdrawn;
     this.value = LockHolder.value(core.name(), core.wallClock().now());
@@ -47,11 +47,11 @@ final class QueueWaiter {
    * @throws LeaseholdException if the cluster does not respond to the request to join
    */
   QueueEntry await() throws InterruptedException {
-    QueueEntry place = seek(WaitTimeout.endless(core.clock()), true);
-    if (place == null) {
+    QueueEntry entry = seek(WaitTimeout.endless(core.clock()), true);
+    if (entry == null) {
       throw new IllegalStateException("waited without end, and yet it ended");
     }
-    return place;
+    return entry;
   }
 
   /**
@@ -60,8 +60,8 @@ final class QueueWaiter {
    *
    * @throws LeaseLostException if the lease is lost
    */
-  @Nullable QueueEntry within(WaitTimeout patience) throws InterruptedException {
-    return seek(patience, true);
+  @Nullable QueueEntry within(WaitTimeout timeout) throws InterruptedException {
+    return seek(timeout, true);
   }
 
   /**
@@ -85,22 +85,22 @@ final class QueueWaiter {
     }
   }
 
-  private @Nullable QueueEntry seek(WaitTimeout patience, boolean isToWait)
+  private @Nullable QueueEntry seek(WaitTimeout timeout, boolean isToWait)
       throws InterruptedException {
-    QueueEntry place = take(patience);
-    if (place == null) {
+    QueueEntry entry = take(timeout);
+    if (entry == null) {
       return null;
     }
     boolean isMine = false;
     CompletableFuture<LossReason> lost = session.whenLost(lease);
     try {
       isMine =
-          place.isFirst()
-              || (isToWait ? place.awaitTurn(lost, patience) : place.isFirstAfterAll(patience));
+          entry.isFirst()
+              || (isToWait ? entry.awaitTurn(lost, timeout) : entry.isFirstAfterAll(timeout));
     } finally {
       boolean unused = lost.cancel(false);
       if (!isMine) {
-        QueueEntryCleanup leaving = QueueEntryCleanup.start(session, lease, place::leave);
+        QueueEntryCleanup leaving = QueueEntryCleanup.start(session, lease, entry::leave);
         withdrawn.accept(isToWait ? leaving.awaitBriefly() : leaving.awaitFirst());
       }
     }
@@ -108,22 +108,22 @@ final class QueueWaiter {
       return null;
     }
     if (lease.state() == LeaseState.LOST) {
-      throw place.lost();
+      throw entry.lost();
     }
-    return place;
+    return entry;
   }
 
   /** Creates the entry; null if the outcome is still unknown at the timeout. */
-  private @Nullable QueueEntry take(WaitTimeout patience) throws InterruptedException {
+  private @Nullable QueueEntry take(WaitTimeout timeout) throws InterruptedException {
     CompletableFuture<TxnResult> taking = ask();
     boolean isDecided = false;
     boolean mayBeTaken = false;
     try {
       while (true) {
         try {
-          TxnResult result = patience.await(taking);
+          TxnResult result = timeout.await(taking);
           isDecided = true;
-          return QueueEntry.of(core, line, key, lease, result);
+          return QueueEntry.of(core, queue, key, lease, result);
         } catch (LeaseNotFoundException e) {
           isDecided = true;
           throw QueueEntry.noLease(lease);
@@ -133,7 +133,7 @@ final class QueueWaiter {
           throw e;
         } catch (UnavailableException | OutcomeUnknownException e) {
           mayBeTaken |= e instanceof OutcomeUnknownException;
-          if (patience.isEndless()) {
+          if (timeout.isEndless()) {
             throw e;
           }
           if (lease.state() == LeaseState.LOST) {
@@ -153,7 +153,7 @@ final class QueueWaiter {
   }
 
   private CompletableFuture<TxnResult> ask() {
-    return core.keys().committed(QueueEntry.taking(line, key, lease, value));
+    return core.keys().committed(QueueEntry.taking(queue, key, lease, value));
   }
 
   /**

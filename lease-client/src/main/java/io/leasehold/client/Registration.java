@@ -3,7 +3,7 @@ package io.leasehold.client;
 import io.leasehold.client.Operation.Put;
 import io.leasehold.client.WatchEvent.Changed;
 import io.leasehold.client.WatchEvent.Compacted;
-import io.leasehold.client.internal.Foundation;
+import io.leasehold.client.internal.ClientContext;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ public final class Registration implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
   private static final long RETRY_NANOS = Duration.ofMillis(500).toNanos();
 
-  private final Foundation core;
+  private final ClientContext core;
   private final Bytes key;
   private final Session session;
   private final RefusalLog refusals;
@@ -47,7 +47,7 @@ public final class Registration implements AutoCloseable {
   private volatile boolean isClosed;
 
   private Registration(
-      Foundation core, Bytes key, Bytes value, Session session, long leaseId, long revision) {
+      ClientContext core, Bytes key, Bytes value, Session session, long leaseId, long revision) {
     this.core = core;
     this.key = key;
     this.value = value;
@@ -72,11 +72,11 @@ public final class Registration implements AutoCloseable {
   }
 
   /** Starts unregistered, and writes the key as soon as the cluster can be reached. */
-  static Registration startSoon(Foundation core, Bytes key, Bytes value, Duration ttl) {
+  static Registration startSoon(ClientContext core, Bytes key, Bytes value, Duration ttl) {
     return new Registration(core, key, value, Session.start(core, ttl), 0, 0);
   }
 
-  static Registration start(Foundation core, Bytes key, Bytes value, Duration ttl) {
+  static Registration start(ClientContext core, Bytes key, Bytes value, Duration ttl) {
     Session session = Session.open(core, ttl, OnLoss.GRANT_ANEW);
     long leaseId = session.leaseId();
     try {

@@ -1,14 +1,14 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.Foundation;
+import io.leasehold.client.internal.ClientContext;
 import java.time.Duration;
 
 /** Registers and discovers service instances under a common key prefix. */
 public final class ServiceRegistry {
-  private final Foundation core;
+  private final ClientContext core;
   private final Bytes prefix;
 
-  ServiceRegistry(Foundation core, Bytes prefix) {
+  ServiceRegistry(ClientContext core, Bytes prefix) {
     this.core = core;
     this.prefix = prefix;
   }

@@ -1,6 +1,6 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.Foundation;
+import io.leasehold.client.internal.ClientContext;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +15,7 @@ public final class ServiceView implements AutoCloseable {
   private final WatchedPrefix view;
   private @Nullable List<ServiceInstance> told;
 
-  private ServiceView(Foundation core, String service, Bytes prefix, ServiceListener listener) {
+  private ServiceView(ClientContext core, String service, Bytes prefix, ServiceListener listener) {
     this.service = service;
     this.prefix = prefix;
     this.listener = listener;
@@ -23,7 +23,7 @@ public final class ServiceView implements AutoCloseable {
   }
 
   static ServiceView start(
-      Foundation core, String service, Bytes prefix, ServiceListener listener) {
+      ClientContext core, String service, Bytes prefix, ServiceListener listener) {
     ServiceView view = new ServiceView(core, service, prefix, listener);
     core.callbacks().execute(view::changed);
     return view;

@@ -1,7 +1,7 @@
 package io.leasehold.client;
 
+import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.internal.EventQueue;
-import io.leasehold.client.internal.Foundation;
 import io.leasehold.client.internal.OpenSessions;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +28,7 @@ public final class Session implements AutoCloseable {
   /** Polling interval of a thread that waits for a lease. */
   private static final long LOOK_NANOS = Duration.ofMillis(250).toNanos();
 
-  private final Foundation core;
+  private final ClientContext core;
   private final OnLoss onLoss;
 
   /** Monitor that is notified when there is a new lease, or there will be none. */
@@ -49,14 +49,14 @@ public final class Session implements AutoCloseable {
   private volatile KeptLease lease;
   private volatile boolean isClosed;
 
-  private Session(Foundation core, GrantedLease first, OnLoss onLoss) {
+  private Session(ClientContext core, GrantedLease first, OnLoss onLoss) {
     this.core = core;
     this.ttl = first.ttl();
     this.onLoss = onLoss;
     this.lease = keep(core, first);
   }
 
-  private Session(Foundation core, Duration ttl) {
+  private Session(ClientContext core, Duration ttl) {
     this.core = core;
     this.ttl = ttl;
     this.onLoss = OnLoss.GRANT_ANEW;
@@ -76,7 +76,7 @@ public final class Session implements AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Long> leaseAt(Foundation cluster) {
+    public CompletableFuture<Long> leaseAt(ClientContext cluster) {
       return clusterSessions.leaseAt(cluster);
     }
   }
@@ -112,7 +112,7 @@ public final class Session implements AutoCloseable {
   /**
    * Starts a session in the lost state, and obtains a lease as soon as the cluster is reachable.
    */
-  static Session start(Foundation core, Duration ttl) {
+  static Session start(ClientContext core, Duration ttl) {
     if (ttl.isNegative() || ttl.isZero()) {
       throw new IllegalArgumentException("a TTL must be longer than nothing: " + ttl);
     }
@@ -121,12 +121,12 @@ public final class Session implements AutoCloseable {
     return session;
   }
 
-  static Session open(Foundation core, Duration ttl, OnLoss onLoss) {
+  static Session open(ClientContext core, Duration ttl, OnLoss onLoss) {
     return new Session(core, core.leases().grant(ttl), onLoss).endingWithClient();
   }
 
   /** Opens a session like this one in another cluster, with a lease that was granted there. */
-  Session inCluster(Foundation cluster, GrantedLease first) {
+  Session inCluster(ClientContext cluster, GrantedLease first) {
     return new Session(cluster, first, onLoss).endingWithClient();
   }
 
@@ -140,13 +140,13 @@ public final class Session implements AutoCloseable {
   }
 
   /** Opens a session; null if the cluster does not respond within the timeout. */
-  static @Nullable Session openWithin(Foundation core, Duration ttl, WaitTimeout patience)
+  static @Nullable Session openWithin(ClientContext core, Duration ttl, WaitTimeout timeout)
       throws InterruptedException {
     while (true) {
       CompletableFuture<GrantedLease> granting = core.leases().granted(ttl);
       boolean isOpen = false;
       try {
-        Session session = new Session(core, patience.await(granting), OnLoss.STAY_LOST);
+        Session session = new Session(core, timeout.await(granting), OnLoss.STAY_LOST);
         isOpen = true;
         return session.endingWithClient();
       } catch (TimeoutException e) {
@@ -155,7 +155,7 @@ public final class Session implements AutoCloseable {
         if (core.isClosed()) {
           throw e;
         }
-        if (patience.isEndless()) {
+        if (timeout.isEndless()) {
           return null;
         }
       } finally {
@@ -167,7 +167,7 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  private KeptLease keep(Foundation on, GrantedLease granted) {
+  private KeptLease keep(ClientContext on, GrantedLease granted) {
     return on.kept().keep(granted, this::heard, Runnable::run);
   }
 
@@ -259,13 +259,13 @@ public final class Session implements AutoCloseable {
   }
 
   private boolean await(BooleanSupplier hasLease, Duration most) throws InterruptedException {
-    WaitTimeout patience = WaitTimeout.of(core.clock(), most);
+    WaitTimeout timeout = WaitTimeout.of(core.clock(), most);
     for (var change = grants.next(); !hasLease.getAsBoolean(); change = grants.next()) {
       if (isClosed || core.isClosed() || onLoss == OnLoss.STAY_LOST) {
         LossReason reason = lossReason().orElse(LossReason.CLOSED);
         throw new LeaseLostException("the session has no lease, and gets none", reason);
       }
-      long leftNanos = patience.leftNanos();
+      long leftNanos = timeout.leftNanos();
       if (leftNanos == 0) {
         return false;
       }
@@ -274,7 +274,7 @@ public final class Session implements AutoCloseable {
     return true;
   }
 
-  Foundation core() {
+  ClientContext core() {
     return core;
   }
 

@@ -4,7 +4,7 @@ import io.leasehold.client.Operation.Read;
 import io.leasehold.client.OperationResult.Found;
 import io.leasehold.client.WatchEvent.Changed;
 import io.leasehold.client.WatchEvent.Compacted;
-import io.leasehold.client.internal.Foundation;
+import io.leasehold.client.internal.ClientContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,7 +24,7 @@ final class WatchedPrefix implements AutoCloseable {
 
   private static final long RETRY_NANOS = Duration.ofMillis(500).toNanos();
 
-  private final Foundation core;
+  private final ClientContext core;
   private final KeyRange range;
   private final Runnable changed;
 
@@ -38,14 +38,14 @@ final class WatchedPrefix implements AutoCloseable {
 
   private @Nullable Watcher watcher;
 
-  private WatchedPrefix(Foundation core, Bytes prefix, Runnable changed) {
+  private WatchedPrefix(ClientContext core, Bytes prefix, Runnable changed) {
     this.core = core;
     this.range = KeyRange.prefix(prefix);
     this.changed = changed;
   }
 
   /** Reads the keys, which must succeed, and watches them. */
-  static WatchedPrefix start(Foundation core, Bytes prefix, Runnable changed) {
+  static WatchedPrefix start(ClientContext core, Bytes prefix, Runnable changed) {
     WatchedPrefix view = new WatchedPrefix(core, prefix, changed);
     view.follow(core.keys().read(Read.of(view.range)));
     return view;

@@ -3,7 +3,7 @@ package io.leasehold.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.client.MadeUpCluster.Kind;
+import io.leasehold.client.SimulatedCluster.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Timeout;
 final class ClusterSessionsTest {
   private static final Duration TTL = Duration.ofSeconds(6);
 
-  private final MadeUpCluster main = new MadeUpCluster();
-  private final MadeUpCluster orders = new MadeUpCluster();
+  private final SimulatedCluster main = new SimulatedCluster();
+  private final SimulatedCluster orders = new SimulatedCluster();
 
   @BeforeEach
   void split() {
@@ -45,10 +45,10 @@ final class ClusterSessionsTest {
   @Test
   void eachNameIsLockedWhereItIs() throws Exception {
     Session session = Session.open(main, TTL, OnLoss.STAY_LOST);
-    assertThat(Call.run(session.lock("nightly")::lockInterruptibly).get()).isTrue();
+    assertThat(BackgroundCall.run(session.lock("nightly")::lockInterruptibly).get()).isTrue();
     assertThat(orders.asked(Kind.GRANT)).isZero();
-    assertThat(Call.run(session.lock("orders/42")::lockInterruptibly).get()).isTrue();
-    assertThat(Call.run(session.lock("orders")::lockInterruptibly).get()).isTrue();
+    assertThat(BackgroundCall.run(session.lock("orders/42")::lockInterruptibly).get()).isTrue();
+    assertThat(BackgroundCall.run(session.lock("orders")::lockInterruptibly).get()).isTrue();
     assertThat(main.line("nightly/")).hasSize(1);
     assertThat(orders.line("orders/")).hasSize(2);
     assertThat(orders.asked(Kind.GRANT)).isEqualTo(1);
@@ -65,8 +65,8 @@ final class ClusterSessionsTest {
     session.addListener(heard::add);
     DistributedLock here = session.lock("nightly");
     DistributedLock there = session.lock("orders/42");
-    assertThat(Call.run(here::lockInterruptibly).get()).isTrue();
-    assertThat(Call.run(there::lockInterruptibly).get()).isTrue();
+    assertThat(BackgroundCall.run(here::lockInterruptibly).get()).isTrue();
+    assertThat(BackgroundCall.run(there::lockInterruptibly).get()).isTrue();
     CompletableFuture<LossReason> lost = session.lost();
 
     orders.endLease(orders.line("orders/").get(0).leaseId());
@@ -79,14 +79,14 @@ final class ClusterSessionsTest {
     assertThat(lost).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(LossReason.REVOKED);
     assertThat(heard).anyMatch(event -> event instanceof LeaseEvent.Lost);
     // Its own lease lives, and so do the names of its own cluster.
-    assertThat(Call.run(session.lock("other")::lockInterruptibly).get()).isTrue();
+    assertThat(BackgroundCall.run(session.lock("other")::lockInterruptibly).get()).isTrue();
   }
 
   @Test
   void aLostLeaseIsReplacedThereToo() throws Exception {
     Session session = Session.open(main, TTL, OnLoss.GRANT_ANEW);
     DistributedLock lock = session.lock("orders/42");
-    assertThat(Call.run(lock::lockInterruptibly).get()).isTrue();
+    assertThat(BackgroundCall.run(lock::lockInterruptibly).get()).isTrue();
     orders.endLease(orders.line("orders/").get(0).leaseId());
     pass(TTL);
     assertThat(session.state()).isEqualTo(LeaseState.ALIVE);

@@ -3,7 +3,7 @@ package io.leasehold.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.client.MadeUpCluster.Kind;
+import io.leasehold.client.SimulatedCluster.Kind;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -23,7 +23,7 @@ final class DistributedLockTest {
   private static final Duration TTL = Duration.ofSeconds(5);
   private static final Duration LONG = Duration.ofSeconds(60);
 
-  private final MadeUpCluster cluster = new MadeUpCluster();
+  private final SimulatedCluster cluster = new SimulatedCluster();
 
   @AfterEach
   void end() {
@@ -36,7 +36,7 @@ final class DistributedLockTest {
 
   /** Takes a lock on a thread of its own, which is not the test's. */
   private static void hold(DistributedLock lock) throws Exception {
-    boolean unused = Call.run(lock::lockInterruptibly).get();
+    boolean unused = BackgroundCall.run(lock::lockInterruptibly).get();
   }
 
   /** Returns the holder's key for the lock "l". */
@@ -53,8 +53,8 @@ final class DistributedLockTest {
   @Test
   void unlockOnASilentClusterReturnsWhenTheLeaseIsLost() throws Exception {
     DistributedLock lock = session(TTL).lock("l");
-    Call<Boolean> unlocking =
-        Call.run(
+    BackgroundCall<Boolean> unlocking =
+        BackgroundCall.run(
             () -> {
               lock.lock();
               cluster.fallSilent();
@@ -112,8 +112,8 @@ final class DistributedLockTest {
   void workOnASilentClusterIsInterruptedAndOverWhenTheLeaseIsLost() throws Exception {
     DistributedLock lock = session(TTL).lock("l");
     CountDownLatch begun = new CountDownLatch(1);
-    Call<Boolean> working =
-        Call.run(
+    BackgroundCall<Boolean> working =
+        BackgroundCall.run(
             () ->
                 lock.runWhileHeld(
                     () -> {
@@ -133,15 +133,15 @@ final class DistributedLockTest {
   @Test
   void anUnansweredReleaseIsRetriedInTheBackground() throws Exception {
     DistributedLock lock = session(LONG).lock("l");
-    Call<Boolean> unlocking =
-        Call.run(
+    BackgroundCall<Boolean> unlocking =
+        BackgroundCall.run(
             () -> {
               lock.lock();
               cluster.fallSilent();
               lock.unlock();
             });
     cluster.awaitThat("it is asked to", () -> cluster.asked(Kind.COMMIT) == 2);
-    cluster.pass(MadeUpCluster.REQUEST_TIMEOUT);
+    cluster.pass(SimulatedCluster.REQUEST_TIMEOUT);
     assertThat(unlocking.get()).isTrue();
     assertThat(cluster.line("l/")).hasSize(1);
     cluster.speak();
@@ -153,18 +153,18 @@ final class DistributedLockTest {
   @Test
   void aLockIsNotTakenAgainBeforeItsReleaseIsConfirmed() throws Exception {
     DistributedLock lock = session(LONG).lock("l");
-    Call<Boolean> unlocking =
-        Call.run(
+    BackgroundCall<Boolean> unlocking =
+        BackgroundCall.run(
             () -> {
               lock.lock();
               cluster.fallSilent();
               lock.unlock();
             });
     cluster.awaitThat("it is asked to", () -> cluster.asked(Kind.COMMIT) == 2);
-    cluster.pass(MadeUpCluster.REQUEST_TIMEOUT);
+    cluster.pass(SimulatedCluster.REQUEST_TIMEOUT);
     assertThat(unlocking.get()).isTrue();
     assertThat(lock.tryLock()).isFalse();
-    Call<Boolean> again = Call.run(lock::lockInterruptibly);
+    BackgroundCall<Boolean> again = BackgroundCall.run(lock::lockInterruptibly);
     // Closing the client ends the wait.
     cluster.closeClient();
     LeaseholdException failure = again.failure(LeaseholdException.class);
@@ -228,7 +228,7 @@ final class DistributedLockTest {
           cluster.endLease(unlucky.leaseId());
           cluster.endLease(holder.leaseId());
         });
-    Call<Boolean> waiting = Call.run(unlucky.lock("l")::lockInterruptibly);
+    BackgroundCall<Boolean> waiting = BackgroundCall.run(unlucky.lock("l")::lockInterruptibly);
     assertThat(waiting.failure(LeaseLostException.class)).hasMessageContaining("place in line");
     assertThat(unlucky.lock("l").isHeld()).isFalse();
   }
@@ -261,8 +261,8 @@ final class DistributedLockTest {
     hold(held);
     long token = cluster.line("l/").get(0).createRevision();
     DistributedLock next = session(TTL).lock("l");
-    Call<Long> waiting =
-        Call.start(
+    BackgroundCall<Long> waiting =
+        BackgroundCall.start(
             () -> {
               next.lockInterruptibly();
               return next.fencingToken();
@@ -283,9 +283,9 @@ final class DistributedLockTest {
     hold(held);
     DistributedLock next = session(LONG).lock("l");
     cluster.before(Kind.READ, cluster::fallSilent);
-    Call<Boolean> waiting = Call.run(next::lockInterruptibly);
+    BackgroundCall<Boolean> waiting = BackgroundCall.run(next::lockInterruptibly);
     cluster.awaitThat("it asks", () -> cluster.asked(Kind.READ) == 1);
-    cluster.pass(MadeUpCluster.REQUEST_TIMEOUT);
+    cluster.pass(SimulatedCluster.REQUEST_TIMEOUT);
     cluster.awaitThat("it asks again", () -> cluster.asked(Kind.READ) == 2);
     cluster.speak();
     awaitWaiting();
@@ -298,7 +298,7 @@ final class DistributedLockTest {
     DistributedLock held = session(LONG).lock("l");
     hold(held);
     Session session = session(TTL);
-    Call<Boolean> waiting = Call.run(session.lock("l")::lockInterruptibly);
+    BackgroundCall<Boolean> waiting = BackgroundCall.run(session.lock("l")::lockInterruptibly);
     awaitWaiting();
     cluster.endLease(session.leaseId());
     cluster.pass(TTL);
@@ -311,7 +311,7 @@ final class DistributedLockTest {
     DistributedLock held = session(TTL).lock("l");
     hold(held);
     Session session = session(TTL);
-    Call<Boolean> waiting = Call.run(session.lock("l")::lockInterruptibly);
+    BackgroundCall<Boolean> waiting = BackgroundCall.run(session.lock("l")::lockInterruptibly);
     awaitWaiting();
     session.close();
     assertThat(waiting.failure(LeaseLostException.class).reason()).isEqualTo(LossReason.CLOSED);
@@ -323,7 +323,7 @@ final class DistributedLockTest {
   void closingTheClientEndsTheWait() throws Exception {
     DistributedLock held = session(TTL).lock("l");
     hold(held);
-    Call<Boolean> waiting = Call.run(session(TTL).lock("l")::lockInterruptibly);
+    BackgroundCall<Boolean> waiting = BackgroundCall.run(session(TTL).lock("l")::lockInterruptibly);
     awaitWaiting();
     cluster.closeClient();
     assertThat(waiting.failure(LeaseholdException.class)).isNotNull();
@@ -334,7 +334,7 @@ final class DistributedLockTest {
   void anInterruptEndsTheWaitAndGivesThePlaceUp() throws Exception {
     DistributedLock held = session(TTL).lock("l");
     hold(held);
-    Call<Boolean> waiting = Call.run(session(TTL).lock("l")::lockInterruptibly);
+    BackgroundCall<Boolean> waiting = BackgroundCall.run(session(TTL).lock("l")::lockInterruptibly);
     awaitWaiting();
     assertThat(cluster.line("l/")).hasSize(2);
     waiting.interrupt();
@@ -347,7 +347,7 @@ final class DistributedLockTest {
   void anInterruptDuringARequestIsTheSameInterrupt() throws Exception {
     Session session = session(LONG);
     cluster.fallSilent();
-    Call<Boolean> waiting = Call.run(session.lock("l")::lockInterruptibly);
+    BackgroundCall<Boolean> waiting = BackgroundCall.run(session.lock("l")::lockInterruptibly);
     cluster.awaitThat("it is asked", () -> cluster.asked(Kind.COMMIT) == 1);
     waiting.interrupt();
     InterruptedException unused = waiting.failure(InterruptedException.class);
@@ -362,7 +362,7 @@ final class DistributedLockTest {
     DistributedLock held = session(TTL).lock("l");
     hold(held);
     DistributedLock next = session(TTL).lock("l");
-    Call<Boolean> waiting = Call.run(next::lock);
+    BackgroundCall<Boolean> waiting = BackgroundCall.run(next::lock);
     awaitWaiting();
     waiting.interrupt();
     cluster.awaitThat("it stands in line again", () -> cluster.asked(Kind.COMMIT) == 4);
@@ -478,8 +478,8 @@ final class DistributedLockTest {
   void anInterruptedThreadTakesAFreeLock() throws Exception {
     DistributedLock lock = session(LONG).lock("l");
     cluster.fallSilent();
-    Call<Boolean> trying =
-        Call.start(
+    BackgroundCall<Boolean> trying =
+        BackgroundCall.start(
             () -> {
               Thread.currentThread().interrupt();
               return lock.tryLock();
@@ -496,8 +496,8 @@ final class DistributedLockTest {
     first.lock();
     DistributedLock second = session(LONG).lock("l");
     CompletableFuture<Thread> thread = new CompletableFuture<>();
-    Call<Long> waiting =
-        Call.start(
+    BackgroundCall<Long> waiting =
+        BackgroundCall.start(
             () -> {
               thread.complete(Thread.currentThread());
               second.lock();

@@ -24,7 +24,7 @@ final class GuardedWorkTest {
   /** Longer than two thirds of the TTL. */
   private static final Duration UNTIL_RISK = Duration.ofMillis(4100);
 
-  private final MadeUpCluster cluster = new MadeUpCluster();
+  private final SimulatedCluster cluster = new SimulatedCluster();
   private final Session session = Session.open(cluster, TTL, OnLoss.STAY_LOST);
   private final DistributedLock lock = session.lock("l");
   private final CountDownLatch begun = new CountDownLatch(1);
@@ -53,8 +53,8 @@ final class GuardedWorkTest {
 
   @Test
   void workThatEndsQuietlyOnItsInterruptDoesNotPassForDone() throws Exception {
-    Call<String> working =
-        Call.start(
+    BackgroundCall<String> working =
+        BackgroundCall.start(
             () ->
                 lock.runWhileHeld(
                     () -> {
@@ -80,8 +80,8 @@ final class GuardedWorkTest {
   @ParameterizedTest
   @MethodSource("endsOfInterruptedWork")
   void whateverInterruptedWorkThrowsTheLockIsTheReason(Exception thrown) throws Exception {
-    Call<String> working =
-        Call.start(
+    BackgroundCall<String> working =
+        BackgroundCall.start(
             () ->
                 lock.runWhileHeld(
                     () -> {
@@ -96,8 +96,8 @@ final class GuardedWorkTest {
 
   @Test
   void anInterruptOfAnotherIsLeftToTheThread() throws Exception {
-    Call<Boolean> working =
-        Call.run(
+    BackgroundCall<Boolean> working =
+        BackgroundCall.run(
             () ->
                 lock.runWhileHeld(
                     () -> {
@@ -132,8 +132,8 @@ final class GuardedWorkTest {
 
   @Test
   void aLossDoesNotHideTheInterruptOfAnother() throws Exception {
-    Call<Boolean> working =
-        Call.run(
+    BackgroundCall<Boolean> working =
+        BackgroundCall.run(
             () ->
                 lock.runWhileHeld(
                     () -> {
@@ -147,8 +147,8 @@ final class GuardedWorkTest {
   @Test
   void workIsHandedTheLockAndAsksForItBeforeEachStep() throws Exception {
     AtomicBoolean hasStepped = new AtomicBoolean();
-    Call<Boolean> working =
-        Call.start(
+    BackgroundCall<Boolean> working =
+        BackgroundCall.start(
             () ->
                 lock.runWhileHeld(
                     hold -> {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.client.ElectionEvent.Deposed;
 import io.leasehold.client.ElectionEvent.Elected;
-import io.leasehold.client.MadeUpCluster.Kind;
+import io.leasehold.client.SimulatedCluster.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +25,7 @@ final class HeldKeyTest {
   /** Far less than the time between two renewals. */
   private static final Duration SOON = Duration.ofMillis(200);
 
-  private final MadeUpCluster cluster = new MadeUpCluster();
+  private final SimulatedCluster cluster = new SimulatedCluster();
   private final Session session = session();
 
   @AfterEach
@@ -82,8 +82,8 @@ final class HeldKeyTest {
   void workIsInterruptedWhenTheKeyIsDeleted() throws Exception {
     DistributedLock lock = session.lock("l");
     CountDownLatch begun = new CountDownLatch(1);
-    Call<Boolean> working =
-        Call.run(
+    BackgroundCall<Boolean> working =
+        BackgroundCall.run(
             () ->
                 lock.runWhileHeld(
                     () -> {
@@ -132,7 +132,7 @@ final class HeldKeyTest {
     DistributedLock lock = session.lock("l");
     lock.lock();
     DistributedLock next = session().lock("l");
-    Call<Boolean> waiting = Call.run(next::lockInterruptibly);
+    BackgroundCall<Boolean> waiting = BackgroundCall.run(next::lockInterruptibly);
     LockHolder holder = LockHolders.find(cluster, "l").orElseThrow();
     assertThat(holder.name()).isEqualTo("made up");
     assertThat(holder.since()).isPresent();
@@ -183,8 +183,8 @@ final class HeldKeyTest {
     CountDownLatch deleted = new CountDownLatch(1);
     AtomicBoolean hasStopped = new AtomicBoolean();
     AtomicBoolean hadStopped = new AtomicBoolean();
-    Call<Boolean> working =
-        Call.run(
+    BackgroundCall<Boolean> working =
+        BackgroundCall.run(
             () ->
                 permit.runWhileHeld(
                     () -> {
@@ -193,7 +193,7 @@ final class HeldKeyTest {
                         new CountDownLatch(1).await();
                       } catch (InterruptedException e) {
                         // Long enough for a deletion that does not wait.
-                        boolean unused = Call.await(deleted, Duration.ofMillis(300));
+                        boolean unused = BackgroundCall.await(deleted, Duration.ofMillis(300));
                       }
                       hasStopped.set(true);
                       return true;
@@ -216,8 +216,8 @@ final class HeldKeyTest {
     Hold permit = session.semaphore("s", 1).acquire();
     CountDownLatch begun = new CountDownLatch(1);
     CompletableFuture<Boolean> end = new CompletableFuture<>();
-    Call<Boolean> working =
-        Call.run(
+    BackgroundCall<Boolean> working =
+        BackgroundCall.run(
             () ->
                 permit.runWhileHeld(
                     () -> {
@@ -226,7 +226,7 @@ final class HeldKeyTest {
                       return end.join();
                     }));
     begun.await();
-    Call<Boolean> closing = Call.run(permit::close);
+    BackgroundCall<Boolean> closing = BackgroundCall.run(permit::close);
     cluster.awaitThat("it is given back", () -> !permit.isHeld());
     while (!closing.isDone()) {
       cluster.pass(Duration.ofSeconds(1));

@@ -7,7 +7,7 @@ import io.leasehold.client.ElectionEvent.AtRisk;
 import io.leasehold.client.ElectionEvent.Deposed;
 import io.leasehold.client.ElectionEvent.Elected;
 import io.leasehold.client.ElectionEvent.Recovered;
-import io.leasehold.client.MadeUpCluster.Kind;
+import io.leasehold.client.SimulatedCluster.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LeaderElectionTest {
   private static final Duration TTL = Duration.ofSeconds(6);
 
-  private final MadeUpCluster cluster = new MadeUpCluster();
+  private final SimulatedCluster cluster = new SimulatedCluster();
   private final List<ElectionEvent> heard = new CopyOnWriteArrayList<>();
 
   @AfterEach
@@ -171,7 +171,7 @@ final class LeaderElectionTest {
             event -> {
               if (event instanceof Deposed) {
                 // Long enough for a deletion that does not wait.
-                boolean unused = Call.await(deleted, Duration.ofMillis(300));
+                boolean unused = BackgroundCall.await(deleted, Duration.ofMillis(300));
                 hasStopped.set(true);
               }
             });
@@ -187,7 +187,7 @@ final class LeaderElectionTest {
     } else {
       leader.resign();
     }
-    assertThat(Call.await(deleted, Duration.ofSeconds(20))).isTrue();
+    assertThat(BackgroundCall.await(deleted, Duration.ofSeconds(20))).isTrue();
     assertThat(hadStopped).isTrue();
     leader.close();
   }
@@ -199,7 +199,7 @@ final class LeaderElectionTest {
     // From then on the leader watches its key, and needs the cluster's monitor to stop that.
     cluster.pass(Duration.ofMillis(100));
     synchronized (cluster) {
-      Call<Boolean> closing = Call.run(leader::close);
+      BackgroundCall<Boolean> closing = BackgroundCall.run(leader::close);
       while (!closing.isDone()) {
         closing.interrupt();
         Thread.onSpinWait();
@@ -229,7 +229,7 @@ final class LeaderElectionTest {
             event -> {
               if (event instanceof Deposed) {
                 // Long enough for a deletion that does not wait.
-                boolean unused = Call.await(deleted, Duration.ofMillis(300));
+                boolean unused = BackgroundCall.await(deleted, Duration.ofMillis(300));
                 hasStopped.set(true);
               }
             });
@@ -241,15 +241,15 @@ final class LeaderElectionTest {
           hadStopped.set(hasStopped.get());
           deleted.countDown();
         });
-    Call<Boolean> working =
-        Call.run(
+    BackgroundCall<Boolean> working =
+        BackgroundCall.run(
             () ->
                 term.runWhileHeld(
                     () -> {
                       leader.close();
                       return true;
                     }));
-    assertThat(Call.await(deleted, Duration.ofSeconds(20))).isTrue();
+    assertThat(BackgroundCall.await(deleted, Duration.ofSeconds(20))).isTrue();
     assertThat(hadStopped).isTrue();
     assertThat(working.failure(LeaseLostException.class)).isNotNull();
   }
@@ -266,12 +266,12 @@ final class LeaderElectionTest {
     cluster.fallSilent();
     first.resign();
     cluster.awaitThat("it leaves", () -> cluster.asked(Kind.COMMIT) == commits + 1);
-    cluster.pass(MadeUpCluster.REQUEST_TIMEOUT);
+    cluster.pass(SimulatedCluster.REQUEST_TIMEOUT);
     cluster.speak();
     cluster.awaitThat("the other leads", second::isLeader);
     Bytes key = second.leadership().orElseThrow().key();
     cluster.awaitThat("the first waits", () -> cluster.isWatched(key));
-    assertThat(Call.run(first::close).get()).isTrue();
+    assertThat(BackgroundCall.run(first::close).get()).isTrue();
     assertThat(cluster.line("e/")).hasSize(1);
     second.close();
   }
@@ -284,7 +284,7 @@ final class LeaderElectionTest {
             "me",
             event -> {
               if (event instanceof Deposed) {
-                boolean unused = Call.await(never, Duration.ofSeconds(60));
+                boolean unused = BackgroundCall.await(never, Duration.ofSeconds(60));
               }
             });
     cluster.awaitThat("it leads", first::isLeader);
@@ -333,8 +333,8 @@ final class LeaderElectionTest {
     CountDownLatch deleted = new CountDownLatch(1);
     AtomicBoolean hasStopped = new AtomicBoolean();
     AtomicBoolean hadStopped = new AtomicBoolean();
-    Call<Boolean> working =
-        Call.run(
+    BackgroundCall<Boolean> working =
+        BackgroundCall.run(
             () ->
                 leader
                     .leadership()
@@ -346,7 +346,7 @@ final class LeaderElectionTest {
                             new CountDownLatch(1).await();
                           } catch (InterruptedException e) {
                             // Long enough for a deletion that does not wait.
-                            boolean unused = Call.await(deleted, Duration.ofMillis(300));
+                            boolean unused = BackgroundCall.await(deleted, Duration.ofMillis(300));
                           }
                           hasStopped.set(true);
                           return true;
@@ -360,7 +360,7 @@ final class LeaderElectionTest {
         });
     leader.resign();
     assertThat(working.failure(LeaseLostException.class)).hasMessageContaining("given back");
-    assertThat(Call.await(deleted, Duration.ofSeconds(20))).isTrue();
+    assertThat(BackgroundCall.await(deleted, Duration.ofSeconds(20))).isTrue();
     assertThat(hadStopped).isTrue();
     leader.close();
   }
@@ -369,7 +369,8 @@ final class LeaderElectionTest {
   void leadershipIsWaitedForNoLongerThanTheCallerAllows() throws Exception {
     LeaderElection leader = leader();
     LeaderElection other = candidate("other", event -> {});
-    Call<Boolean> waiting = Call.start(() -> other.awaitLeadership(Duration.ofSeconds(1)));
+    BackgroundCall<Boolean> waiting =
+        BackgroundCall.start(() -> other.awaitLeadership(Duration.ofSeconds(1)));
     while (!waiting.isDone()) {
       cluster.pass(Duration.ofMillis(100));
     }

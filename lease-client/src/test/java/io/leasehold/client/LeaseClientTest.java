@@ -117,10 +117,10 @@ final class LeaseClientTest {
                 .whenComplete(
                     (entry, failure) -> {
                       busy.countDown();
-                      boolean unusedEnd = Call.await(end, Duration.ofSeconds(60));
+                      boolean unusedEnd = BackgroundCall.await(end, Duration.ofSeconds(60));
                     });
       }
-      assertThat(Call.await(busy, Duration.ofSeconds(20))).isTrue();
+      assertThat(BackgroundCall.await(busy, Duration.ofSeconds(20))).isTrue();
       keep(client, heard::complete).close();
       assertThat(heard)
           .succeedsWithin(Duration.ofSeconds(20))

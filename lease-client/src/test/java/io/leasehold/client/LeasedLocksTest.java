@@ -3,7 +3,7 @@ package io.leasehold.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.client.MadeUpCluster.Kind;
+import io.leasehold.client.SimulatedCluster.Kind;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +17,7 @@ final class LeasedLocksTest {
   private static final Duration TTL = Duration.ofSeconds(60);
   private static final Duration NOW = Duration.ZERO;
 
-  private final MadeUpCluster cluster = new MadeUpCluster();
+  private final SimulatedCluster cluster = new SimulatedCluster();
 
   @AfterEach
   void end() {
@@ -48,7 +48,7 @@ final class LeasedLocksTest {
   @Test
   void aSilentClusterGivesNothingAndKeepsNothing() throws Exception {
     cluster.fallSilent();
-    assertThat(Call.start(() -> take(Duration.ofMillis(50))).get()).isEmpty();
+    assertThat(BackgroundCall.start(() -> take(Duration.ofMillis(50))).get()).isEmpty();
     cluster.speak();
     assertThat(cluster.asked(Kind.REVOKE)).isEqualTo(1);
     assertThat(cluster.line("l/")).isEmpty();
@@ -155,7 +155,8 @@ final class LeasedLocksTest {
   private static CompletableFuture<Boolean> stubbornWork(Hold hold) {
     CompletableFuture<Boolean> begun = new CompletableFuture<>();
     CompletableFuture<Boolean> end = new CompletableFuture<>();
-    var unused = Call.start(() -> hold.runWhileHeld(() -> begun.complete(true) && end.join()));
+    var unused =
+        BackgroundCall.start(() -> hold.runWhileHeld(() -> begun.complete(true) && end.join()));
     assertThat(begun.join()).isTrue();
     return end;
   }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 final class NamesTest {
   private static final Duration TTL = Duration.ofMinutes(1);
 
-  private final MadeUpCluster cluster = new MadeUpCluster();
+  private final SimulatedCluster cluster = new SimulatedCluster();
   private final Session session = session();
 
   @AfterEach
@@ -33,8 +33,8 @@ final class NamesTest {
     DistributedLock first = session().lock("orders");
     assertThat(first.tryLock()).isTrue();
     DistributedLock second = session().lock("orders");
-    assertThat(Call.start(() -> second.tryLock()).get()).isFalse();
-    Call<Boolean> waiting = Call.run(second::lockInterruptibly);
+    assertThat(BackgroundCall.start(() -> second.tryLock()).get()).isFalse();
+    BackgroundCall<Boolean> waiting = BackgroundCall.run(second::lockInterruptibly);
     Bytes key = first.key().orElseThrow();
     cluster.awaitThat("the second waits for the first", () -> cluster.isWatched(key));
     first.unlock();

@@ -3,7 +3,7 @@ package io.leasehold.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.client.MadeUpCluster.Kind;
+import io.leasehold.client.SimulatedCluster.Kind;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ final class RegistrationTest {
   private static final Duration TTL = Duration.ofSeconds(6);
   private static final String KEY = "services/web/1";
 
-  private final MadeUpCluster cluster = new MadeUpCluster();
+  private final SimulatedCluster cluster = new SimulatedCluster();
 
   @AfterEach
   void end() {

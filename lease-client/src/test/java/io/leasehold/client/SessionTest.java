@@ -3,7 +3,7 @@ package io.leasehold.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.client.MadeUpCluster.Kind;
+import io.leasehold.client.SimulatedCluster.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -24,7 +24,7 @@ final class SessionTest {
   private static final Duration TTL = Duration.ofSeconds(6);
   private static final Duration REAL_WAIT_MAX = Duration.ofSeconds(20);
 
-  private final MadeUpCluster cluster = new MadeUpCluster();
+  private final SimulatedCluster cluster = new SimulatedCluster();
 
   @AfterEach
   void end() {
@@ -98,7 +98,7 @@ final class SessionTest {
   @Test
   void aClientThatIsClosedFirstRevokesWhatItsSessionsHold() throws Exception {
     Session session = Session.open(cluster, TTL, OnLoss.GRANT_ANEW);
-    boolean unused = Call.run(session.lock("l")::lockInterruptibly).get();
+    boolean unused = BackgroundCall.run(session.lock("l")::lockInterruptibly).get();
     cluster.closeClient();
     assertThat(cluster.hasLease(session.leaseId())).isFalse();
     assertThat(cluster.line("l/")).isEmpty();
@@ -111,8 +111,8 @@ final class SessionTest {
   void anInterruptedThreadClosesItsSessionAndStaysInterrupted() throws Exception {
     Session session = Session.open(cluster, TTL, OnLoss.STAY_LOST);
     cluster.before(Kind.REVOKE, cluster::fallSilent);
-    Call<String> working =
-        Call.start(
+    BackgroundCall<String> working =
+        BackgroundCall.start(
             () -> {
               try (session) {
                 Thread.currentThread().interrupt();
@@ -133,8 +133,8 @@ final class SessionTest {
     CountDownLatch revoked = new CountDownLatch(1);
     AtomicBoolean hasStopped = new AtomicBoolean();
     AtomicBoolean hadStopped = new AtomicBoolean();
-    Call<Boolean> working =
-        Call.run(
+    BackgroundCall<Boolean> working =
+        BackgroundCall.run(
             () ->
                 session
                     .lock("l")
@@ -145,7 +145,7 @@ final class SessionTest {
                             new CountDownLatch(1).await();
                           } catch (InterruptedException e) {
                             // Long enough for a revoke that does not wait.
-                            boolean unused = Call.await(revoked, Duration.ofMillis(300));
+                            boolean unused = BackgroundCall.await(revoked, Duration.ofMillis(300));
                           }
                           hasStopped.set(true);
                           return true;
@@ -158,7 +158,7 @@ final class SessionTest {
           revoked.countDown();
         });
     session.close();
-    assertThat(Call.await(revoked, Duration.ofSeconds(20))).isTrue();
+    assertThat(BackgroundCall.await(revoked, Duration.ofSeconds(20))).isTrue();
     assertThat(hadStopped).isTrue();
     assertThat(working.failure(LeaseLostException.class).reason()).isEqualTo(LossReason.CLOSED);
   }
@@ -205,8 +205,9 @@ final class SessionTest {
     cluster.fallSilent();
     cluster.pass(Duration.ofMinutes(1));
     assertThat(session.awaitLease(Duration.ZERO)).isFalse();
-    Call<Boolean> taking =
-        Call.start(() -> lock.tryLockThroughOutages(Duration.ofHours(1)) && lock.release());
+    BackgroundCall<Boolean> taking =
+        BackgroundCall.start(
+            () -> lock.tryLockThroughOutages(Duration.ofHours(1)) && lock.release());
     cluster.speak();
     cluster.pass(Duration.ofSeconds(1));
     assertThat(taking.get()).isTrue();
@@ -233,7 +234,8 @@ final class SessionTest {
   void noCallerWaitsForALeaseThatWillNeverBeGranted() throws Exception {
     cluster.fallSilent();
     Session session = Session.start(cluster, TTL);
-    Call<Boolean> waiting = Call.start(() -> session.awaitLease(Duration.ofDays(1)));
+    BackgroundCall<Boolean> waiting =
+        BackgroundCall.start(() -> session.awaitLease(Duration.ofDays(1)));
     session.close();
     assertThat(waiting.failure(LeaseLostException.class)).hasMessageContaining("no lease");
   }
@@ -291,13 +293,14 @@ final class SessionTest {
     Session session = Session.open(cluster, TTL, OnLoss.GRANT_ANEW);
     DistributedLock lock = session.lock("l");
     cluster.endLease(session.leaseId());
-    Call<Boolean> taking =
-        Call.start(() -> lock.tryLockThroughOutages(Duration.ofHours(1)) && lock.release());
-    Call<Boolean> trying =
-        Call.start(() -> session.lock("now").tryLockThroughOutages(Duration.ZERO));
+    BackgroundCall<Boolean> taking =
+        BackgroundCall.start(
+            () -> lock.tryLockThroughOutages(Duration.ofHours(1)) && lock.release());
+    BackgroundCall<Boolean> trying =
+        BackgroundCall.start(() -> session.lock("now").tryLockThroughOutages(Duration.ZERO));
     cluster.awaitThat("both have asked", () -> cluster.asked(Kind.COMMIT) >= 2);
     // Long enough for hundreds of requests.
-    assertThat(Call.await(new CountDownLatch(1), Duration.ofMillis(300))).isFalse();
+    assertThat(BackgroundCall.await(new CountDownLatch(1), Duration.ofMillis(300))).isFalse();
     assertThat(cluster.asked(Kind.COMMIT)).isLessThan(10);
     cluster.pass(TTL);
     assertThat(taking.get()).isTrue();

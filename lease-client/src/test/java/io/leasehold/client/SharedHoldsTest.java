@@ -3,7 +3,7 @@ package io.leasehold.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.client.MadeUpCluster.Kind;
+import io.leasehold.client.SimulatedCluster.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ final class SharedHoldsTest {
   private static final Duration TTL = Duration.ofSeconds(5);
   private static final Duration NOW = Duration.ZERO;
 
-  private final MadeUpCluster cluster = new MadeUpCluster();
+  private final SimulatedCluster cluster = new SimulatedCluster();
   private final Session session = session();
 
   @AfterEach
@@ -45,7 +45,7 @@ final class SharedHoldsTest {
     Hold one = lock.read();
     Hold two = session().readWriteLock("rw").read();
     assertThat(lock.tryWrite(NOW)).isEmpty();
-    Call<Hold> writing = Call.start(lock::write);
+    BackgroundCall<Hold> writing = BackgroundCall.start(lock::write);
     awaitWatches(1);
     two.close();
     awaitWatches(1);
@@ -65,9 +65,9 @@ final class SharedHoldsTest {
   void aWriterIsNotOvertakenByReadersThatComeLater() throws Exception {
     DistributedReadWriteLock lock = session.readWriteLock("rw");
     Hold early = lock.read();
-    Call<Hold> writing = Call.start(lock::write);
+    BackgroundCall<Hold> writing = BackgroundCall.start(lock::write);
     awaitWatches(1);
-    Call<Hold> late = Call.start(lock::read);
+    BackgroundCall<Hold> late = BackgroundCall.start(lock::read);
     awaitWatches(2);
     early.close();
     Hold writer = writing.get();
@@ -80,9 +80,9 @@ final class SharedHoldsTest {
   void aWriterThatGivesUpLetsReadersIn() throws Exception {
     DistributedReadWriteLock lock = session.readWriteLock("rw");
     try (Hold early = lock.read()) {
-      Call<Hold> writing = Call.start(lock::write);
+      BackgroundCall<Hold> writing = BackgroundCall.start(lock::write);
       awaitWatches(1);
-      Call<Hold> late = Call.start(lock::read);
+      BackgroundCall<Hold> late = BackgroundCall.start(lock::read);
       awaitWatches(2);
       writing.interrupt();
       InterruptedException unused = writing.failure(InterruptedException.class);
@@ -97,9 +97,9 @@ final class SharedHoldsTest {
     Hold first = semaphore.acquire();
     Hold second = semaphore.acquire();
     assertThat(semaphore.tryAcquire(NOW)).isEmpty();
-    List<Call<Hold>> waiting = new ArrayList<>();
+    List<BackgroundCall<Hold>> waiting = new ArrayList<>();
     for (int i = 1; i <= 3; i++) {
-      waiting.add(Call.start(session().semaphore("s", 2)::acquire));
+      waiting.add(BackgroundCall.start(session().semaphore("s", 2)::acquire));
       awaitWatches(i);
     }
     second.close();
@@ -119,10 +119,10 @@ final class SharedHoldsTest {
     Hold held = session.semaphore("s", 1).acquire();
     DistributedSemaphore semaphore = session.semaphore("s", 2);
     Hold second = semaphore.acquire();
-    Call<Hold> waiting = Call.start(semaphore::acquire);
+    BackgroundCall<Hold> waiting = BackgroundCall.start(semaphore::acquire);
     awaitWatches(1);
     int reads = cluster.asked(Kind.READ);
-    Call<Hold> later = Call.start(semaphore::acquire);
+    BackgroundCall<Hold> later = BackgroundCall.start(semaphore::acquire);
     awaitInLine("s/", 4);
     awaitWatches(2);
     later.interrupt();
@@ -139,7 +139,7 @@ final class SharedHoldsTest {
   void thePermitOfALeaseThatEndsPassesOn() throws Exception {
     Session doomed = session();
     Hold held = doomed.semaphore("s", 1).acquire();
-    Call<Hold> waiting = Call.start(session.semaphore("s", 1)::acquire);
+    BackgroundCall<Hold> waiting = BackgroundCall.start(session.semaphore("s", 1)::acquire);
     awaitWatches(1);
     cluster.endLease(doomed.leaseId());
     assertThat(waiting.get().isHeld()).isTrue();
@@ -170,7 +170,7 @@ final class SharedHoldsTest {
     DistributedSemaphore semaphore = session.semaphore("s", 2);
     Hold one = semaphore.acquire();
     Hold two = semaphore.acquire();
-    Call<Hold> waiting = Call.start(semaphore::acquire);
+    BackgroundCall<Hold> waiting = BackgroundCall.start(semaphore::acquire);
     awaitWatches(1);
     cluster.holdWatches();
     one.close();
@@ -241,7 +241,7 @@ final class SharedHoldsTest {
     Hold hold = session.readWriteLock("rw").write();
     cluster.fallSilent();
     int asked = cluster.asked(Kind.COMMIT);
-    Call<Boolean> closing = Call.run(hold::close);
+    BackgroundCall<Boolean> closing = BackgroundCall.run(hold::close);
     cluster.awaitThat("it is asked to", () -> cluster.asked(Kind.COMMIT) == asked + 1);
     cluster.pass(TTL);
     assertThat(closing.get()).isTrue();

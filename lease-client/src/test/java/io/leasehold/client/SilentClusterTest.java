@@ -2,7 +2,7 @@ package io.leasehold.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.client.MadeUpCluster.Kind;
+import io.leasehold.client.SimulatedCluster.Kind;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,7 @@ final class SilentClusterTest {
   private static final Duration TTL = Duration.ofMinutes(10);
   private static final Duration SHORT = Duration.ofMillis(50);
 
-  private final MadeUpCluster cluster = new MadeUpCluster();
+  private final SimulatedCluster cluster = new SimulatedCluster();
   private final Session session = session();
 
   @AfterEach
@@ -31,7 +31,7 @@ final class SilentClusterTest {
   void aLockIsTriedForNoLongerThanTheCallerAllows() throws Exception {
     DistributedLock lock = session.lock("l");
     cluster.fallSilent();
-    assertThat(Call.start(() -> lock.tryLock(SHORT)).get()).isFalse();
+    assertThat(BackgroundCall.start(() -> lock.tryLock(SHORT)).get()).isFalse();
     // What was asked for takes effect after all, and is taken back.
     cluster.speak();
     assertThat(cluster.asked(Kind.COMMIT)).isEqualTo(2);
@@ -42,7 +42,8 @@ final class SilentClusterTest {
   @Test
   void aPermitIsTriedForNoLongerThanTheCallerAllows() throws Exception {
     cluster.fallSilent();
-    assertThat(Call.start(() -> session.semaphore("s", 1).tryAcquire(SHORT)).get()).isEmpty();
+    assertThat(BackgroundCall.start(() -> session.semaphore("s", 1).tryAcquire(SHORT)).get())
+        .isEmpty();
     cluster.speak();
     assertThat(cluster.line("s/")).isEmpty();
   }
@@ -52,7 +53,7 @@ final class SilentClusterTest {
     session.lock("l").lock();
     DistributedLock next = session().lock("l");
     cluster.before(Kind.READ, cluster::fallSilent);
-    assertThat(Call.start(() -> next.tryLock(SHORT)).get()).isFalse();
+    assertThat(BackgroundCall.start(() -> next.tryLock(SHORT)).get()).isFalse();
     cluster.speak();
     assertThat(cluster.line("l/")).hasSize(1);
   }
@@ -61,9 +62,9 @@ final class SilentClusterTest {
   void aLockThatIsWantedNowIsNotHadFromASilentCluster() throws Exception {
     DistributedLock lock = session.lock("l");
     cluster.fallSilent();
-    Call<Boolean> trying = Call.start(lock::tryLock);
+    BackgroundCall<Boolean> trying = BackgroundCall.start(lock::tryLock);
     cluster.awaitThat("it is asked", () -> cluster.asked(Kind.COMMIT) == 1);
-    cluster.pass(MadeUpCluster.REQUEST_TIMEOUT);
+    cluster.pass(SimulatedCluster.REQUEST_TIMEOUT);
     assertThat(trying.get()).isFalse();
   }
 
@@ -71,9 +72,10 @@ final class SilentClusterTest {
   void aLockIsAskedForAgainWhileThereIsTime() throws Exception {
     DistributedLock lock = session.lock("l");
     cluster.fallSilent();
-    Call<Boolean> trying = Call.start(() -> lock.tryLock(Duration.ofMinutes(5)));
+    BackgroundCall<Boolean> trying =
+        BackgroundCall.start(() -> lock.tryLock(Duration.ofMinutes(5)));
     cluster.awaitThat("it is asked", () -> cluster.asked(Kind.COMMIT) == 1);
-    cluster.pass(MadeUpCluster.REQUEST_TIMEOUT);
+    cluster.pass(SimulatedCluster.REQUEST_TIMEOUT);
     cluster.awaitThat("it is asked again", () -> cluster.asked(Kind.COMMIT) == 2);
     cluster.speak();
     assertThat(trying.get()).isTrue();

@@ -3,7 +3,7 @@ package io.leasehold.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.client.MadeUpCluster.Kind;
+import io.leasehold.client.SimulatedCluster.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +19,7 @@ final class ViewsTest {
   private static final ServiceInstance ONE = new ServiceInstance("web", "1", "a");
   private static final ServiceInstance TWO = new ServiceInstance("web", "2", "b");
 
-  private final MadeUpCluster cluster = new MadeUpCluster();
+  private final SimulatedCluster cluster = new SimulatedCluster();
   private final ServiceRegistry registry = new ServiceRegistry(cluster, Bytes.of("services/"));
   private final List<List<ServiceInstance>> heard = new CopyOnWriteArrayList<>();
 
@@ -90,7 +90,7 @@ final class ViewsTest {
     cluster.compact();
     cluster.fallSilent();
     cluster.releaseWatches();
-    cluster.pass(MadeUpCluster.REQUEST_TIMEOUT);
+    cluster.pass(SimulatedCluster.REQUEST_TIMEOUT);
     assertThat(view.instances()).containsExactly(ONE);
     cluster.pass(Duration.ofSeconds(1));
     assertThat(cluster.asked(Kind.READ)).isEqualTo(3);
@@ -127,12 +127,12 @@ final class ViewsTest {
             instances -> {
               if (!instances.isEmpty()) {
                 busy.countDown();
-                boolean unused = Call.await(end, Duration.ofSeconds(60));
+                boolean unused = BackgroundCall.await(end, Duration.ofSeconds(60));
               }
             });
     cluster.put("services/web/1", "a");
     busy.await();
-    assertThat(Call.run(view::close).get()).isTrue();
+    assertThat(BackgroundCall.run(view::close).get()).isTrue();
     end.countDown();
   }
 

@@ -17,7 +17,7 @@ final class VirtualThreadsTest {
 
   @Test
   void callersWaitOutsideOfMonitors() throws Exception {
-    try (MadeUpCluster cluster = new MadeUpCluster()) {
+    try (SimulatedCluster cluster = new SimulatedCluster()) {
       assertThat(Session.open(cluster, LONG, OnLoss.STAY_LOST).lock("l").tryLock()).isTrue();
       Session session = Session.open(cluster, LONG, OnLoss.GRANT_ANEW);
       assertParks(cluster, () -> session.lock("l").tryLock(LONG));
@@ -27,7 +27,7 @@ final class VirtualThreadsTest {
     }
   }
 
-  private static void assertParks(MadeUpCluster cluster, Callable<?> call) throws Exception {
+  private static void assertParks(SimulatedCluster cluster, Callable<?> call) throws Exception {
     Thread caller = new Thread(new FutureTask<>(call));
     caller.start();
     cluster.awaitThat(

@@ -45,7 +45,7 @@ final class LocalTls {
   }
 
   /**
-   * Creates certificates for members and the {@link FirstUsers} and, on first use, the CA that
+   * Creates certificates for members and the {@link InitialUsers} and, on first use, the CA that
    * signs them.
    */
   static void make(Path directory) throws LaunchException {
@@ -72,8 +72,8 @@ final class LocalTls {
                   Usage.MEMBER,
                   notBefore,
                   VALIDITY)));
-      write(directory, "client", ofUser(authority, FirstUsers.ROOT, notBefore));
-      write(directory, "app", ofUser(authority, FirstUsers.APP, notBefore));
+      write(directory, "client", ofUser(authority, InitialUsers.ROOT, notBefore));
+      write(directory, "app", ofUser(authority, InitialUsers.APP, notBefore));
     } catch (IOException | TlsException | IllegalArgumentException e) {
       throw new LaunchException("no certificates in " + directory + ": " + e.getMessage());
     }

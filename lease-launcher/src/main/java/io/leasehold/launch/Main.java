@@ -62,12 +62,12 @@ public final class Main {
       case "certificates" -> LocalTls.make(Path.of(words.get(0)));
       case "prove" -> {
         try (Members members = new Members(LaunchedMember.listOf(words.subList(1, words.size())))) {
-          new Proof(members, System.out).run(Long.parseLong(words.get(0)));
+          new SmokeCheck(members, System.out).run(Long.parseLong(words.get(0)));
         }
       }
       case "close" -> {
         try (Members members = new Members(LaunchedMember.listOf(words))) {
-          new FirstUsers(members.currentLeader(LEADER_SECONDS_MAX)).add();
+          new InitialUsers(members.currentLeader(LEADER_SECONDS_MAX)).add();
           System.out.println("  clients without a user are rejected");
         }
       }

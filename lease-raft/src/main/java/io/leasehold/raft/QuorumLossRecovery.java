@@ -4,7 +4,7 @@ import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.core.state.StateStoreException;
 import io.leasehold.core.time.RandomSource;
-import io.leasehold.raft.jraft.StoppedLog;
+import io.leasehold.raft.jraft.OfflineLogReader;
 import io.leasehold.raft.member.ClusterFile;
 import io.leasehold.raft.member.ClusterIdentity;
 import io.leasehold.raft.member.DataDirectory;
@@ -31,7 +31,7 @@ import java.util.TreeMap;
 public final class QuorumLossRecovery implements AutoCloseable {
   private final DataDirectory directory;
   private final ClusterIdentity cluster;
-  private final StoppedLog log;
+  private final OfflineLogReader log;
   private final long appliedIndex;
   private final List<MemberRecord> members = new ArrayList<>();
 
@@ -39,7 +39,10 @@ public final class QuorumLossRecovery implements AutoCloseable {
   private final SortedMap<String, PeerAddress> raftAddresses = new TreeMap<>();
 
   private QuorumLossRecovery(
-      DataDirectory directory, ClusterIdentity cluster, StoppedLog log, RocksStateStore state) {
+      DataDirectory directory,
+      ClusterIdentity cluster,
+      OfflineLogReader log,
+      RocksStateStore state) {
     this.directory = directory;
     this.cluster = cluster;
     this.log = log;
@@ -80,10 +83,10 @@ public final class QuorumLossRecovery implements AutoCloseable {
     } catch (DataDirectoryException e) {
       throw new RaftStartException(String.valueOf(e.getMessage()), e);
     }
-    StoppedLog log = null;
+    OfflineLogReader log = null;
     try {
       ClusterIdentity cluster = ClusterFile.read(directory.root());
-      log = StoppedLog.open(directory);
+      log = OfflineLogReader.open(directory);
       try (RocksStateStore state = RocksStateStore.open(directory.state())) {
         return new QuorumLossRecovery(directory, cluster, log, state);
       }

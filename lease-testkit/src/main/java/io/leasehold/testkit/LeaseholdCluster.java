@@ -68,8 +68,8 @@ public final class LeaseholdCluster
   private final ClusterUsers users = new ClusterUsers();
   private final NanoClock clock = new BootTimeClock();
   private final RandomSource random = new SecureRandomSource();
-  private final Changes changes = new Changes(clock, PATIENCE);
-  private volatile @Nullable Assembly assembly;
+  private final ConditionWaiter changes = new ConditionWaiter(clock, PATIENCE);
+  private volatile @Nullable RunningCluster assembly;
   private int testClassesDeep;
   private boolean isForOneTest;
 
@@ -128,7 +128,7 @@ public final class LeaseholdCluster
     if (System.getProperty(QUIET_PROTOBUF) == null) {
       System.setProperty(QUIET_PROTOBUF, "true");
     }
-    Assembly opened = Assembly.lay(size, clock, random, changes, isSecured);
+    RunningCluster opened = RunningCluster.lay(size, clock, random, changes, isSecured);
     assembly = opened;
     try {
       opened.start(opened.members());
@@ -144,7 +144,7 @@ public final class LeaseholdCluster
   /** Stops all members and deletes their data. Does nothing when the cluster is not open. */
   @Override
   public synchronized void close() {
-    Assembly closing = assembly;
+    RunningCluster closing = assembly;
     if (closing != null) {
       assembly = null;
       closing.close();
@@ -500,8 +500,8 @@ public final class LeaseholdCluster
 
   // ---------------------------------------------------------------- parts
 
-  private Assembly assembly() {
-    Assembly open = assembly;
+  private RunningCluster assembly() {
+    RunningCluster open = assembly;
     if (open == null) {
       throw new IllegalStateException("the cluster is not open");
     }

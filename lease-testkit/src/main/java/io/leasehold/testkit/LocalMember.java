@@ -30,7 +30,7 @@ final class LocalMember {
   private final PortRelay clientWire;
   private final LeaseTime.MemberClock leaseClock;
   private final Environment environment;
-  private final Changes changes;
+  private final ConditionWaiter changes;
   private volatile @Nullable LeaseholdServer server;
   private volatile @Nullable String failure;
   private volatile boolean isPaused;
@@ -47,7 +47,7 @@ final class LocalMember {
       LeaseTime.MemberClock leaseClock,
       RandomSource random,
       PeerRoutes routes,
-      Changes changes) {
+      ConditionWaiter changes) {
     this.name = name;
     List<String> all = new ArrayList<>(settings);
     all.addAll(List.of("--name", name.name(), "--data-dir", data.toString()));

@@ -33,7 +33,8 @@ final class LeftoversTest {
           "process reaper",
           "Common-Cleaner");
 
-  private final Changes changes = new Changes(System::nanoTime, Duration.ofSeconds(20));
+  private final ConditionWaiter changes =
+      new ConditionWaiter(System::nanoTime, Duration.ofSeconds(20));
 
   @Test
   void closeLeavesNoThreadBehind() {

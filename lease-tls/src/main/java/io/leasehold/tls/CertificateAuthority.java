@@ -48,7 +48,7 @@ public final class CertificateAuthority {
     KeyPair keys = newKeys();
     try {
       X509Certificate certificate =
-          CertificateForm.certificate(order, keys.getPublic(), null, keys.getPrivate());
+          CertificateEncoder.certificate(order, keys.getPublic(), null, keys.getPrivate());
       return new Credentials(keys.getPrivate(), List.of(certificate));
     } catch (GeneralSecurityException e) {
       throw new IllegalArgumentException("no certificate for " + order.commonName(), e);
@@ -63,7 +63,8 @@ public final class CertificateAuthority {
     KeyPair keys = newKeys();
     try {
       List<X509Certificate> chain = new ArrayList<>();
-      chain.add(CertificateForm.certificate(order, keys.getPublic(), own.certificate(), own.key()));
+      chain.add(
+          CertificateEncoder.certificate(order, keys.getPublic(), own.certificate(), own.key()));
       for (X509Certificate issuer : own.chain()) {
         if (!issuer.getIssuerX500Principal().equals(issuer.getSubjectX500Principal())) {
           chain.add(issuer);
@@ -85,7 +86,7 @@ public final class CertificateAuthority {
     try {
       return PemText.of(
           PemText.REVOCATION_LIST,
-          CertificateForm.revocations(
+          CertificateEncoder.revocations(
               own.certificate(), own.key(), revoked, now, now.plus(validity)));
     } catch (GeneralSecurityException e) {
       throw new IllegalArgumentException("no revocation list of " + own, e);

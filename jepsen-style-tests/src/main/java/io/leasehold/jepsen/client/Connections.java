@@ -5,8 +5,8 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.leasehold.jepsen.cluster.FaultCluster;
 import io.leasehold.jepsen.cluster.HostPort;
-import io.leasehold.jepsen.cluster.TestCluster;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ public final class Connections implements AutoCloseable {
   private final Map<String, ManagedChannel> channels = new LinkedHashMap<>();
   private final Map<String, ManagedChannel> narrowChannels = new LinkedHashMap<>();
 
-  public Connections(TestCluster cluster) {
+  public Connections(FaultCluster cluster) {
     SslContext tls = cluster.tlsOfClients();
     cluster.members().forEach(member -> add(member, cluster.clientEndpoint(member), tls));
   }

@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.client;
 
-import io.leasehold.jepsen.cluster.TestCluster;
+import io.leasehold.jepsen.cluster.FaultCluster;
 import io.leasehold.jepsen.history.MemberState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,12 +31,12 @@ public final class MemberPoll implements AutoCloseable {
 
   /** Requests only what every etcd-compatible server reports in the same way. */
   public MemberPoll(
-      TestCluster cluster, Duration interval, RunClock clock, Consumer<? super MemberState> sink) {
+      FaultCluster cluster, Duration interval, RunClock clock, Consumer<? super MemberState> sink) {
     this(cluster, MemberReading.plain(cluster, clock), interval, sink);
   }
 
   public MemberPoll(
-      TestCluster cluster,
+      FaultCluster cluster,
       MemberReading reading,
       Duration interval,
       Consumer<? super MemberState> sink) {

@@ -2,7 +2,7 @@ package io.leasehold.jepsen.client;
 
 import io.grpc.StatusRuntimeException;
 import io.leasehold.api.etcdserverpb.StatusResponse;
-import io.leasehold.jepsen.cluster.TestCluster;
+import io.leasehold.jepsen.cluster.FaultCluster;
 import io.leasehold.jepsen.history.MemberState;
 import java.io.IOException;
 import java.util.regex.Matcher;
@@ -14,23 +14,23 @@ public final class MemberReading {
   private static final Pattern LEASES =
       Pattern.compile("^leasehold_leases(?:\\{[^}]*})? ([0-9.eE+]+)$", Pattern.MULTILINE);
 
-  private final TestCluster cluster;
+  private final FaultCluster cluster;
   private final RunClock clock;
   private final boolean hasDigest;
 
-  private MemberReading(TestCluster cluster, RunClock clock, boolean hasDigest) {
+  private MemberReading(FaultCluster cluster, RunClock clock, boolean hasDigest) {
     this.cluster = cluster;
     this.clock = clock;
     this.hasDigest = hasDigest;
   }
 
   /** Omits digests, which other servers compute differently, and lease counts. */
-  public static MemberReading plain(TestCluster cluster, RunClock clock) {
+  public static MemberReading plain(FaultCluster cluster, RunClock clock) {
     return new MemberReading(cluster, clock, false);
   }
 
   /** What Leasehold says beyond that. */
-  public static MemberReading ofLeasehold(TestCluster cluster, RunClock clock) {
+  public static MemberReading ofLeasehold(FaultCluster cluster, RunClock clock) {
     return new MemberReading(cluster, clock, true);
   }
 

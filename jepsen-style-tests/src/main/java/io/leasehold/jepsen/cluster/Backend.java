@@ -19,7 +19,7 @@ public enum Backend {
     }
 
     @Override
-    TestCluster make(ClusterPlan plan) {
+    FaultCluster make(ClusterPlan plan) {
       return ProcessCluster.open(plan, () -> new LoopbackNetwork(plan.size() + plan.spares()));
     }
   },
@@ -39,7 +39,7 @@ public enum Backend {
     }
 
     @Override
-    TestCluster make(ClusterPlan plan) {
+    FaultCluster make(ClusterPlan plan) {
       return ProcessCluster.open(plan, () -> NetnsNetwork.create(plan));
     }
   },
@@ -72,14 +72,14 @@ public enum Backend {
     }
 
     @Override
-    TestCluster make(ClusterPlan plan) {
+    FaultCluster make(ClusterPlan plan) {
       return ComposeEngine.open(plan);
     }
   };
 
   abstract @Nullable String reasonMissing();
 
-  abstract TestCluster make(ClusterPlan plan);
+  abstract FaultCluster make(ClusterPlan plan);
 
   /** Returns the capabilities that this backend lacks on every machine. */
   public abstract Set<Capability> ruledOut();
@@ -121,10 +121,10 @@ public enum Backend {
   }
 
   /** Creates a cluster without starting its members. */
-  public TestCluster open(ClusterPlan plan) {
+  public FaultCluster open(ClusterPlan plan) {
     String reason = reasonMissing(plan);
     if (reason != null) {
-      throw new TestClusterException(reason);
+      throw new FaultClusterException(reason);
     }
     return make(plan);
   }

@@ -35,7 +35,7 @@ public final class Cleanup {
   /** Throws when a step failed, with the first failure as the cause and the others attached. */
   public void finish(String complaint) {
     if (first != null) {
-      throw new TestClusterException(complaint + ": " + first.getMessage(), first);
+      throw new FaultClusterException(complaint + ": " + first.getMessage(), first);
     }
   }
 }

@@ -84,7 +84,7 @@ final class ComposeEngine implements ContainerEngine {
     }
   }
 
-  static TestCluster open(ClusterPlan plan) {
+  static FaultCluster open(ClusterPlan plan) {
     sweep();
     ComposeFiles files = new ComposeFiles(plan);
     return ContainerCluster.open(plan, files.places(), new ComposeEngine(plan.home(), files));
@@ -288,12 +288,12 @@ final class ComposeEngine implements ContainerEngine {
     byte[] await() {
       try {
         if (!awaitCompletion(READ_SECONDS_MAX, TimeUnit.SECONDS)) {
-          throw new TestClusterException("the engine says no more, and does not end");
+          throw new FaultClusterException("the engine says no more, and does not end");
         }
         return bytes.toByteArray();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new TestClusterException("interrupted", e);
+        throw new FaultClusterException("interrupted", e);
       }
     }
   }
@@ -308,7 +308,7 @@ final class ComposeEngine implements ContainerEngine {
     List<Container> found =
         docker().listContainersCmd().withShowAll(true).withLabelFilter(labels).exec();
     if (found.size() != 1) {
-      throw new TestClusterException("there are " + found.size() + " containers of " + member);
+      throw new FaultClusterException("there are " + found.size() + " containers of " + member);
     }
     return found.get(0);
   }
@@ -323,7 +323,7 @@ final class ComposeEngine implements ContainerEngine {
     return docker().listContainersCmd().withShowAll(true).withLabelFilter(ours()).exec().stream()
         .map(container -> container.getLabels().get(PROJECT_LABEL))
         .findFirst()
-        .orElseThrow(() -> new TestClusterException("no container is left of this cluster"));
+        .orElseThrow(() -> new FaultClusterException("no container is left of this cluster"));
   }
 
   private String network() {
@@ -395,10 +395,10 @@ final class ComposeEngine implements ContainerEngine {
   private static <T> T ask(String what, Supplier<T> question) {
     try {
       return question.get();
-    } catch (TestClusterException e) {
+    } catch (FaultClusterException e) {
       throw e;
     } catch (RuntimeException e) {
-      throw new TestClusterException("the engine cannot " + what + ": " + e.getMessage(), e);
+      throw new FaultClusterException("the engine cannot " + what + ": " + e.getMessage(), e);
     }
   }
 }

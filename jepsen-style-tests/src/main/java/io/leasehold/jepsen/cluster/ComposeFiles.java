@@ -66,7 +66,7 @@ final class ComposeFiles {
     if (isFree("127.0.0.1", size)) {
       return "127.0.0.1";
     }
-    throw new TestClusterException(
+    throw new FaultClusterException(
         "ports " + CLIENT_PORTS.subList(0, size) + " are taken on all loopback addresses tried");
   }
 
@@ -114,7 +114,7 @@ final class ComposeFiles {
       // What is JSON is YAML as well.
       Files.writeString(ours, Json.writeIndented(added()));
     } catch (IOException e) {
-      throw new TestClusterException("cannot write " + ours + ": " + e.getMessage(), e);
+      throw new FaultClusterException("cannot write " + ours + ": " + e.getMessage(), e);
     }
     return List.of(base(plan.size()), ours);
   }

@@ -41,7 +41,7 @@ final class ContainerCluster extends ManagedCluster<ContainerMember> {
   }
 
   /** Creates a cluster without starting it. Closing the cluster closes the engine. */
-  static TestCluster open(ClusterPlan plan, Map<String, Places> places, ContainerEngine engine) {
+  static FaultCluster open(ClusterPlan plan, Map<String, Places> places, ContainerEngine engine) {
     return new ContainerCluster(plan, places, engine).open();
   }
 

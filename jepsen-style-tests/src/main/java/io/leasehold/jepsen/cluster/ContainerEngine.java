@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
  * Runs the containers of one cluster, addressed by member name. Thread-safe, but only one thread at
  * a time may change a given member.
  *
- * <p>Failures throw {@link TestClusterException}.
+ * <p>Failures throw {@link FaultClusterException}.
  */
 interface ContainerEngine extends AutoCloseable {
   /** Makes the containers, volumes and network of all members, and starts them. */

@@ -37,7 +37,7 @@ final class ContainerMember implements ManagedMember {
   /** Bytes of the log written by earlier containers. */
   private long earlierBytes;
 
-  private volatile TestCluster.UnexpectedEnd listener = (member, exitCode) -> {};
+  private volatile FaultCluster.UnexpectedEnd listener = (member, exitCode) -> {};
 
   ContainerMember(String name, ContainerEngine engine, Path log) {
     this.name = name;
@@ -56,7 +56,7 @@ final class ContainerMember implements ManagedMember {
   }
 
   @Override
-  public void onUnexpectedEnd(TestCluster.UnexpectedEnd told) {
+  public void onUnexpectedEnd(FaultCluster.UnexpectedEnd told) {
     listener = told;
   }
 
@@ -106,7 +106,7 @@ final class ContainerMember implements ManagedMember {
   public synchronized int stop() {
     Life current = life;
     if (current == null) {
-      throw new TestClusterException(name + " was never started");
+      throw new FaultClusterException(name + " was never started");
     }
     if (isRunning()) {
       resume();
@@ -141,10 +141,10 @@ final class ContainerMember implements ManagedMember {
         }
       }
     } catch (TimeoutException e) {
-      throw new TestClusterException(
+      throw new FaultClusterException(
           name + ": its container still runs " + EXIT_MAX.toSeconds() + " s after its end", e);
     } catch (ExecutionException e) {
-      throw new TestClusterException(name + ": the engine does not say how it ended", e);
+      throw new FaultClusterException(name + ": the engine does not say how it ended", e);
     } finally {
       if (wasInterrupted) {
         Thread.currentThread().interrupt();
@@ -166,7 +166,7 @@ final class ContainerMember implements ManagedMember {
       try {
         engine.pause(name);
         return;
-      } catch (TestClusterException e) {
+      } catch (FaultClusterException e) {
         if (left == 0 || !isRunning()) {
           throw e;
         }
@@ -190,7 +190,7 @@ final class ContainerMember implements ManagedMember {
   /** Removes the member's data and container. */
   synchronized void wipe() {
     if (isRunning()) {
-      throw new TestClusterException(name + " runs: stop it before its data is deleted");
+      throw new FaultClusterException(name + " runs: stop it before its data is deleted");
     }
     if (isMade) {
       keepLog();
@@ -216,7 +216,7 @@ final class ContainerMember implements ManagedMember {
       Files.write(log, earlier);
       Files.write(log, written, StandardOpenOption.APPEND);
     } catch (IOException e) {
-      throw new TestClusterException("cannot write " + log + ": " + e.getMessage(), e);
+      throw new FaultClusterException("cannot write " + log + ": " + e.getMessage(), e);
     }
   }
 
@@ -224,7 +224,7 @@ final class ContainerMember implements ManagedMember {
     try {
       return Files.exists(file) ? Files.size(file) : 0;
     } catch (IOException e) {
-      throw new TestClusterException("cannot read " + file + ": " + e.getMessage(), e);
+      throw new FaultClusterException("cannot read " + file + ": " + e.getMessage(), e);
     }
   }
 }

@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  * before the first query; thread-safe afterwards.
  */
 final class ControlChannels implements AutoCloseable {
-  private final TestCluster cluster;
+  private final FaultCluster cluster;
   private final Map<String, ControlChannel> channels = new LinkedHashMap<>();
 
   /**
    * @param cluster knows which members are running or paused
    */
-  ControlChannels(TestCluster cluster) {
+  ControlChannels(FaultCluster cluster) {
     this.cluster = cluster;
   }
 
@@ -43,7 +43,7 @@ final class ControlChannels implements AutoCloseable {
     return found;
   }
 
-  /** As {@link TestCluster#leader()}. */
+  /** As {@link FaultCluster#leader()}. */
   Optional<String> leader() {
     return statuses().entrySet().stream()
         .filter(entry -> entry.getValue().getLeader() != 0)
@@ -69,13 +69,13 @@ final class ControlChannels implements AutoCloseable {
             // Does not answer: counts for nothing.
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new TestClusterException("interrupted", e);
+            throw new FaultClusterException("interrupted", e);
           }
         });
     return answers;
   }
 
-  /** As {@link TestCluster#moveLeader}. */
+  /** As {@link FaultCluster#moveLeader}. */
   boolean moveLeader(String leader, String target) {
     try {
       long targetId = of(target).status().getHeader().getMemberId();
@@ -86,7 +86,7 @@ final class ControlChannels implements AutoCloseable {
     }
   }
 
-  /** As {@link TestCluster#isReady()}. */
+  /** As {@link FaultCluster#isReady()}. */
   boolean isReady() {
     Map<String, StatusResponse> statuses = statuses();
     Set<Long> leaders = new HashSet<>();

@@ -63,7 +63,7 @@ final class ControlPage implements AutoCloseable {
       channel.write(ByteBuffer.allocate(BYTES));
       return new ControlPage(file, channel);
     } catch (IOException e) {
-      throw new TestClusterException("cannot make " + file + ": " + e.getMessage(), e);
+      throw new FaultClusterException("cannot make " + file + ": " + e.getMessage(), e);
     }
   }
 
@@ -77,7 +77,7 @@ final class ControlPage implements AutoCloseable {
     try {
       channel.write(bytes, field.offset());
     } catch (IOException e) {
-      throw new TestClusterException("cannot write " + file + ": " + e.getMessage(), e);
+      throw new FaultClusterException("cannot write " + file + ": " + e.getMessage(), e);
     }
   }
 
@@ -86,7 +86,7 @@ final class ControlPage implements AutoCloseable {
     try {
       channel.read(bytes, field.offset());
     } catch (IOException e) {
-      throw new TestClusterException("cannot read " + file + ": " + e.getMessage(), e);
+      throw new FaultClusterException("cannot read " + file + ": " + e.getMessage(), e);
     }
     return bytes.getLong(0);
   }
@@ -96,7 +96,7 @@ final class ControlPage implements AutoCloseable {
     try {
       channel.close();
     } catch (IOException e) {
-      throw new TestClusterException("cannot close " + file + ": " + e.getMessage(), e);
+      throw new FaultClusterException("cannot close " + file + ": " + e.getMessage(), e);
     }
   }
 }

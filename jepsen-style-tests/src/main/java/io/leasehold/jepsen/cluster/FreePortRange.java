@@ -29,7 +29,7 @@ final class FreePortRange {
         return first;
       }
     }
-    throw new TestClusterException("no " + count + " free ports in a row on loopback");
+    throw new FaultClusterException("no " + count + " free ports in a row on loopback");
   }
 
   private static boolean isFree(int port) {

@@ -25,7 +25,7 @@ final class HostPrograms {
   static String run(long secondsMax, String... command) {
     Ended ended = attempt(secondsMax, "", command);
     if (ended.exitCode() != 0) {
-      throw new TestClusterException(
+      throw new FaultClusterException(
           String.join(" ", command) + ": exit code " + ended.exitCode() + "\n" + ended.output());
     }
     return ended.output();
@@ -50,7 +50,7 @@ final class HostPrograms {
         process.getOutputStream().close();
         if (!process.waitFor(secondsMax, TimeUnit.SECONDS)) {
           process.destroyForcibly();
-          throw new TestClusterException(
+          throw new FaultClusterException(
               String.join(" ", command) + ": did not end within " + secondsMax + " s");
         }
         return new Ended(process.exitValue(), Files.readString(output));
@@ -58,10 +58,10 @@ final class HostPrograms {
         Files.deleteIfExists(output);
       }
     } catch (IOException e) {
-      throw new TestClusterException(String.join(" ", command) + ": " + e.getMessage(), e);
+      throw new FaultClusterException(String.join(" ", command) + ": " + e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new TestClusterException("interrupted in " + String.join(" ", command), e);
+      throw new FaultClusterException("interrupted in " + String.join(" ", command), e);
     }
   }
 
@@ -69,7 +69,7 @@ final class HostPrograms {
   static boolean works(String... command) {
     try {
       return attempt("", command).exitCode() == 0;
-    } catch (TestClusterException e) {
+    } catch (FaultClusterException e) {
       return false;
     }
   }

@@ -22,7 +22,7 @@ final class Jdk {
             .strip()
             .split("\n", -1);
     if (found.length != 2) {
-      throw new TestClusterException("scripts/jdk.sh says " + String.join(" ", found));
+      throw new FaultClusterException("scripts/jdk.sh says " + String.join(" ", found));
     }
     return new Jdk(Path.of(found[0]), Integer.parseInt(found[1]));
   }

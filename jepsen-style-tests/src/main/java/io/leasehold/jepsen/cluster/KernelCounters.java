@@ -18,7 +18,7 @@ final class KernelCounters {
             .toList();
     int at = lines.size() == 2 ? lines.get(0).indexOf(WITHOUT_WAY) : -1;
     if (at < 0 || at >= lines.get(1).size()) {
-      throw new TestClusterException("the kernel does not count " + WITHOUT_WAY + ": " + page);
+      throw new FaultClusterException("the kernel does not count " + WITHOUT_WAY + ": " + page);
     }
     return Long.parseLong(lines.get(1).get(at));
   }

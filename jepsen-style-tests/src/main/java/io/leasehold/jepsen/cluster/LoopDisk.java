@@ -47,7 +47,7 @@ final class LoopDisk implements Disk, AutoCloseable {
         file.setLength((long) mebibytes << 20);
       }
     } catch (IOException e) {
-      throw new TestClusterException("cannot make " + disk.image + ": " + e.getMessage(), e);
+      throw new FaultClusterException("cannot make " + disk.image + ": " + e.getMessage(), e);
     }
     HostPrograms.run("mkfs.ext4", "-q", "-F", disk.image.toString());
     disk.mount();
@@ -87,7 +87,7 @@ final class LoopDisk implements Disk, AutoCloseable {
     try {
       Files.deleteIfExists(directory.resolve(BALLAST));
     } catch (IOException e) {
-      throw new TestClusterException("cannot delete the ballast of " + image, e);
+      throw new FaultClusterException("cannot delete the ballast of " + image, e);
     }
   }
 
@@ -133,7 +133,7 @@ final class LoopDisk implements Disk, AutoCloseable {
         }
       }
     } catch (IOException e) {
-      throw new TestClusterException("cannot read " + MOUNTS, e);
+      throw new FaultClusterException("cannot read " + MOUNTS, e);
     }
   }
 }

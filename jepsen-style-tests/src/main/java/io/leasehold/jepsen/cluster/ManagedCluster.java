@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  * Implements what all cluster backends share: querying members, starting them, awaiting readiness,
  * and shutting down with the run.
  */
-abstract class ManagedCluster<M extends ManagedMember> implements TestCluster {
+abstract class ManagedCluster<M extends ManagedMember> implements FaultCluster {
   final ClusterPlan plan;
   final Map<String, M> members = new LinkedHashMap<>();
   final Map<String, M> spares = new LinkedHashMap<>();
   final ControlChannels channels = new ControlChannels(this);
 
   /** Set when members are configured; null without TLS and auth. */
-  @Nullable ClosedAccess access;
+  @Nullable ClusterSecurity access;
 
   final MembershipControl membership = new MembershipControl(this, channels);
   private final Duration readyMax;
@@ -57,7 +57,7 @@ abstract class ManagedCluster<M extends ManagedMember> implements TestCluster {
   abstract void release(Cleanup cleanup);
 
   /** From here on, the cluster is shut down however the run ends. */
-  final TestCluster open() {
+  final FaultCluster open() {
     Runtime.getRuntime().addShutdownHook(exitHook);
     try {
       Files.createDirectories(plan.home());
@@ -65,7 +65,7 @@ abstract class ManagedCluster<M extends ManagedMember> implements TestCluster {
       return this;
     } catch (IOException e) {
       close();
-      throw new TestClusterException("cannot make " + plan.home() + ": " + e.getMessage(), e);
+      throw new FaultClusterException("cannot make " + plan.home() + ": " + e.getMessage(), e);
     } catch (RuntimeException | Error e) {
       close();
       throw e;
@@ -115,24 +115,24 @@ abstract class ManagedCluster<M extends ManagedMember> implements TestCluster {
     Waits.until(readyMax, () -> isReady() || !members().stream().allMatch(this::isRunning));
     for (String member : members()) {
       if (!isRunning(member)) {
-        throw new TestClusterException(member + " has ended\n" + LogEnd.of(log(member)));
+        throw new FaultClusterException(member + " has ended\n" + LogEnd.of(log(member)));
       }
     }
     awaitReady(Duration.ZERO);
-    ClosedAccess closed = access;
+    ClusterSecurity closed = access;
     if (closed != null) {
       Waits.await("a leader", readyMax, () -> leader().isPresent());
       try {
         closed.close(channels.of(leader().orElseThrow()).channel());
       } catch (StatusRuntimeException e) {
-        throw new TestClusterException("users cannot be added: " + e.getMessage(), e);
+        throw new FaultClusterException("users cannot be added: " + e.getMessage(), e);
       }
     }
   }
 
   @Override
   public final @Nullable SslContext tlsOfClients() {
-    return access == null ? null : access.of(ClosedAccess.CLIENTS);
+    return access == null ? null : access.of(ClusterSecurity.CLIENTS);
   }
 
   void startAll() {
@@ -150,7 +150,7 @@ abstract class ManagedCluster<M extends ManagedMember> implements TestCluster {
 
   private void refuseIfClosed() {
     if (isClosed.get()) {
-      throw new TestClusterException("the cluster is closed");
+      throw new FaultClusterException("the cluster is closed");
     }
   }
 
@@ -212,7 +212,7 @@ abstract class ManagedCluster<M extends ManagedMember> implements TestCluster {
   @Override
   public final void awaitReady(Duration max) {
     if (!Waits.until(max, this::isReady)) {
-      throw new TestClusterException(
+      throw new FaultClusterException(
           "not within "
               + max.toMillis()
               + " ms: all running members follow one leader\n"
@@ -229,7 +229,7 @@ abstract class ManagedCluster<M extends ManagedMember> implements TestCluster {
 
   @Override
   public final String metrics(String member) throws IOException {
-    return MetricsPage.read(metricsEndpoint(member));
+    return MetricsScraper.read(metricsEndpoint(member));
   }
 
   @Override
@@ -270,7 +270,7 @@ abstract class ManagedCluster<M extends ManagedMember> implements TestCluster {
   private void closeAtExit() {
     try {
       closeAll();
-    } catch (TestClusterException e) {
+    } catch (FaultClusterException e) {
       // A concurrent cleanup may already have removed something.
       System.err.println(e.getMessage());
     }

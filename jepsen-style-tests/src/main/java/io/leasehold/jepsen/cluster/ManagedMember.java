@@ -1,8 +1,8 @@
 package io.leasehold.jepsen.cluster;
 
 /**
- * Controls one member's lifecycle on any backend. As in {@link TestCluster}, changes are serialized
- * and queries never wait.
+ * Controls one member's lifecycle on any backend. As in {@link FaultCluster}, changes are
+ * serialized and queries never wait.
  */
 interface ManagedMember {
   int stop();
@@ -17,5 +17,5 @@ interface ManagedMember {
 
   boolean isPaused();
 
-  void onUnexpectedEnd(TestCluster.UnexpectedEnd listener);
+  void onUnexpectedEnd(FaultCluster.UnexpectedEnd listener);
 }

@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
  * first request; thread-safe afterwards.
  */
 final class MembershipControl {
-  private final TestCluster cluster;
+  private final FaultCluster cluster;
   private final ControlChannels channels;
   private final Map<String, String> peerUrls = new LinkedHashMap<>();
 
-  MembershipControl(TestCluster cluster, ControlChannels channels) {
+  MembershipControl(FaultCluster cluster, ControlChannels channels) {
     this.cluster = cluster;
     this.channels = channels;
   }
@@ -33,7 +33,7 @@ final class MembershipControl {
         return channels.of(member);
       }
     }
-    throw new TestClusterException("no member but " + than + " can be asked");
+    throw new FaultClusterException("no member but " + than + " can be asked");
   }
 
   private @Nullable Member find(String member) {

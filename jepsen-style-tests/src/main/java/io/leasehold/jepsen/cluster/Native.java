@@ -25,7 +25,7 @@ final class Native {
           HostPrograms.attempt(
               "#include <dlfcn.h>\n", "gcc", "-E", "-x", "c", "-o", "/dev/null", "-");
       return ended.exitCode() == 0 ? null : "gcc finds no headers (Debian package libc6-dev)";
-    } catch (TestClusterException e) {
+    } catch (FaultClusterException e) {
       return "to move wall clocks, and to hinder syncs and packets, needs gcc (Debian package gcc)";
     }
   }
@@ -48,11 +48,11 @@ final class Native {
     Path source = directory.resolve(name + ".c");
     try (InputStream in = Native.class.getResourceAsStream(name + ".c")) {
       if (in == null) {
-        throw new TestClusterException("no " + name + ".c beside the classes");
+        throw new FaultClusterException("no " + name + ".c beside the classes");
       }
       Files.copy(in, source, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
-      throw new TestClusterException("cannot write " + source + ": " + e.getMessage(), e);
+      throw new FaultClusterException("cannot write " + source + ": " + e.getMessage(), e);
     }
     String[] command = new String[5 + options.length];
     System.arraycopy(new String[] {"gcc", "-O2", "-Wall", source.toString()}, 0, command, 0, 4);

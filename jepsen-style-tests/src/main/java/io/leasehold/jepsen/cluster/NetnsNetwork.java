@@ -108,7 +108,7 @@ final class NetnsNetwork implements Network {
         return prefix;
       }
     }
-    throw new TestClusterException("no free network in 198.18.0.0/15");
+    throw new FaultClusterException("no free network in 198.18.0.0/15");
   }
 
   private void build(ClusterPlan plan) {
@@ -163,7 +163,7 @@ final class NetnsNetwork implements Network {
   private static void filter(String script) {
     HostPrograms.Ended ended = HostPrograms.attempt(script, "nft", "-f", "-");
     if (ended.exitCode() != 0) {
-      throw new TestClusterException("nft: " + ended.output() + "\n" + script);
+      throw new FaultClusterException("nft: " + ended.output() + "\n" + script);
     }
   }
 
@@ -291,7 +291,7 @@ final class NetnsNetwork implements Network {
     try {
       Files.createDirectories(home);
     } catch (IOException e) {
-      throw new TestClusterException("cannot make " + home + ": " + e.getMessage(), e);
+      throw new FaultClusterException("cannot make " + home + ": " + e.getMessage(), e);
     }
     return Native.wire(home);
   }
@@ -320,7 +320,7 @@ final class NetnsNetwork implements Network {
     String counter = HostPrograms.run("nft", "list", "counter", "bridge", tag, name);
     Matcher matcher = Pattern.compile("packets (\\d+)").matcher(counter);
     if (!matcher.find()) {
-      throw new TestClusterException("nft shows no counter: " + counter);
+      throw new FaultClusterException("nft shows no counter: " + counter);
     }
     return Long.parseLong(matcher.group(1));
   }

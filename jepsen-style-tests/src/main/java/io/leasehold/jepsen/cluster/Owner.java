@@ -48,7 +48,7 @@ final class Owner {
         }
       }
     } catch (IOException e) {
-      throw new TestClusterException("cannot read " + PROCESSES, e);
+      throw new FaultClusterException("cannot read " + PROCESSES, e);
     }
   }
 

@@ -56,12 +56,12 @@ final class PacketRelay implements AutoCloseable {
                           && HostPrograms.works("ip", "-n", namespace, "link", "show", inner)));
       if (!isThere || !wire.process.isAlive()) {
         wire.close();
-        throw new TestClusterException("no wire to " + namespace + "; see " + log);
+        throw new FaultClusterException("no wire to " + namespace + "; see " + log);
       }
       return wire;
     } catch (IOException e) {
       page.close();
-      throw new TestClusterException("cannot start " + program + ": " + e.getMessage(), e);
+      throw new FaultClusterException("cannot start " + program + ": " + e.getMessage(), e);
     }
   }
 

@@ -36,7 +36,7 @@ final class ProcessCluster extends ManagedCluster<ProcessMember> {
    *
    * @param network creates the network, after leftovers of earlier runs are removed
    */
-  static TestCluster open(ClusterPlan plan, Supplier<Network> network) {
+  static FaultCluster open(ClusterPlan plan, Supplier<Network> network) {
     Owner.sweepProcesses();
     LoopDisk.sweep();
     if (!plan.tampering().clockRates().isEmpty()) {
@@ -57,10 +57,10 @@ final class ProcessCluster extends ManagedCluster<ProcessMember> {
       hosts.add(network.places(i).client().host());
       hosts.add(network.places(i).peer().host());
     }
-    ClosedAccess closed =
-        plan.isClosed() ? ClosedAccess.make(plan.home().resolve("tls"), hosts) : null;
+    ClusterSecurity closed =
+        plan.isClosed() ? ClusterSecurity.make(plan.home().resolve("tls"), hosts) : null;
     access = closed;
-    SslContext tls = closed == null ? null : closed.of(ClosedAccess.ROOT);
+    SslContext tls = closed == null ? null : closed.of(ClusterSecurity.ROOT);
     // Another cluster that once had these addresses must not be mistaken for this one.
     String token = Owner.current() + "-" + plan.home();
     List<String> program = plan.target().command(plan.jvmOptions(), plan.classesFirst());
@@ -105,7 +105,7 @@ final class ProcessCluster extends ManagedCluster<ProcessMember> {
     try {
       return home.toRealPath().resolve(home.relativize(dataDirectory(member)));
     } catch (IOException e) {
-      throw new TestClusterException(home + ": " + e.getMessage(), e);
+      throw new FaultClusterException(home + ": " + e.getMessage(), e);
     }
   }
 
@@ -167,7 +167,7 @@ final class ProcessCluster extends ManagedCluster<ProcessMember> {
   @Override
   public void wipe(String member) {
     if (isRunning(member)) {
-      throw new TestClusterException(member + " runs: stop it before its data is deleted");
+      throw new FaultClusterException(member + " runs: stop it before its data is deleted");
     }
     Path directory = dataDirectory(member);
     if (!Files.exists(directory)) {
@@ -178,14 +178,14 @@ final class ProcessCluster extends ManagedCluster<ProcessMember> {
         Files.delete(file);
       }
     } catch (IOException e) {
-      throw new TestClusterException("cannot delete " + directory + ": " + e.getMessage(), e);
+      throw new FaultClusterException("cannot delete " + directory + ": " + e.getMessage(), e);
     }
   }
 
   @Override
   public Path setAside(String member) {
     if (isRunning(member)) {
-      throw new TestClusterException(member + " runs: stop it before its data is moved");
+      throw new FaultClusterException(member + " runs: stop it before its data is moved");
     }
     Path directory = dataDirectory(member);
     Path aside = directory;
@@ -195,7 +195,7 @@ final class ProcessCluster extends ManagedCluster<ProcessMember> {
     try {
       return Files.move(directory, aside);
     } catch (IOException e) {
-      throw new TestClusterException("cannot move " + directory + ": " + e.getMessage(), e);
+      throw new FaultClusterException("cannot move " + directory + ": " + e.getMessage(), e);
     }
   }
 

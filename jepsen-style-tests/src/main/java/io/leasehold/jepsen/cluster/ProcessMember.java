@@ -32,7 +32,7 @@ final class ProcessMember implements ManagedMember {
   /** The process that was asked to exit; any other exit is unexpected. */
   private volatile long endingPid = -1;
 
-  private volatile TestCluster.UnexpectedEnd listener = (member, exitCode) -> {};
+  private volatile FaultCluster.UnexpectedEnd listener = (member, exitCode) -> {};
 
   ProcessMember(String name, List<String> command, Map<String, String> environment, Path log) {
     this.name = name;
@@ -71,12 +71,12 @@ final class ProcessMember implements ManagedMember {
                     }
                   });
     } catch (IOException e) {
-      throw new TestClusterException("cannot start " + name + ": " + e.getMessage(), e);
+      throw new FaultClusterException("cannot start " + name + ": " + e.getMessage(), e);
     }
   }
 
   @Override
-  public void onUnexpectedEnd(TestCluster.UnexpectedEnd told) {
+  public void onUnexpectedEnd(FaultCluster.UnexpectedEnd told) {
     listener = told;
   }
 
@@ -95,7 +95,7 @@ final class ProcessMember implements ManagedMember {
   public synchronized int stop() {
     Process current = process;
     if (current == null) {
-      throw new TestClusterException(name + " was never started");
+      throw new FaultClusterException(name + " was never started");
     }
     resume();
     endingPid = current.pid();
@@ -115,7 +115,7 @@ final class ProcessMember implements ManagedMember {
     endingPid = current.pid();
     current.destroyForcibly();
     if (!awaitExit(current)) {
-      throw new TestClusterException(name + " (process " + current.pid() + ") cannot be killed");
+      throw new FaultClusterException(name + " (process " + current.pid() + ") cannot be killed");
     }
   }
 

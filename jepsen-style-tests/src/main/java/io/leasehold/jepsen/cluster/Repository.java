@@ -24,7 +24,7 @@ public final class Repository {
         return at;
       }
     }
-    throw new TestClusterException(
+    throw new FaultClusterException(
         "no Leasehold in " + Path.of("").toAbsolutePath() + " or above; run it in the repository");
   }
 }

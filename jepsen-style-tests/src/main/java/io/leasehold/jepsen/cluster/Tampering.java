@@ -113,7 +113,7 @@ public record Tampering(
         }
       }
     } catch (IOException e) {
-      throw new TestClusterException("cannot tidy up " + SHARED_MEMORY + ": " + e.getMessage(), e);
+      throw new FaultClusterException("cannot tidy up " + SHARED_MEMORY + ": " + e.getMessage(), e);
     }
   }
 

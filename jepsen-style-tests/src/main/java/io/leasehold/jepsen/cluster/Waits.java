@@ -33,7 +33,7 @@ public final class Waits {
   /** Waits up to a timeout for a condition that must become true. */
   public static void await(String what, Duration max, Callable<Boolean> condition) {
     if (!until(max, condition)) {
-      throw new TestClusterException("not within " + max.toMillis() + " ms: " + what);
+      throw new FaultClusterException("not within " + max.toMillis() + " ms: " + what);
     }
   }
 
@@ -46,8 +46,8 @@ public final class Waits {
     }
   }
 
-  private static TestClusterException interrupted(InterruptedException e) {
+  private static FaultClusterException interrupted(InterruptedException e) {
     Thread.currentThread().interrupt();
-    return new TestClusterException("interrupted", e);
+    return new FaultClusterException("interrupted", e);
   }
 }

@@ -1,6 +1,6 @@
 /**
  * Runs clusters of real members, injects faults from outside, and reads their status. Entry class:
- * {@link io.leasehold.jepsen.cluster.TestCluster}; {@link io.leasehold.jepsen.cluster.Backend}
+ * {@link io.leasehold.jepsen.cluster.FaultCluster}; {@link io.leasehold.jepsen.cluster.Backend}
  * opens one.
  */
 @NullMarked

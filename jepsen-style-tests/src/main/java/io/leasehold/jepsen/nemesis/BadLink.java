@@ -1,8 +1,8 @@
 package io.leasehold.jepsen.nemesis;
 
 import io.leasehold.jepsen.cluster.Capability;
+import io.leasehold.jepsen.cluster.FaultCluster;
 import io.leasehold.jepsen.cluster.LinkQuality;
-import io.leasehold.jepsen.cluster.TestCluster;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -62,7 +62,7 @@ final class BadLink implements Fault {
   }
 
   @Override
-  public void inject(TestCluster cluster) {
+  public void inject(FaultCluster cluster) {
     hit.addAll(victims.choose(cluster, random));
     if (!hit.isEmpty()) {
       packetsBefore = cluster.packetsDegraded();
@@ -71,7 +71,7 @@ final class BadLink implements Fault {
   }
 
   @Override
-  public void heal(TestCluster cluster) {
+  public void heal(FaultCluster cluster) {
     try {
       // The fault counts only if it affected a packet.
       packets = hit.isEmpty() ? 0 : cluster.packetsDegraded() - packetsBefore;

@@ -2,7 +2,7 @@ package io.leasehold.jepsen.nemesis;
 
 import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.Cleanup;
-import io.leasehold.jepsen.cluster.TestCluster;
+import io.leasehold.jepsen.cluster.FaultCluster;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
@@ -30,7 +30,7 @@ final class ClockJump implements Fault {
   }
 
   @Override
-  public void inject(TestCluster cluster) {
+  public void inject(FaultCluster cluster) {
     for (String member : victims.choose(cluster, random)) {
       long seconds = random.nextBoolean() ? JUMP_SECONDS : -JUMP_SECONDS;
       jumps.put(member, seconds);
@@ -40,7 +40,7 @@ final class ClockJump implements Fault {
   }
 
   @Override
-  public void heal(TestCluster cluster) {
+  public void heal(FaultCluster cluster) {
     Cleanup all = new Cleanup();
     // The fault counts only if a member read the clock.
     all.attempt(

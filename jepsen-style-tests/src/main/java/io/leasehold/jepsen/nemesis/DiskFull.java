@@ -2,7 +2,7 @@ package io.leasehold.jepsen.nemesis;
 
 import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.Cleanup;
-import io.leasehold.jepsen.cluster.TestCluster;
+import io.leasehold.jepsen.cluster.FaultCluster;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,7 +29,7 @@ final class DiskFull implements Fault {
   }
 
   @Override
-  public void inject(TestCluster cluster) {
+  public void inject(FaultCluster cluster) {
     for (String member : victims.choose(cluster, random)) {
       hit.add(member);
       cluster.disk(member).fill(0);
@@ -38,7 +38,7 @@ final class DiskFull implements Fault {
   }
 
   @Override
-  public void heal(TestCluster cluster) {
+  public void heal(FaultCluster cluster) {
     Cleanup all = new Cleanup();
     for (String member : hit) {
       outcome += "; " + member + (cluster.isRunning(member) ? " went on" : " stopped");

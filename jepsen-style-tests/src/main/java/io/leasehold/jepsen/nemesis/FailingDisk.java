@@ -2,7 +2,7 @@ package io.leasehold.jepsen.nemesis;
 
 import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.Cleanup;
-import io.leasehold.jepsen.cluster.TestCluster;
+import io.leasehold.jepsen.cluster.FaultCluster;
 import io.leasehold.jepsen.cluster.Waits;
 import java.time.Duration;
 import java.util.Random;
@@ -35,7 +35,7 @@ final class FailingDisk implements Fault {
   }
 
   @Override
-  public void inject(TestCluster cluster) {
+  public void inject(FaultCluster cluster) {
     for (String member : victims.choose(cluster, random)) {
       hit.add(member);
       refusedBefore += cluster.syncs(member).refused();
@@ -44,7 +44,7 @@ final class FailingDisk implements Fault {
   }
 
   @Override
-  public void heal(TestCluster cluster) {
+  public void heal(FaultCluster cluster) {
     Cleanup all = new Cleanup();
     for (String member : hit) {
       all.attempt(() -> refused += cluster.syncs(member).refused() - refusedBefore);

@@ -1,7 +1,7 @@
 package io.leasehold.jepsen.nemesis;
 
 import io.leasehold.jepsen.cluster.Capability;
-import io.leasehold.jepsen.cluster.TestCluster;
+import io.leasehold.jepsen.cluster.FaultCluster;
 import java.util.Set;
 
 /** Injects one fault into a cluster and heals it. Single-use and not thread-safe. */
@@ -12,10 +12,10 @@ public interface Fault {
    * Injects the fault. Finding no target is not an error: the fault has then not happened. {@link
    * #heal} is called even if this throws.
    */
-  void inject(TestCluster cluster);
+  void inject(FaultCluster cluster);
 
   /** Undoes the fault, even if only partly injected. May take as long as members take to start. */
-  void heal(TestCluster cluster);
+  void heal(FaultCluster cluster);
 
   /** Whether it really happened, as seen on the machine; known after healing. */
   boolean hasHappened();

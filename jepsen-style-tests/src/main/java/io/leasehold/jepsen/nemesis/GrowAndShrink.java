@@ -2,7 +2,7 @@ package io.leasehold.jepsen.nemesis;
 
 import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.Cleanup;
-import io.leasehold.jepsen.cluster.TestCluster;
+import io.leasehold.jepsen.cluster.FaultCluster;
 import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,7 +17,7 @@ final class GrowAndShrink implements Fault {
   }
 
   @Override
-  public void inject(TestCluster cluster) {
+  public void inject(FaultCluster cluster) {
     for (String spare : cluster.spares()) {
       MemberChanges.add(cluster, spare);
       added.add(spare);
@@ -25,7 +25,7 @@ final class GrowAndShrink implements Fault {
   }
 
   @Override
-  public void heal(TestCluster cluster) {
+  public void heal(FaultCluster cluster) {
     Cleanup all = new Cleanup();
     cluster.spares().forEach(spare -> all.attempt(() -> MemberChanges.remove(cluster, spare)));
     all.finish(describe() + " was not healed");

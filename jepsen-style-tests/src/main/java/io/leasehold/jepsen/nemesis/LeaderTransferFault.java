@@ -1,7 +1,7 @@
 package io.leasehold.jepsen.nemesis;
 
 import io.leasehold.jepsen.cluster.Capability;
-import io.leasehold.jepsen.cluster.TestCluster;
+import io.leasehold.jepsen.cluster.FaultCluster;
 import io.leasehold.jepsen.cluster.Waits;
 import java.time.Duration;
 import java.util.Collections;
@@ -33,7 +33,7 @@ final class LeaderTransferFault implements Fault {
   }
 
   @Override
-  public void inject(TestCluster cluster) {
+  public void inject(FaultCluster cluster) {
     long deadlineNanos = System.nanoTime() + length.toNanos();
     while (System.nanoTime() - deadlineNanos < 0) {
       Optional<String> leader = cluster.leader();
@@ -57,7 +57,7 @@ final class LeaderTransferFault implements Fault {
   }
 
   @Override
-  public void heal(TestCluster cluster) {}
+  public void heal(FaultCluster cluster) {}
 
   @Override
   public boolean hasHappened() {

@@ -1,8 +1,8 @@
 package io.leasehold.jepsen.nemesis;
 
 import io.leasehold.jepsen.cluster.Capability;
-import io.leasehold.jepsen.cluster.TestCluster;
-import io.leasehold.jepsen.cluster.TestClusterException;
+import io.leasehold.jepsen.cluster.FaultCluster;
+import io.leasehold.jepsen.cluster.FaultClusterException;
 import io.leasehold.jepsen.cluster.Waits;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -62,7 +62,7 @@ final class LossFault implements Fault {
   }
 
   @Override
-  public void inject(TestCluster cluster) {
+  public void inject(FaultCluster cluster) {
     // Only one member may lack its data: with another one down, acknowledged writes are lost.
     if (!allServe(cluster)) {
       return;
@@ -87,7 +87,7 @@ final class LossFault implements Fault {
     }
   }
 
-  private static boolean allServe(TestCluster cluster) {
+  private static boolean allServe(FaultCluster cluster) {
     return Waits.until(
         READY_MAX,
         () -> cluster.isReady() && cluster.members().stream().allMatch(cluster::isRunning));
@@ -111,7 +111,7 @@ final class LossFault implements Fault {
       }
       return file;
     } catch (IOException e) {
-      throw new TestClusterException("cannot flip a byte in " + folder + ": " + e.getMessage(), e);
+      throw new FaultClusterException("cannot flip a byte in " + folder + ": " + e.getMessage(), e);
     }
   }
 
@@ -138,7 +138,7 @@ final class LossFault implements Fault {
   }
 
   @Override
-  public void heal(TestCluster cluster) {
+  public void heal(FaultCluster cluster) {
     String hit = member;
     if (hit == null) {
       return;

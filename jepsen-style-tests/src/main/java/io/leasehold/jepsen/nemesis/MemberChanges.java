@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.nemesis;
 
-import io.leasehold.jepsen.cluster.TestCluster;
+import io.leasehold.jepsen.cluster.FaultCluster;
 import io.leasehold.jepsen.cluster.Waits;
 import java.time.Duration;
 
@@ -26,14 +26,14 @@ final class MemberChanges {
   }
 
   /** Adds a member and waits until it is a voter. */
-  static void add(TestCluster cluster, String member) {
+  static void add(FaultCluster cluster, String member) {
     ask("the cluster adds " + member, () -> cluster.add(member));
     start(cluster, member);
     Waits.await(member + " votes", DONE_MAX, () -> cluster.votes(member));
   }
 
   /** Replaces a member and stops the old one. */
-  static void replace(TestCluster cluster, String former, String successor) {
+  static void replace(FaultCluster cluster, String former, String successor) {
     ask(successor + " is to replace " + former, () -> cluster.replace(former, successor));
     start(cluster, successor);
     Waits.await(
@@ -41,18 +41,18 @@ final class MemberChanges {
     end(cluster, former);
   }
 
-  private static void start(TestCluster cluster, String member) {
+  private static void start(FaultCluster cluster, String member) {
     end(cluster, member);
     cluster.start(member, "--initial-cluster-state=existing");
   }
 
   /** Removes a member and stops it. */
-  static void remove(TestCluster cluster, String member) {
+  static void remove(FaultCluster cluster, String member) {
     ask("the cluster removes " + member, () -> cluster.remove(member));
     end(cluster, member);
   }
 
-  private static void end(TestCluster cluster, String member) {
+  private static void end(FaultCluster cluster, String member) {
     cluster.kill(member);
     cluster.wipe(member);
   }

@@ -2,7 +2,7 @@ package io.leasehold.jepsen.nemesis;
 
 import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.cluster.Cleanup;
-import io.leasehold.jepsen.cluster.TestCluster;
+import io.leasehold.jepsen.cluster.FaultCluster;
 import io.leasehold.jepsen.cluster.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,14 +17,14 @@ import java.util.function.Consumer;
 public final class Nemesis {
   private static final Duration READY_MAX = Duration.ofSeconds(60);
 
-  private final TestCluster cluster;
+  private final FaultCluster cluster;
   private final RunClock clock;
   private final Consumer<? super FaultReport> listener;
 
   /**
    * @param listener notified of each fault when it is healed, on the nemesis's thread
    */
-  public Nemesis(TestCluster cluster, RunClock clock, Consumer<? super FaultReport> listener) {
+  public Nemesis(FaultCluster cluster, RunClock clock, Consumer<? super FaultReport> listener) {
     this.cluster = cluster;
     this.clock = clock;
     this.listener = listener;
@@ -34,7 +34,8 @@ public final class Nemesis {
    * Runs the schedule and returns a report for each started step, including any failure to inject
    * or heal its fault. An interrupt ends the run early, stays set, and leaves nothing broken.
    *
-   * @throws io.leasehold.jepsen.cluster.TestClusterException when the cluster could not be restored
+   * @throws io.leasehold.jepsen.cluster.FaultClusterException when the cluster could not be
+   *     restored
    */
   public List<FaultReport> run(Schedule schedule) {
     List<FaultReport> reports = new ArrayList<>();

@@ -2,7 +2,7 @@ package io.leasehold.jepsen.nemesis;
 
 import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.Cleanup;
-import io.leasehold.jepsen.cluster.TestCluster;
+import io.leasehold.jepsen.cluster.FaultCluster;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -15,58 +15,58 @@ final class OutageFault implements Fault {
   enum Manner {
     KILLED {
       @Override
-      void begin(TestCluster cluster, String member) {
+      void begin(FaultCluster cluster, String member) {
         cluster.kill(member);
       }
 
       @Override
-      boolean lasts(TestCluster cluster, String member) {
+      boolean lasts(FaultCluster cluster, String member) {
         return !cluster.isRunning(member);
       }
 
       @Override
-      void end(TestCluster cluster, String member) {
+      void end(FaultCluster cluster, String member) {
         cluster.start(member);
       }
     },
     STOPPED {
       @Override
-      void begin(TestCluster cluster, String member) {
+      void begin(FaultCluster cluster, String member) {
         cluster.stop(member);
       }
 
       @Override
-      boolean lasts(TestCluster cluster, String member) {
+      boolean lasts(FaultCluster cluster, String member) {
         return !cluster.isRunning(member);
       }
 
       @Override
-      void end(TestCluster cluster, String member) {
+      void end(FaultCluster cluster, String member) {
         cluster.start(member);
       }
     },
     FROZEN {
       @Override
-      void begin(TestCluster cluster, String member) {
+      void begin(FaultCluster cluster, String member) {
         cluster.pause(member);
       }
 
       @Override
-      boolean lasts(TestCluster cluster, String member) {
+      boolean lasts(FaultCluster cluster, String member) {
         return cluster.isPaused(member);
       }
 
       @Override
-      void end(TestCluster cluster, String member) {
+      void end(FaultCluster cluster, String member) {
         cluster.resume(member);
       }
     };
 
-    abstract void begin(TestCluster cluster, String member);
+    abstract void begin(FaultCluster cluster, String member);
 
-    abstract boolean lasts(TestCluster cluster, String member);
+    abstract boolean lasts(FaultCluster cluster, String member);
 
-    abstract void end(TestCluster cluster, String member);
+    abstract void end(FaultCluster cluster, String member);
   }
 
   private final Manner manner;
@@ -87,7 +87,7 @@ final class OutageFault implements Fault {
   }
 
   @Override
-  public void inject(TestCluster cluster) {
+  public void inject(FaultCluster cluster) {
     List<String> chosen = victims.choose(cluster, random);
     Cleanup all = new Cleanup();
     for (String member : chosen) {
@@ -99,7 +99,7 @@ final class OutageFault implements Fault {
   }
 
   @Override
-  public void heal(TestCluster cluster) {
+  public void heal(FaultCluster cluster) {
     hasHappened = !hit.isEmpty() && hit.stream().allMatch(member -> manner.lasts(cluster, member));
     Cleanup all = new Cleanup();
     hit.forEach(member -> all.attempt(() -> manner.end(cluster, member)));

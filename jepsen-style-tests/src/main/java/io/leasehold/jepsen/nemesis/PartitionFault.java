@@ -2,7 +2,7 @@ package io.leasehold.jepsen.nemesis;
 
 import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.DirectedPair;
-import io.leasehold.jepsen.cluster.TestCluster;
+import io.leasehold.jepsen.cluster.FaultCluster;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -32,7 +32,7 @@ final class PartitionFault implements Fault {
   }
 
   @Override
-  public void inject(TestCluster cluster) {
+  public void inject(FaultCluster cluster) {
     List<String> order = new ArrayList<>(cluster.members());
     Collections.shuffle(order, random);
     if (isLeaderFirst) {
@@ -54,7 +54,7 @@ final class PartitionFault implements Fault {
   }
 
   @Override
-  public void heal(TestCluster cluster) {
+  public void heal(FaultCluster cluster) {
     try {
       // A cut that held up nothing was none.
       hasHappened = !cuts.isEmpty() && cluster.packetsCut() > packetsBefore;

@@ -2,7 +2,7 @@ package io.leasehold.jepsen.nemesis;
 
 import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.Cleanup;
-import io.leasehold.jepsen.cluster.TestCluster;
+import io.leasehold.jepsen.cluster.FaultCluster;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,7 +25,7 @@ final class PowerCut implements Fault {
   }
 
   @Override
-  public void inject(TestCluster cluster) {
+  public void inject(FaultCluster cluster) {
     hit.addAll(victims.choose(cluster, random));
     Cleanup all = new Cleanup();
     // Disks first: a terminating process could still write.
@@ -36,7 +36,7 @@ final class PowerCut implements Fault {
   }
 
   @Override
-  public void heal(TestCluster cluster) {
+  public void heal(FaultCluster cluster) {
     Cleanup all = new Cleanup();
     for (String member : hit) {
       all.attempt(

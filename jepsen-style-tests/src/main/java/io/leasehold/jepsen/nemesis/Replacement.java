@@ -1,7 +1,7 @@
 package io.leasehold.jepsen.nemesis;
 
 import io.leasehold.jepsen.cluster.Capability;
-import io.leasehold.jepsen.cluster.TestCluster;
+import io.leasehold.jepsen.cluster.FaultCluster;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -25,7 +25,7 @@ final class Replacement implements Fault {
   }
 
   @Override
-  public void inject(TestCluster cluster) {
+  public void inject(FaultCluster cluster) {
     List<String> chosen = victims.choose(cluster, random);
     if (!chosen.isEmpty()) {
       String victim = chosen.get(0);
@@ -35,12 +35,12 @@ final class Replacement implements Fault {
     }
   }
 
-  private static String spare(TestCluster cluster) {
+  private static String spare(FaultCluster cluster) {
     return cluster.spares().get(0);
   }
 
   @Override
-  public void heal(TestCluster cluster) {
+  public void heal(FaultCluster cluster) {
     String victim = replaced;
     if (victim == null) {
       return;

@@ -2,7 +2,7 @@ package io.leasehold.jepsen.nemesis;
 
 import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.Cleanup;
-import io.leasehold.jepsen.cluster.TestCluster;
+import io.leasehold.jepsen.cluster.FaultCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,7 +29,7 @@ final class RollingRestart implements Fault {
   }
 
   @Override
-  public void inject(TestCluster cluster) {
+  public void inject(FaultCluster cluster) {
     List<String> order = new ArrayList<>(cluster.members());
     membersInAll = order.size();
     Collections.shuffle(order, random);
@@ -44,7 +44,7 @@ final class RollingRestart implements Fault {
   }
 
   @Override
-  public void heal(TestCluster cluster) {
+  public void heal(FaultCluster cluster) {
     Cleanup all = new Cleanup();
     cluster.members().forEach(member -> all.attempt(() -> cluster.start(member)));
     all.finish(describe() + " was not healed");

@@ -2,7 +2,7 @@ package io.leasehold.jepsen.nemesis;
 
 import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.Cleanup;
-import io.leasehold.jepsen.cluster.TestCluster;
+import io.leasehold.jepsen.cluster.FaultCluster;
 import java.time.Duration;
 import java.util.Random;
 import java.util.Set;
@@ -32,7 +32,7 @@ final class SlowDisk implements Fault {
   }
 
   @Override
-  public void inject(TestCluster cluster) {
+  public void inject(FaultCluster cluster) {
     for (String member : victims.choose(cluster, random)) {
       hit.add(member);
       delayedBefore += cluster.syncs(member).delayed();
@@ -41,7 +41,7 @@ final class SlowDisk implements Fault {
   }
 
   @Override
-  public void heal(TestCluster cluster) {
+  public void heal(FaultCluster cluster) {
     Cleanup all = new Cleanup();
     for (String member : hit) {
       all.attempt(() -> cluster.syncs(member).heal());

@@ -2,7 +2,7 @@ package io.leasehold.jepsen.nemesis;
 
 import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.Cleanup;
-import io.leasehold.jepsen.cluster.TestCluster;
+import io.leasehold.jepsen.cluster.FaultCluster;
 import io.leasehold.jepsen.cluster.Waits;
 import java.time.Duration;
 import java.util.Map;
@@ -34,7 +34,7 @@ final class Suspension implements Fault {
   }
 
   @Override
-  public void inject(TestCluster cluster) {
+  public void inject(FaultCluster cluster) {
     Cleanup all = new Cleanup();
     for (String member : victims.choose(cluster, random)) {
       readsBefore.put(member, cluster.wallClock(member).readsHeldBack());
@@ -49,7 +49,7 @@ final class Suspension implements Fault {
   }
 
   @Override
-  public void heal(TestCluster cluster) {
+  public void heal(FaultCluster cluster) {
     Cleanup all = new Cleanup();
     readsBefore
         .keySet()
@@ -71,7 +71,7 @@ final class Suspension implements Fault {
             && suspendedAt.keySet().stream().allMatch(member -> isNoticed(cluster, member));
   }
 
-  private boolean isNoticed(TestCluster cluster, String member) {
+  private boolean isNoticed(FaultCluster cluster, String member) {
     long before = readsBefore.getOrDefault(member, 0L);
     return Waits.until(NOTICED_MAX, () -> cluster.wallClock(member).readsHeldBack() > before);
   }

@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.nemesis;
 
-import io.leasehold.jepsen.cluster.TestCluster;
+import io.leasehold.jepsen.cluster.FaultCluster;
 import io.leasehold.jepsen.cluster.Waits;
 import java.time.Duration;
 import java.util.List;
@@ -11,7 +11,7 @@ enum Victims {
   /** Any one member that runs. */
   ONE {
     @Override
-    List<String> choose(TestCluster cluster, Random random) {
+    List<String> choose(FaultCluster cluster, Random random) {
       List<String> running = running(cluster);
       return running.isEmpty() ? running : List.of(running.get(random.nextInt(running.size())));
     }
@@ -20,7 +20,7 @@ enum Victims {
   /** The leader, which is waited for. */
   LEADER {
     @Override
-    List<String> choose(TestCluster cluster, Random random) {
+    List<String> choose(FaultCluster cluster, Random random) {
       Waits.until(LEADER_MAX, () -> cluster.leader().isPresent());
       return cluster.leader().map(List::of).orElse(List.of());
     }
@@ -28,7 +28,7 @@ enum Victims {
 
   ALL {
     @Override
-    List<String> choose(TestCluster cluster, Random random) {
+    List<String> choose(FaultCluster cluster, Random random) {
       return running(cluster);
     }
   };
@@ -36,9 +36,9 @@ enum Victims {
   private static final Duration LEADER_MAX = Duration.ofSeconds(15);
 
   /** Returns no members if none matches. */
-  abstract List<String> choose(TestCluster cluster, Random random);
+  abstract List<String> choose(FaultCluster cluster, Random random);
 
-  private static List<String> running(TestCluster cluster) {
+  private static List<String> running(FaultCluster cluster) {
     return cluster.members().stream().filter(cluster::isRunning).toList();
   }
 }

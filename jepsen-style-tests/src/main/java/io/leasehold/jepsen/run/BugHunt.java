@@ -5,8 +5,8 @@ import io.leasehold.jepsen.bugs.BuggyClasses;
 import io.leasehold.jepsen.bugs.StaleBugException;
 import io.leasehold.jepsen.check.Ruling;
 import io.leasehold.jepsen.check.Verdict;
+import io.leasehold.jepsen.cluster.FaultClusterException;
 import io.leasehold.jepsen.cluster.ServerProgram;
-import io.leasehold.jepsen.cluster.TestClusterException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -61,7 +61,7 @@ final class BugHunt {
       RunResult result =
           new Run(plan, directory, out, report, List.of(classes), command(bug, order)).carryOut();
       judge(bug, order, result);
-    } catch (TestClusterException | StaleBugException e) {
+    } catch (FaultClusterException | StaleBugException e) {
       out.println(e.getMessage());
       note(bug, order, "not caught: no verdict", "");
     }

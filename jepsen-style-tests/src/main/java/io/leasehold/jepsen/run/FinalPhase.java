@@ -3,7 +3,7 @@ package io.leasehold.jepsen.run;
 import io.leasehold.jepsen.client.Client;
 import io.leasehold.jepsen.client.MemberReading;
 import io.leasehold.jepsen.client.RunClock;
-import io.leasehold.jepsen.cluster.TestCluster;
+import io.leasehold.jepsen.cluster.FaultCluster;
 import io.leasehold.jepsen.cluster.Waits;
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Counter;
@@ -14,7 +14,7 @@ import io.leasehold.jepsen.history.Phase;
 import io.leasehold.jepsen.history.Request;
 import io.leasehold.jepsen.history.Result;
 import io.leasehold.jepsen.workload.CanonicalWatches;
-import io.leasehold.jepsen.workload.Stage;
+import io.leasehold.jepsen.workload.WorkloadContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,12 +44,12 @@ final class FinalPhase {
           "leasehold_raft_snapshot_index",
           "leasehold_engine_snapshots_loaded");
 
-  private final TestCluster cluster;
-  private final Stage stage;
+  private final FaultCluster cluster;
+  private final WorkloadContext stage;
   private final MemberReading reading;
   private final RunClock clock;
 
-  FinalPhase(TestCluster cluster, Stage stage, MemberReading reading, RunClock clock) {
+  FinalPhase(FaultCluster cluster, WorkloadContext stage, MemberReading reading, RunClock clock) {
     this.cluster = cluster;
     this.stage = stage;
     this.reading = reading;

@@ -14,8 +14,8 @@ import io.leasehold.jepsen.client.MemberReading;
 import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.cluster.Cleanup;
 import io.leasehold.jepsen.cluster.ClusterPlan;
+import io.leasehold.jepsen.cluster.FaultCluster;
 import io.leasehold.jepsen.cluster.ServerProgram;
-import io.leasehold.jepsen.cluster.TestCluster;
 import io.leasehold.jepsen.history.Counter;
 import io.leasehold.jepsen.history.History;
 import io.leasehold.jepsen.history.HistoryReader;
@@ -23,8 +23,8 @@ import io.leasehold.jepsen.history.Json;
 import io.leasehold.jepsen.nemesis.FaultReport;
 import io.leasehold.jepsen.workload.CanonicalWatches;
 import io.leasehold.jepsen.workload.LastingLeases;
-import io.leasehold.jepsen.workload.Stage;
 import io.leasehold.jepsen.workload.Workload;
+import io.leasehold.jepsen.workload.WorkloadContext;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -119,7 +119,7 @@ final class Run {
     plan.leftOut().forEach(reason -> out.println("  left out: " + reason));
     Aside aside;
     ClusterPlan members = plan.cluster(directory.resolve(CLUSTER)).withClassesFirst(classesFirst);
-    try (TestCluster cluster = plan.order().backend().open(members)) {
+    try (FaultCluster cluster = plan.order().backend().open(members)) {
       RunClock starting = new RunClock();
       cluster.start();
       aside = record(cluster, Duration.ofNanos(starting.nowNanos()));
@@ -187,7 +187,7 @@ final class Run {
     return file.getFileName().toString().endsWith(LOG);
   }
 
-  private Aside record(TestCluster cluster, Duration start) throws IOException {
+  private Aside record(FaultCluster cluster, Duration start) throws IOException {
     RunClock clock = new RunClock();
     List<MemberEnd> ends = new CopyOnWriteArrayList<>();
     cluster.onUnexpectedEnd(
@@ -199,7 +199,8 @@ final class Run {
         Canary canary = new Canary(clock, recorder);
         Connections connections = new Connections(cluster);
         MemberPoll poll = new MemberPoll(cluster, reading, POLL_INTERVAL, recorder);
-        Stage stage = new Stage(connections, clock, plan.order().seed(), isOurs, recorder);
+        WorkloadContext stage =
+            new WorkloadContext(connections, clock, plan.order().seed(), isOurs, recorder);
         CanonicalWatches watches = new CanonicalWatches(stage)) {
       canary.begin();
       stage.record(new Counter(Counter.START_MILLIS, "", start.toMillis()));
@@ -214,15 +215,15 @@ final class Run {
 
   /** Runs the workload and faults for the planned time and until the cluster has recovered. */
   private List<String> act(
-      TestCluster cluster,
+      FaultCluster cluster,
       RunClock clock,
       Recorder recorder,
       MemberPoll poll,
-      Stage stage,
+      WorkloadContext stage,
       FinalPhase ending,
       Duration start) {
     Workload workload = plan.workload();
-    Breaking breaking = new Breaking(cluster, clock);
+    FaultPhase breaking = new FaultPhase(cluster, clock);
     try (RunProgress progress =
         new RunProgress(out, () -> progressLine(clock, recorder, poll, breaking.current()))) {
       LastingLeases.begin(stage);

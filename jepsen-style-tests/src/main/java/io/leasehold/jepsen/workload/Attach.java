@@ -26,7 +26,7 @@ final class Attach implements Workload {
   private static final long SETTLED_MILLIS = 100;
 
   @Override
-  public void begin(Stage stage) {
+  public void begin(WorkloadContext stage) {
     for (int i = 0; i < OWNERS; i++) {
       stage.play("owner-" + i, i, new Owner());
     }
@@ -38,7 +38,7 @@ final class Attach implements Workload {
     return Map.of("ops ok", 8.0, "leases", 0.3);
   }
 
-  private static void hoard(Player player) throws InterruptedException {
+  private static void hoard(WorkloadClient player) throws InterruptedException {
     Long lease = player.grant(player.between(5, 12));
     if (lease != null) {
       int keys = player.between(HOARD_KEYS_MIN, HOARD_KEYS_MAX);
@@ -55,7 +55,7 @@ final class Attach implements Workload {
    * Checks that all keys are gone, or immediately reuses the key that background deletion reaches
    * last.
    */
-  private static void lookAtOnce(Player player, long lease, String last)
+  private static void lookAtOnce(WorkloadClient player, long lease, String last)
       throws InterruptedException {
     if (player.chance(0.5)) {
       player.call(Request.Range.of(KeyRange.prefix(prefix(lease))));
@@ -66,7 +66,7 @@ final class Attach implements Workload {
     }
   }
 
-  private static void attach(Player player, long lease, int keys) {
+  private static void attach(WorkloadClient player, long lease, int keys) {
     for (int first = 0; first < keys; first += KEYS_OF_A_TRANSACTION) {
       List<Request.OnKeys> puts = new ArrayList<>();
       for (int i = first; i < Math.min(keys, first + KEYS_OF_A_TRANSACTION); i++) {
@@ -86,13 +86,13 @@ final class Attach implements Workload {
   }
 
   /** Moves the keys of its own leases. */
-  private static final class Owner implements Stage.Turn {
+  private static final class Owner implements WorkloadContext.Turn {
     private final List<Held> held = new ArrayList<>();
 
     private record Held(long leaseId, int keys) {}
 
     @Override
-    public void take(Player player) throws InterruptedException {
+    public void take(WorkloadClient player) throws InterruptedException {
       if (held.size() < LEASES_PER_OWNER) {
         take(player, keys(player));
       } else {
@@ -114,7 +114,7 @@ final class Attach implements Workload {
       player.restAbout(80);
     }
 
-    private static int keys(Player player) {
+    private static int keys(WorkloadClient player) {
       double kind = player.random().nextDouble();
       if (kind < 0.25) {
         return 0; // until keys move over from other leases
@@ -122,7 +122,7 @@ final class Attach implements Workload {
       return kind < 0.85 ? player.between(1, 10) : player.between(11, KEYS_MAX);
     }
 
-    private void take(Player player, int keys) {
+    private void take(WorkloadClient player, int keys) {
       Long lease = player.grant(player.between(5, 12));
       if (lease != null) {
         attach(player, lease, keys);
@@ -130,7 +130,7 @@ final class Attach implements Workload {
       }
     }
 
-    private void move(Player player, Held from) {
+    private void move(WorkloadClient player, Held from) {
       if (from.keys() == 0) {
         return;
       }

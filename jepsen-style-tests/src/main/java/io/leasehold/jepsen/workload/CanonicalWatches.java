@@ -15,12 +15,12 @@ public final class CanonicalWatches implements AutoCloseable {
   private static final long LOOK_MILLIS = 200;
   private static final long END_MILLIS_MAX = 5000;
 
-  private final Stage stage;
+  private final WorkloadContext stage;
   private final Map<String, RecordedWatch> streams = new LinkedHashMap<>();
   private final Thread thread = new Thread(this::tend, "canonical-watches");
   private boolean isClosed;
 
-  public CanonicalWatches(Stage stage) {
+  public CanonicalWatches(WorkloadContext stage) {
     this.stage = stage;
     for (String member : stage.members()) {
       streams.put(member, stage.watch(member, WatchPlan.everything()));

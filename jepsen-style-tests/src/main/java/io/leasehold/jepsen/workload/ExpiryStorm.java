@@ -46,7 +46,7 @@ final class ExpiryStorm implements Workload {
   }
 
   @Override
-  public void begin(Stage stage) {
+  public void begin(WorkloadContext stage) {
     for (int i = 0; i < STORMS; i++) {
       LeaseKeeper keeper = stage.keeper(i);
       stage.play("storm-" + i, i, player -> storm(player, keeper));
@@ -56,7 +56,7 @@ final class ExpiryStorm implements Workload {
     stage.play("steady", 0, player -> keepSteady(player, keeper, steady));
   }
 
-  private void storm(Player player, LeaseKeeper keeper) throws InterruptedException {
+  private void storm(WorkloadClient player, LeaseKeeper keeper) throws InterruptedException {
     List<Long> leases = new ArrayList<>();
     long startNanos = player.stage().clock().nowNanos();
     long grantNanosMax = Duration.ofSeconds(ttlSeconds - SECONDS_LEFT).toNanos();
@@ -81,7 +81,7 @@ final class ExpiryStorm implements Workload {
     leases.forEach(keeper::forget);
   }
 
-  private static void keepSteady(Player player, LeaseKeeper keeper, Set<Long> steady)
+  private static void keepSteady(WorkloadClient player, LeaseKeeper keeper, Set<Long> steady)
       throws InterruptedException {
     if (steady.size() < STEADY) {
       Long lease = player.grant(STEADY_TTL_SECONDS);

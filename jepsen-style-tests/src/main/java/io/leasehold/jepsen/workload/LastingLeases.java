@@ -9,14 +9,14 @@ public final class LastingLeases {
 
   private LastingLeases() {}
 
-  public static void begin(Stage stage) {
+  public static void begin(WorkloadContext stage) {
     AtomicInteger granted = new AtomicInteger();
     stage.play(
         "lasting",
         1,
         player -> {
           if (granted.get() < LEASES_MAX) {
-            Long lease = player.grant(Stage.LASTING_TTL_SECONDS);
+            Long lease = player.grant(WorkloadContext.LASTING_TTL_SECONDS);
             if (lease != null) {
               granted.incrementAndGet();
               stage.lasts(lease);

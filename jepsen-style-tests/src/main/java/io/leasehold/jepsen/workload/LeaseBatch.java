@@ -21,7 +21,7 @@ final class LeaseBatch implements Workload {
   private static final long REST_MILLIS = 200;
 
   @Override
-  public void begin(Stage stage) {
+  public void begin(WorkloadContext stage) {
     for (int i = 0; i < LeaseRenew.TENANTS; i++) {
       stage.play("tenant-" + i, i, new LeaseRenew.Tenant(stage.batchingKeeper(i)));
     }
@@ -34,7 +34,8 @@ final class LeaseBatch implements Workload {
   }
 
   /** Leases that are gone are replaced. */
-  private static void keepSome(Player player, LeaseKeeper keeper) throws InterruptedException {
+  private static void keepSome(WorkloadClient player, LeaseKeeper keeper)
+      throws InterruptedException {
     if (keeper.kept().size() < PATIENT_LEASES) {
       Long lease = player.grant(PATIENT_TTL_SECONDS);
       if (lease != null) {

@@ -20,7 +20,7 @@ final class LeaseIdleElections implements Workload {
   private static final int[] TTL_SECONDS = {4, 6, 8, 10, 15, 20, 30};
 
   @Override
-  public void begin(Stage stage) {
+  public void begin(WorkloadContext stage) {
     Queue<Long> alive = new ConcurrentLinkedQueue<>();
     AtomicInteger aliveCount = new AtomicInteger();
     stage.playSeveral(

@@ -21,13 +21,13 @@ final class LeasePatient implements Workload {
   private static final int RENEWALS_MAX = 40;
 
   @Override
-  public void begin(Stage stage) {
+  public void begin(WorkloadContext stage) {
     for (int i = 0; i < CLIENTS_PER_MEMBER; i++) {
       stage.playOnEach("patient-" + i, LeasePatient::turn);
     }
   }
 
-  private static void turn(Player player) throws InterruptedException {
+  private static void turn(WorkloadClient player) throws InterruptedException {
     Long lease = player.grant(TTL_SECONDS);
     if (lease == null) {
       player.rest(REST_MILLIS);

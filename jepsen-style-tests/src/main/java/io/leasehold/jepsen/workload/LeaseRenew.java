@@ -19,7 +19,7 @@ final class LeaseRenew implements Workload {
   private static final long REST_MILLIS = 50;
 
   @Override
-  public void begin(Stage stage) {
+  public void begin(WorkloadContext stage) {
     for (int i = 0; i < TENANTS; i++) {
       stage.play("tenant-" + i, i, new Tenant(stage.keeper(i)));
     }
@@ -38,7 +38,7 @@ final class LeaseRenew implements Workload {
   }
 
   /** Has some leases at a time. */
-  static final class Tenant implements Stage.Turn {
+  static final class Tenant implements WorkloadContext.Turn {
     private final LeaseKeeper keeper;
     private final List<Held> held = new ArrayList<>();
 
@@ -49,7 +49,7 @@ final class LeaseRenew implements Workload {
     }
 
     @Override
-    public void take(Player player) throws InterruptedException {
+    public void take(WorkloadClient player) throws InterruptedException {
       long nowNanos = player.stage().clock().nowNanos();
       for (Iterator<Held> each = held.iterator(); each.hasNext(); ) {
         Held lease = each.next();
@@ -68,7 +68,7 @@ final class LeaseRenew implements Workload {
       player.restAbout(REST_MILLIS);
     }
 
-    private void take(Player player, long nowNanos) {
+    private void take(WorkloadClient player, long nowNanos) {
       int ttlSeconds = player.chance(0.7) ? player.between(5, 10) : player.between(2, 4);
       Long lease = player.grant(ttlSeconds);
       if (lease == null) {
@@ -99,7 +99,7 @@ final class LeaseRenew implements Workload {
           Duration.ofMillis((long) (millis * random.nextDouble())));
     }
 
-    private void giveUp(Player player, long lease) {
+    private void giveUp(WorkloadClient player, long lease) {
       keeper.forget(lease);
       if (player.chance(0.3)) {
         player.call(new Request.Revoke(lease));

@@ -16,7 +16,7 @@ final class LeaseRevokeRace implements Workload {
   private static final long LIST_MILLIS = 500;
 
   @Override
-  public void begin(Stage stage) {
+  public void begin(WorkloadContext stage) {
     AtomicLongArray leases = new AtomicLongArray(SLOTS);
     stage.playOnEach("racer", player -> race(player, leases));
     stage.playSeveral(3, "rover", player -> race(player, leases));
@@ -30,7 +30,8 @@ final class LeaseRevokeRace implements Workload {
         });
   }
 
-  private static void race(Player player, AtomicLongArray leases) throws InterruptedException {
+  private static void race(WorkloadClient player, AtomicLongArray leases)
+      throws InterruptedException {
     int slot = player.random().nextInt(SLOTS);
     long lease = leases.get(slot);
     if (lease == 0) {
@@ -47,7 +48,7 @@ final class LeaseRevokeRace implements Workload {
     player.restAbout(REST_MILLIS);
   }
 
-  private static Request request(Player player, long lease) {
+  private static Request request(WorkloadClient player, long lease) {
     String key = "race/" + lease + "/" + player.random().nextInt(KEYS);
     double kind = player.random().nextDouble();
     if (kind < 0.45) {

@@ -19,7 +19,7 @@ final class LeaseSteady implements Workload {
   private static final long LOOK_MILLIS = 500;
 
   @Override
-  public void begin(Stage stage) {
+  public void begin(WorkloadContext stage) {
     for (int i = 0; i < CLIENTS; i++) {
       stage.play("steady-" + i, i, new Holder(stage.keeper(i)));
     }
@@ -31,7 +31,7 @@ final class LeaseSteady implements Workload {
   }
 
   /** Grants its leases and keeps them until the workload ends. */
-  private static final class Holder implements Stage.Turn {
+  private static final class Holder implements WorkloadContext.Turn {
     private final LeaseKeeper keeper;
     private final List<Long> held = new ArrayList<>();
 
@@ -40,7 +40,7 @@ final class LeaseSteady implements Workload {
     }
 
     @Override
-    public void take(Player player) throws InterruptedException {
+    public void take(WorkloadClient player) throws InterruptedException {
       if (held.size() == LEASES_PER_CLIENT) {
         // A lost lease also shows as the deletion of its key, which all watches cover.
         player.rest(LOOK_MILLIS);

@@ -20,7 +20,7 @@ final class LockFenced implements Workload {
   private static final long STOP_MILLIS = 5500;
 
   @Override
-  public void begin(Stage stage) {
+  public void begin(WorkloadContext stage) {
     FencedStore store = new FencedStore(stage.clock()::nowNanos);
     for (int i = 0; i < CLIENTS; i++) {
       LeaseKeeper keeper = stage.keeper(i);
@@ -28,7 +28,7 @@ final class LockFenced implements Workload {
     }
   }
 
-  private static void turn(Player player, LeaseKeeper keeper, FencedStore store)
+  private static void turn(WorkloadClient player, LeaseKeeper keeper, FencedStore store)
       throws InterruptedException {
     Long lease = player.grant(TTL_SECONDS);
     if (lease == null) {
@@ -51,7 +51,8 @@ final class LockFenced implements Workload {
     player.call(new Request.Revoke(lease));
   }
 
-  private static void write(Player player, String lock, Answer.Acquired acquired, FencedStore store)
+  private static void write(
+      WorkloadClient player, String lock, Answer.Acquired acquired, FencedStore store)
       throws InterruptedException {
     for (int writes = player.between(1, 4); writes > 0; writes--) {
       player.call(

@@ -17,11 +17,11 @@ final class LockNaive implements Workload {
   private static final Duration WAIT_MAX = Duration.ofSeconds(10);
 
   @Override
-  public void begin(Stage stage) {
+  public void begin(WorkloadContext stage) {
     stage.playSeveral(CLIENTS, "believer", LockNaive::turn);
   }
 
-  private static void turn(Player player) throws InterruptedException {
+  private static void turn(WorkloadClient player) throws InterruptedException {
     Long lease = player.grant(TTL_SECONDS);
     if (lease == null) {
       player.rest(100);

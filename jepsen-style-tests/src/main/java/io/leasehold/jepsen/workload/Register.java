@@ -19,7 +19,7 @@ final class Register implements Workload {
   private static final int CALLS_OF_A_GENERATION = 450;
 
   @Override
-  public void begin(Stage stage) {
+  public void begin(WorkloadContext stage) {
     AtomicLong calls = new AtomicLong();
     for (int i = 0; i < PLAYERS; i++) {
       stage.play("register-" + i, i, new Writer(calls));
@@ -33,7 +33,7 @@ final class Register implements Workload {
   }
 
   /** Remembers what it saw last. */
-  private static final class Writer implements Stage.Turn {
+  private static final class Writer implements WorkloadContext.Turn {
     private final AtomicLong calls;
     private final Map<String, String> seen = new HashMap<>();
 
@@ -42,7 +42,7 @@ final class Register implements Workload {
     }
 
     @Override
-    public void take(Player player) throws InterruptedException {
+    public void take(WorkloadClient player) throws InterruptedException {
       long generation = calls.getAndIncrement() / CALLS_OF_A_GENERATION;
       String key = "register/" + generation + "/" + player.random().nextInt(KEYS_AT_A_TIME);
       Op op = player.call(request(player, key));
@@ -54,7 +54,7 @@ final class Register implements Workload {
       player.restAbout(30);
     }
 
-    private Request request(Player player, String key) {
+    private Request request(WorkloadClient player, String key) {
       double kind = player.random().nextDouble();
       if (kind < 0.4) {
         return Request.Range.of(key);

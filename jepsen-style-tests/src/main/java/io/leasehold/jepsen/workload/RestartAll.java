@@ -15,14 +15,14 @@ final class RestartAll implements Workload {
   private static final int KEYS = 300;
 
   @Override
-  public void begin(Stage stage) {
+  public void begin(WorkloadContext stage) {
     for (int i = 0; i < PLAYERS; i++) {
       LeaseKeeper keeper = stage.keeper(i);
       stage.play("resident-" + i, i, player -> turn(player, keeper));
     }
   }
 
-  private static void turn(Player player, LeaseKeeper keeper) throws InterruptedException {
+  private static void turn(WorkloadClient player, LeaseKeeper keeper) throws InterruptedException {
     String key = "plain/" + player.random().nextInt(KEYS);
     double kind = player.random().nextDouble();
     if (kind < 0.4) {

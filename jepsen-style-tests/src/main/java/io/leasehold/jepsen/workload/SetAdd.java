@@ -13,13 +13,13 @@ final class SetAdd implements Workload {
   private static final int ELEMENTS_OF_A_SET = 100;
 
   @Override
-  public void begin(Stage stage) {
+  public void begin(WorkloadContext stage) {
     AtomicLong elements = new AtomicLong();
     stage.playSeveral(PLAYERS, "adder", player -> turn(player, elements));
     stage.playOnEach("adder", player -> turn(player, elements));
   }
 
-  private static void turn(Player player, AtomicLong elements) throws InterruptedException {
+  private static void turn(WorkloadClient player, AtomicLong elements) throws InterruptedException {
     if (player.chance(0.85)) {
       long element = elements.getAndIncrement();
       player.put(setOf(element) + element, 0);

@@ -18,13 +18,13 @@ final class TxnAppend implements Workload {
   private static final int TURNS_OF_A_GENERATION = 200;
 
   @Override
-  public void begin(Stage stage) {
+  public void begin(WorkloadContext stage) {
     AtomicLong turns = new AtomicLong();
     stage.playSeveral(PLAYERS, "appender", player -> append(player, turns));
     stage.playOnEach("appender", player -> append(player, turns));
   }
 
-  private static void append(Player player, AtomicLong turns) throws InterruptedException {
+  private static void append(WorkloadClient player, AtomicLong turns) throws InterruptedException {
     long generation = turns.getAndIncrement() / TURNS_OF_A_GENERATION;
     int first = player.random().nextInt(LISTS_AT_A_TIME);
     int lists = player.between(1, 3);

@@ -36,7 +36,7 @@ final class WatchAll implements Workload {
   private static final long READ_LONG_MILLIS = 6500;
 
   @Override
-  public void begin(Stage stage) {
+  public void begin(WorkloadContext stage) {
     AtomicLong head = new AtomicLong(1);
     stage.playSeveral(WRITERS, "writer", player -> write(player, head));
     stage.play("large-writer", 0, player -> writeLarge(player, head));
@@ -50,7 +50,7 @@ final class WatchAll implements Workload {
     }
   }
 
-  private static void write(Player player, AtomicLong head) throws InterruptedException {
+  private static void write(WorkloadClient player, AtomicLong head) throws InterruptedException {
     double kind = player.random().nextDouble();
     Op op;
     if (kind < 0.6) {
@@ -76,7 +76,8 @@ final class WatchAll implements Workload {
     player.restAbout(60);
   }
 
-  private static void writeLarge(Player player, AtomicLong head) throws InterruptedException {
+  private static void writeLarge(WorkloadClient player, AtomicLong head)
+      throws InterruptedException {
     String value = player.stage().value() + "-".repeat(player.between(1, LARGE_CHARS_MAX));
     String key = "wide/" + player.random().nextInt(KEYS);
     Op op = player.call(new Request.Put(key, value, 0, false));
@@ -84,7 +85,7 @@ final class WatchAll implements Workload {
     player.restAbout(150);
   }
 
-  private static String key(Player player) {
+  private static String key(WorkloadClient player) {
     return key(player.random().nextInt(KEYS));
   }
 
@@ -92,7 +93,7 @@ final class WatchAll implements Workload {
     return "watch/" + (char) ('a' + number);
   }
 
-  private static void watch(Player player, String member, AtomicLong head)
+  private static void watch(WorkloadClient player, String member, AtomicLong head)
       throws InterruptedException {
     WatchPlan plan = plan(player, head.get());
     for (int lives = player.between(1, 4); lives > 0; lives--) {
@@ -113,7 +114,7 @@ final class WatchAll implements Workload {
   }
 
   /** Leaves a watch unread, then drains it, and resumes with another where it ended. */
-  private static void watchAsleep(Player player, String member, AtomicLong head)
+  private static void watchAsleep(WorkloadClient player, String member, AtomicLong head)
       throws InterruptedException {
     WatchPlan plan = WatchPlan.of(KeyRange.prefix(ALL_KEYS), Math.max(1, head.get()));
     for (int lives = player.between(1, 4); lives > 0; lives--) {
@@ -133,7 +134,7 @@ final class WatchAll implements Workload {
     }
   }
 
-  private static WatchPlan plan(Player player, long head) {
+  private static WatchPlan plan(WorkloadClient player, long head) {
     KeyRange range =
         player.chance(0.5)
             ? KeyRange.prefix("watch/")

@@ -57,7 +57,7 @@ class DurabilityTest {
     deleting(new Request.Delete(KeyRange.prefix("k"), false)).isFine(checker);
     deleting(new Request.Put("k", "w", 9, false)).isFine(checker);
     deleting(new Request.Delete(KeyRange.one("other"), false)).isRefused(checker, "k is lost");
-    new Tale()
+    new HistoryBuilder()
         .put("k", "v", 0, 2, 20, 30)
         .ok(
             new Request.Delete(KeyRange.one("k"), false),
@@ -65,14 +65,14 @@ class DurabilityTest {
             3,
             40,
             50)
-        .with(new Phase(Phase.FINAL, Tale.nanos(1000)))
+        .with(new Phase(Phase.FINAL, HistoryBuilder.nanos(1000)))
         .read("k", 3, 1010, 1020)
         .isFine(checker);
   }
 
   @Test
   void aWriteAfterTheDeleteIsThere() {
-    new Tale()
+    new HistoryBuilder()
         .ok(
             new Request.Delete(KeyRange.one("k"), false),
             new Answer.Deleted(1, List.of()),
@@ -80,7 +80,7 @@ class DurabilityTest {
             10,
             15)
         .put("k", "v", 0, 4, 20, 30)
-        .with(new Phase(Phase.FINAL, Tale.nanos(1000)))
+        .with(new Phase(Phase.FINAL, HistoryBuilder.nanos(1000)))
         .read("k", 4, 1010, 1020)
         .isRefused(checker, "k is lost in the end");
   }
@@ -107,11 +107,11 @@ class DurabilityTest {
 
   @Test
   void aLeaseThatWasRevokedIsGoneOnEveryMember() {
-    Tale revoked =
-        new Tale()
+    HistoryBuilder revoked =
+        new HistoryBuilder()
             .granted(1, 60, 0, 10)
             .revoked(1, 20, 30)
-            .with(new Phase(Phase.FINAL, Tale.nanos(1000)))
+            .with(new Phase(Phase.FINAL, HistoryBuilder.nanos(1000)))
             .on("n2");
     revoked.gone(1, 1010, 1020).isFine(checker);
     revoked.left(1, 50, 60, 1030, 1040).isRefused(checker, "lease 1 was gone, and is there");
@@ -156,31 +156,34 @@ class DurabilityTest {
 
   @Test
   void withoutFinalReadsThereIsNothingToJudge() {
-    new Tale().put("k", "v", 0, 2, 20, 30).read("k", 2, 40, 50).doesNotApply(checker);
+    new HistoryBuilder().put("k", "v", 0, 2, 20, 30).read("k", 2, 40, 50).doesNotApply(checker);
     written().doesNotApply(checker);
   }
 
   private static MemberState state(
       String node, long applied, long revision, long leases, String digest) {
-    return new MemberState(node, Tale.nanos(1100), 1, false, applied, revision, leases, digest);
+    return new MemberState(
+        node, HistoryBuilder.nanos(1100), 1, false, applied, revision, leases, digest);
   }
 
-  private static Tale written() {
-    return new Tale().put("k", "v", 0, 2, 20, 30).with(new Phase(Phase.FINAL, Tale.nanos(1000)));
+  private static HistoryBuilder written() {
+    return new HistoryBuilder()
+        .put("k", "v", 0, 2, 20, 30)
+        .with(new Phase(Phase.FINAL, HistoryBuilder.nanos(1000)));
   }
 
-  private static Tale deleting(Request unknown) {
-    return new Tale()
+  private static HistoryBuilder deleting(Request unknown) {
+    return new HistoryBuilder()
         .put("k", "v", 0, 2, 20, 30)
         .unknown(unknown, 40, 50)
-        .with(new Phase(Phase.FINAL, Tale.nanos(1000)))
+        .with(new Phase(Phase.FINAL, HistoryBuilder.nanos(1000)))
         .read("k", 3, 1010, 1020);
   }
 
-  private static Tale attached(long ttl) {
-    return new Tale()
+  private static HistoryBuilder attached(long ttl) {
+    return new HistoryBuilder()
         .granted(1, ttl, 0, 10)
         .put("k", "v", 1, 2, 20, 30)
-        .with(new Phase(Phase.FINAL, Tale.nanos(1000)));
+        .with(new Phase(Phase.FINAL, HistoryBuilder.nanos(1000)));
   }
 }

@@ -22,7 +22,7 @@ class FencingTest {
 
   @Test
   void aTokenBelongsToOneHolder() {
-    new Tale()
+    new HistoryBuilder()
         .with(acquired("l", 1, "l/1", 2, 2, 10))
         .with(acquired("l", 2, "l/2", 2, 2, 20))
         .isRefused(checker, "two holders got the same token");
@@ -30,70 +30,70 @@ class FencingTest {
 
   @Test
   void aTokenIsTheCreateRevisionOfItsKey() {
-    new Tale()
+    new HistoryBuilder()
         .with(acquired("l", 1, "l/1", 3, 3, 10))
         .canonical(1)
-        .told(1, 10, Tale.puts("l/1", "", 2, 2, 1, 1))
-        .told(1, 20, Tale.puts("x", "x", 3, 3, 1))
+        .told(1, 10, HistoryBuilder.puts("l/1", "", 2, 2, 1, 1))
+        .told(1, 20, HistoryBuilder.puts("x", "x", 3, 3, 1))
         .isRefused(checker, "token 3 is no create revision of l/1");
   }
 
   @Test
   void aLockKeyIsAttachedToTheRequestedLease() {
-    new Tale()
+    new HistoryBuilder()
         .with(acquired("l", 1, "l/1", 2, 2, 10))
         .canonical(1)
-        .told(1, 10, Tale.puts("l/1", "", 2, 2, 1))
+        .told(1, 10, HistoryBuilder.puts("l/1", "", 2, 2, 1))
         .isRefused(checker, "a lock was granted on lease 1, and its key hangs on 0");
   }
 
   @Test
   void aHeldLockIsNotGrantedToAnotherClient() {
-    new Tale()
+    new HistoryBuilder()
         .with(acquired("l", 1, "l/1", 2, 2, 10))
         .with(acquired("l", 2, "l/2", 3, 3, 20))
         .canonical(1)
-        .told(1, 10, Tale.puts("l/1", "", 2, 2, 1, 1))
-        .told(1, 15, Tale.puts("l/2", "", 3, 3, 1, 2))
-        .told(1, 18, Tale.deletes("l/1", 4))
+        .told(1, 10, HistoryBuilder.puts("l/1", "", 2, 2, 1, 1))
+        .told(1, 15, HistoryBuilder.puts("l/2", "", 3, 3, 1, 2))
+        .told(1, 18, HistoryBuilder.deletes("l/1", 4))
         .isRefused(checker, "a lock was granted at revision 3, though another had it until 4");
   }
 
   @Test
   void waitersMustHaveLeftTheQueueToo() {
     // Nothing shows that the first client ever held the lock.
-    new Tale()
+    new HistoryBuilder()
         .with(acquired("l", 2, "l/2", 3, 3, 20))
         .canonical(1)
-        .told(1, 10, Tale.puts("l/1", "", 2, 2, 1, 1))
-        .told(1, 15, Tale.puts("l/2", "", 3, 3, 1, 2))
+        .told(1, 10, HistoryBuilder.puts("l/1", "", 2, 2, 1, 1))
+        .told(1, 15, HistoryBuilder.puts("l/2", "", 3, 3, 1, 2))
         .isRefused(checker, "though another had it");
   }
 
   @Test
   void locksOfOtherNamesAreNoMatter() {
-    new Tale()
+    new HistoryBuilder()
         .with(acquired("l", 1, "l/1", 2, 2, 10))
         .with(acquired("m", 2, "m/2", 3, 3, 20))
         .canonical(1)
-        .told(1, 10, Tale.puts("l/1", "", 2, 2, 1, 1))
-        .told(1, 15, Tale.puts("m/2", "", 3, 3, 1, 2))
+        .told(1, 10, HistoryBuilder.puts("l/1", "", 2, 2, 1, 1))
+        .told(1, 15, HistoryBuilder.puts("m/2", "", 3, 3, 1, 2))
         .isFine(checker);
   }
 
   @Test
   void aLockIsNotGrantedAfterItsOwnKeyWent() {
-    new Tale()
+    new HistoryBuilder()
         .with(acquired("l", 1, "l/1", 2, 3, 20))
         .canonical(1)
-        .told(1, 10, Tale.puts("l/1", "", 2, 2, 1, 1))
-        .told(1, 25, Tale.deletes("l/1", 3))
+        .told(1, 10, HistoryBuilder.puts("l/1", "", 2, 2, 1, 1))
+        .told(1, 25, HistoryBuilder.deletes("l/1", 3))
         .isRefused(checker, "though its key was there from 2 to 3 only");
-    new Tale()
+    new HistoryBuilder()
         .with(acquired("l", 1, "l/1", 2, 0, 20))
         .canonical(1)
-        .told(1, 5, Tale.puts("l/1", "", 2, 2, 1, 1))
-        .told(1, 10, Tale.deletes("l/1", 3))
+        .told(1, 5, HistoryBuilder.puts("l/1", "", 2, 2, 1, 1))
+        .told(1, 10, HistoryBuilder.deletes("l/1", 3))
         .isRefused(checker, "whose key was seen to be gone before");
   }
 
@@ -101,11 +101,11 @@ class FencingTest {
   void aGuardedWriteNeedsItsHoldersKey() {
     twoHolders()
         .ok(guarded(2), done(), 4, 40, 50)
-        .told(1, 50, Tale.puts("x", "x", 5, 5, 1))
+        .told(1, 50, HistoryBuilder.puts("x", "x", 5, 5, 1))
         .isFine(checker);
     twoHolders()
         .ok(guarded(2), done(), 5, 40, 50)
-        .told(1, 50, Tale.puts("x", "x", 5, 5, 1))
+        .told(1, 50, HistoryBuilder.puts("x", "x", 5, 5, 1))
         .isRefused(checker, "a write guarded by token 2 took effect at revision 5");
   }
 
@@ -128,12 +128,14 @@ class FencingTest {
 
   @Test
   void withoutLogOnlyTokensAreJudged() {
-    new Tale().with(acquired("l", 1, "l/1", 2, 2, 10)).cannotBeTold(checker, "no canonical");
+    new HistoryBuilder()
+        .with(acquired("l", 1, "l/1", 2, 2, 10))
+        .cannotBeTold(checker, "no canonical");
   }
 
   @Test
   void withoutLocksThereIsNothingToJudge() {
-    new Tale().doesNotApply(checker);
+    new HistoryBuilder().doesNotApply(checker);
   }
 
   private static Request guarded(long token) {
@@ -151,14 +153,14 @@ class FencingTest {
     return new FencedWrite("store", sequence, token, accepted, 0);
   }
 
-  private static Tale twoHolders() {
-    return new Tale()
+  private static HistoryBuilder twoHolders() {
+    return new HistoryBuilder()
         .with(acquired("l", 1, "l/1", 2, 2, 10))
         .with(acquired("l", 2, "l/2", 3, 4, 30))
         .canonical(1)
-        .told(1, 10, Tale.puts("l/1", "", 2, 2, 1, 1))
-        .told(1, 15, Tale.puts("l/2", "", 3, 3, 1, 2))
-        .told(1, 25, Tale.deletes("l/1", 4));
+        .told(1, 10, HistoryBuilder.puts("l/1", "", 2, 2, 1, 1))
+        .told(1, 15, HistoryBuilder.puts("l/2", "", 3, 3, 1, 2))
+        .told(1, 25, HistoryBuilder.deletes("l/1", 4));
   }
 
   static Op acquired(String lock, long leaseId, String key, long token, long held, long at) {
@@ -169,7 +171,7 @@ class FencingTest {
         new Answer.Acquired(key, token, held),
         held,
         1,
-        Tale.nanos(at),
-        Tale.nanos(at + 5));
+        HistoryBuilder.nanos(at),
+        HistoryBuilder.nanos(at + 5));
   }
 }

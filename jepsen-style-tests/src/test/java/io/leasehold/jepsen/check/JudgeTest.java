@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 class JudgeTest {
   @Test
   void everyPropertyGetsAVerdict() {
-    Verdicts verdicts = judge(new Tale(), Map.of());
+    Verdicts verdicts = judge(new HistoryBuilder(), Map.of());
     assertThat(verdicts.each().stream().map(Verdict::property))
         .containsExactly(
             "P1", "P2", "P3a", "P3b", "P4", "P5", "P6", "P8", "P9", "P10", "L1", "L2", "L3", "L4",
@@ -52,9 +52,9 @@ class JudgeTest {
 
   @Test
   void aHarnessThatWasStalledTooLongIsNotValid() {
-    assertThat(judge(good().with(new Stall(0, Tale.nanos(1000))), Map.of()).ruling())
+    assertThat(judge(good().with(new Stall(0, HistoryBuilder.nanos(1000))), Map.of()).ruling())
         .isEqualTo(Ruling.OK);
-    Verdicts verdicts = judge(good().with(new Stall(0, Tale.nanos(1500))), Map.of());
+    Verdicts verdicts = judge(good().with(new Stall(0, HistoryBuilder.nanos(1500))), Map.of());
     assertThat(verdicts.ruling()).isEqualTo(Ruling.INVALID);
     assertThat(verdicts.missing().get(0)).contains("stalled");
   }
@@ -103,14 +103,17 @@ class JudgeTest {
   void operationsAcknowledgedBeforeTheLastFaultAreAtStake() {
     Verdicts verdicts =
         judge(
-            new Tale()
+            new HistoryBuilder()
                 .granted(1, 4, 0, 10)
                 .put("a", "1", 0, 2, 20, 30)
                 .put("b", "2", 0, 3, 40, 50)
                 .put("c", "3", 0, 4, 60, 70)
                 .granted(2, 4, 60, 70)
-                .with(new FaultWindow("cut", "n1", Tale.nanos(5), Tale.nanos(6)))
-                .with(new FaultWindow("cut", "n1", Tale.nanos(60), Tale.nanos(61))),
+                .with(
+                    new FaultWindow("cut", "n1", HistoryBuilder.nanos(5), HistoryBuilder.nanos(6)))
+                .with(
+                    new FaultWindow(
+                        "cut", "n1", HistoryBuilder.nanos(60), HistoryBuilder.nanos(61))),
             Map.of());
 
     assertThat(verdicts.counters())
@@ -141,11 +144,11 @@ class JudgeTest {
         .isEqualTo(Ruling.OK);
   }
 
-  private static Verdicts judge(Tale tale, Map<String, Double> minimums) {
+  private static Verdicts judge(HistoryBuilder tale, Map<String, Double> minimums) {
     return Judge.judge(tale.history(), RunParameters.defaults().withMinimums(minimums));
   }
 
-  private static Tale good() {
-    return new Tale().granted(1, 4, 0, 10).gone(1, 5000, 5010);
+  private static HistoryBuilder good() {
+    return new HistoryBuilder().granted(1, 4, 0, 10).gone(1, 5000, 5010);
   }
 }

@@ -24,14 +24,14 @@ class LatenessTest {
 
   @Test
   void latenessCountsFromTheAnswerOfTheLastRenewal() {
-    new Tale()
+    new HistoryBuilder()
         .granted(1, 4, 0, 10)
         .renewed(1, 4, 3000, 3500)
         .left(1, 0, 4, 8000, 8001)
         .left(1, 1, 4, 7800, 7801)
         .gone(1, 8400, 8500)
         .isFine(checker);
-    new Tale()
+    new HistoryBuilder()
         .granted(1, 4, 0, 10)
         .renewed(1, 4, 3000, 3500)
         .left(1, 1, 4, 7800, 7801)
@@ -46,8 +46,8 @@ class LatenessTest {
 
   @Test
   void anUnobservedEndIsSkipped() {
-    new Tale().granted(1, 4, 0, 10).gone(1, 90_000, 90_010).doesNotApply(checker);
-    new Tale()
+    new HistoryBuilder().granted(1, 4, 0, 10).gone(1, 90_000, 90_010).doesNotApply(checker);
+    new HistoryBuilder()
         .granted(1, 4, 0, 10)
         .granted(2, 4, 0, 10)
         .left(2, 1, 4, 3500, 3510)
@@ -58,14 +58,16 @@ class LatenessTest {
 
   @Test
   void aRenewalThatALinkHeldUpMayArriveLongAfterItWasGivenUp() {
-    Tale tale =
-        new Tale()
+    HistoryBuilder tale =
+        new HistoryBuilder()
             .granted(1, 4, 0, 10)
             .renewalUnknown(1, 1000, 1100)
             .renewed(1, 4, 2000, 2010)
             .left(1, 1, 4, 7000, 7010)
             .gone(1, 7590, 7600);
-    FaultWindow lossy = new FaultWindow("LOSSY_LINKS_ALL", "n1", Tale.nanos(500), Tale.nanos(1500));
+    FaultWindow lossy =
+        new FaultWindow(
+            "LOSSY_LINKS_ALL", "n1", HistoryBuilder.nanos(500), HistoryBuilder.nanos(1500));
 
     tale.isRefused(checker, "1590 ms late");
     tale.with(lossy).doesNotApply(checker);
@@ -73,25 +75,29 @@ class LatenessTest {
 
   @Test
   void aRenewalThatWasNotHeldUpIsOverWhenItIsGivenUp() {
-    new Tale()
+    new HistoryBuilder()
         .granted(1, 4, 0, 10)
         .renewalUnknown(1, 1000, 1100)
         .renewed(1, 4, 2000, 2010)
         .left(1, 1, 4, 7000, 7010)
         .gone(1, 7590, 7600)
-        .with(new FaultWindow("LOSSY_LINKS_ALL", "n1", Tale.nanos(100), Tale.nanos(900)))
-        .with(new FaultWindow("KILL_LEADER", "n1", Tale.nanos(900), Tale.nanos(1500)))
+        .with(
+            new FaultWindow(
+                "LOSSY_LINKS_ALL", "n1", HistoryBuilder.nanos(100), HistoryBuilder.nanos(900)))
+        .with(
+            new FaultWindow(
+                "KILL_LEADER", "n1", HistoryBuilder.nanos(900), HistoryBuilder.nanos(1500)))
         .isRefused(checker, "1590 ms late");
   }
 
   @Test
   void aWatchObservesTheEnd() {
-    new Tale()
+    new HistoryBuilder()
         .granted(1, 4, 0, 10)
         .put("k", "v", 1, 2, 20, 30)
         .canonical(1)
-        .told(1, 30, Tale.puts("k", "v", 2, 2, 1, 1))
-        .told(1, 5020, Tale.deletes("k", 3))
+        .told(1, 30, HistoryBuilder.puts("k", "v", 2, 2, 1, 1))
+        .told(1, 5020, HistoryBuilder.deletes("k", 3))
         .isRefused(checker, "1010 ms late");
   }
 
@@ -101,7 +107,7 @@ class LatenessTest {
         leftAlone().renewalUnknown(1, 3900, 3950).gone(1, 6000, 6010).judgedBy(checker);
     assertThat(verdict.ruling()).isEqualTo(Ruling.NOT_APPLICABLE);
     // One that was given up before the last acknowledged one was sent is over.
-    new Tale()
+    new HistoryBuilder()
         .granted(1, 4, 0, 10)
         .renewalUnknown(1, 100, 200)
         .renewed(1, 4, 201, 210)
@@ -120,11 +126,15 @@ class LatenessTest {
   /**
    * @param cutEndMillis when the cut was healed; -1 for none
    */
-  private static Tale aRenewalGivenUpAfterACutUntil(long cutEndMillis) {
-    Tale tale = new Tale().granted(1, 4, 0, 10);
+  private static HistoryBuilder aRenewalGivenUpAfterACutUntil(long cutEndMillis) {
+    HistoryBuilder tale = new HistoryBuilder().granted(1, 4, 0, 10);
     if (cutEndMillis >= 0) {
       tale.with(
-          new FaultWindow("PARTITION_LEADER", "n1", Tale.nanos(500), Tale.nanos(cutEndMillis)));
+          new FaultWindow(
+              "PARTITION_LEADER",
+              "n1",
+              HistoryBuilder.nanos(500),
+              HistoryBuilder.nanos(cutEndMillis)));
     }
     return tale.renewalUnknown(1, 1700, 2100).renewed(1, 4, 2300, 2310).left(1, 1, 4, 8900, 8910);
   }
@@ -140,11 +150,11 @@ class LatenessTest {
   @Test
   void theHarnesssOwnStallsAreTakenOff() {
     leftAlone()
-        .with(new Stall(Tale.nanos(4500), Tale.nanos(4800)))
+        .with(new Stall(HistoryBuilder.nanos(4500), HistoryBuilder.nanos(4800)))
         .gone(1, 4990, 5310)
         .isFine(checker);
     leftAlone()
-        .with(new Stall(Tale.nanos(3000), Tale.nanos(3900)))
+        .with(new Stall(HistoryBuilder.nanos(3000), HistoryBuilder.nanos(3900)))
         .gone(1, 4990, 5310)
         .isRefused(checker, "lease 1");
   }
@@ -153,10 +163,12 @@ class LatenessTest {
   void aFaultHasItsOwnBudget() {
     RunParameters parameters =
         RunParameters.defaults()
-            .withObservationNanosMax(Tale.nanos(10_000))
-            .withLatenessNanosMaxByFault(Map.of("pause", Tale.nanos(5000)));
-    FaultWindow during = new FaultWindow("pause", "n1", Tale.nanos(3500), Tale.nanos(4500));
-    FaultWindow after = new FaultWindow("pause", "n1", Tale.nanos(9500), Tale.nanos(9600));
+            .withObservationNanosMax(HistoryBuilder.nanos(10_000))
+            .withLatenessNanosMaxByFault(Map.of("pause", HistoryBuilder.nanos(5000)));
+    FaultWindow during =
+        new FaultWindow("pause", "n1", HistoryBuilder.nanos(3500), HistoryBuilder.nanos(4500));
+    FaultWindow after =
+        new FaultWindow("pause", "n1", HistoryBuilder.nanos(9500), HistoryBuilder.nanos(9600));
     assertThat(leftAlone().with(during).gone(1, 9000, 9010).judgedBy(checker, parameters).ruling())
         .isEqualTo(Ruling.OK);
     assertThat(leftAlone().with(during).gone(1, 9000, 9011).judgedBy(checker, parameters).ruling())
@@ -169,12 +181,15 @@ class LatenessTest {
   void eachFurtherFaultMayAddWhatALeaderChangeAdds() {
     RunParameters parameters =
         RunParameters.defaults()
-            .withObservationNanosMax(Tale.nanos(10_000))
-            .withLeaderChangeNanosMax(Tale.nanos(2000))
-            .withLatenessNanosMaxByFault(Map.of("kill", Tale.nanos(5000), "clock", 0L));
-    FaultWindow first = new FaultWindow("kill", "n1", Tale.nanos(3500), Tale.nanos(3600));
-    FaultWindow second = new FaultWindow("kill", "n2", Tale.nanos(4500), Tale.nanos(4600));
-    FaultWindow harmless = new FaultWindow("clock", "n2", Tale.nanos(4500), Tale.nanos(4600));
+            .withObservationNanosMax(HistoryBuilder.nanos(10_000))
+            .withLeaderChangeNanosMax(HistoryBuilder.nanos(2000))
+            .withLatenessNanosMaxByFault(Map.of("kill", HistoryBuilder.nanos(5000), "clock", 0L));
+    FaultWindow first =
+        new FaultWindow("kill", "n1", HistoryBuilder.nanos(3500), HistoryBuilder.nanos(3600));
+    FaultWindow second =
+        new FaultWindow("kill", "n2", HistoryBuilder.nanos(4500), HistoryBuilder.nanos(4600));
+    FaultWindow harmless =
+        new FaultWindow("clock", "n2", HistoryBuilder.nanos(4500), HistoryBuilder.nanos(4600));
     assertThat(
             leftAlone()
                 .with(first)
@@ -205,10 +220,12 @@ class LatenessTest {
   void whileNoMajorityIsUpNoTimeRuns() {
     RunParameters parameters =
         RunParameters.defaults()
-            .withObservationNanosMax(Tale.nanos(100_000))
+            .withObservationNanosMax(HistoryBuilder.nanos(100_000))
             .withQuorumLossFaults(Set.of("kill all"));
     // Half a second is left of the lease when the fault comes.
-    FaultWindow fault = new FaultWindow("kill all", "all", Tale.nanos(3510), Tale.nanos(60_000));
+    FaultWindow fault =
+        new FaultWindow(
+            "kill all", "all", HistoryBuilder.nanos(3510), HistoryBuilder.nanos(60_000));
     assertThat(
             leftAlone().with(fault).gone(1, 61_400, 61_500).judgedBy(checker, parameters).ruling())
         .isEqualTo(Ruling.OK);
@@ -216,7 +233,9 @@ class LatenessTest {
             leftAlone().with(fault).gone(1, 61_400, 61_501).judgedBy(checker, parameters).ruling())
         .isEqualTo(Ruling.VIOLATED);
     // One that comes when the lease is over takes no time off.
-    FaultWindow after = new FaultWindow("kill all", "all", Tale.nanos(4011), Tale.nanos(60_000));
+    FaultWindow after =
+        new FaultWindow(
+            "kill all", "all", HistoryBuilder.nanos(4011), HistoryBuilder.nanos(60_000));
     assertThat(
             leftAlone().with(after).gone(1, 61_400, 61_500).judgedBy(checker, parameters).ruling())
         .isEqualTo(Ruling.VIOLATED);
@@ -276,8 +295,8 @@ class LatenessTest {
         .isEqualTo(Ruling.VIOLATED);
   }
 
-  private static Tale ofNewLeader(long first, long second) {
-    return new Tale()
+  private static HistoryBuilder ofNewLeader(long first, long second) {
+    return new HistoryBuilder()
         .granted(1, 4, 0, 10)
         .with(leader(1, first))
         .with(leader(2, second))
@@ -285,8 +304,8 @@ class LatenessTest {
   }
 
   /** Changed at 1000, renewed from 3500 on, due at 7510. */
-  private static Tale renewedAfterChange(long goneMillis) {
-    return new Tale()
+  private static HistoryBuilder renewedAfterChange(long goneMillis) {
+    return new HistoryBuilder()
         .granted(1, 4, 0, 10)
         .with(leader(1, 100))
         .with(leader(2, 1000))
@@ -296,16 +315,16 @@ class LatenessTest {
   }
 
   private static MemberState leader(long term, long atMillis) {
-    return new MemberState("n" + term, Tale.nanos(atMillis), term, true, 1, 1, 0, "");
+    return new MemberState("n" + term, HistoryBuilder.nanos(atMillis), term, true, 1, 1, 0, "");
   }
 
   @Test
   void withoutEndsThereIsNothingToJudge() {
-    new Tale().granted(1, 4, 0, 10).doesNotApply(checker);
+    new HistoryBuilder().granted(1, 4, 0, 10).doesNotApply(checker);
   }
 
   /** Due at 4010, seen alive at 4500 still. */
-  private static Tale leftAlone() {
-    return new Tale().granted(1, 4, 0, 10).left(1, 1, 4, 4500, 4501);
+  private static HistoryBuilder leftAlone() {
+    return new HistoryBuilder().granted(1, 4, 0, 10).left(1, 1, 4, 4500, 4501);
   }
 }

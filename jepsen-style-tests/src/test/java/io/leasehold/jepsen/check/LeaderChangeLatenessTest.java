@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class LeaderChangeLatenessTest {
   private static final RunParameters PARAMETERS =
-      RunParameters.defaults().withLeaderChangeNanosMax(Tale.nanos(2000));
+      RunParameters.defaults().withLeaderChangeNanosMax(HistoryBuilder.nanos(2000));
 
   private final Checker checker = new LeaderChangeLateness();
 
@@ -34,17 +34,18 @@ class LeaderChangeLatenessTest {
   }
 
   /** A lease that lives through one change, whose key goes then. */
-  private static Tale endingUnderAWatch(long at) {
+  private static HistoryBuilder endingUnderAWatch(long at) {
     return changes(1)
         .put("k", "v", 1, 2, 20, 30)
         .canonical(1)
-        .told(1, 31, Tale.puts("k", "v", 2, 2, 1, 1))
-        .told(1, at, Tale.deletes("k", 3));
+        .told(1, 31, HistoryBuilder.puts("k", "v", 2, 2, 1, 1))
+        .told(1, at, HistoryBuilder.deletes("k", 3));
   }
 
   @Test
   void onlyChangesWithinTheLeasesLifeCount() {
-    Tale tale = new Tale().with(leader(1, 0)).with(leader(2, 5)).with(leader(3, 1000));
+    HistoryBuilder tale =
+        new HistoryBuilder().with(leader(1, 0)).with(leader(2, 5)).with(leader(3, 1000));
     busy(tale).granted(1, 4, 10, 20).left(1, 1, 4, 6900, 6905);
     assertThat(ruling(tale)).isEqualTo(Ruling.OK);
     assertThat(tale.judgedBy(checker, PARAMETERS).figure("most leader changes of one lease"))
@@ -54,7 +55,8 @@ class LeaderChangeLatenessTest {
 
   @Test
   void timeInWhichNothingWasAnsweredIsTakenOff() {
-    Tale quiet = new Tale().with(leader(1, 0)).with(leader(2, 3000)).granted(1, 4, 0, 10);
+    HistoryBuilder quiet =
+        new HistoryBuilder().with(leader(1, 0)).with(leader(2, 3000)).granted(1, 4, 0, 10);
     // From 10 to 9000 no client got a response.
     assertThat(ruling(quiet.left(1, 1, 4, 8990, 9000))).isEqualTo(Ruling.OK);
   }
@@ -69,24 +71,28 @@ class LeaderChangeLatenessTest {
 
   @Test
   void withoutLeaderChangesThereIsNothingToJudge() {
-    new Tale().with(leader(1, 0)).granted(1, 4, 0, 10).doesNotApply(checker);
-    new Tale().with(leader(1, 0)).with(leader(1, 9)).granted(1, 4, 0, 10).doesNotApply(checker);
+    new HistoryBuilder().with(leader(1, 0)).granted(1, 4, 0, 10).doesNotApply(checker);
+    new HistoryBuilder()
+        .with(leader(1, 0))
+        .with(leader(1, 9))
+        .granted(1, 4, 0, 10)
+        .doesNotApply(checker);
   }
 
-  private Ruling ruling(Tale tale) {
+  private Ruling ruling(HistoryBuilder tale) {
     return tale.judgedBy(checker, PARAMETERS).ruling();
   }
 
   /** A lease granted at 10, and so many changes a second apart. */
-  private static Tale changes(int count) {
-    Tale tale = new Tale().granted(1, 4, 0, 10);
+  private static HistoryBuilder changes(int count) {
+    HistoryBuilder tale = new HistoryBuilder().granted(1, 4, 0, 10);
     for (int term = 1; term <= count + 1; term++) {
       tale.with(leader(term, term * 1000L - 1000));
     }
     return busy(tale);
   }
 
-  private static Tale busy(Tale tale) {
+  private static HistoryBuilder busy(HistoryBuilder tale) {
     for (int at = 0; at < 13_000; at += 100) {
       tale.read("other", 1, at, at + 10);
     }
@@ -94,6 +100,6 @@ class LeaderChangeLatenessTest {
   }
 
   private static MemberState leader(long term, long at) {
-    return new MemberState("n" + term, Tale.nanos(at), term, true, 1, 1, 0, "");
+    return new MemberState("n" + term, HistoryBuilder.nanos(at), term, true, 1, 1, 0, "");
   }
 }

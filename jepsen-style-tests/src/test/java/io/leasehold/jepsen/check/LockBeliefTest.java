@@ -126,7 +126,7 @@ class LockBeliefTest {
 
   @Test
   void theNaiveClientIsRefused() {
-    Tale tale =
+    HistoryBuilder tale =
         leases().with(acquired(1, 100)).with(acquired(2, 5000)).by(1).read("x", 1, 6000, 6010);
     assertThat(tale.judgedBy(checker).ruling()).isEqualTo(Ruling.OK);
     assertThat(tale.judgedBy(checker, NAIVE).ruling()).isEqualTo(Ruling.VIOLATED);
@@ -134,7 +134,7 @@ class LockBeliefTest {
 
   @Test
   void theNaiveClientThatReleasedInTimeIsFine() {
-    Tale tale =
+    HistoryBuilder tale =
         leases()
             .with(acquired(1, 100))
             .by(1)
@@ -145,11 +145,11 @@ class LockBeliefTest {
 
   @Test
   void withoutLocksThereIsNothingToJudge() {
-    new Tale().doesNotApply(checker);
+    new HistoryBuilder().doesNotApply(checker);
   }
 
-  private static Tale leases() {
-    return new Tale().granted(1, 4, 0, 10).granted(2, 60, 0, 10).granted(3, 60, 0, 10);
+  private static HistoryBuilder leases() {
+    return new HistoryBuilder().granted(1, 4, 0, 10).granted(2, 60, 0, 10).granted(3, 60, 0, 10);
   }
 
   /** Answered 5 ms after. */

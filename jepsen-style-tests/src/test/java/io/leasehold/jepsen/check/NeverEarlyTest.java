@@ -13,13 +13,13 @@ class NeverEarlyTest {
 
   @Test
   void aLeaseMayEndWhenItsTtlIsOver() {
-    new Tale().granted(1, 4, 100, 110).gone(1, 4095, 4100).isFine(checker);
+    new HistoryBuilder().granted(1, 4, 100, 110).gone(1, 4095, 4100).isFine(checker);
   }
 
   @Test
   void aLeaseMayNotEndAMillisecondEarlier() {
     Verdict verdict =
-        new Tale()
+        new HistoryBuilder()
             .granted(1, 4, 100, 110)
             .gone(1, 4090, 4099)
             .isRefused(checker, "lease 1 was gone 1.0 ms before its TTL of 4 s was over");
@@ -29,9 +29,9 @@ class NeverEarlyTest {
 
   @Test
   void theTtlCountsFromWhenTheRenewalWasSent() {
-    Tale renewed = new Tale().granted(1, 4, 0, 10).renewed(1, 4, 2000, 3000);
+    HistoryBuilder renewed = new HistoryBuilder().granted(1, 4, 0, 10).renewed(1, 4, 2000, 3000);
     renewed.gone(1, 5990, 6000).isFine(checker);
-    new Tale()
+    new HistoryBuilder()
         .granted(1, 4, 0, 10)
         .renewed(1, 4, 2000, 3000)
         .gone(1, 5980, 5999)
@@ -40,7 +40,7 @@ class NeverEarlyTest {
 
   @Test
   void theTtlThatWasAnsweredCountsNotTheOneAskedFor() {
-    new Tale()
+    new HistoryBuilder()
         .ok(new Request.Grant(0, 1), new Answer.Granted(1, 2), 1, 0, 10)
         .gone(1, 1500, 1501)
         .isRefused(checker, "TTL of 2 s");
@@ -48,7 +48,7 @@ class NeverEarlyTest {
 
   @Test
   void anEarlierRenewalWithALongerRestCounts() {
-    new Tale()
+    new HistoryBuilder()
         .granted(1, 9, 0, 1)
         .renewed(1, 4, 1000, 1001)
         .gone(1, 6000, 6001)
@@ -57,7 +57,7 @@ class NeverEarlyTest {
 
   @Test
   void aRenewalOfUnknownOutcomePromisesNothing() {
-    new Tale()
+    new HistoryBuilder()
         .granted(1, 4, 0, 10)
         .renewalUnknown(1, 2000, 3000)
         .gone(1, 4000, 4001)
@@ -66,17 +66,20 @@ class NeverEarlyTest {
 
   @Test
   void aRenewalThatWasRefusedPromisesNothing() {
-    new Tale().granted(1, 4, 0, 10).notFound(new Request.Renew(1), 4001, 4002).isFine(checker);
+    new HistoryBuilder()
+        .granted(1, 4, 0, 10)
+        .notFound(new Request.Renew(1), 4001, 4002)
+        .isFine(checker);
   }
 
   @Test
   void aRevokedLeaseMayEndAtOnce() {
-    new Tale().granted(1, 4, 0, 10).revoked(1, 20, 30).gone(1, 30, 40).isFine(checker);
+    new HistoryBuilder().granted(1, 4, 0, 10).revoked(1, 20, 30).gone(1, 30, 40).isFine(checker);
   }
 
   @Test
   void aLeaseMayEndWhileARevokeIsUnderWay() {
-    new Tale()
+    new HistoryBuilder()
         .granted(1, 4, 0, 10)
         .unknown(new Request.Revoke(1), 20, 9000)
         .gone(1, 25, 30)
@@ -85,7 +88,7 @@ class NeverEarlyTest {
 
   @Test
   void aLeaseMayNotEndBeforeTheRevokeWasSent() {
-    new Tale()
+    new HistoryBuilder()
         .granted(1, 4, 0, 10)
         .gone(1, 20, 30)
         .revoked(1, 31, 40)
@@ -94,7 +97,7 @@ class NeverEarlyTest {
 
   @Test
   void aRevokeThatWasCertainlyNotExecutedIsNoExcuse() {
-    new Tale()
+    new HistoryBuilder()
         .granted(1, 4, 0, 10)
         .failed(new Request.Revoke(1), "UNAVAILABLE: no leader", 20, 25)
         .gone(1, 30, 40)
@@ -121,8 +124,8 @@ class NeverEarlyTest {
     granted()
         .put("k", "v", 1, 2, 20, 30)
         .canonical(1)
-        .told(1, 30, Tale.puts("k", "v", 2, 2, 1, 1))
-        .told(1, 500, Tale.deletes("k", 3))
+        .told(1, 30, HistoryBuilder.puts("k", "v", 2, 2, 1, 1))
+        .told(1, 500, HistoryBuilder.deletes("k", 3))
         .isRefused(checker, "lease 1 was gone 3500.0 ms before");
   }
 
@@ -148,24 +151,31 @@ class NeverEarlyTest {
 
   @Test
   void absenceBeforeTheGrantWasAcknowledgedIsNoEnd() {
-    new Tale().gone(1, 0, 8).granted(1, 4, 5, 10).gone(1, 9, 20).isFine(checker);
+    new HistoryBuilder().gone(1, 0, 8).granted(1, 4, 5, 10).gone(1, 9, 20).isFine(checker);
   }
 
   @Test
   void theClocksRateIsAllowedFor() {
     RunParameters fast = RunParameters.defaults().withRho(0.25);
-    Tale tale = new Tale().granted(1, 4, 0, 10).gone(1, 3199, 3200);
+    HistoryBuilder tale = new HistoryBuilder().granted(1, 4, 0, 10).gone(1, 3199, 3200);
     assertThat(tale.judgedBy(checker, fast).ruling()).isEqualTo(Ruling.OK);
-    assertThat(new Tale().granted(1, 4, 0, 10).gone(1, 3198, 3199).judgedBy(checker, fast).ruling())
+    assertThat(
+            new HistoryBuilder()
+                .granted(1, 4, 0, 10)
+                .gone(1, 3198, 3199)
+                .judgedBy(checker, fast)
+                .ruling())
         .isEqualTo(Ruling.VIOLATED);
   }
 
   @Test
   void withoutLeasesThereIsNothingToJudge() {
-    new Tale().read("k", 1, 0, 1, new RecordedKeyValue("k", "v", 1, 1, 1, 0)).doesNotApply(checker);
+    new HistoryBuilder()
+        .read("k", 1, 0, 1, new RecordedKeyValue("k", "v", 1, 1, 1, 0))
+        .doesNotApply(checker);
   }
 
-  private static Tale granted() {
-    return new Tale().granted(1, 4, 0, 10).granted(2, 4, 0, 10);
+  private static HistoryBuilder granted() {
+    return new HistoryBuilder().granted(1, 4, 0, 10).granted(2, 4, 0, 10);
   }
 }

@@ -14,7 +14,7 @@ class OneLifeTest {
 
   @Test
   void aLifeIsOneInterval() {
-    new Tale()
+    new HistoryBuilder()
         .granted(1, 4, 0, 10)
         .renewed(1, 4, 100, 110)
         .revoked(1, 200, 210)
@@ -24,12 +24,20 @@ class OneLifeTest {
 
   @Test
   void overlappingOperationsMayDisagree() {
-    new Tale().granted(1, 4, 0, 10).gone(1, 100, 130).renewed(1, 4, 120, 140).isFine(checker);
+    new HistoryBuilder()
+        .granted(1, 4, 0, 10)
+        .gone(1, 100, 130)
+        .renewed(1, 4, 120, 140)
+        .isFine(checker);
   }
 
   @Test
   void aTieOfTheClockProvesNothing() {
-    new Tale().granted(1, 4, 0, 10).gone(1, 100, 120).renewed(1, 4, 120, 140).isFine(checker);
+    new HistoryBuilder()
+        .granted(1, 4, 0, 10)
+        .gone(1, 100, 120)
+        .renewed(1, 4, 120, 140)
+        .isFine(checker);
   }
 
   @Test
@@ -60,7 +68,7 @@ class OneLifeTest {
 
   @Test
   void aRenewalIsNotAcknowledgedAfterTheRevokeWas() {
-    new Tale()
+    new HistoryBuilder()
         .granted(1, 4, 0, 10)
         .revoked(1, 20, 30)
         .renewed(1, 4, 31, 40)
@@ -69,12 +77,12 @@ class OneLifeTest {
 
   @Test
   void observingTheKeyDeletionProvesTheLeaseEnded() {
-    new Tale()
+    new HistoryBuilder()
         .granted(1, 4, 0, 10)
         .put("k", "v", 1, 2, 20, 30)
         .canonical(1)
-        .told(1, 30, Tale.puts("k", "v", 2, 2, 1, 1))
-        .told(1, 5000, Tale.deletes("k", 3))
+        .told(1, 30, HistoryBuilder.puts("k", "v", 2, 2, 1, 1))
+        .told(1, 5000, HistoryBuilder.deletes("k", 3))
         .renewed(1, 4, 5001, 5002)
         .isRefused(checker, "lease 1");
   }
@@ -116,7 +124,7 @@ class OneLifeTest {
 
   @Test
   void aLeaseIsNotSeenBeforeItWasAskedFor() {
-    new Tale()
+    new HistoryBuilder()
         .listed(0, 10, 1L)
         .granted(1, 4, 11, 20)
         .isRefused(checker, "lease 1 was there before it was asked for");
@@ -124,12 +132,12 @@ class OneLifeTest {
 
   @Test
   void aLeaseMayBeSeenWhileItsGrantIsUnderWay() {
-    new Tale().listed(0, 12, 1L).granted(1, 4, 11, 20).isFine(checker);
+    new HistoryBuilder().listed(0, 12, 1L).granted(1, 4, 11, 20).isFine(checker);
   }
 
   @Test
   void oneSightingAmongManyIsEnough() {
-    Tale tale = new Tale().granted(1, 4, 0, 10);
+    HistoryBuilder tale = new HistoryBuilder().granted(1, 4, 0, 10);
     for (long i = 1; i <= 50; i++) {
       tale.renewed(1, 4, 100 * i, 100 * i + 10);
     }
@@ -138,7 +146,7 @@ class OneLifeTest {
 
   @Test
   void aLeaseIsMissedByTheListThatFirstLacksIt() {
-    new Tale()
+    new HistoryBuilder()
         .granted(1, 4, 0, 10)
         .granted(2, 4, 0, 10)
         .listed(20, 30, 1L, 2L)
@@ -149,10 +157,10 @@ class OneLifeTest {
 
   @Test
   void withoutLeasesThereIsNothingToJudge() {
-    new Tale().doesNotApply(checker);
+    new HistoryBuilder().doesNotApply(checker);
   }
 
-  private static Tale ended() {
-    return new Tale().granted(1, 4, 0, 10).gone(1, 100, 120);
+  private static HistoryBuilder ended() {
+    return new HistoryBuilder().granted(1, 4, 0, 10).gone(1, 100, 120);
   }
 }

@@ -8,7 +8,7 @@ class RaftConsistencyTest {
 
   @Test
   void oneLeaderATermAndOneStateAnIndex() {
-    new Tale()
+    new HistoryBuilder()
         .with(state("n1", 1, 1, true, 5, "a"))
         .with(state("n2", 1, 1, false, 5, "a"))
         .with(state("n2", 2, 2, true, 6, "b"))
@@ -19,7 +19,7 @@ class RaftConsistencyTest {
 
   @Test
   void aDeposedLeaderMayStillTakeItselfForOneInItsOwnTerm() {
-    new Tale()
+    new HistoryBuilder()
         .with(state("n1", 1, 1, true, 5, ""))
         .with(state("n2", 2, 2, true, 6, ""))
         .with(state("n1", 3, 1, true, 5, ""))
@@ -28,7 +28,7 @@ class RaftConsistencyTest {
 
   @Test
   void twoLeadersOfOneTermAreRefused() {
-    new Tale()
+    new HistoryBuilder()
         .with(state("n1", 1, 1, true, 5, ""))
         .with(state("n2", 9, 1, true, 6, ""))
         .isRefused(checker, "term 1 has two leaders");
@@ -36,7 +36,7 @@ class RaftConsistencyTest {
 
   @Test
   void aTermThatGoesBackIsRefused() {
-    new Tale()
+    new HistoryBuilder()
         .with(state("n1", 2, 1, false, 5, ""))
         .with(state("n1", 1, 2, false, 5, ""))
         .isRefused(checker, "n1 went back to an earlier term");
@@ -44,7 +44,7 @@ class RaftConsistencyTest {
 
   @Test
   void differentStatesOfTheSameEntriesAreRefused() {
-    new Tale()
+    new HistoryBuilder()
         .with(state("n1", 1, 1, true, 5, "a"))
         .with(state("n2", 2, 1, false, 6, "b"))
         .with(state("n2", 3, 1, false, 5, "c"))
@@ -53,7 +53,7 @@ class RaftConsistencyTest {
 
   @Test
   void aMemberThatForgotItsStateInARestartIsRefused() {
-    new Tale()
+    new HistoryBuilder()
         .with(state("n1", 1, 1, true, 5, "a"))
         .with(state("n1", 2, 1, true, 5, "b"))
         .isRefused(checker, "up to 5");
@@ -61,11 +61,12 @@ class RaftConsistencyTest {
 
   @Test
   void withoutStatesThereIsNothingToJudge() {
-    new Tale().doesNotApply(checker);
+    new HistoryBuilder().doesNotApply(checker);
   }
 
   private static MemberState state(
       String node, long at, long term, boolean leader, long applied, String digest) {
-    return new MemberState(node, Tale.nanos(at), term, leader, applied, applied, 0, digest);
+    return new MemberState(
+        node, HistoryBuilder.nanos(at), term, leader, applied, applied, 0, digest);
   }
 }

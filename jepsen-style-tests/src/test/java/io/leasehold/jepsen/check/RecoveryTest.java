@@ -69,11 +69,11 @@ class RecoveryTest {
   @Test
   void harnessStallsDoNotCountAsLateness() {
     broken()
-        .with(new Stall(Tale.nanos(3000), Tale.nanos(4000)))
+        .with(new Stall(HistoryBuilder.nanos(3000), HistoryBuilder.nanos(4000)))
         .put("a", "1", 0, 2, 2000, 11_999)
         .isFine(checker);
     broken()
-        .with(new Stall(Tale.nanos(3000), Tale.nanos(4000)))
+        .with(new Stall(HistoryBuilder.nanos(3000), HistoryBuilder.nanos(4000)))
         .put("a", "1", 0, 2, 2000, 12_001)
         .isRefused(checker, "n1 served a write only 10.0 s after");
   }
@@ -81,7 +81,8 @@ class RecoveryTest {
   @Test
   void theLastFaultCounts() {
     broken()
-        .with(new FaultWindow("kill", "n2", Tale.nanos(5000), Tale.nanos(30_000)))
+        .with(
+            new FaultWindow("kill", "n2", HistoryBuilder.nanos(5000), HistoryBuilder.nanos(30_000)))
         .put("a", "1", 0, 2, 20_000, 20_001)
         .put("a", "2", 0, 3, 30_001, 31_000)
         .isFine(checker);
@@ -91,7 +92,7 @@ class RecoveryTest {
   void anUnaffectedMemberGetsNoStartupAllowance() {
     RunParameters slow =
         RunParameters.defaults()
-            .withRecoveryNanosMax(Tale.nanos(40_000))
+            .withRecoveryNanosMax(HistoryBuilder.nanos(40_000))
             .withQuorumLossFaults(Set.of("kill all"));
 
     assertThat(writtenLate("n1", "kill").judgedBy(checker, slow).ruling()).isEqualTo(Ruling.OK);
@@ -100,20 +101,21 @@ class RecoveryTest {
     assertThat(writtenLate("n2", "kill all").judgedBy(checker, slow).ruling()).isEqualTo(Ruling.OK);
   }
 
-  private static Tale writtenLate(String member, String fault) {
-    return new Tale()
-        .with(new FaultWindow(fault, "n1", Tale.nanos(500), Tale.nanos(1000)))
+  private static HistoryBuilder writtenLate(String member, String fault) {
+    return new HistoryBuilder()
+        .with(new FaultWindow(fault, "n1", HistoryBuilder.nanos(500), HistoryBuilder.nanos(1000)))
         .on(member)
         .put("a", "1", 0, 2, 2000, 11_001);
   }
 
   @Test
   void withoutFaultsThereIsNothingToJudge() {
-    new Tale().put("a", "1", 0, 2, 20, 30).doesNotApply(checker);
+    new HistoryBuilder().put("a", "1", 0, 2, 20, 30).doesNotApply(checker);
     broken().doesNotApply(checker);
   }
 
-  private static Tale broken() {
-    return new Tale().with(new FaultWindow("kill", "n1", Tale.nanos(500), Tale.nanos(1000)));
+  private static HistoryBuilder broken() {
+    return new HistoryBuilder()
+        .with(new FaultWindow("kill", "n1", HistoryBuilder.nanos(500), HistoryBuilder.nanos(1000)));
   }
 }

@@ -22,12 +22,12 @@ class RegistersTest {
   @Test
   void revisionsAreNotLookedAt() {
     // The revisions are invalid, but other checkers cover that.
-    new Tale().put("a", "1", 0, 9, 20, 30).read("a", 1, 40, 50, A).isFine(checker);
+    new HistoryBuilder().put("a", "1", 0, 9, 20, 30).read("a", 1, 40, 50, A).isFine(checker);
   }
 
   @Test
   void aStaleReadIsRefused() {
-    new Tale()
+    new HistoryBuilder()
         .put("a", "1", 0, 2, 20, 30)
         .put("a", "2", 0, 3, 40, 50)
         .read("a", 3, 60, 70, A)
@@ -36,8 +36,8 @@ class RegistersTest {
 
   @Test
   void aDeleteIsAWriteOfNothing() {
-    Tale deleted =
-        new Tale()
+    HistoryBuilder deleted =
+        new HistoryBuilder()
             .put("a", "1", 0, 2, 20, 30)
             .ok(
                 new Request.Delete(KeyRange.one("a"), false),
@@ -60,7 +60,7 @@ class RegistersTest {
 
   @Test
   void anUnknownWriteMayShowLate() {
-    new Tale()
+    new HistoryBuilder()
         .unknown(new Request.Put("a", "1", 0, false), 20, 30)
         .read("a", 1, 40, 50)
         .read("a", 2, 60, 70, A)
@@ -69,7 +69,7 @@ class RegistersTest {
 
   @Test
   void aRefusedWriteMayNotShow() {
-    new Tale()
+    new HistoryBuilder()
         .failed(new Request.Put("a", "1", 0, false), "no leader", 20, 30)
         .read("a", 2, 60, 70, A)
         .isRefused(checker, "a: after");
@@ -77,13 +77,13 @@ class RegistersTest {
 
   @Test
   void keysThatAreNoRegistersAreLeftAlone() {
-    new Tale().put("a", "1", 7, 2, 20, 30).read("a", 3, 5000, 5010).doesNotApply(checker);
-    new Tale()
+    new HistoryBuilder().put("a", "1", 7, 2, 20, 30).read("a", 3, 5000, 5010).doesNotApply(checker);
+    new HistoryBuilder()
         .put("a", "1", 0, 2, 20, 30)
         .unknown(new Request.Delete(KeyRange.prefix("a"), false), 32, 34)
         .read("a", 3, 60, 70)
         .doesNotApply(checker);
-    new Tale()
+    new HistoryBuilder()
         .unknown(new Request.Acquire("a", 7), 20, 30)
         .read("a/7", 3, 60, 70, new RecordedKeyValue("a/7", "", 2, 2, 1, 7))
         .doesNotApply(checker);
@@ -99,14 +99,14 @@ class RegistersTest {
     }
   }
 
-  private static Tale set(String expected, boolean succeeded) {
+  private static HistoryBuilder set(String expected, boolean succeeded) {
     Request txn =
         new Request.Txn(
             List.of(Request.Guard.value("a", Request.Relation.EQUAL, expected)),
             List.of(new Request.Put("a", "2", 0, false)),
             List.of());
     List<Answer> parts = succeeded ? List.of(new Answer.Written(null)) : List.of();
-    return new Tale()
+    return new HistoryBuilder()
         .put("a", "1", 0, 2, 20, 30)
         .ok(txn, new Answer.Decided(succeeded, parts), 3, 40, 50);
   }

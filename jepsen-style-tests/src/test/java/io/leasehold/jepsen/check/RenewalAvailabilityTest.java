@@ -25,7 +25,7 @@ class RenewalAvailabilityTest {
 
   @Test
   void attemptsThatFailAreAttempts() {
-    Tale tale = new Tale().granted(1, 6, 0, 10);
+    HistoryBuilder tale = new HistoryBuilder().granted(1, 6, 0, 10);
     for (int at = 2000; at <= 8000; at += 2000) {
       tale.renewalUnknown(1, at, at + 500);
     }
@@ -43,14 +43,14 @@ class RenewalAvailabilityTest {
   void aPauseOfTheClientIsNoFaultOfTheCluster() {
     renewing(10_000).renewed(1, 6, 15_000, 15_010).gone(1, 15_500, 15_510).doesNotApply(checker);
     renewing(10_000)
-        .with(new Stall(Tale.nanos(8000), Tale.nanos(9800)))
+        .with(new Stall(HistoryBuilder.nanos(8000), HistoryBuilder.nanos(9800)))
         .gone(1, 10_500, 10_510)
         .doesNotApply(checker);
   }
 
   @Test
   void aShortTtlIsNotPromised() {
-    Tale tale = new Tale().granted(1, 4, 0, 10);
+    HistoryBuilder tale = new HistoryBuilder().granted(1, 4, 0, 10);
     for (int at = 1000; at <= 9000; at += 1000) {
       tale.renewed(1, 4, at, at + 10);
     }
@@ -73,11 +73,11 @@ class RenewalAvailabilityTest {
 
   @Test
   void withoutRenewalsThereIsNothingToJudge() {
-    new Tale().granted(1, 6, 0, 10).gone(1, 7000, 7010).doesNotApply(checker);
+    new HistoryBuilder().granted(1, 6, 0, 10).gone(1, 7000, 7010).doesNotApply(checker);
   }
 
-  private static Tale renewing(long until) {
-    Tale tale = new Tale().granted(1, 6, 0, 10);
+  private static HistoryBuilder renewing(long until) {
+    HistoryBuilder tale = new HistoryBuilder().granted(1, 6, 0, 10);
     for (long at = 2000; at <= until; at += 2000) {
       tale.renewed(1, 6, at, at + 10);
     }

@@ -17,15 +17,15 @@ class SilentMembersTest {
   }
 
   private static FaultWindow fault(String kind, String target) {
-    return new FaultWindow(kind, target, Tale.nanos(1000), Tale.nanos(5000));
+    return new FaultWindow(kind, target, HistoryBuilder.nanos(1000), HistoryBuilder.nanos(5000));
   }
 
   private static MemberState state(String member, long index, long atMillis) {
-    return new MemberState(member, Tale.nanos(atMillis), 1, false, index, index, -1, "");
+    return new MemberState(member, HistoryBuilder.nanos(atMillis), 1, false, index, index, -1, "");
   }
 
   private static MemberEnd end(String member, long atMillis) {
-    return new MemberEnd(member, 1, Tale.nanos(atMillis));
+    return new MemberEnd(member, 1, HistoryBuilder.nanos(atMillis));
   }
 
   @Test
@@ -75,7 +75,7 @@ class SilentMembersTest {
 
   @Test
   void harnessStallsDoNotCountAsLateness() {
-    Stall stall = new Stall(Tale.nanos(2000), Tale.nanos(3000));
+    Stall stall = new Stall(HistoryBuilder.nanos(2000), HistoryBuilder.nanos(3000));
 
     assertThat(judge(List.of(), stall, state("n1", 7, 0), state("n2", 6, 10_999)).ruling())
         .isEqualTo(Ruling.NOT_APPLICABLE);

@@ -72,42 +72,42 @@ class StrictSerializabilityTest {
 
   @Test
   void aWriteBehindARevisionThatWasSeenIsRefused() {
-    new Tale()
+    new HistoryBuilder()
         .put("a", "1", 0, 3, 20, 30)
         .put("a", "2", 0, 2, 40, 50)
         .canonical(1)
-        .told(1, 60, Tale.puts("a", "2", 2, 2, 1), Tale.puts("a", "1", 2, 3, 2))
+        .told(1, 60, HistoryBuilder.puts("a", "2", 2, 2, 1), HistoryBuilder.puts("a", "1", 2, 3, 2))
         .isRefused(checker, "a write took revision 2, though 3 had been seen");
   }
 
   @Test
   void aLostWriteIsRejectedWhicheverRequestTookItsRevision() {
-    new Tale()
+    new HistoryBuilder()
         .put("a", "1", 0, 2, 20, 30)
         .put("b", "x", 0, 2, 40, 50)
         .canonical(1)
-        .told(1, 60, Tale.puts("b", "x", 2, 2, 1))
+        .told(1, 60, HistoryBuilder.puts("b", "x", 2, 2, 1))
         .isRefused(checker, "revision 2 was answered to two writes");
   }
 
   @Test
   void aWriteOfUnknownOutcomeMayHappenOnceOrNever() {
     unknownWrite().isFine(checker);
-    unknownWrite().told(1, 60, Tale.puts("b", "x", 4, 4, 1)).isFine(checker);
+    unknownWrite().told(1, 60, HistoryBuilder.puts("b", "x", 4, 4, 1)).isFine(checker);
     unknownWrite()
-        .told(1, 60, Tale.puts("b", "x", 4, 4, 1))
-        .told(1, 61, Tale.puts("b", "x", 4, 5, 2))
+        .told(1, 60, HistoryBuilder.puts("b", "x", 4, 4, 1))
+        .told(1, 61, HistoryBuilder.puts("b", "x", 4, 5, 2))
         .isRefused(checker, "which happened once already");
   }
 
   @Test
   void aWriteOfUnknownOutcomeDoesNotHappenBeforeItWasSent() {
-    new Tale()
+    new HistoryBuilder()
         .put("a", "1", 0, 3, 20, 30)
         .unknown(new Request.Put("b", "x", 0, false), 40, 50)
         .canonical(1)
-        .told(1, 60, Tale.puts("b", "x", 2, 2, 1))
-        .told(1, 61, Tale.puts("a", "1", 3, 3, 1))
+        .told(1, 60, HistoryBuilder.puts("b", "x", 2, 2, 1))
+        .told(1, 61, HistoryBuilder.puts("a", "1", 3, 3, 1))
         .isRefused(checker, "a write took revision 2, though 3 had been seen");
   }
 
@@ -115,13 +115,13 @@ class StrictSerializabilityTest {
   void aWriteThatWasRefusedDoesNotHappen() {
     twoWrites()
         .failed(new Request.Put("b", "x", 0, false), "UNAVAILABLE: no leader", 60, 70)
-        .told(1, 80, Tale.puts("b", "x", 4, 4, 1))
+        .told(1, 80, HistoryBuilder.puts("b", "x", 4, 4, 1))
         .isRefused(checker, "though that was refused");
   }
 
   @Test
   void aWriteTakesARevisionOfItsOwn() {
-    new Tale()
+    new HistoryBuilder()
         .put("a", "1", 0, 1, 20, 30)
         .canonical(1)
         .told(1, 30)
@@ -134,61 +134,63 @@ class StrictSerializabilityTest {
         .unknown(new Request.Delete(KeyRange.one("a"), false), 52, 53)
         .put("b", "x", 0, 5, 54, 60)
         .unknown(new Request.Delete(KeyRange.one("a"), false), 61, 70)
-        .told(1, 60, Tale.deletes("a", 4))
-        .told(1, 60, Tale.puts("b", "x", 5, 5, 1))
+        .told(1, 60, HistoryBuilder.deletes("a", 4))
+        .told(1, 60, HistoryBuilder.puts("b", "x", 5, 5, 1))
         .isFine(checker);
     twoWrites()
         .put("b", "x", 0, 5, 54, 60)
         .unknown(new Request.Delete(KeyRange.one("a"), false), 61, 70)
-        .told(1, 60, Tale.deletes("a", 4))
-        .told(1, 60, Tale.puts("b", "x", 5, 5, 1))
+        .told(1, 60, HistoryBuilder.deletes("a", 4))
+        .told(1, 60, HistoryBuilder.puts("b", "x", 5, 5, 1))
         .isRefused(checker, "deletes [a], which nobody asked for");
   }
 
   @Test
   void anAcknowledgedWriteDoesNotHappenAgain() {
     twoWrites()
-        .told(1, 80, Tale.puts("a", "1", 2, 4, 3))
+        .told(1, 80, HistoryBuilder.puts("a", "1", 2, 4, 3))
         .isRefused(checker, "though that was acknowledged at revision 2");
   }
 
   @Test
   void aValueNeverWrittenIsRejected() {
     twoWrites()
-        .told(1, 80, Tale.puts("a", "9", 2, 4, 3))
+        .told(1, 80, HistoryBuilder.puts("a", "9", 2, 4, 3))
         .isRefused(checker, "to a value that nobody wrote");
-    twoWrites().told(1, 80, Tale.deletes("a", 4)).isRefused(checker, "which nobody asked for");
+    twoWrites()
+        .told(1, 80, HistoryBuilder.deletes("a", 4))
+        .isRefused(checker, "which nobody asked for");
   }
 
   @Test
   void aReleaseThatFoundItsKeyGoneTakesNoRevisionFromOthers() {
-    new Tale()
+    new HistoryBuilder()
         .put("a", "1", 0, 2, 5, 8)
         .with(FencingTest.acquired("l", 1, "l/1", 3, 3, 20))
         .ok(new Request.Release("m", "m/9", 1), new Answer.Released(), 3, 30, 40)
         .canonical(1)
-        .told(1, 60, Tale.puts("a", "1", 2, 2, 1))
-        .told(1, 61, Tale.puts("l/1", "", 3, 3, 1, 1))
+        .told(1, 60, HistoryBuilder.puts("a", "1", 2, 2, 1))
+        .told(1, 61, HistoryBuilder.puts("l/1", "", 3, 3, 1, 1))
         .isFine(checker);
   }
 
   @Test
   void locksThatTheServerGrantsAndTakesBackAreRequestsToo() {
-    new Tale()
+    new HistoryBuilder()
         .with(FencingTest.acquired("l", 1, "l/1", 2, 2, 10))
         .ok(new Request.Release("l", "l/1", 2), new Answer.Released(), 3, 20, 25)
         .unknown(new Request.Acquire("l", 2), 26, 40)
         .put("a", "1", 0, 6, 50, 60)
         .canonical(1)
-        .told(1, 12, Tale.puts("l/1", "", 2, 2, 1, 1))
-        .told(1, 22, Tale.deletes("l/1", 3))
-        .told(1, 30, Tale.puts("l/2", "", 4, 4, 1, 2))
-        .told(1, 41, Tale.deletes("l/2", 5))
-        .told(1, 60, Tale.puts("a", "1", 6, 6, 1))
+        .told(1, 12, HistoryBuilder.puts("l/1", "", 2, 2, 1, 1))
+        .told(1, 22, HistoryBuilder.deletes("l/1", 3))
+        .told(1, 30, HistoryBuilder.puts("l/2", "", 4, 4, 1, 2))
+        .told(1, 41, HistoryBuilder.deletes("l/2", 5))
+        .told(1, 60, HistoryBuilder.puts("a", "1", 6, 6, 1))
         .isFine(checker);
     twoWrites()
         .ok(new Request.Release("l", "l/1", 2), new Answer.Released(), 4, 60, 70)
-        .told(1, 80, Tale.deletes("a", 4))
+        .told(1, 80, HistoryBuilder.deletes("a", 4))
         .isRefused(checker, "which nobody asked for");
   }
 
@@ -197,8 +199,8 @@ class StrictSerializabilityTest {
     twoWrites()
         .on("n2")
         .canonical(2)
-        .told(2, 60, Tale.puts("a", "1", 2, 2, 1))
-        .told(2, 60, Tale.puts("a", "other", 2, 3, 2))
+        .told(2, 60, HistoryBuilder.puts("a", "1", 2, 2, 1))
+        .told(2, 60, HistoryBuilder.puts("a", "other", 2, 3, 2))
         .isRefused(checker, "two watches tell different things about revision 3");
   }
 
@@ -207,7 +209,7 @@ class StrictSerializabilityTest {
     twoWrites()
         .on("n2")
         .canonical(2)
-        .told(2, 60, Tale.puts("a", "2", 2, 3, 2))
+        .told(2, 60, HistoryBuilder.puts("a", "2", 2, 3, 2))
         .isRefused(checker, "the canonical watch on n2 tells of revision 3 where 2 was next");
   }
 
@@ -220,7 +222,7 @@ class StrictSerializabilityTest {
             List.of(Request.Range.of("a")));
     twoWrites()
         .ok(txn, new Answer.Decided(true, List.of(new Answer.Written(null))), 4, 60, 70)
-        .told(1, 80, Tale.puts("a", "3", 2, 4, 3))
+        .told(1, 80, HistoryBuilder.puts("a", "3", 2, 4, 3))
         .isFine(checker);
     twoWrites()
         .ok(
@@ -234,29 +236,29 @@ class StrictSerializabilityTest {
 
   @Test
   void versionsAndRevisionsAreCounted() {
-    new Tale()
+    new HistoryBuilder()
         .put("a", "1", 0, 2, 20, 30)
         .put("a", "2", 0, 3, 40, 50)
         .canonical(1)
-        .told(1, 30, Tale.puts("a", "1", 2, 2, 1))
-        .told(1, 50, Tale.puts("a", "2", 2, 3, 1))
+        .told(1, 30, HistoryBuilder.puts("a", "1", 2, 2, 1))
+        .told(1, 50, HistoryBuilder.puts("a", "2", 2, 3, 1))
         .isRefused(checker, "where this request makes");
   }
 
   @Test
   void anIncompleteLogTellsNothing() {
-    new Tale().put("a", "1", 0, 2, 20, 30).cannotBeTold(checker, "no canonical watch");
-    new Tale()
+    new HistoryBuilder().put("a", "1", 0, 2, 20, 30).cannotBeTold(checker, "no canonical watch");
+    new HistoryBuilder()
         .put("a", "1", 0, 2, 20, 30)
         .put("a", "2", 0, 3, 40, 50)
         .canonical(1)
-        .told(1, 30, Tale.puts("a", "1", 2, 2, 1))
+        .told(1, 30, HistoryBuilder.puts("a", "1", 2, 2, 1))
         .cannotBeTold(checker, "ends at revision 2, but 3 was answered");
   }
 
   @Test
   void withoutRequestsOnKeysThereIsNothingToJudge() {
-    new Tale().granted(1, 4, 0, 10).doesNotApply(checker);
+    new HistoryBuilder().granted(1, 4, 0, 10).doesNotApply(checker);
   }
 
   @Test
@@ -429,16 +431,16 @@ class StrictSerializabilityTest {
     }
   }
 
-  private static Tale unknownWrite() {
+  private static HistoryBuilder unknownWrite() {
     return twoWrites().unknown(new Request.Put("b", "x", 0, false), 52, 55);
   }
 
-  private static Tale twoWrites() {
-    return new Tale()
+  private static HistoryBuilder twoWrites() {
+    return new HistoryBuilder()
         .put("a", "1", 0, 2, 20, 30)
         .put("a", "2", 0, 3, 40, 50)
         .canonical(1)
-        .told(1, 50, Tale.puts("a", "1", 2, 2, 1))
-        .told(1, 51, Tale.puts("a", "2", 2, 3, 2));
+        .told(1, 50, HistoryBuilder.puts("a", "1", 2, 2, 1))
+        .told(1, 51, HistoryBuilder.puts("a", "2", 2, 3, 2));
   }
 }

@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
 class WatchesTest {
-  private static final Event A2 = Tale.puts("a", "1", 2, 2, 1);
-  private static final Event B2 = Tale.puts("b", "1", 2, 2, 1);
-  private static final Event A3 = Tale.puts("a", "2", 2, 3, 2);
-  private static final Event A4 = Tale.deletes("a", 4);
+  private static final Event A2 = HistoryBuilder.puts("a", "1", 2, 2, 1);
+  private static final Event B2 = HistoryBuilder.puts("b", "1", 2, 2, 1);
+  private static final Event A3 = HistoryBuilder.puts("a", "2", 2, 3, 2);
+  private static final Event A4 = HistoryBuilder.deletes("a", 4);
 
   private final Checker checker = new Watches();
 
@@ -77,9 +77,15 @@ class WatchesTest {
 
   @Test
   void valuesAreTrue() {
-    log().with(watch(3)).told(5, 60, Tale.puts("a", "wrong", 2, 3, 2)).isRefused(checker, "where");
-    log().with(watch(3)).told(5, 60, Tale.puts("a", "2", 3, 3, 1)).isRefused(checker, "where");
-    log().with(watch(3)).told(5, 60, Tale.deletes("a", 3)).isRefused(checker, "where");
+    log()
+        .with(watch(3))
+        .told(5, 60, HistoryBuilder.puts("a", "wrong", 2, 3, 2))
+        .isRefused(checker, "where");
+    log()
+        .with(watch(3))
+        .told(5, 60, HistoryBuilder.puts("a", "2", 3, 3, 1))
+        .isRefused(checker, "where");
+    log().with(watch(3)).told(5, 60, HistoryBuilder.deletes("a", 3)).isRefused(checker, "where");
   }
 
   @Test
@@ -153,12 +159,12 @@ class WatchesTest {
 
   @Test
   void aHealthyWatchTellsInTime() {
-    Tale tale = log().with(watch(2)).told(5, 60, A2, B2);
+    HistoryBuilder tale = log().with(watch(2)).told(5, 60, A2, B2);
     tale.isFine(checker);
     log()
         .with(watch(2))
         .told(5, 60, A2, B2)
-        .with(new Phase(Phase.FINAL, Tale.nanos(20_000)))
+        .with(new Phase(Phase.FINAL, HistoryBuilder.nanos(20_000)))
         .isRefused(checker, "watch 5 on n2 never told of revision 3");
   }
 
@@ -170,7 +176,8 @@ class WatchesTest {
 
   @Test
   void afterAFaultMembersMayFirstFindOutWhatHappened() {
-    FaultWindow fault = new FaultWindow("kill all", "n2", Tale.nanos(1000), Tale.nanos(2000));
+    FaultWindow fault =
+        new FaultWindow("kill all", "n2", HistoryBuilder.nanos(1000), HistoryBuilder.nanos(2000));
 
     assertThat(lastingUntil(3000, 11_999).with(fault).judgedBy(checker).ruling())
         .isEqualTo(Ruling.OK);
@@ -178,7 +185,7 @@ class WatchesTest {
   }
 
   /** A watch from the first revision that receives nothing. */
-  private static Tale lastingUntil(long openedMillis, long closedMillis) {
+  private static HistoryBuilder lastingUntil(long openedMillis, long closedMillis) {
     return log()
         .with(
             new WatchOpened(
@@ -191,51 +198,56 @@ class WatchesTest {
                 false,
                 false,
                 false,
-                Tale.nanos(openedMillis)))
-        .with(new WatchClosed(5, 0, "", Tale.nanos(closedMillis)));
+                HistoryBuilder.nanos(openedMillis)))
+        .with(new WatchClosed(5, 0, "", HistoryBuilder.nanos(closedMillis)));
   }
 
   @Test
   void aWatchOnABrokenClusterMayBeLate() {
     log()
         .with(watch(2))
-        .with(new FaultWindow("partition", "n2", Tale.nanos(40), Tale.nanos(19_000)))
-        .with(new Phase(Phase.FINAL, Tale.nanos(20_000)))
+        .with(
+            new FaultWindow(
+                "partition", "n2", HistoryBuilder.nanos(40), HistoryBuilder.nanos(19_000)))
+        .with(new Phase(Phase.FINAL, HistoryBuilder.nanos(20_000)))
         .isFine(checker);
     log()
         .with(watch(2))
-        .with(new WatchClosed(5, 0, "UNAVAILABLE", Tale.nanos(70)))
-        .with(new Phase(Phase.FINAL, Tale.nanos(20_000)))
+        .with(new WatchClosed(5, 0, "UNAVAILABLE", HistoryBuilder.nanos(70)))
+        .with(new Phase(Phase.FINAL, HistoryBuilder.nanos(20_000)))
         .isFine(checker);
   }
 
   @Test
   void aWatchIsCancelledForACompactionOfItsStart() {
-    Tale compacted =
+    HistoryBuilder compacted =
         log()
             .ok(new Request.Compact(4), new Answer.Compacted(), 4, 55, 56)
             .with(watch(2))
-            .with(new WatchClosed(5, 4, "compacted", Tale.nanos(70)));
+            .with(new WatchClosed(5, 4, "compacted", HistoryBuilder.nanos(70)));
     compacted.isFine(checker);
     log()
         .ok(new Request.Compact(4), new Answer.Compacted(), 4, 55, 56)
         .with(watch(4))
-        .with(new WatchClosed(5, 4, "compacted", Tale.nanos(70)))
+        .with(new WatchClosed(5, 4, "compacted", HistoryBuilder.nanos(70)))
         .isRefused(checker, "though it needed nothing before 4");
     log()
         .with(watch(2))
-        .with(new WatchClosed(5, 4, "compacted", Tale.nanos(70)))
+        .with(new WatchClosed(5, 4, "compacted", HistoryBuilder.nanos(70)))
         .isRefused(checker, "which nobody asked for");
   }
 
   @Test
   void anIncompleteLogTellsNothing() {
-    new Tale().with(watch(2)).told(5, 60, A2, B2).cannotBeTold(checker, "no canonical watch");
+    new HistoryBuilder()
+        .with(watch(2))
+        .told(5, 60, A2, B2)
+        .cannotBeTold(checker, "no canonical watch");
   }
 
   @Test
   void withoutWatchesThereIsNothingToJudge() {
-    new Tale().doesNotApply(checker);
+    new HistoryBuilder().doesNotApply(checker);
   }
 
   @Test
@@ -253,11 +265,11 @@ class WatchesTest {
 
   private static WatchOpened watch(long start) {
     return new WatchOpened(
-        5, "n2", KeyRange.all(), start, 1, false, false, false, false, Tale.nanos(50));
+        5, "n2", KeyRange.all(), start, 1, false, false, false, false, HistoryBuilder.nanos(50));
   }
 
-  private static Tale log() {
-    return new Tale()
+  private static HistoryBuilder log() {
+    return new HistoryBuilder()
         .on("n1")
         .canonical(1)
         .told(1, 51, A2, B2)

@@ -88,7 +88,7 @@ final class ClientTest {
     }
   }
 
-  private static Client client(FakeMember member, Duration deadline) {
+  private static Client client(FakeEtcdMember member, Duration deadline) {
     return new Client(
         member.connections(), MemberChoice.pinned("n1"), deadline, new Processes(), new RunClock());
   }
@@ -99,7 +99,7 @@ final class ClientTest {
 
   @Test
   void anAnswerIsOkWithItsHeader() throws IOException {
-    try (FakeMember member = new FakeMember(new Keys(true))) {
+    try (FakeEtcdMember member = new FakeEtcdMember(new Keys(true))) {
       Op op = client(member, LONG).call(PUT);
 
       assertThat(op.result()).isEqualTo(Result.OK);
@@ -113,7 +113,7 @@ final class ClientTest {
 
   @Test
   void aRefusalIsAFailureOfTheSameProcess() throws IOException {
-    try (FakeMember member = new FakeMember(new Keys(true))) {
+    try (FakeEtcdMember member = new FakeEtcdMember(new Keys(true))) {
       Client client = client(member, LONG);
       long process = client.process();
 
@@ -128,7 +128,7 @@ final class ClientTest {
   @Test
   void aServerThatIsUnavailableAfterItWasAskedLeavesTheOutcomeOpenAndIsAskedOnce()
       throws IOException {
-    try (FakeMember member = new FakeMember(new Keys(true))) {
+    try (FakeEtcdMember member = new FakeEtcdMember(new Keys(true))) {
       Client client = client(member, LONG);
       long process = client.process();
 
@@ -143,7 +143,7 @@ final class ClientTest {
 
   @Test
   void silenceUntilTheDeadlineLeavesTheOutcomeOpen() throws IOException {
-    try (FakeMember member = new FakeMember(new Keys(true))) {
+    try (FakeEtcdMember member = new FakeEtcdMember(new Keys(true))) {
       Client client = client(member, LONG);
       assertThat(client.call(PUT).isOk()).isTrue();
 
@@ -153,7 +153,7 @@ final class ClientTest {
 
   @Test
   void aRequestToAClosedPortFails() throws IOException, InterruptedException {
-    try (FakeMember member = new FakeMember(new Keys(true))) {
+    try (FakeEtcdMember member = new FakeEtcdMember(new Keys(true))) {
       member.end();
 
       Op op = client(member, LONG).call(PUT);
@@ -165,7 +165,7 @@ final class ClientTest {
 
   @Test
   void aLockIsHeldWithItsToken() throws IOException {
-    try (FakeMember member = new FakeMember(new Keys(true), new Locks())) {
+    try (FakeEtcdMember member = new FakeEtcdMember(new Keys(true), new Locks())) {
       Op op = client(member, LONG).call(new Request.Acquire("lock", 1));
 
       assertThat(op.answer()).isEqualTo(new Answer.Acquired("lock/1", 5, 9));
@@ -174,7 +174,7 @@ final class ClientTest {
 
   @Test
   void aLockWhoseTokenCannotBeReadMayBeHeld() throws IOException {
-    try (FakeMember member = new FakeMember(new Keys(false), new Locks())) {
+    try (FakeEtcdMember member = new FakeEtcdMember(new Keys(false), new Locks())) {
       Op op = client(member, LONG).call(new Request.Acquire("lock", 1));
 
       assertThat(op.result()).isEqualTo(Result.INFO);

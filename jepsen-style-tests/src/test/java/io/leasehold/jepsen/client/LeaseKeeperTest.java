@@ -95,11 +95,11 @@ final class LeaseKeeperTest {
     }
   }
 
-  private LeaseKeeper keeper(FakeMember member, Duration deadline) {
+  private LeaseKeeper keeper(FakeEtcdMember member, Duration deadline) {
     return keeper(LeaseKeeper.Manner.ONE_BY_ONE, member, deadline);
   }
 
-  private LeaseKeeper keeper(LeaseKeeper.Manner manner, FakeMember member, Duration deadline) {
+  private LeaseKeeper keeper(LeaseKeeper.Manner manner, FakeEtcdMember member, Duration deadline) {
     return new LeaseKeeper(
         manner,
         member.connections(),
@@ -118,7 +118,7 @@ final class LeaseKeeperTest {
 
   @Test
   void aLeaseIsRenewedAgainAndAgainUnderOneNumber() throws IOException, InterruptedException {
-    try (FakeMember member = new FakeMember(new Leases());
+    try (FakeEtcdMember member = new FakeEtcdMember(new Leases());
         LeaseKeeper keeper = keeper(member, LONG)) {
       keeper.keep(1, 5, OFTEN, Duration.ZERO);
 
@@ -134,7 +134,7 @@ final class LeaseKeeperTest {
 
   @Test
   void aLeaseThatIsGoneIsRenewedNoMore() throws IOException, InterruptedException {
-    try (FakeMember member = new FakeMember(new Leases());
+    try (FakeEtcdMember member = new FakeEtcdMember(new Leases());
         LeaseKeeper keeper = keeper(member, LONG)) {
       keeper.keep(GONE, 5, OFTEN, Duration.ZERO);
 
@@ -146,7 +146,7 @@ final class LeaseKeeperTest {
   @Test
   void aRenewalWithoutAnAnswerIsUnknownAndAllGoOnOverANewStream()
       throws IOException, InterruptedException {
-    try (FakeMember member = new FakeMember(new Leases());
+    try (FakeEtcdMember member = new FakeEtcdMember(new Leases());
         LeaseKeeper keeper = keeper(member, SHORT)) {
       keeper.keep(1, 5, OFTEN, Duration.ZERO);
       assertThat(next().isOk()).isTrue();
@@ -169,7 +169,7 @@ final class LeaseKeeperTest {
   @Test
   void aStreamThatBreaksLeavesWhatWasUnderWayUnknownAndChangesTheNumber()
       throws IOException, InterruptedException {
-    try (FakeMember member = new FakeMember(new Leases());
+    try (FakeEtcdMember member = new FakeEtcdMember(new Leases());
         LeaseKeeper keeper = keeper(member, LONG)) {
       keeper.keep(ENDS_THE_STREAM, 5, OFTEN, Duration.ZERO);
 
@@ -184,7 +184,7 @@ final class LeaseKeeperTest {
   @Test
   void batchedLeasesAreReportedIndividuallyWithTheirOwnTtl()
       throws IOException, InterruptedException {
-    try (FakeMember member = new FakeMember(new Renewals());
+    try (FakeEtcdMember member = new FakeEtcdMember(new Renewals());
         LeaseKeeper keeper = keeper(LeaseKeeper.Manner.IN_BATCHES, member, LONG)) {
       keeper.keep(1, 5, LONG, Duration.ZERO);
       keeper.keep(2, 7, LONG, Duration.ZERO);
@@ -208,7 +208,7 @@ final class LeaseKeeperTest {
   @Test
   void aTtlThatIsNotTheShortestOfABatchIsReportedUnchanged()
       throws IOException, InterruptedException {
-    try (FakeMember member = new FakeMember(new Renewals());
+    try (FakeEtcdMember member = new FakeEtcdMember(new Renewals());
         LeaseKeeper keeper = keeper(LeaseKeeper.Manner.IN_BATCHES, member, LONG)) {
       keeper.keep(1, 9, LONG, Duration.ZERO);
 
@@ -218,7 +218,7 @@ final class LeaseKeeperTest {
 
   @Test
   void aMemberThatIsAwayLeavesNothingUnknown() throws IOException, InterruptedException {
-    try (FakeMember member = new FakeMember(new Leases());
+    try (FakeEtcdMember member = new FakeEtcdMember(new Leases());
         LeaseKeeper keeper = keeper(member, LONG)) {
       member.end();
       keeper.keep(1, 5, OFTEN, Duration.ZERO);
@@ -229,7 +229,7 @@ final class LeaseKeeperTest {
 
   @Test
   void closingTellsWhatWasUnderWay() throws IOException, InterruptedException {
-    try (FakeMember member = new FakeMember(new Leases())) {
+    try (FakeEtcdMember member = new FakeEtcdMember(new Leases())) {
       try (LeaseKeeper keeper = keeper(member, LONG)) {
         keeper.keep(1, 5, LONG, Duration.ZERO);
         assertThat(next().isOk()).isTrue();

@@ -68,7 +68,7 @@ class RecordedWatchTest {
   @Test
   void unreadEventsStayOnTheMemberUntilRead() throws Exception {
     Teller teller = new Teller();
-    try (FakeMember member = new FakeMember(teller);
+    try (FakeEtcdMember member = new FakeEtcdMember(teller);
         RecordedWatch watch =
             new RecordedWatch(
                 1,

@@ -86,7 +86,7 @@ final class ComposeFilesTest {
 
     assertThat(KernelCounters.withoutWay(page)).isEqualTo(17);
     assertThatThrownBy(() -> KernelCounters.withoutWay("Ip: Forwarding\nIp: 1\n"))
-        .isInstanceOf(TestClusterException.class)
+        .isInstanceOf(FaultClusterException.class)
         .hasMessageContaining("OutNoRoutes");
   }
 }

@@ -26,7 +26,7 @@ final class ContainerClusterTest {
   @TempDir private Path home;
   private final MadeUpEngine engine = new MadeUpEngine(MEMBERS);
   private final List<String> unexpected = new ArrayList<>();
-  private TestCluster cluster;
+  private FaultCluster cluster;
 
   @BeforeEach
   void start() {
@@ -37,7 +37,7 @@ final class ContainerClusterTest {
     engine.calls.clear();
   }
 
-  private TestCluster open(MadeUpEngine with) {
+  private FaultCluster open(MadeUpEngine with) {
     // Nothing listens there: this test does not need member responses.
     HostPort nowhere = new HostPort("127.0.0.1", 1);
     Map<String, ContainerCluster.Places> places =
@@ -58,9 +58,9 @@ final class ContainerClusterTest {
   void aMemberThatEndsAtOnceEndsTheStartWithWhatItWrote() {
     MadeUpEngine other = new MadeUpEngine(MEMBERS);
     other.endingAtOnce.add("n2");
-    try (TestCluster begun = open(other)) {
+    try (FaultCluster begun = open(other)) {
       assertThatThrownBy(begun::start)
-          .isInstanceOf(TestClusterException.class)
+          .isInstanceOf(FaultClusterException.class)
           .hasMessageContaining("n2 has ended")
           .hasMessageContaining("container 1 of n2");
     }
@@ -204,7 +204,7 @@ final class ContainerClusterTest {
     engine.failing.add("attach n1");
 
     assertThatThrownBy(() -> cluster.restore())
-        .isInstanceOf(TestClusterException.class)
+        .isInstanceOf(FaultClusterException.class)
         .hasMessageContaining("attach n1");
     assertThat(engine.calls).containsExactly("attach n1", "unpause n2", "start n3");
 

@@ -42,7 +42,7 @@ final class LeftoversIT {
     assertThat(run.waitFor()).isEqualTo(1);
     assertThat(members(left)).isNotEmpty();
 
-    try (TestCluster next = backend.open(plan(home.resolve("next")))) {
+    try (FaultCluster next = backend.open(plan(home.resolve("next")))) {
       assertThat(members(left)).isEmpty();
       assertThat(HostPrograms.run("mount")).doesNotContain(left.toString());
       assertThat(next.members()).hasSize(1);

@@ -33,7 +33,7 @@ final class MadeUpEngine implements ContainerEngine {
     int times = failingTimes.getOrDefault(call, 0);
     failingTimes.put(call, times - 1);
     if (times > 0 || failing.contains(call)) {
-      throw new TestClusterException("the engine cannot " + call);
+      throw new FaultClusterException("the engine cannot " + call);
     }
   }
 
@@ -44,7 +44,7 @@ final class MadeUpEngine implements ContainerEngine {
   private CompletableFuture<Integer> of(String member) {
     CompletableFuture<Integer> end = ends.get(member);
     if (end == null) {
-      throw new TestClusterException("there are 0 containers of " + member);
+      throw new FaultClusterException("there are 0 containers of " + member);
     }
     return end;
   }

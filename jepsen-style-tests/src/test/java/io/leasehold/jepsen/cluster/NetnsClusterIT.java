@@ -21,7 +21,7 @@ final class NetnsClusterIT {
   void aLeaderThatIsCutOffIsReplacedAndStillAnswersClients() {
     ClusterPlan plan = ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD);
     Skips.unless(Backend.NETNS, plan);
-    try (TestCluster cluster = Backend.NETNS.open(plan)) {
+    try (FaultCluster cluster = Backend.NETNS.open(plan)) {
       cluster.start();
       String leader = cluster.leader().orElseThrow();
 

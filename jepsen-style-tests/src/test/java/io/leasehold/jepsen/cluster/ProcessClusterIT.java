@@ -18,7 +18,7 @@ final class ProcessClusterIT {
 
   @Test
   void aKilledLeaderIsReplacedAndComesBack() throws IOException {
-    try (TestCluster cluster =
+    try (FaultCluster cluster =
         Backend.PROCESS.open(ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD))) {
       cluster.start();
       String leader = cluster.leader().orElseThrow();
@@ -39,7 +39,7 @@ final class ProcessClusterIT {
 
   @Test
   void aFrozenLeaderIsReplacedAndGoesOn() {
-    try (TestCluster cluster =
+    try (FaultCluster cluster =
         Backend.PROCESS.open(ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD))) {
       cluster.start();
       String leader = cluster.leader().orElseThrow();
@@ -60,7 +60,7 @@ final class ProcessClusterIT {
 
   @Test
   void whateverStateMembersAreInClosingEndsThem() {
-    TestCluster cluster =
+    FaultCluster cluster =
         Backend.PROCESS.open(ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD));
     try (cluster) {
       cluster.start();
@@ -77,7 +77,7 @@ final class ProcessClusterIT {
 
   @Test
   void restoringBringsBackWhatFaultsLeft() {
-    try (TestCluster cluster =
+    try (FaultCluster cluster =
         Backend.PROCESS.open(ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD))) {
       cluster.start();
       cluster.pause("n1");
@@ -94,7 +94,7 @@ final class ProcessClusterIT {
   void etcdIsATargetToo() {
     ClusterPlan plan = ClusterPlan.of(home.resolve("c"), ServerProgram.ETCD);
     Skips.unless(Backend.PROCESS, plan);
-    try (TestCluster cluster = Backend.PROCESS.open(plan)) {
+    try (FaultCluster cluster = Backend.PROCESS.open(plan)) {
       cluster.start();
       String leader = cluster.leader().orElseThrow();
 
@@ -106,7 +106,7 @@ final class ProcessClusterIT {
     }
   }
 
-  private static String leaderOf(TestCluster cluster) {
+  private static String leaderOf(FaultCluster cluster) {
     return cluster.leader().orElseThrow();
   }
 }

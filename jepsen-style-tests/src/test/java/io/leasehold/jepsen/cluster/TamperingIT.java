@@ -71,7 +71,7 @@ final class TamperingIT {
   void aMembersClockRunsAtTheRateThatItWasGiven() throws IOException {
     Tampering fast = new Tampering(false, false, false, List.of(2.0));
     ClusterPlan plan = skippedUnlessPossible(Backend.PROCESS, plan(1, fast));
-    try (TestCluster cluster = Backend.PROCESS.open(plan)) {
+    try (FaultCluster cluster = Backend.PROCESS.open(plan)) {
       cluster.start();
       try (Connections connections = new Connections(cluster)) {
         assertThat(lifeOf(client(connections), 8))
@@ -89,7 +89,7 @@ final class TamperingIT {
   void aWallClockJumpsAndLeasesDoNotNotice() throws IOException {
     Tampering shim = new Tampering(true, false, false, List.of());
     ClusterPlan plan = skippedUnlessPossible(Backend.PROCESS, plan(1, shim));
-    try (TestCluster cluster = Backend.PROCESS.open(plan)) {
+    try (FaultCluster cluster = Backend.PROCESS.open(plan)) {
       cluster.start();
       cluster.wallClock("n1").move(3600);
       try (Connections connections = new Connections(cluster)) {
@@ -111,7 +111,7 @@ final class TamperingIT {
   void aMonotonicClockStandsStillAndLeasesEndInTime() {
     Tampering shim = new Tampering(true, false, false, List.of());
     ClusterPlan plan = skippedUnlessPossible(Backend.PROCESS, plan(1, shim));
-    try (TestCluster cluster = Backend.PROCESS.open(plan)) {
+    try (FaultCluster cluster = Backend.PROCESS.open(plan)) {
       cluster.start();
       cluster.pause("n1");
       cluster.wallClock("n1").holdBack(Duration.ofMillis(1));
@@ -128,7 +128,7 @@ final class TamperingIT {
   void syncsOfDataAreDelayedAndRefused() {
     Tampering shim = new Tampering(true, false, false, List.of());
     ClusterPlan plan = skippedUnlessPossible(Backend.PROCESS, plan(1, shim));
-    try (TestCluster cluster = Backend.PROCESS.open(plan)) {
+    try (FaultCluster cluster = Backend.PROCESS.open(plan)) {
       cluster.start();
       ConcurrentLinkedQueue<String> ended = new ConcurrentLinkedQueue<>();
       cluster.onUnexpectedEnd((member, exitCode) -> ended.add(member + " " + exitCode));
@@ -160,7 +160,7 @@ final class TamperingIT {
   void monotonicClocksBeginFarApartAndMembersAgree() {
     Tampering bases = new Tampering(false, false, true, List.of());
     ClusterPlan plan = skippedUnlessPossible(Backend.PROCESS, plan(3, bases));
-    try (TestCluster cluster = Backend.PROCESS.open(plan)) {
+    try (FaultCluster cluster = Backend.PROCESS.open(plan)) {
       cluster.start();
       assertThat(cluster.leader()).isPresent();
       cluster.pause("n1");
@@ -174,7 +174,7 @@ final class TamperingIT {
   void packetsBetweenMembersAreDelayedAndThoseOfClientsAreNot() {
     Tampering wires = new Tampering(false, true, false, List.of());
     ClusterPlan plan = skippedUnlessPossible(Backend.NETNS, plan(3, wires));
-    try (TestCluster cluster = Backend.NETNS.open(plan)) {
+    try (FaultCluster cluster = Backend.NETNS.open(plan)) {
       cluster.start();
       cluster.degrade(Set.of("n1", "n2", "n3"), LinkQuality.delayed(100, 0));
       try (Connections connections = new Connections(cluster)) {
@@ -194,7 +194,7 @@ final class TamperingIT {
 
   @Test
   void aMemberThatIsKilledDidNotEndByItself() {
-    try (TestCluster cluster = Backend.PROCESS.open(plan(1, Tampering.NONE))) {
+    try (FaultCluster cluster = Backend.PROCESS.open(plan(1, Tampering.NONE))) {
       ConcurrentLinkedQueue<String> ended = new ConcurrentLinkedQueue<>();
       cluster.onUnexpectedEnd((member, exitCode) -> ended.add(member));
       cluster.start();

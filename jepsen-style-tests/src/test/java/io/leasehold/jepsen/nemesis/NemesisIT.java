@@ -14,10 +14,10 @@ import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.client.WatchPlan;
 import io.leasehold.jepsen.cluster.Backend;
 import io.leasehold.jepsen.cluster.ClusterPlan;
+import io.leasehold.jepsen.cluster.FaultCluster;
 import io.leasehold.jepsen.cluster.ServerProgram;
 import io.leasehold.jepsen.cluster.Skips;
 import io.leasehold.jepsen.cluster.Tampering;
-import io.leasehold.jepsen.cluster.TestCluster;
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Entry;
 import io.leasehold.jepsen.history.KeyRange;
@@ -55,7 +55,7 @@ final class NemesisIT {
   private List<FaultReport> breakWhileALeaseIsKept(Backend backend, ClusterPlan plan, Step... steps)
       throws InterruptedException {
     Skips.unless(backend, plan);
-    try (TestCluster cluster = backend.open(plan)) {
+    try (FaultCluster cluster = backend.open(plan)) {
       cluster.start();
       try (Connections connections = new Connections(cluster);
           LeaseKeeper keeper =

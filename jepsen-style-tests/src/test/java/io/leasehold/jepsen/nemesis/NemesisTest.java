@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.cluster.Capability;
-import io.leasehold.jepsen.cluster.TestClusterException;
+import io.leasehold.jepsen.cluster.FaultClusterException;
 import io.leasehold.jepsen.nemesis.Schedule.Step;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,12 +23,12 @@ final class NemesisTest {
   @TempDir private Path home;
 
   private final List<FaultReport> told = new ArrayList<>();
-  private FakeCluster cluster;
+  private FakeFaultCluster cluster;
   private Nemesis nemesis;
 
   @BeforeEach
   void make() {
-    cluster = new FakeCluster(home);
+    cluster = new FakeFaultCluster(home);
     nemesis = new Nemesis(cluster, new RunClock(), told::add);
   }
 
@@ -195,7 +195,7 @@ final class NemesisTest {
 
     assertThatThrownBy(
             () -> failing.run(Schedule.script(new Step(FaultKind.PARTITION_HALF, 1, 0, 0))))
-        .isInstanceOf(TestClusterException.class)
+        .isInstanceOf(FaultClusterException.class)
         .hasMessageContaining("listener");
     assertThat(cluster.calls).contains("restore");
     assertThat(cluster.isWhole()).isTrue();

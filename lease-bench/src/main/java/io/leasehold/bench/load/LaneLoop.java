@@ -25,7 +25,7 @@ final class LaneLoop {
   private final ArrayDeque<Lane> idle = new ArrayDeque<>();
   private final AtomicLong operations = new AtomicLong();
   private final CompletableFuture<Void> finished = new CompletableFuture<>();
-  private Account account = new Account();
+  private IntervalStats account = new IntervalStats();
   private double intervalNanos;
   private double nextNanos;
   private long originNanos;
@@ -66,7 +66,7 @@ final class LaneLoop {
   void start(double ratePerSecond) {
     long nowNanos = System.nanoTime();
     originNanos = nowNanos;
-    account = new Account(nowNanos);
+    account = new IntervalStats(nowNanos);
     lastNanos = nowNanos;
     working = lanes.size();
     if (ratePerSecond == 0) {
@@ -147,12 +147,12 @@ final class LaneLoop {
   }
 
   /** Ends the current measurement interval and returns its statistics. */
-  Account cut() {
+  IntervalStats cut() {
     // If no work is left, the interval ended with the last operation.
     long nowNanos = finished.isDone() ? lastNanos : System.nanoTime();
-    Account cut = account;
+    IntervalStats cut = account;
     cut.endAt(nowNanos);
-    account = new Account(nowNanos);
+    account = new IntervalStats(nowNanos);
     return cut;
   }
 

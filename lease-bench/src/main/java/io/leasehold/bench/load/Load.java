@@ -116,9 +116,9 @@ public final class Load implements AutoCloseable {
   }
 
   /** Returns the statistics since the previous call, or since the start. */
-  public Account cut() throws InterruptedException {
-    Account all = new Account();
-    for (Account part : onEachLoop(LaneLoop::cut)) {
+  public IntervalStats cut() throws InterruptedException {
+    IntervalStats all = new IntervalStats();
+    for (IntervalStats part : onEachLoop(LaneLoop::cut)) {
       all.add(part);
     }
     return all;

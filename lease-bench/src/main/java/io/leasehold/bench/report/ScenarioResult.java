@@ -6,7 +6,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
-import io.leasehold.bench.load.Account;
+import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.load.Latencies;
 import io.leasehold.bench.measure.CpuUse;
 import java.math.BigDecimal;
@@ -44,7 +44,7 @@ public record ScenarioResult(
 
   /** Creates the result of a load: throughput, latency and cost. */
   public static ScenarioResult of(
-      String scenario, double warmUpSeconds, Account account, CpuUse cpu) {
+      String scenario, double warmUpSeconds, IntervalStats account, CpuUse cpu) {
     List<Figure> figures = new ArrayList<>();
     figures.add(Figure.higher("perSecond", account.perSecond()));
     figures.addAll(figures("", account.latencies()));
@@ -77,13 +77,13 @@ public record ScenarioResult(
       double warmUpSeconds,
       double seconds,
       List<Figure> figures,
-      Account account,
+      IntervalStats account,
       CpuUse cpu) {
     return new ScenarioResult(
         scenario, warmUpSeconds, seconds, figures, errorsOf(account), account.firstError(), cpu);
   }
 
-  private static Map<String, Long> errorsOf(Account account) {
+  private static Map<String, Long> errorsOf(IntervalStats account) {
     Map<String, Long> errors = new TreeMap<>();
     account.errors().forEach((code, count) -> errors.put(code.name(), count));
     return errors;

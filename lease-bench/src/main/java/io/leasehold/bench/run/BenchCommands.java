@@ -53,7 +53,7 @@ public final class BenchCommands {
       case "compare" -> compare(CommandLine.parse(rest, COMPARE_ROUNDS).or(Scenarios.simple()));
       case "ceiling" ->
           ceiling(CommandLine.parse(rest, 1).or(CEILING.stream().map(Scenarios::named).toList()));
-      case AnswererProcess.COMMAND -> AnswererProcess.answer(out);
+      case StubServerProcess.COMMAND -> StubServerProcess.answer(out);
       case "help", "--help", "-h" -> {
         out.print(CommandLine.USAGE);
         yield words.isEmpty() ? MISUSE : 0;
@@ -167,7 +167,7 @@ public final class BenchCommands {
     if (commandLine.access() != SecurityMode.OPEN) {
       throw new BenchException("ceiling: the answerer speaks plain text alone");
     }
-    try (AnswererProcess answerer = AnswererProcess.start()) {
+    try (StubServerProcess answerer = StubServerProcess.start()) {
       return run(commandLine, flags -> answerer.cluster(), false, ResultTable::of);
     }
   }

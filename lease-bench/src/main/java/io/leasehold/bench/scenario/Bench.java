@@ -9,7 +9,7 @@ import io.leasehold.bench.etcd.EtcdMethods;
 import io.leasehold.bench.etcd.LeaseRange;
 import io.leasehold.bench.etcd.Tickets;
 import io.leasehold.bench.etcd.UnaryLane;
-import io.leasehold.bench.load.Account;
+import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.load.Lane;
 import io.leasehold.bench.load.Load;
 import io.leasehold.bench.measure.CpuTimes;
@@ -227,7 +227,7 @@ public final class Bench implements AutoCloseable {
     try (Load load = Load.closedLoop(unaryLanes(over, inFlight, method, tickets, requests))) {
       boolean unused = load.run(max, progress.about(what));
       load.stop();
-      Account account = load.cut();
+      IntervalStats account = load.cut();
       if (account.errorCount() > 0) {
         throw new BenchException(what + ": " + account.firstError());
       }
@@ -253,7 +253,7 @@ public final class Bench implements AutoCloseable {
       var unused = load.cut();
       CpuTimes before = cpuTimes();
       boolean unusedLeft = load.run(Duration.ofSeconds(seconds), progress.about("measuring"));
-      Account account = load.cut();
+      IntervalStats account = load.cut();
       return ScenarioResult.of(scenario(), warmUpSeconds, account, cpuSince(before));
     }
   }
@@ -276,7 +276,7 @@ public final class Bench implements AutoCloseable {
     CpuTimes before = cpuTimes();
     try (Load load = Load.start(lanes.apply(rest), options.ratePerSecond())) {
       boolean unused = load.run(max, progress.about("measuring"));
-      Account account = load.cut();
+      IntervalStats account = load.cut();
       return ScenarioResult.of(scenario(), warmUpSeconds, account, cpuSince(before));
     }
   }

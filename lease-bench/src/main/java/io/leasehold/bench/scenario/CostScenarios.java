@@ -5,7 +5,7 @@ import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.WatchCreateRequest;
 import io.leasehold.bench.cluster.BenchMember;
 import io.leasehold.bench.etcd.EtcdMethods;
-import io.leasehold.bench.load.Account;
+import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.measure.CpuTimes;
 import io.leasehold.bench.measure.CpuUse;
 import io.leasehold.bench.measure.JavaHeap;
@@ -83,7 +83,7 @@ final class CostScenarios {
             Figure.lower("diskBytesEach", (leader.storedBytes() - storedBefore) / measured),
             Figure.lower("serverMicrosEach", cpu.serversSeconds() * MICROS_IN_SECOND / measured),
             Figure.fact("count", measured));
-    return ScenarioResult.of(bench.scenario(), 0, seconds, figures, new Account(), cpu);
+    return ScenarioResult.of(bench.scenario(), 0, seconds, figures, new IntervalStats(), cpu);
   }
 
   private static void leases(Bench bench, int from, int to) throws InterruptedException {

@@ -8,7 +8,7 @@ import io.leasehold.bench.etcd.LeaseEnds;
 import io.leasehold.bench.etcd.LeaseRange;
 import io.leasehold.bench.etcd.Tickets;
 import io.leasehold.bench.etcd.Watchers;
-import io.leasehold.bench.load.Account;
+import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.load.Load;
 import io.leasehold.bench.measure.CpuTimes;
 import io.leasehold.bench.report.Figure;
@@ -82,12 +82,13 @@ final class ExpiryScenarios {
     int warmUpSeconds = bench.warmUpSeconds();
     if (warmUpSeconds > 0) {
       Expiring warmUp = new Expiring(bench, Math.max(1, (int) (perSecond * warmUpSeconds)));
-      Account unused = warmUp.grant("warming up", perSecond, any -> WARM_UP_TTL_SECONDS);
+      IntervalStats unused = warmUp.grant("warming up", perSecond, any -> WARM_UP_TTL_SECONDS);
       warmUp.awaitEnds();
     }
     Expiring expiring = new Expiring(bench, count);
     CpuTimes before = bench.cpuTimes();
-    Account grants = expiring.grant("granting", perSecond, any -> seconds + RANDOM_TTL_SECONDS);
+    IntervalStats grants =
+        expiring.grant("granting", perSecond, any -> seconds + RANDOM_TTL_SECONDS);
     expiring.awaitEnds();
     List<Figure> figures = expiring.figures();
     return ScenarioResult.of(
@@ -108,7 +109,7 @@ final class ExpiryScenarios {
             RenewalScenarios.lanes(others, links, OTHERS_STREAMS, OTHERS / OTHERS_STREAMS),
             OTHERS_PER_SECOND)) {
       long endNanos = System.nanoTime() + grantNanos;
-      Account grants =
+      IntervalStats grants =
           expiring.grant(
               "granting",
               0,
@@ -117,7 +118,7 @@ final class ExpiryScenarios {
       var unusedBefore = renewals.cut();
       CpuTimes before = bench.cpuTimes();
       expiring.awaitEnds();
-      Account meanwhile = renewals.cut();
+      IntervalStats meanwhile = renewals.cut();
       List<Figure> figures = new ArrayList<>(expiring.figures());
       figures.addAll(ScenarioResult.figures("others", meanwhile.latencies()));
       figures.add(Figure.lower("others.longestGapMillis", meanwhile.longestGapMillis()));
@@ -150,7 +151,7 @@ final class ExpiryScenarios {
                   links.get(CONNECTIONS), 1, any -> Watchers.prefix(prefix), ends::event));
     }
 
-    Account grant(String what, double ratePerSecond, LongUnaryOperator ttlSeconds)
+    IntervalStats grant(String what, double ratePerSecond, LongUnaryOperator ttlSeconds)
         throws InterruptedException {
       Tickets tickets = Tickets.upTo(count);
       List<ExpiringLeaseLane> lanes = new ArrayList<>();
@@ -160,7 +161,7 @@ final class ExpiryScenarios {
       }
       try (Load load = Load.start(lanes, ratePerSecond)) {
         boolean unused = load.run(Duration.ofHours(1), bench.progress().about(what));
-        Account grants = load.cut();
+        IntervalStats grants = load.cut();
         if (grants.errorCount() > 0) {
           throw new BenchException("granting: " + grants.firstError());
         }

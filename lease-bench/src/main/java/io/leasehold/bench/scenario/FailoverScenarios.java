@@ -6,7 +6,7 @@ import io.leasehold.bench.cluster.BenchMember;
 import io.leasehold.bench.etcd.EtcdMethods;
 import io.leasehold.bench.etcd.LeaseRange;
 import io.leasehold.bench.etcd.Tickets;
-import io.leasehold.bench.load.Account;
+import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.load.Latencies;
 import io.leasehold.bench.load.Load;
 import io.leasehold.bench.measure.CpuTimes;
@@ -175,17 +175,17 @@ final class FailoverScenarios {
 
   /** The longest gaps of each round. */
   private static final class Gaps {
-    final Account renewals = new Account();
+    final IntervalStats renewals = new IntervalStats();
     private final Latencies renewalGaps = new Latencies();
     private final Latencies grantGaps = new Latencies();
 
-    void add(Account renewed, Account granted) {
+    void add(IntervalStats renewed, IntervalStats granted) {
       renewalGaps.record(nanos(renewed));
       grantGaps.record(nanos(granted));
       renewals.append(renewed);
     }
 
-    private static long nanos(Account account) {
+    private static long nanos(IntervalStats account) {
       return (long) (account.longestGapMillis() * TimeUnit.MILLISECONDS.toNanos(1));
     }
 

@@ -5,7 +5,7 @@ import io.leasehold.bench.cluster.BenchMember;
 import io.leasehold.bench.etcd.EtcdMethods;
 import io.leasehold.bench.etcd.LeaseRange;
 import io.leasehold.bench.etcd.Tickets;
-import io.leasehold.bench.load.Account;
+import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.load.Load;
 import io.leasehold.bench.measure.CpuTimes;
 import io.leasehold.bench.measure.JavaHeap;
@@ -59,7 +59,7 @@ final class LargeScenario {
     var unusedFirst = bench.grant(FIRST_LEASES);
     BenchMember leader = bench.cluster().leader();
     double heapBefore = JavaHeap.liveBytes(leader.pid());
-    Account all;
+    IntervalStats all;
     try (Load renewals =
         Load.start(
             RenewalScenarios.lanes(
@@ -89,7 +89,7 @@ final class LargeScenario {
   }
 
   /** A light load, so that any waiting is caused by the snapshots. */
-  private static Account withSnapshots(Bench bench, Load renewals, List<Figure> figures)
+  private static IntervalStats withSnapshots(Bench bench, Load renewals, List<Figure> figures)
       throws InterruptedException {
     byte[] request =
         LeaseGrantRequest.newBuilder().setTTL(Bench.LONG_TTL_SECONDS).build().toByteArray();
@@ -107,8 +107,8 @@ final class LargeScenario {
             GRANTS_PER_SECOND)) {
       boolean unused =
           grants.run(Duration.ofSeconds(seconds), bench.progress().about("with snapshots"));
-      Account granted = grants.cut();
-      Account renewed = renewals.cut();
+      IntervalStats granted = grants.cut();
+      IntervalStats renewed = renewals.cut();
       applies.ifPresent(times -> figures.addAll(times.since()));
       figures.addAll(felt("snapshots.grants", granted));
       figures.addAll(felt("snapshots.others", renewed));
@@ -117,7 +117,7 @@ final class LargeScenario {
     }
   }
 
-  private static List<Figure> felt(String who, Account account) {
+  private static List<Figure> felt(String who, IntervalStats account) {
     List<Figure> figures = new ArrayList<>(ScenarioResult.figures(who, account.latencies()));
     figures.add(Figure.lower(who + ".longestGapMillis", account.longestGapMillis()));
     return figures;

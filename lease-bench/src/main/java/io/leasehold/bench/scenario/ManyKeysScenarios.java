@@ -10,7 +10,7 @@ import io.leasehold.bench.etcd.EtcdMethods;
 import io.leasehold.bench.etcd.LeaseRange;
 import io.leasehold.bench.etcd.Tickets;
 import io.leasehold.bench.etcd.Watchers;
-import io.leasehold.bench.load.Account;
+import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.load.Load;
 import io.leasehold.bench.measure.CpuTimes;
 import io.leasehold.bench.report.Figure;
@@ -85,11 +85,11 @@ final class ManyKeysScenarios {
       CpuTimes before = bench.cpuTimes();
       List<Figure> figures = new ArrayList<>(ending.end());
       boolean unusedAfter = renewals.run(AFTERMATH, bench.progress().about("afterwards"));
-      Account all = renewals.cut();
+      IntervalStats all = renewals.cut();
       figures.addAll(ScenarioResult.figures("renewals", all.latencies()));
-      Account put = puts.cut();
+      IntervalStats put = puts.cut();
       figures.addAll(ScenarioResult.figures("puts", put.latencies()));
-      Account read = reads.cut();
+      IntervalStats read = reads.cut();
       figures.addAll(ScenarioResult.figures("reads", read.latencies()));
       all.add(put);
       all.add(read);
@@ -124,7 +124,7 @@ final class ManyKeysScenarios {
       this.dueNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(ttlSeconds);
       this.lease = bench.grant(1, ttlSeconds, ATTACH_MAX);
       ByteString prefix = ByteString.copyFromUtf8("many/" + lease.firstId() + "/");
-      int attached = AttachedKeys.attach(bench, lease, KEYS, ATTACH_MAX, prefix);
+      int attached = AttachedKeyLoader.attach(bench, lease, KEYS, ATTACH_MAX, prefix);
       if (attached != 1) {
         throw new BenchException("attaching " + KEYS + " keys took too long");
       }

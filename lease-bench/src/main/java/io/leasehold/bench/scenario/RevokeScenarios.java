@@ -49,7 +49,7 @@ final class RevokeScenarios {
     LeaseRange leases = bench.grant(bench.leases(leaseCount), Bench.LONG_TTL_SECONDS, PREPARE_MAX);
     int count = leases.count();
     if (keys > 0) {
-      int attached = AttachedKeys.attach(bench, leases, keys, PREPARE_MAX, PREFIX);
+      int attached = AttachedKeyLoader.attach(bench, leases, keys, PREPARE_MAX, PREFIX);
       count = Math.max(WARM_UP_PART, attached);
     }
     List<ReconnectingLink> links = bench.links(Route.LEADER, CONNECTIONS);

@@ -9,7 +9,7 @@ import io.leasehold.bench.cluster.BenchMember;
 import io.leasehold.bench.etcd.EtcdMethods;
 import io.leasehold.bench.etcd.LeaseRange;
 import io.leasehold.bench.etcd.Tickets;
-import io.leasehold.bench.load.Account;
+import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.load.Load;
 import io.leasehold.bench.measure.CpuTimes;
 import io.leasehold.bench.measure.JavaHeap;
@@ -169,7 +169,7 @@ final class SizeScenarios {
       boolean unusedMore =
           grants.run(
               Duration.ofSeconds(bench.seconds(IDLE_SECONDS)), bench.progress().about("idle"));
-      Account account = grants.cut();
+      IntervalStats account = grants.cut();
       List<Figure> figures = new ArrayList<>(ScenarioResult.figures("grants", account.latencies()));
       figures.add(Figure.fact("leases", count));
       return ScenarioResult.of(
@@ -205,7 +205,7 @@ final class SizeScenarios {
       boolean isMade =
           bench.await(
               "waiting for a snapshot", SNAPSHOT_MAX, () -> leader.snapshots() > madeBefore);
-      Account account = load.cut();
+      IntervalStats account = load.cut();
       if (!isMade) {
         throw new BenchException("the leader made no snapshot: nothing was measured");
       }
@@ -228,7 +228,7 @@ final class SizeScenarios {
         0,
         secondsSince(beginNanos),
         figures,
-        new Account(),
+        new IntervalStats(),
         bench.cpuSince(before));
   }
 

@@ -6,7 +6,7 @@ import io.leasehold.bench.cluster.BenchMember;
 import io.leasehold.bench.etcd.EtcdMethods;
 import io.leasehold.bench.etcd.LeaseRange;
 import io.leasehold.bench.etcd.Tickets;
-import io.leasehold.bench.load.Account;
+import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.load.Latencies;
 import io.leasehold.bench.load.Load;
 import io.leasehold.bench.measure.CpuTimes;
@@ -89,11 +89,11 @@ final class SteadyScenario {
     int warmUpSeconds = bench.warmUpSeconds(WARM_UP_SECONDS);
     boolean unusedLeft =
         renewals.run(Duration.ofSeconds(warmUpSeconds), bench.progress().about("warming up"));
-    Account warmUp = renewals.cut();
+    IntervalStats warmUp = renewals.cut();
     warmUp.append(grants.cut());
     warmUp.append(locks.cut());
     int seconds = bench.seconds(SECONDS);
-    Account all = new Account();
+    IntervalStats all = new IntervalStats();
     // One figure per minute: the worst minute is more informative than the ten-minute aggregate.
     Latencies ofSpans = new Latencies();
     CpuTimes before = bench.cpuTimes();
@@ -105,12 +105,12 @@ final class SteadyScenario {
       }
       Duration span = Duration.ofSeconds(Math.min(SECONDS_OF_SPAN, seconds - begun));
       boolean unused = renewals.run(span, bench.progress().about("minute " + begun / 60));
-      Account account = renewals.cut();
+      IntervalStats account = renewals.cut();
       ofSpans.record((long) (account.latencies().millis(99.9) * 1e6));
       all.append(account);
     }
-    Account granted = grants.cut();
-    Account locked = locks.cut();
+    IntervalStats granted = grants.cut();
+    IntervalStats locked = locks.cut();
     List<Figure> figures = new ArrayList<>();
     figures.add(Figure.lower("worstMinute.p99.9Millis", ofSpans.maxMillis()));
     figures.addAll(ScenarioResult.figures("renewals", all.latencies()));

@@ -11,7 +11,7 @@ import io.leasehold.bench.etcd.EtcdMethods;
 import io.leasehold.bench.etcd.EventLane;
 import io.leasehold.bench.etcd.Tickets;
 import io.leasehold.bench.etcd.Watchers;
-import io.leasehold.bench.load.Account;
+import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.load.Load;
 import io.leasehold.bench.measure.CpuTimes;
 import io.leasehold.bench.report.Figure;
@@ -151,7 +151,7 @@ final class WatchScenarios {
       long toldBefore = told.get();
       boolean unusedLeft =
           load.run(Duration.ofSeconds(bench.seconds(SECONDS)), bench.progress().about("measuring"));
-      Account account = load.cut();
+      IntervalStats account = load.cut();
       long toldMeanwhile = told.get() - toldBefore;
       load.stop();
       long stoppedNanos = System.nanoTime();

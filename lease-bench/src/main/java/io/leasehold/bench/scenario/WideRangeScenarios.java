@@ -9,7 +9,7 @@ import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.bench.cluster.BenchException;
 import io.leasehold.bench.etcd.EtcdMethods;
 import io.leasehold.bench.etcd.Tickets;
-import io.leasehold.bench.load.Account;
+import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.load.Load;
 import io.leasehold.bench.measure.CpuTimes;
 import io.leasehold.bench.report.Figure;
@@ -101,9 +101,9 @@ final class WideRangeScenarios {
       figures.add(Figure.lower("deleteMillis", (System.nanoTime() - beginNanos) / 1e6));
       figures.add(Figure.fact("keys", keys));
       boolean unusedAfter = puts.run(AFTERMATH, bench.progress().about("afterwards"));
-      Account all = puts.cut();
+      IntervalStats all = puts.cut();
       figures.addAll(ScenarioResult.figures("puts", all.latencies()));
-      Account readAccount = reads.cut();
+      IntervalStats readAccount = reads.cut();
       figures.addAll(ScenarioResult.figures("reads", readAccount.latencies()));
       all.add(readAccount);
       return ScenarioResult.of(

@@ -19,14 +19,14 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 final class Http1Answers extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final int REQUEST_BYTES_MAX = 1 << 20;
 
-  private final Answerer.Answers answers;
+  private final StubServer.Answers answers;
 
-  private Http1Answers(Answerer.Answers answers) {
+  private Http1Answers(StubServer.Answers answers) {
     this.answers = answers;
   }
 
   /** Adds all handlers that a connection needs. */
-  static void addTo(ChannelPipeline pipeline, Answerer.Answers answers) {
+  static void addTo(ChannelPipeline pipeline, StubServer.Answers answers) {
     pipeline.addLast(
         new HttpServerCodec(),
         new HttpObjectAggregator(REQUEST_BYTES_MAX),

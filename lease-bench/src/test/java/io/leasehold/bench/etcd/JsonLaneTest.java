@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.grpc.Status;
-import io.leasehold.bench.load.Account;
+import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.load.Load;
 import io.leasehold.bench.wire.Http1Connection;
 import io.leasehold.bench.wire.LoadEventLoops;
@@ -40,7 +40,7 @@ final class JsonLaneTest {
               i -> Long.toString(i).getBytes(StandardCharsets.US_ASCII));
       Load load = Load.closedLoop(List.of(lane));
       assertThat(load.run(Duration.ofSeconds(30), Load.Progress.NONE)).isFalse();
-      Account account = load.cut();
+      IntervalStats account = load.cut();
       load.stop();
       assertThat(account.operations()).isEqualTo(6);
       assertThat(account.errors())

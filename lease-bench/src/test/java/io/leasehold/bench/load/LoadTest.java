@@ -36,7 +36,7 @@ final class LoadTest {
     AtomicInteger left = new AtomicInteger(1000);
     Load load = Load.closedLoop(lanes(7, left));
     assertThat(load.run(LONG, Load.Progress.NONE)).isFalse();
-    Account account = load.cut();
+    IntervalStats account = load.cut();
     load.stop();
     assertThat(account.operations()).isEqualTo(1000);
     assertThat(load.operations()).isEqualTo(1000);
@@ -48,10 +48,10 @@ final class LoadTest {
     AtomicInteger left = new AtomicInteger(Integer.MAX_VALUE);
     Load load = Load.closedLoop(lanes(2, left));
     assertThat(load.run(Duration.ofMillis(20), Load.Progress.NONE)).isTrue();
-    Account first = load.cut();
+    IntervalStats first = load.cut();
     assertThat(load.run(Duration.ofMillis(20), Load.Progress.NONE)).isTrue();
     load.stop();
-    Account second = load.cut();
+    IntervalStats second = load.cut();
     assertThat(first.operations() + second.operations()).isEqualTo(load.operations());
     assertThat(first.seconds()).isPositive();
     assertThat(second.perSecond()).isPositive();
@@ -78,7 +78,7 @@ final class LoadTest {
         };
     Load load = Load.closedLoop(List.of(lane));
     assertThat(load.run(LONG, Load.Progress.NONE)).isFalse();
-    Account account = load.cut();
+    IntervalStats account = load.cut();
     assertThat(account.operations()).isEqualTo(2);
     assertThat(account.errors()).containsExactly(java.util.Map.entry(Status.Code.UNAVAILABLE, 1L));
     assertThat(account.firstError()).isEqualTo("UNAVAILABLE: away");
@@ -100,7 +100,7 @@ final class LoadTest {
       assertThat(load.run(Duration.ofMillis(1), Load.Progress.NONE)).isTrue();
     }
     load.stop();
-    Account account = load.cut();
+    IntervalStats account = load.cut();
     // The first waited 200 ms; those behind it a millisecond less each.
     assertThat(account.latencies().maxMillis()).isGreaterThan(190);
     assertThat(account.latencies().millis(100 * (1 - 50.0 / account.operations())))

@@ -2,7 +2,7 @@ package io.leasehold.bench.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.bench.load.Account;
+import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.measure.CpuUse;
 import java.time.Instant;
 import java.util.List;
@@ -14,7 +14,7 @@ final class SizingTablesTest {
     return new Measurement(
         new Conditions(Instant.EPOCH, "leasehold", "1", 3, "open", "25", Conditions.Start.COLD, 1),
         ScenarioResult.of(
-            scenario, 0, 1, List.of(figures), new Account(), new CpuUse(0, Map.of(), 0)));
+            scenario, 0, 1, List.of(figures), new IntervalStats(), new CpuUse(0, Map.of(), 0)));
   }
 
   @Test

@@ -122,8 +122,8 @@ final class Http1ConnectionTest {
   @Test
   void answererSpeaksHttp1() throws Exception {
     BlockingQueue<String> heard = new LinkedBlockingQueue<>();
-    Answerer.Answers answers =
-        new Answerer.Answers() {
+    StubServer.Answers answers =
+        new StubServer.Answers() {
           @Override
           public byte[] answer(String path, ByteBuf in, int begin, int length) {
             byte[] content = ByteBufUtil.getBytes(in, begin, length);
@@ -136,7 +136,7 @@ final class Http1ConnectionTest {
             return true;
           }
         };
-    try (Answerer answerer = new Answerer(loops, answers)) {
+    try (StubServer answerer = new StubServer(loops, answers)) {
       connection =
           new Http1Connection(
               loop,

@@ -219,8 +219,8 @@ final class WireTest {
 
   @Test
   void answererPutsFramesTogether() throws Exception {
-    Answerer.Answers lengths =
-        new Answerer.Answers() {
+    StubServer.Answers lengths =
+        new StubServer.Answers() {
           @Override
           public byte[] answer(String path, ByteBuf in, int begin, int length) {
             return Integer.toString(length).getBytes(StandardCharsets.US_ASCII);
@@ -231,7 +231,7 @@ final class WireTest {
             return true;
           }
         };
-    try (Answerer answerer = new Answerer(loops, lengths)) {
+    try (StubServer answerer = new StubServer(loops, lengths)) {
       connection.close();
       connection = connectTo(answerer.port());
       Heard heard = new Heard();
@@ -243,8 +243,8 @@ final class WireTest {
 
   @Test
   void answererSpeaksGrpc() throws Exception {
-    Answerer.Answers echo =
-        new Answerer.Answers() {
+    StubServer.Answers echo =
+        new StubServer.Answers() {
           @Override
           public byte[] answer(String path, ByteBuf in, int begin, int length) {
             return ByteBufUtil.getBytes(in, begin, length);
@@ -255,7 +255,7 @@ final class WireTest {
             return true;
           }
         };
-    try (Answerer answerer = new Answerer(loops, echo)) {
+    try (StubServer answerer = new StubServer(loops, echo)) {
       var channel =
           io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder.forAddress(
                   "127.0.0.1", answerer.port())

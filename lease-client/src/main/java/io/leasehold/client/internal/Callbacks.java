@@ -19,15 +19,16 @@ final class Callbacks implements Executor, AutoCloseable {
   private final @Nullable Executor given;
   private final CallbackThreads own;
   private final CallbackThreads ownForLeases;
-  private final @Nullable PunctualExecutor givenForLeases;
+  private final @Nullable FallbackExecutor givenForLeases;
 
   /** {@code name} is the prefix of the client's thread names. */
-  Callbacks(@Nullable Executor given, String name, Foundation.Owner owner, MonotonicClock clock) {
+  Callbacks(
+      @Nullable Executor given, String name, ClientContext.Owner owner, MonotonicClock clock) {
     this.given = given;
     this.own = new CallbackThreads(name + "-callback");
     this.ownForLeases = new CallbackThreads(name + "-lease-events");
     this.givenForLeases =
-        given == null ? null : new PunctualExecutor(given, ownForLeases, owner, clock);
+        given == null ? null : new FallbackExecutor(given, ownForLeases, owner, clock);
   }
 
   @Override

@@ -16,7 +16,7 @@ import io.leasehold.client.internal.grpc.MemberDiscovery;
 import io.leasehold.client.internal.grpc.RenewalStream;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
 import io.leasehold.client.internal.keepalive.KeepAliveEngine;
-import io.leasehold.client.internal.keepalive.Kept;
+import io.leasehold.client.internal.keepalive.KeepAliveState;
 import io.leasehold.client.internal.keepalive.KeptLeases;
 import io.leasehold.client.internal.keepalive.RenewalCounters;
 import io.leasehold.client.internal.time.JitterSource;
@@ -35,7 +35,7 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** Assembles a client's components for one cluster; no other class does. Any thread. */
-public final class ClientCore implements Foundation, AutoCloseable {
+public final class ClientCore implements ClientContext, AutoCloseable {
   private final MonotonicClock clock = SystemMonotonicClock.shared();
   private final TimeOfDay wallClock = new SystemTimeOfDay();
   private final String name;
@@ -145,7 +145,7 @@ public final class ClientCore implements Foundation, AutoCloseable {
   }
 
   @Override
-  public Foundation at(Bytes key) {
+  public ClientContext at(Bytes key) {
     KeyClusters all = clusters;
     return all == null ? this : all.of(key);
   }
@@ -169,7 +169,7 @@ public final class ClientCore implements Foundation, AutoCloseable {
     engine.wake();
   }
 
-  private void keep(Kept lease) {
+  private void keep(KeepAliveState lease) {
     owner.execute(() -> engine.keep(lease));
     if (isClosed) {
       // The owner thread may have stopped before it reached this task.
@@ -177,7 +177,7 @@ public final class ClientCore implements Foundation, AutoCloseable {
     }
   }
 
-  private void drop(Kept lease) {
+  private void drop(KeepAliveState lease) {
     owner.execute(() -> engine.drop(lease));
   }
 

@@ -3,7 +3,7 @@ package io.leasehold.client.internal;
 import io.leasehold.client.KeyRange;
 import io.leasehold.client.WatchListener;
 import io.leasehold.client.Watcher;
-import io.leasehold.client.internal.Foundation.DirectWatch;
+import io.leasehold.client.internal.ClientContext.DirectWatch;
 import java.util.concurrent.Executor;
 
 /** Watches the keys of a {@link Namespace}. Any thread. */

@@ -29,7 +29,7 @@ public final class OpenSessions {
     boolean has(long leaseId);
 
     /** Returns the ID of its lease in another cluster, which is granted if there is none. */
-    CompletableFuture<Long> leaseAt(Foundation cluster);
+    CompletableFuture<Long> leaseAt(ClientContext cluster);
   }
 
   public void add(Open session) {
@@ -44,7 +44,7 @@ public final class OpenSessions {
    * Maps a lease ID to the same session's lease in a given cluster. A lease without a session maps
    * to itself.
    */
-  public CompletableFuture<Long> leaseAt(Foundation cluster, long leaseId) {
+  public CompletableFuture<Long> leaseAt(ClientContext cluster, long leaseId) {
     for (Open session : all) {
       if (session.has(leaseId)) {
         return session.leaseAt(cluster);

@@ -52,7 +52,7 @@ final class EventLog {
   }
 
   private final StateStore store;
-  private final EarlierEvents earlier;
+  private final RetainedEvents earlier;
   private final ArrayDeque<Segment> segments = new ArrayDeque<>();
 
   /* Of the segments: */
@@ -63,7 +63,7 @@ final class EventLog {
 
   EventLog(StateStore store) {
     this.store = store;
-    this.earlier = new EarlierEvents(store);
+    this.earlier = new RetainedEvents(store);
   }
 
   /** Reloads the size of the stored events. */

@@ -3,7 +3,7 @@ package io.leasehold.core.lessor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.Command;
-import io.leasehold.core.lessor.LessorBench.SlowRenewal;
+import io.leasehold.core.lessor.LessorFixture.SlowRenewal;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -12,19 +12,19 @@ class LessorCheckpointTest {
   private static final Duration LONG_TTL = Duration.ofSeconds(60);
   private static final Duration TICK = Duration.ofMillis(100);
 
-  private final LessorBench bench = new LessorBench();
+  private final LessorFixture bench = new LessorFixture();
 
   @Test
   void leaseNotRenewedForAnIntervalIsCheckpointed() {
     bench.grant(1, LONG_TTL);
-    bench.pass(LessorBench.CHECKPOINT_INTERVAL.plus(TICK));
+    bench.pass(LessorFixture.CHECKPOINT_INTERVAL.plus(TICK));
     Command.Checkpoint checkpoint = (Command.Checkpoint) bench.proposals.element().command();
     assertThat(checkpoint.remainingMillis().get(0))
         .isBetween(
-            LONG_TTL.minus(LessorBench.CHECKPOINT_INTERVAL).minus(TICK).toMillis(),
-            LONG_TTL.minus(LessorBench.CHECKPOINT_INTERVAL).toMillis() + 1);
+            LONG_TTL.minus(LessorFixture.CHECKPOINT_INTERVAL).minus(TICK).toMillis(),
+            LONG_TTL.minus(LessorFixture.CHECKPOINT_INTERVAL).toMillis() + 1);
     bench.commitNext();
-    bench.pass(LessorBench.CHECKPOINT_INTERVAL.minus(TICK.multipliedBy(2)));
+    bench.pass(LessorFixture.CHECKPOINT_INTERVAL.minus(TICK.multipliedBy(2)));
     assertThat(bench.proposals).isEmpty();
     bench.pass(TICK.multipliedBy(3));
     assertThat(bench.proposals).hasSize(1);
@@ -34,7 +34,7 @@ class LessorCheckpointTest {
   void renewedLeaseNeedsNoCheckpoint() {
     bench.grant(1, LONG_TTL);
     for (int i = 0; i < 20; i++) {
-      bench.pass(LessorBench.CHECKPOINT_INTERVAL.minusMillis(200));
+      bench.pass(LessorFixture.CHECKPOINT_INTERVAL.minusMillis(200));
       assertThat(bench.renew(1)).isEqualTo(LONG_TTL.toMillis());
     }
     assertThat(bench.proposals).isEmpty();
@@ -43,7 +43,7 @@ class LessorCheckpointTest {
   @Test
   void refusedCheckpointIsTakenAgainSoon() {
     bench.grant(1, LONG_TTL);
-    bench.pass(LessorBench.CHECKPOINT_INTERVAL.plus(TICK));
+    bench.pass(LessorFixture.CHECKPOINT_INTERVAL.plus(TICK));
     bench.refuseNext();
     bench.pass(Duration.ofSeconds(1).plus(TICK));
     assertThat(bench.proposals).hasSize(1);
@@ -52,7 +52,7 @@ class LessorCheckpointTest {
   @Test
   void renewalOfCheckpointedLeaseIsAcknowledgedOnlyWhenTheClearingIsCommitted() {
     bench.grant(1, LONG_TTL);
-    bench.pass(LessorBench.CHECKPOINT_INTERVAL.plus(TICK));
+    bench.pass(LessorFixture.CHECKPOINT_INTERVAL.plus(TICK));
     bench.commitNext();
     assertThat(bench.renew(1)).isEqualTo(Lessor.WAITS_FOR_LOG);
     SlowRenewal renewal = bench.renewThroughLog(1);
@@ -67,7 +67,7 @@ class LessorCheckpointTest {
   @Test
   void failedClearingFailsTheRenewal() {
     bench.grant(1, LONG_TTL);
-    bench.pass(LessorBench.CHECKPOINT_INTERVAL.plus(TICK));
+    bench.pass(LessorFixture.CHECKPOINT_INTERVAL.plus(TICK));
     bench.commitNext();
     SlowRenewal refused = bench.renewThroughLog(1);
     bench.refuseNext();
@@ -81,7 +81,7 @@ class LessorCheckpointTest {
   @Test
   void checkpointUnderWayIsClearedAfterItNotBefore() {
     bench.grant(1, LONG_TTL);
-    bench.pass(LessorBench.CHECKPOINT_INTERVAL.plus(TICK));
+    bench.pass(LessorFixture.CHECKPOINT_INTERVAL.plus(TICK));
     assertThat(bench.renew(1)).isEqualTo(Lessor.WAITS_FOR_LOG);
     SlowRenewal renewal = bench.renewThroughLog(1);
     assertThat(bench.proposals).hasSize(2);
@@ -103,7 +103,7 @@ class LessorCheckpointTest {
     bench.pass(Duration.ofSeconds(2));
     bench.commitNext();
     assertThat(renewal.result).isEqualTo("renewed");
-    bench.pass(LessorBench.CHECKPOINT_INTERVAL);
+    bench.pass(LessorFixture.CHECKPOINT_INTERVAL);
     assertThat(bench.proposals).isNotEmpty();
   }
 
@@ -116,19 +116,19 @@ class LessorCheckpointTest {
     }
     bench.renewThroughLog(1);
     bench.refuseNext();
-    bench.pass(LessorBench.CHECKPOINT_INTERVAL);
+    bench.pass(LessorFixture.CHECKPOINT_INTERVAL);
     bench.commitAll();
     SlowRenewal renewal = bench.renewThroughLog(1);
     bench.commitNext();
     assertThat(renewal.result).isEqualTo("renewed");
-    bench.pass(LessorBench.CHECKPOINT_INTERVAL.plus(TICK));
+    bench.pass(LessorFixture.CHECKPOINT_INTERVAL.plus(TICK));
     assertThat(bench.proposals).isNotEmpty();
   }
 
   @Test
   void renewalThatComesWhileAClearingIsUnderWayWaitsForOneOfItsOwn() {
     bench.grant(1, LONG_TTL);
-    bench.pass(LessorBench.CHECKPOINT_INTERVAL.plus(TICK));
+    bench.pass(LessorFixture.CHECKPOINT_INTERVAL.plus(TICK));
     bench.commitNext();
     SlowRenewal first = bench.renewThroughLog(1);
     SlowRenewal second = bench.renewThroughLog(1);
@@ -142,7 +142,7 @@ class LessorCheckpointTest {
   @Test
   void renewalThatGoesThroughTheLogKeepsTheLeaseAliveMeanwhile() {
     bench.grant(1, Duration.ofSeconds(6));
-    bench.pass(LessorBench.CHECKPOINT_INTERVAL.plus(TICK));
+    bench.pass(LessorFixture.CHECKPOINT_INTERVAL.plus(TICK));
     bench.commitNext();
     SlowRenewal renewal = bench.renewThroughLog(1);
     bench.pass(Duration.ofSeconds(3));
@@ -155,14 +155,14 @@ class LessorCheckpointTest {
   void newLessorGoesByTheCheckpointAndRenewalClearsIt() {
     bench.grant(1, LONG_TTL);
     for (int i = 0; i < 4; i++) {
-      bench.pass(LessorBench.CHECKPOINT_INTERVAL.plus(TICK));
+      bench.pass(LessorFixture.CHECKPOINT_INTERVAL.plus(TICK));
       bench.commitAll();
     }
     long remaining = bench.replicatedRemainingNanos(1) / 1_000_000;
     assertThat(remaining).isBetween(38_000L, 40_001L);
     bench.changeLeader();
     assertThat(bench.lessor.remainingMillis(1, bench.clock.nanoTime()))
-        .isBetween(remaining, remaining + LessorBench.ELECTION_TIMEOUT.toMillis());
+        .isBetween(remaining, remaining + LessorFixture.ELECTION_TIMEOUT.toMillis());
     assertThat(bench.renew(1)).isEqualTo(Lessor.WAITS_FOR_LOG);
     SlowRenewal renewal = bench.renewThroughLog(1);
     bench.commitAll();
@@ -171,20 +171,20 @@ class LessorCheckpointTest {
 
   @Test
   void leaseTimeIsNotRecordedBeforeItHasComeAnyFurther() {
-    LessorBench hasty =
-        new LessorBench(
+    LessorFixture hasty =
+        new LessorFixture(
             LessorConfig.of(
-                LessorBench.ELECTION_TIMEOUT.toNanos(),
-                LessorBench.ELECTION_TIMEOUT.toNanos() / 2));
+                LessorFixture.ELECTION_TIMEOUT.toNanos(),
+                LessorFixture.ELECTION_TIMEOUT.toNanos() / 2));
     hasty.grant(1, LONG_TTL);
-    hasty.pass(LessorBench.ELECTION_TIMEOUT.minus(TICK.multipliedBy(2)));
+    hasty.pass(LessorFixture.ELECTION_TIMEOUT.minus(TICK.multipliedBy(2)));
     hasty.commitAll();
     assertThat(hasty.machine.leases().ageing()).isEqualTo(1);
     assertThat(hasty.machine.leases().timeMillis()).isZero();
     hasty.changeLeader();
-    hasty.pass(LessorBench.ELECTION_TIMEOUT);
+    hasty.pass(LessorFixture.ELECTION_TIMEOUT);
     assertThat(hasty.proposals).isEmpty();
-    hasty.pass(LessorBench.ELECTION_TIMEOUT.plus(TICK));
+    hasty.pass(LessorFixture.ELECTION_TIMEOUT.plus(TICK));
     hasty.commitAll();
     assertThat(hasty.machine.leases().timeMillis()).isPositive();
   }
@@ -192,9 +192,9 @@ class LessorCheckpointTest {
   @Test
   void leaseTimeIsUnderWayOnceHoweverLongTheLogTakes() {
     bench.grant(1, LONG_TTL);
-    bench.pass(LessorBench.CHECKPOINT_INTERVAL.plus(TICK));
+    bench.pass(LessorFixture.CHECKPOINT_INTERVAL.plus(TICK));
     bench.commitAll();
-    bench.pass(LessorBench.CHECKPOINT_INTERVAL.multipliedBy(4));
+    bench.pass(LessorFixture.CHECKPOINT_INTERVAL.multipliedBy(4));
     assertThat(bench.proposals).hasSize(1);
     bench.refuseNext();
     bench.pass(Duration.ofSeconds(1).plus(TICK));
@@ -218,7 +218,7 @@ class LessorCheckpointTest {
       bench.commitAll();
     }
     Duration life = Duration.ofNanos(bench.clock.nanoTime() - start);
-    Duration perChange = LessorBench.CHECKPOINT_INTERVAL.plus(LessorBench.ELECTION_TIMEOUT);
+    Duration perChange = LessorFixture.CHECKPOINT_INTERVAL.plus(LessorFixture.ELECTION_TIMEOUT);
     assertThat(life)
         .isBetween(
             LONG_TTL, LONG_TTL.plus(perChange.multipliedBy(changes)).plus(Duration.ofSeconds(1)));

@@ -6,8 +6,8 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LeaseIds;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.command.RevokeCause;
-import io.leasehold.core.lessor.LessorBench.Proposal;
-import io.leasehold.core.lessor.LessorBench.SlowRenewal;
+import io.leasehold.core.lessor.LessorFixture.Proposal;
+import io.leasehold.core.lessor.LessorFixture.SlowRenewal;
 import io.leasehold.core.log.ProposalResult;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,8 +28,8 @@ class LessorModelTest {
   private static final int COMMANDS_PER_RUN = 1000;
   private static final int IDS = 8;
   private static final long TICK = Duration.ofMillis(100).toNanos();
-  private static final long INTERVAL = LessorBench.CHECKPOINT_INTERVAL.toNanos();
-  private static final long GRACE = LessorBench.ELECTION_TIMEOUT.toNanos();
+  private static final long INTERVAL = LessorFixture.CHECKPOINT_INTERVAL.toNanos();
+  private static final long GRACE = LessorFixture.ELECTION_TIMEOUT.toNanos();
 
   /** A checkpoint that did not come through is looked at again after a second. */
   private static final long CHECKPOINT_LATENESS_MAX = Duration.ofSeconds(1).toNanos() + 2 * TICK;
@@ -61,7 +61,7 @@ class LessorModelTest {
   }
 
   private static final class Run {
-    private final LessorBench bench = new LessorBench();
+    private final LessorFixture bench = new LessorFixture();
     private final NaiveLessor naive = new NaiveLessor();
     private final Random random;
     private final List<Slow> slow = new ArrayList<>();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class LessorPromotionTest {
   private static final Duration TTL = Duration.ofSeconds(4);
 
-  private final LessorBench bench = new LessorBench();
+  private final LessorFixture bench = new LessorFixture();
 
   private Lease lease(long id) {
     return bench.machine.leases().get(id);
@@ -31,14 +31,14 @@ class LessorPromotionTest {
     bench.grant(1, TTL);
     bench.pass(Duration.ofSeconds(3));
     bench.changeLeader();
-    bench.clock.advance(LessorBench.ELECTION_TIMEOUT.plusSeconds(1));
+    bench.clock.advance(LessorFixture.ELECTION_TIMEOUT.plusSeconds(1));
     assertThat(bench.lessor.remainingMillis(1, bench.clock.nanoTime())).isEqualTo(3000);
   }
 
   @Test
   void firstRenewalOfACheckpointedLeaseGoesThroughTheLog() {
-    bench.grant(1, LessorBench.CHECKPOINT_INTERVAL.multipliedBy(5));
-    bench.pass(LessorBench.CHECKPOINT_INTERVAL.plusMillis(200));
+    bench.grant(1, LessorFixture.CHECKPOINT_INTERVAL.multipliedBy(5));
+    bench.pass(LessorFixture.CHECKPOINT_INTERVAL.plusMillis(200));
     bench.commitNext();
     bench.changeLeader();
     assertThat(bench.renew(1)).isEqualTo(Lessor.WAITS_FOR_LOG);

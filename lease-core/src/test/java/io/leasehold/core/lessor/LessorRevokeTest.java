@@ -6,7 +6,7 @@ import io.leasehold.core.command.Alarm;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.key.KeyRefusal;
-import io.leasehold.core.lessor.LessorBench.SlowRenewal;
+import io.leasehold.core.lessor.LessorFixture.SlowRenewal;
 import io.leasehold.core.log.ProposalResult;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,13 +19,13 @@ class LessorRevokeTest {
   private static final Duration LONG_TTL = Duration.ofSeconds(60);
   private static final Duration TICK = Duration.ofMillis(100);
 
-  private final LessorBench bench = new LessorBench();
+  private final LessorFixture bench = new LessorFixture();
 
   @Test
   void revokeOfUnknownFateIsNotRepeatedForAnotherLeaseOfThatId() {
     bench.grant(1, TTL);
     bench.pass(TTL.plus(TICK));
-    LessorBench.Proposal expiry = bench.proposals.element();
+    LessorFixture.Proposal expiry = bench.proposals.element();
     bench.apply(expiry.command());
     bench.grant(1, LONG_TTL);
     bench.loseNext();
@@ -41,7 +41,7 @@ class LessorRevokeTest {
     bench.pass(TTL.plus(TICK));
     bench.lessor.revoke(1, result -> {});
     bench.tick();
-    List<LessorBench.Proposal> unanswered = List.copyOf(bench.proposals);
+    List<LessorFixture.Proposal> unanswered = List.copyOf(bench.proposals);
     assertThat(unanswered).hasSize(2);
     bench.proposals.clear();
     List<Outcome> outcomes = new ArrayList<>();

@@ -12,7 +12,7 @@ class LessorStallTest {
   private static final Duration LONG_TTL = Duration.ofSeconds(60);
   private static final Duration TICK = Duration.ofMillis(100);
 
-  private final LessorBench bench = new LessorBench();
+  private final LessorFixture bench = new LessorFixture();
 
   @Test
   void stalledLessorServesWaitingRenewalsBeforeItEndsAnything() {
@@ -61,7 +61,7 @@ class LessorStallTest {
     bench.clock.advance(LONG_TTL);
     bench.tick();
     assertThat(bench.renew(1)).isEqualTo(LONG_TTL.toMillis());
-    bench.pass(LessorBench.CHECKPOINT_INTERVAL.plus(TICK));
+    bench.pass(LessorFixture.CHECKPOINT_INTERVAL.plus(TICK));
     assertThat(bench.proposals).hasSize(1);
     assertThat(bench.proposals.element().command()).isInstanceOf(Command.Checkpoint.class);
   }

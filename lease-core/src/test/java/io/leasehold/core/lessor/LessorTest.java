@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.RevokeCause;
-import io.leasehold.core.lessor.LessorBench.SlowRenewal;
+import io.leasehold.core.lessor.LessorFixture.SlowRenewal;
 import io.leasehold.core.log.ProposalResult;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ class LessorTest {
   private static final Duration LONG_TTL = Duration.ofSeconds(60);
   private static final Duration TICK = Duration.ofMillis(100);
 
-  private final LessorBench bench = new LessorBench();
+  private final LessorFixture bench = new LessorFixture();
 
   @Test
   void leaseEndsAtItsDeadlineAndNotBefore() {
@@ -107,7 +107,7 @@ class LessorTest {
   void dueLeasesShareCommandsAndCommandsUnderWayAreLimited() {
     LessorConfig config =
         LessorConfig.of(
-            LessorBench.ELECTION_TIMEOUT.toNanos(), LessorBench.CHECKPOINT_INTERVAL.toNanos());
+            LessorFixture.ELECTION_TIMEOUT.toNanos(), LessorFixture.CHECKPOINT_INTERVAL.toNanos());
     int leases = config.revokeBatchMax() * (config.revokesInFlightMax() + 1) + 1;
     for (int id = 1; id <= leases; id++) {
       bench.apply(new Command.Grant(id, TTL.toMillis()));
@@ -121,11 +121,11 @@ class LessorTest {
 
   @Test
   void revokeRateIsKeptWhereOneIsSet() {
-    LessorBench limited =
-        new LessorBench(
+    LessorFixture limited =
+        new LessorFixture(
             LessorConfig.of(
-                    LessorBench.ELECTION_TIMEOUT.toNanos(),
-                    LessorBench.CHECKPOINT_INTERVAL.toNanos())
+                    LessorFixture.ELECTION_TIMEOUT.toNanos(),
+                    LessorFixture.CHECKPOINT_INTERVAL.toNanos())
                 .withRevokeRate(100));
     for (int id = 1; id <= 1000; id++) {
       limited.apply(new Command.Grant(id, TTL.toMillis()));
@@ -145,7 +145,7 @@ class LessorTest {
     bench.grant(1, TTL);
     bench.pass(Duration.ofSeconds(3));
     bench.changeLeader();
-    bench.pass(TTL.plus(LessorBench.ELECTION_TIMEOUT).minusMillis(1));
+    bench.pass(TTL.plus(LessorFixture.ELECTION_TIMEOUT).minusMillis(1));
     assertThat(bench.proposals).isEmpty();
     bench.pass(Duration.ofMillis(2));
     assertThat(bench.proposals).hasSize(1);
@@ -154,7 +154,7 @@ class LessorTest {
   @Test
   void demotionNotifiesWaiters() {
     bench.grant(1, LONG_TTL);
-    bench.pass(LessorBench.CHECKPOINT_INTERVAL.plus(TICK));
+    bench.pass(LessorFixture.CHECKPOINT_INTERVAL.plus(TICK));
     bench.commitAll();
     bench.grant(2, LONG_TTL);
     SlowRenewal proposed = bench.renewThroughLog(1);

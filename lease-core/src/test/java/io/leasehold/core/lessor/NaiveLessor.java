@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.RevokeCause;
-import io.leasehold.core.lessor.LessorBench.Proposal;
+import io.leasehold.core.lessor.LessorFixture.Proposal;
 import java.util.Map;
 import java.util.TreeMap;
 

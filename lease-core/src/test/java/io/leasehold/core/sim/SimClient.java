@@ -12,12 +12,12 @@ final class SimClient {
 
   private final World world;
   private final SimServer server;
-  private final Ledger ledger;
+  private final InvariantChecker ledger;
   private final long firstId;
   private final long stopAt;
   private long leases;
 
-  SimClient(World world, SimServer server, Ledger ledger, int number, long stopAt) {
+  SimClient(World world, SimServer server, InvariantChecker ledger, int number, long stopAt) {
     this.world = world;
     this.server = server;
     this.ledger = ledger;

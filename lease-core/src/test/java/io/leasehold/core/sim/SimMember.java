@@ -27,7 +27,7 @@ final class SimMember {
   private final SimLog log;
   private final LessorConfig config;
   private final Variant variant;
-  private final Ledger ledger;
+  private final InvariantChecker ledger;
   private final long offsetNanos;
   private final double rate;
   private long wallJumpNanos;
@@ -53,7 +53,7 @@ final class SimMember {
       SimLog log,
       LessorConfig config,
       Variant variant,
-      Ledger ledger,
+      InvariantChecker ledger,
       double rate) {
     this.name = name;
     this.world = world;

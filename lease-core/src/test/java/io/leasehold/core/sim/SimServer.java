@@ -33,12 +33,13 @@ final class SimServer {
   private final SimLog log;
   private final List<SimMember> members;
   private final Variant variant;
-  private final Ledger ledger;
+  private final InvariantChecker ledger;
   private final Map<Long, Consumer<Outcome>> grants = new HashMap<>();
   private final Set<Long> granted = new HashSet<>();
   private final Map<Long, Consumer<Outcome>> revokes = new HashMap<>();
 
-  SimServer(World world, SimLog log, List<SimMember> members, Variant variant, Ledger ledger) {
+  SimServer(
+      World world, SimLog log, List<SimMember> members, Variant variant, InvariantChecker ledger) {
     this.world = world;
     this.log = log;
     this.members = members;

@@ -17,14 +17,14 @@ final class Simulation {
   private final long seed;
   private final World world;
   private final SimLog log;
-  private final Ledger ledger;
+  private final InvariantChecker ledger;
   private final List<SimMember> members = new ArrayList<>();
   private final LessorConfig config;
   private final Variant variant;
   private final long judgedPauseNanos;
   private final SimServer server;
 
-  Simulation(long seed, Variant variant, Ledger.Coverage coverage, boolean tracing) {
+  Simulation(long seed, Variant variant, InvariantChecker.Coverage coverage, boolean tracing) {
     this.seed = seed;
     this.world = new World(seed, tracing);
     // Shorter than an election timeout, too.
@@ -34,7 +34,7 @@ final class Simulation {
     this.config = config(right, variant);
     this.judgedPauseNanos = right.stallThresholdNanos() + 2 * right.tickMaxNanos();
     this.log = new SimLog(world, variant);
-    this.ledger = new Ledger(world, log, right, RHO, coverage);
+    this.ledger = new InvariantChecker(world, log, right, RHO, coverage);
     int size = world.chance(0.8) ? 3 : 5;
     for (int i = 0; i < size; i++) {
       double rate = 1 + RHO * (2 * world.random.nextDouble() - 1);

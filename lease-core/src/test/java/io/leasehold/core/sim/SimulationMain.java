@@ -36,7 +36,7 @@ public final class SimulationMain {
 
   private static void trace(long seed, Variant variant) {
     try {
-      new Simulation(seed, variant, new Ledger.Coverage(), true).run();
+      new Simulation(seed, variant, new InvariantChecker.Coverage(), true).run();
       System.out.println("no rule broken");
     } catch (SimulationFailure e) {
       System.out.println("seed " + seed + " broke " + e.getMessage());

@@ -19,7 +19,7 @@ final class SimulationRuns {
       boolean broke,
       long seed,
       String failure,
-      Ledger.Coverage coverage) {
+      InvariantChecker.Coverage coverage) {
 
     String replay() {
       return "make sim SEED=" + seed + " RUNS=1 VARIANT=" + variant;
@@ -51,7 +51,7 @@ final class SimulationRuns {
   }
 
   private static Series work(Variant variant, AtomicLong next, long end, AtomicBoolean broke) {
-    Ledger.Coverage coverage = new Ledger.Coverage();
+    InvariantChecker.Coverage coverage = new InvariantChecker.Coverage();
     long seeds = 0;
     long events = 0;
     for (long seed = next.getAndIncrement();
@@ -69,7 +69,7 @@ final class SimulationRuns {
   }
 
   private static Series merge(Variant variant, List<Series> parts) {
-    Ledger.Coverage coverage = new Ledger.Coverage();
+    InvariantChecker.Coverage coverage = new InvariantChecker.Coverage();
     long seeds = 0;
     long events = 0;
     Series broken = null;

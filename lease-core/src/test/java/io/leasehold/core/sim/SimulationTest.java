@@ -65,8 +65,8 @@ class SimulationTest {
 
   @Test
   void sameSeedIsTheSameRun() {
-    long first = new Simulation(42, Variant.CORRECT, new Ledger.Coverage(), false).run();
-    long second = new Simulation(42, Variant.CORRECT, new Ledger.Coverage(), false).run();
+    long first = new Simulation(42, Variant.CORRECT, new InvariantChecker.Coverage(), false).run();
+    long second = new Simulation(42, Variant.CORRECT, new InvariantChecker.Coverage(), false).run();
     assertThat(second).isEqualTo(first);
   }
 }

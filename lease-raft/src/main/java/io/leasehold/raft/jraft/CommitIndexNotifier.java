@@ -32,7 +32,7 @@ final class CommitIndexNotifier implements AppendListener {
   private static final long NONE = Long.MAX_VALUE;
 
   private final PeerId self;
-  private final ObservableCommitIndex horizon;
+  private final ObservableCommitIndex observableIndex;
   private final ProposalBatcher proposals;
   private volatile @Nullable Replicators replicators;
   private volatile Map<Endpoint, Follower> followers = Map.of();
@@ -56,12 +56,13 @@ final class CommitIndexNotifier implements AppendListener {
 
   /**
    * @param self the ID by which followers know this member
-   * @param horizon advanced to each index sent to followers
+   * @param observableIndex advanced to each index sent to followers
    * @param proposals the source of the next entries
    */
-  CommitIndexNotifier(PeerId self, ObservableCommitIndex horizon, ProposalBatcher proposals) {
+  CommitIndexNotifier(
+      PeerId self, ObservableCommitIndex observableIndex, ProposalBatcher proposals) {
     this.self = self;
-    this.horizon = horizon;
+    this.observableIndex = observableIndex;
     this.proposals = proposals;
   }
 
@@ -126,7 +127,7 @@ final class CommitIndexNotifier implements AppendListener {
 
   @Override
   public void sent(Endpoint follower, long committed) {
-    horizon.reaches(committed);
+    observableIndex.reaches(committed);
     Follower to = followers.get(follower);
     if (to != null) {
       to.sent(committed);
@@ -193,7 +194,7 @@ final class CommitIndexNotifier implements AppendListener {
         }
         toldIndex = due;
       }
-      horizon.reaches(due);
+      observableIndex.reaches(due);
       try {
         by.sendOneWay(peer, notice(inTerm.term(), due));
       } catch (RuntimeException e) {

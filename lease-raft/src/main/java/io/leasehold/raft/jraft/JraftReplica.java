@@ -102,7 +102,7 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
   private final EntryAppender appender = new EntryAppender();
   private final ProposalBatcher proposals;
   private final LeadershipTracker leadership;
-  private final ObservableCommitIndex horizon = new ObservableCommitIndex();
+  private final ObservableCommitIndex observableIndex = new ObservableCommitIndex();
   private final ReadBarrier readBarrier;
   private final LessorLifecycle lessors;
   private final ElectionTimeoutTuner electionHaste;
@@ -161,7 +161,7 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
     this.timer = timer;
     this.terms = terms;
     this.proposals = new ProposalBatcher(appender, this::entryMillis);
-    this.commitNotices = new CommitIndexNotifier(ownPeer(), horizon, proposals);
+    this.commitNotices = new CommitIndexNotifier(ownPeer(), observableIndex, proposals);
     this.leadership =
         new LeadershipTracker(
             config.name(),
@@ -198,7 +198,7 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
     this.readBarrier =
         new ReadBarrier(
             leadership,
-            horizon,
+            observableIndex,
             waiters,
             voters::peerOf,
             ownPeer(),
@@ -242,7 +242,7 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
             store,
             keyChanges,
             snapshots,
-            horizon,
+            observableIndex,
             waiters,
             this,
             observer,

@@ -107,7 +107,7 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
   private final RocksStateStore store;
   private final CommittedKeyChanges keyChanges;
   private final Snapshots snapshots;
-  private final ObservableCommitIndex horizon;
+  private final ObservableCommitIndex observableIndex;
   private final AppliedWaiters waiters;
   private final Roles roles;
   private final ReplicaObserver observer;
@@ -125,7 +125,7 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
 
   /**
    * @param keyChanges the key changes reported by the state machine
-   * @param horizon advanced before applied entries become visible to readers of the store
+   * @param observableIndex advanced before applied entries become visible to readers of the store
    * @param fault holds the cause of a log failure
    */
   LeaseStateMachineAdapter(
@@ -134,7 +134,7 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
       RocksStateStore store,
       CommittedKeyChanges keyChanges,
       Snapshots snapshots,
-      ObservableCommitIndex horizon,
+      ObservableCommitIndex observableIndex,
       AppliedWaiters waiters,
       Roles roles,
       ReplicaObserver observer,
@@ -145,7 +145,7 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
     this.store = store;
     this.keyChanges = keyChanges;
     this.snapshots = snapshots;
-    this.horizon = horizon;
+    this.observableIndex = observableIndex;
     this.waiters = waiters;
     this.roles = roles;
     this.observer = observer;
@@ -154,7 +154,7 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
     machine.reload();
     this.auth = machine.auth();
     this.applied = view();
-    horizon.reaches(store.appliedIndex());
+    observableIndex.reaches(store.appliedIndex());
   }
 
   /** Returns the users, roles and limits as applied here. Any thread. */
@@ -245,7 +245,7 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
   private void publishEvents(Entry entry) {
     EntryEvents events = entry.events();
     if (events != null) {
-      horizon.reaches(entry.index());
+      observableIndex.reaches(entry.index());
       notifyListener(told -> eventListener.accept(events), entry.index());
     }
   }
@@ -273,7 +273,7 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
   }
 
   private void commit(long index, long term) {
-    horizon.reaches(index);
+    observableIndex.reaches(index);
     auth = machine.auth();
     store.commit(index, term);
     applied = view();
@@ -313,7 +313,7 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
   public boolean onSnapshotLoad(SnapshotReader reader) {
     long before = store.appliedIndex();
     long index = reader.load().getLastIncludedIndex();
-    horizon.reaches(index);
+    observableIndex.reaches(index);
     // The new keys must not be readable under the old permissions.
     if (!snapshots.load(reader, index, () -> auth = store.auth())) {
       return false;

@@ -39,7 +39,7 @@ final class ReadBarrier implements ReadIndexSource {
   private static final long BEHIND_MILLIS = 20;
 
   private final LeadershipTracker leadership;
-  private final ObservableCommitIndex horizon;
+  private final ObservableCommitIndex observableIndex;
   private final AppliedWaiters waiters;
   private final Function<String, PeerId> peers;
   private final PeerId own;
@@ -56,7 +56,7 @@ final class ReadBarrier implements ReadIndexSource {
    */
   ReadBarrier(
       LeadershipTracker leadership,
-      ObservableCommitIndex horizon,
+      ObservableCommitIndex observableIndex,
       AppliedWaiters waiters,
       Function<String, PeerId> peers,
       PeerId own,
@@ -64,7 +64,7 @@ final class ReadBarrier implements ReadIndexSource {
       ScheduledExecutorService timer,
       Runnable mark) {
     this.leadership = leadership;
-    this.horizon = horizon;
+    this.observableIndex = observableIndex;
     this.waiters = waiters;
     this.peers = peers;
     this.own = own;
@@ -106,7 +106,7 @@ final class ReadBarrier implements ReadIndexSource {
       return;
     }
     // Read before leadership is proven: the barrier need not cover later commits.
-    long index = horizon.index();
+    long index = observableIndex.index();
     lookWhetherApplied(index);
     leadership.barrier(known.term(), isProven -> done.accept(isProven ? index : UNKNOWN));
   }

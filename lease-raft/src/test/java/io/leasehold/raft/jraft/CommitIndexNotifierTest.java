@@ -22,12 +22,13 @@ class CommitIndexNotifierTest {
   private static final long FIRST = 4;
 
   private final FakeReplicatorGroup group = new FakeReplicatorGroup();
-  private final ObservableCommitIndex horizon = new ObservableCommitIndex();
+  private final ObservableCommitIndex observableIndex = new ObservableCommitIndex();
   private final ArrayDeque<EntryLog.Callback> entries = new ArrayDeque<>();
   private final ProposalBatcher proposals =
       new ProposalBatcher((entry, term, done) -> entries.add(done));
   private long term = TERM;
-  private final CommitIndexNotifier notices = new CommitIndexNotifier(SELF, horizon, proposals);
+  private final CommitIndexNotifier notices =
+      new CommitIndexNotifier(SELF, observableIndex, proposals);
 
   @Test
   void followersWithTheEntriesAreNotifiedAfterProposersAreAnswered() {
@@ -173,10 +174,10 @@ class CommitIndexNotifierTest {
     notices.sent(ONE.getEndpoint(), 7);
     notices.sent(TWO.getEndpoint(), 9);
     notices.sent(ONE.getEndpoint(), 8);
-    assertThat(horizon.index()).isEqualTo(9);
+    assertThat(observableIndex.index()).isEqualTo(9);
     stored(ONE, 12);
     applied(11);
-    assertThat(horizon.index()).isEqualTo(11);
+    assertThat(observableIndex.index()).isEqualTo(11);
   }
 
   @Test

@@ -46,7 +46,7 @@ class LeaseStateMachineAdapterTest {
   @TempDir Path root;
   private final List<String> fatalLines = new ArrayList<>();
   private final CountingObserver observer = new CountingObserver();
-  private final ObservableCommitIndex horizon = new ObservableCommitIndex();
+  private final ObservableCommitIndex observableIndex = new ObservableCommitIndex();
   private final CommittedKeyChanges keyChanges = new CommittedKeyChanges();
   private RocksStateStore store;
   private LeaseStateMachine machine;
@@ -63,7 +63,7 @@ class LeaseStateMachineAdapterTest {
             store,
             keyChanges,
             new Snapshots(store, Runnable::run, fatalLines::add),
-            horizon,
+            observableIndex,
             new AppliedWaiters(),
             new NoRoles(),
             observer,

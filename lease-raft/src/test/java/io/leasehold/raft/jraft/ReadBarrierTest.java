@@ -39,7 +39,7 @@ class ReadBarrierTest {
   private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
   private final AtomicInteger marks = new AtomicInteger();
   private final FakeReplicatorGroup group = new FakeReplicatorGroup();
-  private final ObservableCommitIndex horizon = new ObservableCommitIndex();
+  private final ObservableCommitIndex observableIndex = new ObservableCommitIndex();
   private final AppliedWaiters waiters = new AppliedWaiters();
   private final LeadershipTracker leadership =
       new LeadershipTracker(
@@ -56,7 +56,7 @@ class ReadBarrierTest {
   private final ReadBarrier barrier =
       new ReadBarrier(
           leadership,
-          horizon,
+          observableIndex,
           waiters,
           name -> OTHER,
           new PeerId("127.0.0.1", 1),
@@ -93,7 +93,7 @@ class ReadBarrierTest {
   @Test
   void leaderWaitsForWhatAFollowerMayHaveShownAlready() {
     leadWithLease();
-    horizon.reaches(8);
+    observableIndex.reaches(8);
     barrier.pass(passed::add);
     assertThat(passed).isEmpty();
     waiters.applied(7);
@@ -106,7 +106,7 @@ class ReadBarrierTest {
   void indexOfAChangeOfTheConfigurationIsFollowedByACommand() {
     leadWithLease();
     waiters.applied(7);
-    horizon.reaches(8);
+    observableIndex.reaches(8);
     barrier.pass(passed::add);
     Await.until("a mark", LocalCluster.PATIENCE, () -> marks.get() > 0);
     assertThat(passed).isEmpty();
@@ -118,7 +118,7 @@ class ReadBarrierTest {
   void leaderThatHasAppliedAllMarksNothing() {
     leadWithLease();
     waiters.applied(8);
-    horizon.reaches(8);
+    observableIndex.reaches(8);
     barrier.pass(passed::add);
     assertThat(marks).hasValue(0);
     assertThat(passed).containsExactly(true);

@@ -24,18 +24,19 @@ final class AtRiskLeases {
   /** Maximum leases reported at once. */
   private static final int LEASES_MAX = 100;
 
-  private static final Seen NOTHING_SEEN = new Seen(Map.of(), List.of());
+  private static final ClusterLastRenewals NOTHING_SEEN =
+      new ClusterLastRenewals(Map.of(), List.of());
 
   private final Replica replica;
   private final NanoClock leaseClock;
   private final WallClock wallClock;
-  private final PeerQuestions peers;
+  private final PeerFanOut peers;
   private final InsightMessages messages;
 
   /** Leases already reported. Guarded by this. */
   private Set<Long> known = new HashSet<>();
 
-  AtRiskLeases(Replica replica, NanoClock leaseClock, WallClock wallClock, PeerQuestions peers) {
+  AtRiskLeases(Replica replica, NanoClock leaseClock, WallClock wallClock, PeerFanOut peers) {
     this.replica = replica;
     this.leaseClock = leaseClock;
     this.wallClock = wallClock;

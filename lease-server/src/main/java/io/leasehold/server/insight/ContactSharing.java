@@ -23,7 +23,7 @@ final class ContactSharing {
 
   private final String ownName;
   private final LastRenewals renewals;
-  private final PeerQuestions peers;
+  private final PeerFanOut peers;
   private final ScheduledExecutorService thread;
   private boolean isScheduled;
 
@@ -31,7 +31,7 @@ final class ContactSharing {
    * @param thread the thread that this object is confined to
    */
   ContactSharing(
-      String ownName, LastRenewals renewals, PeerQuestions peers, ScheduledExecutorService thread) {
+      String ownName, LastRenewals renewals, PeerFanOut peers, ScheduledExecutorService thread) {
     this.ownName = ownName;
     this.renewals = renewals;
     this.peers = peers;

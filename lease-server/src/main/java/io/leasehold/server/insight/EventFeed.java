@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts recorded events to those that a user may see. Reads keys; any thread. */
 final class EventFeed {
-  private static final Seen NOTHING_SEEN = new Seen(Map.of(), List.of());
+  private static final ClusterLastRenewals NOTHING_SEEN =
+      new ClusterLastRenewals(Map.of(), List.of());
 
   private final Replica replica;
   private final EventJournal journal;

@@ -24,10 +24,10 @@ final class Examiner {
 
   private final String ownName;
   private final MemberFacts own;
-  private final PeerQuestions peers;
+  private final PeerFanOut peers;
   private final ScheduledExecutorService timer;
 
-  Examiner(String ownName, MemberFacts own, PeerQuestions peers, ScheduledExecutorService timer) {
+  Examiner(String ownName, MemberFacts own, PeerFanOut peers, ScheduledExecutorService timer) {
     this.ownName = ownName;
     this.own = own;
     this.peers = peers;
@@ -53,7 +53,7 @@ final class Examiner {
    *
    * @param done called once, on any thread
    */
-  void examine(Consumer<Examination> done) {
+  void examine(Consumer<ClusterDiagnosis> done) {
     long secondAt = own.leaseClock().nanoTime() + BETWEEN_NANOS;
     ask(
         first -> {
@@ -65,7 +65,7 @@ final class Examiner {
         });
   }
 
-  private void ask(Consumer<PeerQuestions.Answers<Told>> done) {
+  private void ask(Consumer<PeerFanOut.Answers<Told>> done) {
     peers.<Told>ask(
         (stub, observer) -> stub.facts(FactsRequest.getDefaultInstance(), noting(observer)), done);
   }
@@ -91,8 +91,8 @@ final class Examiner {
     };
   }
 
-  private Examination compare(
-      PeerQuestions.Answers<Told> first, PeerQuestions.Answers<Told> second) {
+  private ClusterDiagnosis compare(
+      PeerFanOut.Answers<Told> first, PeerFanOut.Answers<Told> second) {
     Map<String, FactsResponse> facts = new TreeMap<>(Map.of(ownName, own.now()));
     Map<String, Double> rates = new TreeMap<>();
     Map<String, Long> offsets = new TreeMap<>();
@@ -111,7 +111,7 @@ final class Examiner {
     Replica replica = own.replica();
     List<String> alarms =
         replica.alarms().stream().map(alarm -> alarm.alarm().name()).distinct().toList();
-    return new Examination(
+    return new ClusterDiagnosis(
         facts,
         rates,
         offsets,

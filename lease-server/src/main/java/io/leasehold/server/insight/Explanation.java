@@ -22,7 +22,7 @@ record Explanation(
     HoldKind kind,
     List<Held> holds,
     List<Held.End> ends,
-    Seen seen,
+    ClusterLastRenewals seen,
     long remainingMillis,
     long nowMillis,
     ZoneId zone) {
@@ -61,7 +61,7 @@ record Explanation(
     if (since > 0) {
       text.append(" since ").append(time(since));
     }
-    Seen.Contact contact = seen.latest().get(first.leaseId());
+    ClusterLastRenewals.Contact contact = seen.latest().get(first.leaseId());
     if (contact != null) {
       text.append(", and renewed it last at ")
           .append(time(contact.record().getRenewedMillis()))
@@ -90,7 +90,7 @@ record Explanation(
   }
 
   /** Clients renew a third of the TTL after the last renewal. */
-  private boolean isOverdue(Seen.Contact contact) {
+  private boolean isOverdue(ClusterLastRenewals.Contact contact) {
     return nowMillis - contact.record().getRenewedMillis() > remainingMillis;
   }
 
@@ -104,7 +104,7 @@ record Explanation(
 
   private String end(Held.End end) {
     String name = end.held().name();
-    Seen.Contact contact = seen.latest().get(end.held().leaseId());
+    ClusterLastRenewals.Contact contact = seen.latest().get(end.held().leaseId());
     String at = time(end.millis());
     String by = by(end);
     // Without a renewal to compare with, only the host and the user are known to be the holder's.
@@ -132,7 +132,8 @@ record Explanation(
     };
   }
 
-  private String expiry(String name, Seen.@Nullable Contact contact, String endedAt) {
+  private String expiry(
+      String name, ClusterLastRenewals.@Nullable Contact contact, String endedAt) {
     if (contact == null) {
       return name
           + " did not renew its lease, which ended at "
@@ -151,7 +152,7 @@ record Explanation(
   }
 
   /** Explains a client's silence from its connection state. */
-  private static String because(Seen.Contact contact) {
+  private static String because(ClusterLastRenewals.Contact contact) {
     return switch (contact.record().getConnection()) {
       case CONNECTION_CLOSED ->
           ", most likely because its process ended: its connection was closed";

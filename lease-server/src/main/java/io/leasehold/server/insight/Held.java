@@ -37,7 +37,7 @@ record Held(long leaseId, Holder holder, Attachment key) {
      *
      * @param contact the last renewal; null when no member remembers one
      */
-    boolean isByHolder(Seen.@Nullable Contact contact) {
+    boolean isByHolder(ClusterLastRenewals.@Nullable Contact contact) {
       if (cause == EndCause.EXPIRED || isRestore() || !by.user().equals(held.holder().user())) {
         return false;
       }

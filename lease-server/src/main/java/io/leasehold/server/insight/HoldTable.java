@@ -35,7 +35,8 @@ final class HoldTable {
   private static final int HOLDS_MAX = 20;
 
   private static final Comparator<Held> BY_TOKEN = Comparator.comparingLong(Held::token);
-  private static final Seen NOTHING_SEEN = new Seen(Map.of(), List.of());
+  private static final ClusterLastRenewals NOTHING_SEEN =
+      new ClusterLastRenewals(Map.of(), List.of());
 
   private final PresentHolds present;
   private final PastHolds past;
@@ -88,7 +89,7 @@ final class HoldTable {
   HoldsResponse.Builder list(KeyReading view, Visibility visibility, HoldsRequest request) {
     int limit = request.getLimit() <= 0 ? LIMIT : Math.min(request.getLimit(), LIMIT_MAX);
     HoldsResponse.Builder page =
-        NameChoice.isNeeded(request)
+        HoldNameSelector.isNeeded(request)
             ? listChosen(view, visibility, request, limit)
             : listInOrder(view, visibility, request, limit);
     if (request.getWithAcquired()) {
@@ -145,7 +146,7 @@ final class HoldTable {
    */
   private HoldsResponse.Builder listChosen(
       KeyReading view, Visibility visibility, HoldsRequest request, int limit) {
-    NameChoice choice = new NameChoice(request);
+    HoldNameSelector choice = new HoldNameSelector(request);
     visit(view, visibility, request, name -> true, choice::add);
     List<Bytes> names = choice.names(limit + 1);
     Map<Bytes, Group> page = new HashMap<>();

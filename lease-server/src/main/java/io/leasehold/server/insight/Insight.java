@@ -54,7 +54,7 @@ public final class Insight {
   private final RequestRouter router;
   private final LastRenewals renewals;
   private final ScheduledExecutorService thread;
-  private final Why why;
+  private final HolderQuery why;
   private final HoldTable table;
   private final ContactSharing sharing;
   private final AtRiskLeases soonest;
@@ -88,8 +88,10 @@ public final class Insight {
     this.renewals = renewals;
     this.thread = thread;
     this.counter = counter;
-    PeerQuestions peers = new PeerQuestions(name, replica, channels);
-    this.why = new Why(replica, new Contacts(name, renewals, peers), router, facts.wallClock());
+    PeerFanOut peers = new PeerFanOut(name, replica, channels);
+    this.why =
+        new HolderQuery(
+            replica, new LastRenewalQuery(name, renewals, peers), router, facts.wallClock());
     this.sharing = new ContactSharing(name, renewals, peers, thread);
     this.table =
         new HoldTable(
@@ -207,7 +209,7 @@ public final class Insight {
             answer.accept(
                 ExamineResponse.newBuilder()
                     .addAllFindings(examination.findings())
-                    .addAllExamined(Examination.EXAMINED)));
+                    .addAllExamined(ClusterDiagnosis.EXAMINED)));
   }
 
   /** Reports each member's status, and describes the caller. */

@@ -19,7 +19,7 @@ final class InsightMessages {
     this.leases = leases;
   }
 
-  Hold hold(Held held, Seen seen) {
+  Hold hold(Held held, ClusterLastRenewals seen) {
     Hold.Builder hold =
         Hold.newBuilder()
             .setKey(KeyMessages.field(held.key().key()))
@@ -33,11 +33,11 @@ final class InsightMessages {
     if (lease != null) {
       hold.setTtlMillis(lease.ttlMillis());
     }
-    Seen.Contact contact = seen.latest().get(held.leaseId());
+    ClusterLastRenewals.Contact contact = seen.latest().get(held.leaseId());
     return contact == null ? hold.build() : hold.setLastRenewal(renewal(contact)).build();
   }
 
-  End end(Held.End end, Seen seen) {
+  End end(Held.End end, ClusterLastRenewals seen) {
     return End.newBuilder()
         .setHold(hold(end.held(), seen))
         .setCause(cause(end.cause()))
@@ -67,7 +67,7 @@ final class InsightMessages {
     };
   }
 
-  private static LastRenewal renewal(Seen.Contact contact) {
+  private static LastRenewal renewal(ClusterLastRenewals.Contact contact) {
     ContactRecord record = contact.record();
     return LastRenewal.newBuilder()
         .setMillis(record.getRenewedMillis())

@@ -51,7 +51,9 @@ public final class MemberInsightService extends MemberInsightGrpc.MemberInsightI
       refuse(observer, "the member starts");
     } else {
       executor.execute(
-          () -> answer(observer, Contacts.answer(known.renewals(), request.getLeaseIdsList())));
+          () ->
+              answer(
+                  observer, LastRenewalQuery.answer(known.renewals(), request.getLeaseIdsList())));
     }
   }
 

@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class Overview {
   private final String ownName;
   private final MemberFacts own;
-  private final PeerQuestions peers;
+  private final PeerFanOut peers;
   private final AccessChecker access;
 
-  Overview(String ownName, MemberFacts own, PeerQuestions peers, AccessChecker access) {
+  Overview(String ownName, MemberFacts own, PeerFanOut peers, AccessChecker access) {
     this.ownName = ownName;
     this.own = own;
     this.peers = peers;
@@ -43,7 +43,7 @@ final class Overview {
   }
 
   private OverviewResponse.Builder describe(
-      Visibility visibility, PeerQuestions.Answers<FactsResponse> answers) {
+      Visibility visibility, PeerFanOut.Answers<FactsResponse> answers) {
     Replica replica = own.replica();
     Replica.Leadership leadership = replica.leadership();
     String leader = leadership.leader();

@@ -113,7 +113,7 @@ public final class ClientPort implements AutoCloseable {
             connection -> {
               StaleCallFilter.install(
                   Objects.requireNonNull(stalls.get(loops.current())), connection);
-              LongRequests.install(memory, messageBytesMax, connection);
+              LargeRequestLimiter.install(memory, messageBytesMax, connection);
               connected.accept(connection, messageBytesMax);
               AbandonedCallLimit.install(clock, connection);
             },

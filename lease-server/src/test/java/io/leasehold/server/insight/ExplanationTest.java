@@ -33,7 +33,7 @@ final class ExplanationTest {
         new Attachment(Bytes.utf8("nightly/" + leaseId), token, sinceMillis, Bytes.EMPTY));
   }
 
-  private static Seen seen(ConnectionRecord connection) {
+  private static ClusterLastRenewals seen(ConnectionRecord connection) {
     ContactRecord record =
         ContactRecord.newBuilder()
             .setLeaseId(3)
@@ -41,10 +41,11 @@ final class ExplanationTest {
             .setAddress("10.0.0.3:4711")
             .setConnection(connection)
             .build();
-    return new Seen(Map.of(3L, new Seen.Contact("n2", record)), List.of());
+    return new ClusterLastRenewals(
+        Map.of(3L, new ClusterLastRenewals.Contact("n2", record)), List.of());
   }
 
-  private static String text(List<Held> holds, Held.End end, Seen seen) {
+  private static String text(List<Held> holds, Held.End end, ClusterLastRenewals seen) {
     return new Explanation(
             "nightly",
             HoldKind.LOCK,
@@ -82,7 +83,7 @@ final class ExplanationTest {
 
   @Test
   void releaseByHolderIsDistinguishedFromRemovalByAnotherClient() {
-    Seen seen = seen(ConnectionRecord.CONNECTION_ANSWERS);
+    ClusterLastRenewals seen = seen(ConnectionRecord.CONNECTION_ANSWERS);
     assertThat(text(List.of(), ended(EndCause.DELETED, "10.0.0.3:4711"), seen))
         .startsWith("web-3 gave it back at 02:14:17.");
     assertThat(text(List.of(), ended(EndCause.DELETED, "10.0.0.9:99"), seen))
@@ -96,7 +97,7 @@ final class ExplanationTest {
     Held.End restore =
         new Held.End(Held.UNKNOWN, EndCause.RESTORED, ClientIdentity.NONE, NIGHT + 17_000);
     assertThat(restore.isByHolder(null)).isFalse();
-    Seen seen = new Seen(Map.of(), List.of());
+    ClusterLastRenewals seen = new ClusterLastRenewals(Map.of(), List.of());
     String restored =
         "The cluster was restored at 02:14:17, and leases granted after its backup are gone";
     assertThat(text(List.of(), restore, seen)).isEqualTo(restored + ". Nobody holds it now.");
@@ -118,7 +119,10 @@ final class ExplanationTest {
   @Test
   void aRevokeFromTheHoldersHostIsNotCertainlyItsOwn() {
     assertThat(
-            text(List.of(), ended(EndCause.REVOKED, "10.0.0.3:99"), new Seen(Map.of(), List.of())))
+            text(
+                List.of(),
+                ended(EndCause.REVOKED, "10.0.0.3:99"),
+                new ClusterLastRenewals(Map.of(), List.of())))
         .contains("or another process on its host did: requested by 10.0.0.3:99");
   }
 }

@@ -51,7 +51,7 @@ final class WatchHubModelTest {
   }
 
   /** What a test knows of a watcher. */
-  private static final class Seen {
+  private static final class ClusterLastRenewals {
     final WatchSpec spec;
     final long createdRevision;
     final long firstRevision;
@@ -59,7 +59,7 @@ final class WatchHubModelTest {
     long toldRevision;
     long compactedRevision;
 
-    Seen(WatchSpec spec, long createdRevision) {
+    ClusterLastRenewals(WatchSpec spec, long createdRevision) {
       this.spec = spec;
       this.createdRevision = createdRevision;
       this.firstRevision = spec.startRevision() == 0 ? createdRevision + 1 : spec.startRevision();
@@ -69,7 +69,7 @@ final class WatchHubModelTest {
   private static final class Stream {
     final RecordingSink sink = new RecordingSink();
     final ArrayDeque<WatchSpec> creating = new ArrayDeque<>();
-    final Map<Long, Seen> live = new HashMap<>();
+    final Map<Long, ClusterLastRenewals> live = new HashMap<>();
     Subscriber subscriber;
   }
 
@@ -77,7 +77,7 @@ final class WatchHubModelTest {
     final Random random;
     final WatchBench bench;
     final List<Stream> streams = new ArrayList<>();
-    final List<Seen> over = new ArrayList<>();
+    final List<ClusterLastRenewals> over = new ArrayList<>();
     int step;
     int heard;
     int compactedWatchers;
@@ -214,11 +214,12 @@ final class WatchHubModelTest {
     /** Takes in what a stream was sent, checking what can be checked at once. */
     void listen(Stream stream) {
       for (RecordingSink.Message message : stream.sink.messages) {
-        Seen seen = stream.live.get(message.watchId());
+        ClusterLastRenewals seen = stream.live.get(message.watchId());
         switch (message.kind()) {
           case "created" ->
               stream.live.put(
-                  message.watchId(), new Seen(stream.creating.remove(), message.revision()));
+                  message.watchId(),
+                  new ClusterLastRenewals(stream.creating.remove(), message.revision()));
           case "events" -> {
             heard += message.events().size();
             long first = message.events().get(0).getKv().getModRevision();
@@ -249,14 +250,14 @@ final class WatchHubModelTest {
       stream.sink.messages.clear();
     }
 
-    void progressed(Seen seen, long revision) {
+    void progressed(ClusterLastRenewals seen, long revision) {
       assertThat(revision).isGreaterThanOrEqualTo(seen.firstRevision - 1);
       check(seen, revision);
       seen.toldRevision = Math.max(seen.toldRevision, revision);
     }
 
     /** Compares a watcher's received events with history up to a revision. */
-    void check(Seen seen, long through) {
+    void check(ClusterLastRenewals seen, long through) {
       List<String> expected = new ArrayList<>();
       List<KeyEvent> all = bench.keys.all();
       for (KeyEvent event : all) {
@@ -279,7 +280,7 @@ final class WatchHubModelTest {
       }
     }
 
-    void checkPrevious(Seen seen, Event event) {
+    void checkPrevious(ClusterLastRenewals seen, Event event) {
       if (!seen.spec.wantsPrevious()) {
         assertThat(event.hasPrevKv()).isFalse();
         return;

@@ -11,7 +11,7 @@ import io.leasehold.client.Operation.Read;
 import io.leasehold.client.OperationResult.Found;
 import io.leasehold.client.Txn;
 import io.leasehold.client.TxnResult;
-import io.leasehold.client.internal.Foundation.DirectKeys;
+import io.leasehold.client.internal.ClientContext.DirectKeys;
 import io.leasehold.client.internal.grpc.Calls.Repeat;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

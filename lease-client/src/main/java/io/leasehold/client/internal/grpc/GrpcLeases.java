@@ -15,7 +15,7 @@ import io.leasehold.client.KeptLease;
 import io.leasehold.client.LeaseListener;
 import io.leasehold.client.LeaseNotFoundException;
 import io.leasehold.client.Leases;
-import io.leasehold.client.internal.Foundation.DirectLeases;
+import io.leasehold.client.internal.ClientContext.DirectLeases;
 import io.leasehold.client.internal.grpc.Calls.Answered;
 import io.leasehold.client.internal.grpc.Calls.Repeat;
 import io.leasehold.client.internal.keepalive.DeadlineRule;

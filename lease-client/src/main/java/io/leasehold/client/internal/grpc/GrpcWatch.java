@@ -4,7 +4,7 @@ import io.leasehold.client.KeyRange;
 import io.leasehold.client.Watch;
 import io.leasehold.client.WatchListener;
 import io.leasehold.client.Watcher;
-import io.leasehold.client.internal.Foundation.DirectWatch;
+import io.leasehold.client.internal.ClientContext.DirectWatch;
 import io.leasehold.client.internal.OwnerThread;
 import io.leasehold.client.internal.time.JitterSource;
 import io.leasehold.client.internal.time.MonotonicClock;

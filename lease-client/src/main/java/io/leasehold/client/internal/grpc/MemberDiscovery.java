@@ -7,8 +7,8 @@ import io.leasehold.api.etcdserverpb.MemberListRequest;
 import io.leasehold.api.etcdserverpb.MemberListResponse;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.api.etcdserverpb.StatusRequest;
+import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.internal.EndpointAddress;
-import io.leasehold.client.internal.Foundation;
 import io.leasehold.client.internal.time.JitterSource;
 import io.leasehold.client.internal.time.MonotonicClock;
 import java.time.Duration;
@@ -42,7 +42,7 @@ public final class MemberDiscovery {
 
   private final Calls calls;
   private final Endpoints endpoints;
-  private final Foundation.Owner owner;
+  private final ClientContext.Owner owner;
   private final MonotonicClock clock;
   private final JitterSource random;
   private final Set<String> underTest = new HashSet<>();
@@ -51,7 +51,7 @@ public final class MemberDiscovery {
   public MemberDiscovery(
       Calls calls,
       Endpoints endpoints,
-      Foundation.Owner owner,
+      ClientContext.Owner owner,
       MonotonicClock clock,
       JitterSource random) {
     this.calls = calls;

@@ -58,7 +58,7 @@ public final class KeepAliveEngine {
 
   /** Receives the events of all leases, on the owner thread. */
   public interface Audience {
-    void tell(Kept kept, LeaseEvent event);
+    void tell(KeepAliveState kept, LeaseEvent event);
   }
 
   /** Marks a lease whose TTL is not known yet. */
@@ -97,9 +97,9 @@ public final class KeepAliveEngine {
   private final Audience audience;
   private final RenewalCounters counters;
 
-  private final Map<Long, Kept> leases = new HashMap<>();
+  private final Map<Long, KeepAliveState> leases = new HashMap<>();
   private final RenewalWheel wheel;
-  private final ArrayDeque<Kept> ready = new ArrayDeque<>();
+  private final ArrayDeque<KeepAliveState> ready = new ArrayDeque<>();
 
   /**
    * Leases dropped with a renewal still in flight. The next subscriber to such a lease waits for
@@ -138,13 +138,13 @@ public final class KeepAliveEngine {
   }
 
   /** Starts renewing a lease. */
-  public void keep(Kept kept) {
+  public void keep(KeepAliveState kept) {
     long now = clock.nanoTime();
     if (isClosed) {
       lose(kept, LossReason.CLOSED);
       return;
     }
-    Kept before = leases.put(kept.id, kept);
+    KeepAliveState before = leases.put(kept.id, kept);
     if (before != null) {
       letGo(before);
     }
@@ -166,7 +166,7 @@ public final class KeepAliveEngine {
   }
 
   /** Stops renewing a lease. */
-  public void drop(Kept kept) {
+  public void drop(KeepAliveState kept) {
     if (kept.isKept) {
       lose(kept, LossReason.CLOSED);
       closeIdleStream();
@@ -175,7 +175,7 @@ public final class KeepAliveEngine {
 
   /** Notes that this client has ended a lease. */
   public void revoked(long leaseId) {
-    Kept kept = leases.get(leaseId);
+    KeepAliveState kept = leases.get(leaseId);
     if (kept != null) {
       lose(kept, LossReason.REVOKED);
       closeIdleStream();
@@ -191,7 +191,7 @@ public final class KeepAliveEngine {
    */
   public void renewed(long number, long leaseId, long ttlNanos, boolean isExact) {
     long now = clock.nanoTime();
-    Kept kept = answered(number, leaseId, now);
+    KeepAliveState kept = answered(number, leaseId, now);
     if (kept == null) {
       return;
     }
@@ -217,7 +217,7 @@ public final class KeepAliveEngine {
   /** Handles a response that the lease does not exist. */
   public void notFound(long number, long leaseId) {
     long now = clock.nanoTime();
-    Kept kept = answered(number, leaseId, now);
+    KeepAliveState kept = answered(number, leaseId, now);
     if (kept != null) {
       // The cluster never expires a lease early, so it was revoked.
       boolean isEarly = kept.isConfirmed() && !kept.isLost(now);
@@ -229,7 +229,7 @@ public final class KeepAliveEngine {
   /** Handles an undecided renewal, which is retried soon. */
   public void undecided(long number, long leaseId) {
     long now = clock.nanoTime();
-    Kept kept = answered(number, leaseId, now);
+    KeepAliveState kept = answered(number, leaseId, now);
     if (kept != null) {
       kept.nextSendNanos = now + AGAIN_NANOS;
       attend(kept, now);
@@ -238,13 +238,13 @@ public final class KeepAliveEngine {
   }
 
   /** Records a response; returns the lease if the response matches its renewal in flight. */
-  private @Nullable Kept answered(long number, long leaseId, long now) {
+  private @Nullable KeepAliveState answered(long number, long leaseId, long now) {
     if (number != streamNumber || !isOpen) {
       return null;
     }
     progressNanos = now;
     failures = 0;
-    Kept kept = leases.get(leaseId);
+    KeepAliveState kept = leases.get(leaseId);
     if (kept == null || !kept.isInFlight) {
       answersAwaited.remove(leaseId);
       return null;
@@ -262,7 +262,7 @@ public final class KeepAliveEngine {
   }
 
   /** Stops renewing a lease, and records whether a response is still outstanding. */
-  private void letGo(Kept kept) {
+  private void letGo(KeepAliveState kept) {
     kept.isQueued = false;
     if (kept.isInFlight) {
       kept.isInFlight = false;
@@ -328,14 +328,14 @@ public final class KeepAliveEngine {
   /** Marks all leases lost with {@link LossReason#CLOSED}, and accepts no more. */
   public void close() {
     isClosed = true;
-    for (Kept kept : List.copyOf(leases.values())) {
+    for (KeepAliveState kept : List.copyOf(leases.values())) {
       lose(kept, LossReason.CLOSED);
     }
     closeIdleStream();
   }
 
   /** Updates a lease's state, queues its renewal if due, and schedules the next check. */
-  private void attend(Kept kept, long now) {
+  private void attend(KeepAliveState kept, long now) {
     if (kept.isLost(now)) {
       lose(kept, kept.reasonOfSilence());
       return;
@@ -365,7 +365,7 @@ public final class KeepAliveEngine {
   }
 
   /** Abandons a stream that responds for other leases but not for this one. */
-  private void giveUpStreamThatForgot(Kept kept, long now) {
+  private void giveUpStreamThatForgot(KeepAliveState kept, long now) {
     if (isOpen && kept.isInFlight && now - kept.sentNanos > silenceNanos()) {
       stream.close();
       streamFailed(now);
@@ -374,7 +374,7 @@ public final class KeepAliveEngine {
 
   private void pump(long now) {
     while (isOpen && !ready.isEmpty() && stream.isReady()) {
-      Kept kept = ready.remove();
+      KeepAliveState kept = ready.remove();
       if (!kept.isQueued) {
         continue;
       }
@@ -408,8 +408,8 @@ public final class KeepAliveEngine {
   }
 
   private void queueWhatWasInFlight(long now) {
-    List<Kept> again = new ArrayList<>(inFlight);
-    for (Kept kept : leases.values()) {
+    List<KeepAliveState> again = new ArrayList<>(inFlight);
+    for (KeepAliveState kept : leases.values()) {
       if (kept.isInFlight) {
         kept.isInFlight = false;
         kept.isAnothersInFlight = false;
@@ -461,7 +461,7 @@ public final class KeepAliveEngine {
     shortestTtlNanos = Long.MAX_VALUE;
   }
 
-  private void lose(Kept kept, LossReason reason) {
+  private void lose(KeepAliveState kept, LossReason reason) {
     letGo(kept);
     kept.isKept = false;
     wheel.remove(kept);
@@ -471,7 +471,7 @@ public final class KeepAliveEngine {
     audience.tell(kept, new LeaseEvent.Lost(kept.id, reason));
   }
 
-  private long interval(Kept kept) {
+  private long interval(KeepAliveState kept) {
     return (long) (kept.ttlNanos / 3.0 * (1 - JITTER_SHARE * random.nextShare()));
   }
 

@@ -25,17 +25,17 @@ public final class KeptLeases implements KeepAliveEngine.Audience {
   private final MonotonicClock clock;
   private final DeadlineRule rule;
   private final Executor callbacks;
-  private final Consumer<Kept> start;
-  private final Consumer<Kept> stop;
-  private final Map<Long, Kept> leases = new HashMap<>();
+  private final Consumer<KeepAliveState> start;
+  private final Consumer<KeepAliveState> stop;
+  private final Map<Long, KeepAliveState> leases = new HashMap<>();
 
   /** {@code start} and {@code stop} are called on any thread and must not block. */
   public KeptLeases(
       MonotonicClock clock,
       DeadlineRule rule,
       Executor callbacks,
-      Consumer<Kept> start,
-      Consumer<Kept> stop) {
+      Consumer<KeepAliveState> start,
+      Consumer<KeepAliveState> stop) {
     this.clock = clock;
     this.rule = rule;
     this.callbacks = callbacks;
@@ -52,20 +52,20 @@ public final class KeptLeases implements KeepAliveEngine.Audience {
   public KeptLease keep(GrantedLease lease, LeaseListener listener, Executor executor) {
     long ttl = DeadlineRule.ttlNanos(lease.ttl().toSeconds());
     long sent = lease.validUntilNanos() - rule.validNanos(ttl);
-    return subscribe(Kept.confirmed(lease.id(), ttl, sent, rule), listener, executor);
+    return subscribe(KeepAliveState.confirmed(lease.id(), ttl, sent, rule), listener, executor);
   }
 
   /** Keeps a lease alive, given only its ID. */
   public KeptLease keep(long id, LeaseListener listener) {
     long now = clock.nanoTime();
     return subscribe(
-        Kept.unconfirmed(id, now, now + FIRST_ANSWER_MAX.toNanos()), listener, callbacks);
+        KeepAliveState.unconfirmed(id, now, now + FIRST_ANSWER_MAX.toNanos()), listener, callbacks);
   }
 
-  private KeptLease subscribe(Kept fresh, LeaseListener listener, Executor executor) {
+  private KeptLease subscribe(KeepAliveState fresh, LeaseListener listener, Executor executor) {
     Subscription subscription;
     synchronized (this) {
-      Kept kept = leases.get(fresh.id());
+      KeepAliveState kept = leases.get(fresh.id());
       boolean isNew = kept == null || kept.isLost(clock.nanoTime());
       if (kept == null || isNew) {
         kept = fresh;
@@ -85,7 +85,7 @@ public final class KeptLeases implements KeepAliveEngine.Audience {
 
   /** Removes a subscription; false if it was already removed. */
   synchronized boolean unsubscribe(Subscription subscription) {
-    Kept kept = subscription.kept();
+    KeepAliveState kept = subscription.kept();
     Subscription[] before = kept.subscriptions();
     Subscription[] rest =
         Arrays.stream(before).filter(one -> one != subscription).toArray(Subscription[]::new);
@@ -101,13 +101,13 @@ public final class KeptLeases implements KeepAliveEngine.Audience {
   }
 
   /** Gives up a lease that nothing renews, because the client is closed. */
-  public void refuse(Kept kept) {
+  public void refuse(KeepAliveState kept) {
     kept.lost(LossReason.CLOSED);
     tell(kept, new Lost(kept.id(), LossReason.CLOSED));
   }
 
   @Override
-  public void tell(Kept kept, LeaseEvent event) {
+  public void tell(KeepAliveState kept, LeaseEvent event) {
     Subscription[] all = kept.subscriptions();
     if (event instanceof Lost) {
       synchronized (this) {

@@ -19,7 +19,7 @@ final class RenewalWheel {
   /** One rotation is 20 s: most renewals are due within it. */
   static final int SLOTS = 2048;
 
-  private final Kept[] heads = new Kept[SLOTS];
+  private final KeepAliveState[] heads = new KeepAliveState[SLOTS];
   private final BitSet occupied = new BitSet(SLOTS);
   private final long originNanos;
 
@@ -35,12 +35,12 @@ final class RenewalWheel {
   }
 
   /** Schedules a lease for an instant, replacing its previous schedule. */
-  void put(Kept kept, long dueNanos) {
+  void put(KeepAliveState kept, long dueNanos) {
     remove(kept);
     long sinceOrigin = Math.max(0, dueNanos - originNanos);
     long tick = (sinceOrigin + TICK_NANOS - 1) / TICK_NANOS;
     int slot = (int) (Math.min(Math.max(tick, cursor + 1), cursor + SLOTS - 1) % SLOTS);
-    @Nullable Kept head = heads[slot];
+    @Nullable KeepAliveState head = heads[slot];
     kept.next = head;
     if (head != null) {
       head.previous = kept;
@@ -51,12 +51,12 @@ final class RenewalWheel {
   }
 
   /** Takes a lease out, if it is in. */
-  void remove(Kept kept) {
-    if (kept.slot == Kept.NOWHERE) {
+  void remove(KeepAliveState kept) {
+    if (kept.slot == KeepAliveState.NOWHERE) {
       return;
     }
-    Kept before = kept.previous;
-    Kept after = kept.next;
+    KeepAliveState before = kept.previous;
+    KeepAliveState after = kept.next;
     if (before != null) {
       before.next = after;
     } else {
@@ -70,13 +70,13 @@ final class RenewalWheel {
     }
     kept.previous = null;
     kept.next = null;
-    kept.slot = Kept.NOWHERE;
+    kept.slot = KeepAliveState.NOWHERE;
   }
 
   /**
    * Removes the leases due at an instant and passes them to the receiver, which may reinsert them.
    */
-  void advance(long nowNanos, Consumer<Kept> due) {
+  void advance(long nowNanos, Consumer<KeepAliveState> due) {
     long target = (nowNanos - originNanos) / TICK_NANOS;
     if (target - cursor > SLOTS) {
       cursor = target - SLOTS;
@@ -89,7 +89,7 @@ final class RenewalWheel {
       }
       cursor = next;
       int slot = (int) (cursor % SLOTS);
-      for (@Nullable Kept kept; (kept = heads[slot]) != null; ) {
+      for (@Nullable KeepAliveState kept; (kept = heads[slot]) != null; ) {
         remove(kept);
         due.accept(kept);
       }

@@ -31,7 +31,7 @@ final class Subscription implements KeptLease {
   /** A listener that falls behind by many state changes receives only the latest ones. */
   static final int EVENTS_WAITING_MAX = 16;
 
-  private final Kept kept;
+  private final KeepAliveState kept;
   private final KeptLeases leases;
   private final LeaseListener listener;
   private final MonotonicClock clock;
@@ -43,7 +43,7 @@ final class Subscription implements KeptLease {
   private volatile boolean isClosed;
 
   Subscription(
-      Kept kept,
+      KeepAliveState kept,
       KeptLeases leases,
       LeaseListener listener,
       MonotonicClock clock,
@@ -55,7 +55,7 @@ final class Subscription implements KeptLease {
     this.executor = executor;
   }
 
-  Kept kept() {
+  KeepAliveState kept() {
     return kept;
   }
 

@@ -3,7 +3,7 @@
  *
  * <p>{@link io.leasehold.client.internal.keepalive.KeepAliveEngine} decides; it is confined to the
  * client's owner thread and handed everything it needs, so that it is tested on virtual time. What
- * other threads read is in {@link io.leasehold.client.internal.keepalive.Kept}.
+ * other threads read is in {@link io.leasehold.client.internal.keepalive.KeepAliveState}.
  */
 @NullMarked
 package io.leasehold.client.internal.keepalive;

@@ -13,7 +13,7 @@ import io.leasehold.api.etcdserverpb.MemberListResponse;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.etcdserverpb.StatusResponse;
-import io.leasehold.client.internal.Foundation;
+import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.internal.OwnerThread;
 import io.leasehold.client.internal.time.SystemMonotonicClock;
 import java.io.IOException;
@@ -47,7 +47,7 @@ final class MemberDiscoveryTest {
   private Endpoints endpoints;
 
   /** Runs what is handed to it when the test says so, whenever it was to run. */
-  private static final class StepByStep implements Foundation.Owner {
+  private static final class StepByStep implements ClientContext.Owner {
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     private final List<Runnable> looks = new ArrayList<>();
 

@@ -10,7 +10,7 @@ import io.leasehold.client.LeaseEvent.Recovered;
 import io.leasehold.client.LeaseEvent.Renewed;
 import io.leasehold.client.LeaseState;
 import io.leasehold.client.LossReason;
-import io.leasehold.client.internal.keepalive.World.Sent;
+import io.leasehold.client.internal.keepalive.KeepAliveSimulation.Sent;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class KeepAliveEngineTest {
   private static final Duration TTL = Duration.ofSeconds(9);
 
-  private final World world = new World(7);
+  private final KeepAliveSimulation world = new KeepAliveSimulation(7);
 
   @Test
   void aLeaseIsRenewedAboutEveryThirdOfItsTtlAndStaysAlive() {
@@ -384,7 +384,7 @@ final class KeepAliveEngineTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
   void noLeaseIsBelievedInAfterTheClusterMayHaveEndedIt(long seed) {
-    World chaos = new World(seed);
+    KeepAliveSimulation chaos = new KeepAliveSimulation(seed);
     chaos.isBatching = seed % 2 == 0;
     chaos.undecidedShare = 0.1;
     List<KeptLease> all = new ArrayList<>();

@@ -29,7 +29,7 @@ public final class MemberSnapshotStorage extends LocalSnapshotStorage {
 
   private final RaftOptions options;
   private final Executor executor;
-  private final KeptFiles kept;
+  private final SnapshotDownloadCache kept;
   private final long retryMillis;
   private final Consumer<Path> check;
 
@@ -50,7 +50,7 @@ public final class MemberSnapshotStorage extends LocalSnapshotStorage {
     this.retryMillis = retryMillis;
     this.options = options;
     this.executor = executor;
-    this.kept = new KeptFiles(Path.of(path, FOLDER));
+    this.kept = new SnapshotDownloadCache(Path.of(path, FOLDER));
   }
 
   /**

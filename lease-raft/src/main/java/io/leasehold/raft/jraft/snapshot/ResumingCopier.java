@@ -50,7 +50,7 @@ final class ResumingCopier extends SnapshotCopier {
   private static final int FETCHES_MAX = 2;
 
   private final MemberSnapshotStorage storage;
-  private final KeptFiles kept;
+  private final SnapshotDownloadCache kept;
   private final SnapshotSource source;
   private final RaftOptions options;
   private final Cancellation cancellation;
@@ -67,7 +67,7 @@ final class ResumingCopier extends SnapshotCopier {
    */
   ResumingCopier(
       MemberSnapshotStorage storage,
-      KeptFiles kept,
+      SnapshotDownloadCache kept,
       SnapshotSource source,
       RaftOptions options,
       Cancellation cancellation,

@@ -1,0 +1,100 @@
+package io.leasehold.jepsen.workload;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.leasehold.jepsen.client.Connections;
+import io.leasehold.jepsen.client.RunClock;
+import io.leasehold.jepsen.cluster.FaultCluster;
+import io.leasehold.jepsen.cluster.HostPort;
+import io.leasehold.jepsen.history.Entry;
+import io.leasehold.jepsen.history.FencedWrite;
+import io.leasehold.jepsen.history.Op;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+@Timeout(60)
+class WorkloadContextTest {
+  private static final Duration SOON = Duration.ofSeconds(20);
+
+  private final Queue<Entry> entries = new ConcurrentLinkedQueue<>();
+
+  /** Unreachable members. */
+  private static FaultCluster nobody() {
+    return (FaultCluster)
+        Proxy.newProxyInstance(
+            WorkloadContextTest.class.getClassLoader(),
+            new Class<?>[] {FaultCluster.class},
+            (proxy, method, arguments) ->
+                switch (method.getName()) {
+                  case "members" -> List.of("n1", "n2", "n3");
+                  case "clientEndpoint" -> new HostPort("127.0.0.1", 1);
+                  case "tlsOfClients" -> null;
+                  default -> throw new UnsupportedOperationException(method.getName());
+                });
+  }
+
+  static List<String> workloads() {
+    return Workloads.names();
+  }
+
+  @ParameterizedTest
+  @MethodSource("workloads")
+  void clientsThatReachNobodyRecordItAndEndWhenTheStageDoes(String name) {
+    try (Connections connections = new Connections(nobody())) {
+      WorkloadContext stage =
+          new WorkloadContext(connections, new RunClock(), 1, true, entries::add);
+      try (stage) {
+        Workloads.of(name).begin(stage);
+        LastingLeases.begin(stage);
+        await("something is tried").atMost(SOON).until(() -> ops().findAny().isPresent());
+      }
+      long recorded = ops().count();
+      await("nothing is recorded any more")
+          .during(Duration.ofMillis(300))
+          .until(() -> ops().count() == recorded);
+
+      assertThat(ops()).hasSize((int) recorded).noneMatch(Op::mayHaveHappened);
+      assertThat(stage.lasting()).isEmpty();
+    }
+  }
+
+  private Stream<Op> ops() {
+    return entries.stream().filter(Op.class::isInstance).map(Op.class::cast);
+  }
+
+  @Test
+  void randomChoicesDependOnlyOnTheSeed() {
+    try (Connections connections = new Connections(nobody());
+        WorkloadContext one =
+            new WorkloadContext(connections, new RunClock(), 5, true, entries::add);
+        WorkloadContext same =
+            new WorkloadContext(connections, new RunClock(), 5, true, entries::add);
+        WorkloadContext other =
+            new WorkloadContext(connections, new RunClock(), 6, true, entries::add)) {
+      long drawn = one.random("player").nextLong();
+      assertThat(same.random("player").nextLong()).isEqualTo(drawn);
+      assertThat(other.random("player").nextLong()).isNotEqualTo(drawn);
+      assertThat(one.random("another").nextLong()).isNotEqualTo(drawn);
+    }
+  }
+
+  @Test
+  void aFencedStoreRefusesWhoComesWithAnOldToken() {
+    FencedStore store = new FencedStore(() -> 7);
+
+    assertThat(store.offer("a", 5)).isEqualTo(new FencedWrite("a", 1, 5, true, 7));
+    assertThat(store.offer("a", 9).accepted()).isTrue();
+    assertThat(store.offer("a", 9).accepted()).isTrue();
+    assertThat(store.offer("a", 5)).isEqualTo(new FencedWrite("a", 4, 5, false, 7));
+    assertThat(store.offer("b", 5).accepted()).isTrue();
+  }
+}

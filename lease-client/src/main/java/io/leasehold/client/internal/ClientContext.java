@@ -1,0 +1,105 @@
+package io.leasehold.client.internal;
+
+import io.leasehold.client.Bytes;
+import io.leasehold.client.GrantedLease;
+import io.leasehold.client.KeyRange;
+import io.leasehold.client.KeyValue;
+import io.leasehold.client.Leases;
+import io.leasehold.client.Operation.Read;
+import io.leasehold.client.OperationResult.Found;
+import io.leasehold.client.Txn;
+import io.leasehold.client.TxnResult;
+import io.leasehold.client.Watch;
+import io.leasehold.client.WatchListener;
+import io.leasehold.client.Watcher;
+import io.leasehold.client.internal.keepalive.KeptLeases;
+import io.leasehold.client.internal.time.MonotonicClock;
+import io.leasehold.client.internal.time.TimeOfDay;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+
+/**
+ * Provides the client services that locks, elections and registrations use; tests substitute a fake
+ * cluster on virtual time. Any thread.
+ *
+ * <p>Futures of the direct methods complete on the thread that received the response, so their
+ * callbacks must not block. All other futures complete on {@link #callbacks}.
+ */
+public interface ClientContext {
+  /** Runs timers and events on a single thread; tasks must not block. */
+  interface Owner extends Executor {
+    /** Runs a task at an instant, unless the client is closed before; the result cancels it. */
+    Future<?> executeAt(long nanos, Runnable task);
+  }
+
+  /** Leases, with direct futures. */
+  interface DirectLeases extends Leases {
+    CompletableFuture<GrantedLease> granted(Duration ttl);
+
+    CompletableFuture<Void> revoked(long id);
+  }
+
+  /** Keys, with direct futures. */
+  interface DirectKeys extends KeyValue {
+    CompletableFuture<Found> found(Read read);
+
+    CompletableFuture<TxnResult> committed(Txn txn);
+  }
+
+  /** Creates watches whose listeners run on a given executor. */
+  interface DirectWatch extends Watch {
+    Watcher watch(KeyRange range, long fromRevision, WatchListener listener, Executor executor);
+  }
+
+  MonotonicClock clock();
+
+  Owner owner();
+
+  /** Returns the executor for users' other listeners and for future callbacks. */
+  Executor callbacks();
+
+  /** Returns the executor for users' lease listeners, which never queue behind other callbacks. */
+  Executor leaseEvents();
+
+  /** Returns a future with the result of a direct one, completed on the lease event executor. */
+  default <A> CompletableFuture<A> told(CompletableFuture<A> direct) {
+    CompletableFuture<A> handed = new CompletableFuture<>();
+    var unused =
+        direct.whenCompleteAsync(
+            (answer, failure) -> {
+              boolean unusedEnd =
+                  failure == null ? handed.complete(answer) : handed.completeExceptionally(failure);
+            },
+            leaseEvents());
+    return handed;
+  }
+
+  /** Returns the executor for the client's own long waits, with one thread per task. */
+  Executor waiting();
+
+  KeptLeases kept();
+
+  /** Returns the client's name, or an empty text. */
+  String name();
+
+  TimeOfDay wallClock();
+
+  /** Returns the sessions that end with the client. */
+  OpenSessions sessions();
+
+  /** Returns whether the client was closed, or is being closed. */
+  boolean isClosed();
+
+  /** Returns the instance for the cluster that owns a key: this one, unless there are several. */
+  default ClientContext at(Bytes key) {
+    return this;
+  }
+
+  DirectLeases leases();
+
+  DirectKeys keys();
+
+  DirectWatch watches();
+}

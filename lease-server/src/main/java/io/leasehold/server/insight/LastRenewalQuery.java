@@ -1,0 +1,78 @@
+package io.leasehold.server.insight;
+
+import io.leasehold.raft.proto.v1.ContactRecord;
+import io.leasehold.raft.proto.v1.ContactsRequest;
+import io.leasehold.raft.proto.v1.ContactsResponse;
+import io.leasehold.server.contact.LastRenewal;
+import io.leasehold.server.contact.LastRenewals;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Queries all members for the last renewals of leases, and keeps the latest. Any thread. */
+final class LastRenewalQuery {
+  private final String ownName;
+  private final LastRenewals own;
+  private final PeerFanOut peers;
+
+  LastRenewalQuery(String ownName, LastRenewals own, PeerFanOut peers) {
+    this.ownName = ownName;
+    this.own = own;
+    this.peers = peers;
+  }
+
+  /**
+   * Queries live or ended leases.
+   *
+   * @param done called once, on any thread
+   */
+  void ask(Collection<Long> leaseIds, Consumer<ClusterLastRenewals> done) {
+    Map<Long, ClusterLastRenewals.Contact> latest = new HashMap<>();
+    for (ContactRecord record : answer(own, leaseIds).getContactsList()) {
+      latest.put(record.getLeaseId(), contact(ownName, record));
+    }
+    ContactsRequest request = ContactsRequest.newBuilder().addAllLeaseIds(leaseIds).build();
+    peers.<ContactsResponse>ask(
+        (stub, observer) -> stub.contacts(request, observer),
+        answers -> {
+          answers
+              .byMember()
+              .forEach(
+                  (member, response) ->
+                      response
+                          .getContactsList()
+                          .forEach(record -> add(latest, contact(member, record))));
+          done.accept(new ClusterLastRenewals(latest, answers.silent()));
+        });
+  }
+
+  /**
+   * Names the member that received a renewal, which may have reported it to the responding member.
+   */
+  private static ClusterLastRenewals.Contact contact(String answering, ContactRecord record) {
+    return new ClusterLastRenewals.Contact(
+        record.getMember().isEmpty() ? answering : record.getMember(), record);
+  }
+
+  private static void add(
+      Map<Long, ClusterLastRenewals.Contact> latest, ClusterLastRenewals.Contact contact) {
+    latest.merge(
+        contact.record().getLeaseId(),
+        contact,
+        (known, other) ->
+            other.record().getRenewedMillis() > known.record().getRenewedMillis() ? other : known);
+  }
+
+  /** Returns what one member remembers. */
+  static ContactsResponse answer(LastRenewals renewals, Collection<Long> leaseIds) {
+    ContactsResponse.Builder response = ContactsResponse.newBuilder();
+    for (long leaseId : leaseIds) {
+      LastRenewal known = renewals.find(leaseId);
+      if (known != null) {
+        response.addContacts(ContactMessages.record(known));
+      }
+    }
+    return response.build();
+  }
+}

@@ -1,0 +1,171 @@
+package io.leasehold.server.port;
+
+import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Connection;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionAdapter;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Error;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListener;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
+import io.leasehold.server.call.AnswerHeaders;
+import io.leasehold.server.call.EtcdError;
+
+/**
+ * Rejects a large request by its declared length when other requests leave no memory for it.
+ * Single-frame requests pass, since the router bounds their total.
+ *
+ * <p>A call keeps the reservation for its largest message until it ends. Confined to the
+ * connection's event loop.
+ */
+final class LargeRequestLimiter extends Http2FrameListenerDecorator {
+  private static final int PREFIX_BYTES = 5;
+
+  /** Assumed expansion of a compressed message, whose real size is unknown until it is read. */
+  private static final int COMPRESSION = 32;
+
+  private final RequestMemory memory;
+  private final int messageBytesMax;
+  private final GrpcHttp2ConnectionHandler handler;
+  private final Http2Connection connection;
+  private final Http2Connection.PropertyKey key;
+
+  private LargeRequestLimiter(
+      RequestMemory memory,
+      int messageBytesMax,
+      GrpcHttp2ConnectionHandler handler,
+      Http2FrameListener next) {
+    super(next);
+    this.memory = memory;
+    this.messageBytesMax = messageBytesMax;
+    this.handler = handler;
+    this.connection = handler.connection();
+    this.key = connection.newKey();
+  }
+
+  /** Installs the limit on a new connection. To be called before it reads anything. */
+  static void install(
+      RequestMemory memory, int messageBytesMax, GrpcHttp2ConnectionHandler handler) {
+    LargeRequestLimiter requests =
+        new LargeRequestLimiter(
+            memory, messageBytesMax, handler, handler.decoder().frameListener());
+    handler.decoder().frameListener(requests);
+    requests.connection.addListener(
+        new Http2ConnectionAdapter() {
+          @Override
+          public void onStreamClosed(Http2Stream stream) {
+            Messages messages = stream.getProperty(requests.key);
+            if (messages != null) {
+              memory.giveBack(messages.takenBytes);
+              messages.takenBytes = 0;
+            }
+          }
+        });
+  }
+
+  @Override
+  public int onDataRead(
+      ChannelHandlerContext ctx, int streamId, ByteBuf data, int padding, boolean endOfStream)
+      throws Http2Exception {
+    Http2Stream stream = connection.stream(streamId);
+    Messages messages = stream == null ? null : stream.getProperty(key);
+    if (stream == null || (messages == null && isWhole(data))) {
+      return super.onDataRead(ctx, streamId, data, padding, endOfStream);
+    }
+    if (messages == null) {
+      messages = new Messages();
+      stream.setProperty(key, messages);
+    }
+    if (!messages.isRefused && !hasRoom(messages, data)) {
+      messages.isRefused = true;
+      refuse(ctx, stream);
+    }
+    // A rejected call gets no more flow-control window, and its received data is dropped.
+    return messages.isRefused
+        ? padding
+        : super.onDataRead(ctx, streamId, data, padding, endOfStream);
+  }
+
+  /** Returns whether a frame holds one message from its beginning to its end. */
+  private static boolean isWhole(ByteBuf data) {
+    int bytes = data.readableBytes();
+    return bytes == 0
+        || (bytes >= PREFIX_BYTES
+            && data.getByte(data.readerIndex()) == 0
+            && data.getUnsignedInt(data.readerIndex() + 1) == bytes - PREFIX_BYTES);
+  }
+
+  private boolean hasRoom(Messages messages, ByteBuf data) {
+    long longest = Math.min(messages.longestIn(data), messageBytesMax);
+    long more = longest - messages.takenBytes;
+    if (more <= 0) {
+      return true;
+    }
+    if (!memory.take(more)) {
+      return false;
+    }
+    messages.takenBytes = longest;
+    return true;
+  }
+
+  private void refuse(ChannelHandlerContext ctx, Http2Stream stream) throws Http2Exception {
+    var unused =
+        handler
+            .encoder()
+            .writeHeaders(
+                ctx,
+                stream.id(),
+                AnswerHeaders.trailers(EtcdError.TOO_MANY_REQUESTS.status(), true),
+                0,
+                true,
+                ctx.newPromise());
+    // grpc-java has a call that will never begin.
+    super.onRstStreamRead(ctx, stream.id(), Http2Error.CANCEL.code());
+  }
+
+  /** Finds the lengths in the messages of one call, however they are split into frames. */
+  private static final class Messages {
+    private long takenBytes;
+    private boolean isRefused;
+
+    /** Remaining bytes of the current message. */
+    private long leftBytes;
+
+    private int prefixBytes;
+    private boolean isCompressed;
+    private long length;
+
+    /**
+     * Continues parsing, and returns the length of the longest message that begins here; 0 without
+     * one.
+     */
+    long longestIn(ByteBuf data) {
+      long longest = 0;
+      int at = data.readerIndex();
+      while (at < data.writerIndex()) {
+        if (leftBytes > 0) {
+          int passed = (int) Math.min(leftBytes, data.writerIndex() - at);
+          leftBytes -= passed;
+          at += passed;
+          continue;
+        }
+        int next = data.getUnsignedByte(at++);
+        if (prefixBytes == 0) {
+          isCompressed = next != 0;
+          length = 0;
+        } else {
+          length = (length << Byte.SIZE) | next;
+        }
+        prefixBytes++;
+        if (prefixBytes == PREFIX_BYTES) {
+          prefixBytes = 0;
+          leftBytes = length;
+          longest = Math.max(longest, isCompressed ? length * COMPRESSION : length);
+        }
+      }
+      return longest;
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package io.leasehold.server.insight;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.api.v1.ExamineResponse.Finding;
+import io.leasehold.raft.proto.v1.FactsResponse;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class ClusterDiagnosisTest {
+  private static final List<String> VOTERS = List.of("n1", "n2", "n3");
+  private static final long MILLI = 1_000_000;
+
+  private static FactsResponse.Builder healthy() {
+    return FactsResponse.newBuilder()
+        .setVersion("1")
+        .setElectionTimeoutMillis(1000)
+        .setCommittedIndex(50_000)
+        .setAppliedIndex(50_000)
+        .setQuotaBytes(1000)
+        .setDiskFreeBytes(1L << 40);
+  }
+
+  private static List<Finding> findings(FactsResponse.Builder n2) {
+    return new ClusterDiagnosis(
+            Map.of("n1", healthy().build(), "n2", n2.build()),
+            Map.of(),
+            Map.of(),
+            List.of(),
+            VOTERS,
+            true,
+            List.of(),
+            0)
+        .findings();
+  }
+
+  private static void assertFinds(FactsResponse.Builder n2, String text, String remedy) {
+    List<Finding> found = findings(n2);
+    assertThat(found).hasSize(1);
+    assertThat(found.get(0).getText()).contains(text);
+    assertThat(found.get(0).getRemedy()).contains(remedy);
+  }
+
+  @Test
+  void eachProblemOfAMemberIsFoundWithItsRemedy() {
+    assertThat(findings(healthy())).isEmpty();
+    assertFinds(healthy().setSyncMicros(50_000), "50 ms", "--data-dir");
+    assertFinds(healthy().setAppliedIndex(20_000), "30000 log entries", "member replace n2");
+    assertFinds(healthy().setStateBytes(900), "90 %", "--quota-backend-bytes");
+    assertFinds(healthy().setDiskFreeBytes(5 << 20), "5 MiB", "--data-dir");
+    assertFinds(healthy().addOpenPorts("the client port"), "the client port", "leasectl cert");
+    assertFinds(healthy().setVersion("2"), "releases: 1, 2", "leasehold-restart");
+    assertFinds(healthy().setElectionTimeoutMillis(500), "[500, 1000]", "--election-timeout");
+  }
+
+  @Test
+  void problemsOfTheClusterComeWorstFirst() {
+    ClusterDiagnosis all =
+        new ClusterDiagnosis(
+            Map.of("n1", healthy().build()),
+            Map.of("n2", 0.02),
+            Map.of("n2", 5000L),
+            List.of("n3"),
+            VOTERS,
+            false,
+            List.of("CORRUPT"),
+            7);
+    assertThat(all.findings().stream().map(Finding::getText).toList().toString())
+        .containsSubsequence(
+            "does not answer", "no leader", "CORRUPT", "2.0 %", "7 leases", "off by 5.0 s");
+  }
+
+  private static Examiner.Told answer(long sent, long readThere, long received) {
+    return new Examiner.Told(
+        healthy().setClockNanos(readThere * MILLI).build(), sent * MILLI, received * MILLI, 0);
+  }
+
+  @Test
+  void aDelayedAnswerIsNoDriftOfTheClock() {
+    Examiner.Told first = answer(0, 1, 2);
+    assertThat(answer(1500, 1501, 1700).driftSince(first)).isZero();
+    assertThat(answer(1500, 1531, 1502).driftSince(first)).isBetween(0.018, 0.02);
+    assertThat(answer(1500, 1471, 1502).driftSince(first)).isBetween(-0.02, -0.018);
+  }
+}
