@@ -59,7 +59,7 @@ final class AddressesIT {
   }
 
   @Test
-  void aMemberWithAnotherPeerUrlRejoinsAndCounts() {
+  @Tag("long") void aMemberWithAnotherPeerUrlRejoinsAndCounts() {
     try (Cluster cluster = Cluster.start(home)) {
       MemberProcess moved = cluster.follower();
       assertThat(moved.stop()).isZero();

@@ -80,7 +80,7 @@ final class LauncherIT {
   }
 
   @Test
-  void aClosedClusterIsOneWordAndStaysClosed() throws Exception {
+  @Tag("long") void aClosedClusterIsOneWordAndStaysClosed() throws Exception {
     Result up = leasehold("up", "--tls", "--base-port", "" + basePort, "--no-build");
     assertThat(up.code).as(up.output).isZero();
     awaitThreeReady();
@@ -150,7 +150,7 @@ final class LauncherIT {
   }
 
   @Test
-  void replacedMemberComesBackWithAnEmptyDirectory() throws Exception {
+  @Tag("long") void replacedMemberComesBackWithAnEmptyDirectory() throws Exception {
     Result up = leasehold("up", "--base-port", "" + basePort, "--no-build");
     assertThat(up.code).as(up.output).isZero();
     assertThat(leasehold("stop", "3").output).contains("n3 stopped");
@@ -207,7 +207,7 @@ final class LauncherIT {
   }
 
   @Test
-  void theOthersServeWhereOneMemberHasLostItsDirectory() throws Exception {
+  @Tag("long") void theOthersServeWhereOneMemberHasLostItsDirectory() throws Exception {
     Result up = leasehold("up", "--base-port", "" + basePort, "--no-build");
     assertThat(up.code).as(up.output).isZero();
     assertThat(leasehold("down").code).isZero();

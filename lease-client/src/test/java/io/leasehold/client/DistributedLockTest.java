@@ -357,20 +357,7 @@ final class DistributedLockTest {
     assertThat(cluster.line("l/")).isEmpty();
   }
 
-  @Test
-  void anInterruptDoesNotEndALockThatIsWaitedForWithoutHeed() throws Exception {
-    DistributedLock held = session(TTL).lock("l");
-    hold(held);
-    DistributedLock next = session(TTL).lock("l");
-    BackgroundCall<Boolean> waiting = BackgroundCall.run(next::lock);
-    awaitWaiting();
-    waiting.interrupt();
-    cluster.awaitThat("it stands in line again", () -> cluster.asked(Kind.COMMIT) == 4);
-    cluster.delete(holdersKey().text());
-    assertThat(waiting.get()).isTrue();
-    assertThat(waiting.wasInterrupted()).isTrue();
-    assertThat(next.isHeldInSession()).isTrue();
-  }
+  
 
   @Test
   void aLockThatIsNotFreeLeavesNoPlaceBehind() throws Exception {

@@ -91,7 +91,7 @@ final class ScenariosIT {
   /** Renewals and JSON over mutual TLS, on both. */
   @Test
   @Timeout(240)
-  void bothServersAreMeasuredOverTls() throws Exception {
+  @Tag("long") void bothServersAreMeasuredOverTls() throws Exception {
     for (Server server : Server.present()) {
       printed.reset();
       int code =

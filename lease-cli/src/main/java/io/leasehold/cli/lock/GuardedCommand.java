@@ -151,7 +151,8 @@ public final class GuardedCommand {
     do {
       begunNanos = clocks.nanoTime();
       Duration remaining = hold.remaining();
-      Duration untilTerm = rule.untilTerm(remaining);
+      // The guard counts milliseconds, and must not end the command before termNanos.
+Duration untilTerm = Duration.ofMillis(rule.untilTerm(remaining).toMillis());
       termNanos = begunNanos + untilTerm.toNanos();
       tell(seconds(untilTerm) + " " + seconds(rule.fromTermToKill(remaining)));
       // If this process was paused in between, it sent a stale value.
