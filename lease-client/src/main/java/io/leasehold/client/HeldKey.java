@@ -5,6 +5,7 @@ import io.leasehold.client.Operation.Read;
 import io.leasehold.client.WatchEvent.Changed;
 import io.leasehold.client.WatchEvent.Compacted;
 import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.OpenSessions;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -401,6 +402,8 @@ final class HeldKey {
    * @return whether the key was there until now
    */
   CompletableFuture<Boolean> stay(Duration rest) {
+    // Most work ends at once on its interrupt, and then needs no longer lease.
+    boolean unusedStop = OpenSessions.await(whenStopped());
     Bytes value = LockHolder.value(core.name(), core.wallClock().now());
     return core.leases()
         .granted(Duration.ofNanos(Math.max(rest.toNanos(), leftToStopNanos())))

@@ -81,6 +81,8 @@ final class MigrationLock implements AutoCloseable {
       if (!connection.isClosed()) {
         connection.close();
       }
+      // The lease may recover. From here on the row protects, until its session has ended.
+      boolean unused = hold.release();
     } catch (SQLException e) {
       Scope.getCurrentScope().getLog(getClass()).warning("The connection does not end", e);
     }

@@ -132,6 +132,10 @@ final class ConfigurationIT {
 
   @Test
   void anApplicationThatStopsLeavesNoLease() {
+    try (LeaseClient client = LeaseClient.connect(cluster.connectString())) {
+      // Other tests stop while a grant is in flight; such a lease holds nothing and expires.
+      await().atMost(Duration.ofSeconds(30)).until(() -> client.leases().list().isEmpty());
+    }
     application
         .withPropertyValues("leasehold.endpoints=" + cluster.connectString())
         .run(

@@ -3,7 +3,10 @@ package io.leasehold.services;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.leasehold.client.Bytes;
+import io.leasehold.client.KeyRange;
 import io.leasehold.client.LeaseClient;
+import io.leasehold.client.Operation.Read;
 import io.leasehold.spring.integration.LeaseLeaderInitiator;
 import io.leasehold.testkit.LeaseholdCluster;
 import java.time.Duration;
@@ -73,6 +76,9 @@ final class LeaderInitiatorIT {
 
     LeaseLeaderInitiator second = start(new DefaultCandidate("second", role), otherEvents);
     assertThat(second.getContext().isLeader()).isFalse();
+    // Without a rival in the queue, the first candidate would lead again.
+    Read queue = Read.of(KeyRange.prefix(Bytes.of("leaders/" + role + "/")));
+    await().until(() -> client.keys().read(queue).count() == 2);
     first.getContext().yield();
     awaitEvents(otherEvents, OnGrantedEvent.class);
     awaitEvents(events, OnGrantedEvent.class, OnRevokedEvent.class);

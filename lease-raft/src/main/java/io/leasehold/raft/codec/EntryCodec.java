@@ -175,12 +175,12 @@ public final class EntryCodec {
   private static CommandRecord.Builder record(Command command) {
     CommandRecord.Builder record = CommandRecord.newBuilder();
     if (command instanceof Command.Grant grant) {
-      record.setGrant(
-          GrantRecord.newBuilder()
-              .setLeaseId(grant.leaseId())
-              .setTtlMillis(grant.ttlMillis())
-              .setName(grant.description().name())
-              .putAllLabels(grant.description().labels()));
+      GrantRecord.Builder builder =
+          GrantRecord.newBuilder().setLeaseId(grant.leaseId()).setTtlMillis(grant.ttlMillis());
+      if (!grant.description().isEmpty()) {
+        builder.setName(grant.description().name()).putAllLabels(grant.description().labels());
+      }
+      record.setGrant(builder);
     } else if (command instanceof Command.Revoke revoke) {
       RevokeRecord.Builder builder =
           RevokeRecord.newBuilder()

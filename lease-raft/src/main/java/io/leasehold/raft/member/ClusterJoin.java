@@ -333,7 +333,7 @@ public final class ClusterJoin {
     ClusterIdentity formed = ClusterIdentity.of(reply.getCluster());
     // As in etcd, a member that is added needs no token: "member add" prints none.
     boolean mayBeAdded = config.initialClusterState() == ClusterState.EXISTING;
-    boolean needsToken = !mayBeAdded || (reply.getIsMember() && reply.getMemberId() == 0);
+    boolean needsToken = !mayBeAdded || (reply.getIsMember() && !isAddedAtOwnUrl(reply));
     if (formed == null || (needsToken && !formed.token().equals(cluster.token())) || isAdmitted) {
       throw new RaftStartException(reply.getDetail());
     }
@@ -346,6 +346,15 @@ public final class ClusterJoin {
     if (!mayBeAdded || clock.nanoTime() - begunNanos > ADDED_NANOS) {
       throw new RaftStartException(mayBeAdded ? notAdded(formed) : reply.getDetail());
     }
+  }
+
+  /** The name alone is no proof: another cluster may have a member of that name. */
+  private boolean isAddedAtOwnUrl(RegisterReply reply) {
+    return reply.getMembersList().stream()
+        .anyMatch(
+            member ->
+                member.getId() == reply.getMemberId()
+                    && member.getPeerUrl().equals(config.ownAddress().url()));
   }
 
   private String notAdded(ClusterIdentity formed) {

@@ -50,7 +50,7 @@ final class EventFeed {
       EventJournal.Behind behind = journal.behind(position, view.revision());
       QueueEvents queues = new QueueEvents(view, present, behind.events());
       List<Event> events = new ArrayList<>();
-      EventPosition last = position;
+      EventPosition last = behind.start();
       for (TimedEvent timed : behind.events()) {
         add(timed, queues.redo(timed.event()), visibility, events);
         last = timed.position();

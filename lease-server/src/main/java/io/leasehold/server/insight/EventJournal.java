@@ -34,9 +34,10 @@ final class EventJournal {
   /**
    * Events after a position.
    *
+   * @param start the position after the events that are missing, or the requested one
    * @param isMissing whether some were already discarded
    */
-  record Behind(List<TimedEvent> events, boolean isMissing) {}
+  record Behind(List<TimedEvent> events, boolean isMissing, EventPosition start) {}
 
   /**
    * @param appliedIndex index of the last entry whose events this journal does not receive
@@ -77,8 +78,10 @@ final class EventJournal {
   Behind behind(EventPosition position, long revision) {
     ArrayDeque<EntryEvents> wanted = new ArrayDeque<>();
     boolean isMissing;
+    EventPosition start;
     synchronized (this) {
       isMissing = position.index() < forgottenIndex;
+      start = isMissing ? new EventPosition(forgottenIndex, Integer.MAX_VALUE) : position;
       for (Iterator<EntryEvents> newest = entries.descendingIterator(); newest.hasNext(); ) {
         EntryEvents entry = newest.next();
         if (entry.index() < position.index()) {
@@ -101,6 +104,6 @@ final class EventJournal {
         }
       }
     }
-    return new Behind(events, isMissing);
+    return new Behind(events, isMissing, start);
   }
 }

@@ -154,9 +154,6 @@ final class EventStreams {
             // If only the last events were requested, earlier ones do not count as missing.
             message.setMissed(batch.isMissing() && last == 0);
             last = 0;
-            if (batch.isMissing() && batch.events().isEmpty()) {
-              position = feed.end();
-            }
           }
           message.addAllEvents(nextEvents());
         }
