@@ -84,9 +84,8 @@ jepsen-bugs: jepsen-build ## Run members with known bugs, each of which must be 
 	./jepsen-style-tests/jepsen bugs $(ARGS)
 
 .PHONY: bench-locks
-bench-locks: ## Print what locks take through jetcd and through our client; ARGS="10 ETCD" on etcd's members.
-	$(MVN) -q -pl compat-tests -am package -DskipTests
-	./compat-tests/bench $(ARGS)
+bench-locks: bench-build ## Print what locks take through jetcd and through our client; ARGS="10 ETCD" on etcd's members.
+	./lease-bench/bench client-locks $(ARGS)
 
 .PHONY: bench-build
 bench-build: ## Build the load generator and the members it starts.
@@ -106,10 +105,8 @@ bench-jmh: ## Run micro-benchmarks, ARGS="LessorBenchmark -p leases=1000000"; AR
 	java -cp "lease-jmh/target/classes:lease-jmh/target/lib/*" org.openjdk.jmh.Main $(ARGS)
 
 .PHONY: bench-client
-bench-client: ## Print what 100 000 leases kept alive by one Java client take; ARGS="10000 10 kill" kills members.
-	$(MVN) -q -P client-tests -pl client-tests -am test-compile -DskipTests
-	$(MVN) -q -pl lease-server -am package -DskipTests
-	./client-tests/bench $(ARGS)
+bench-client: bench-build ## Print what 100 000 leases kept alive by one Java client take; ARGS="10000 10 kill" kills members.
+	./lease-bench/bench client-leases $(ARGS)
 
 .PHONY: dist
 dist: ## Build the packages of a release in dist/target: archive, Debian package, chart and image; Javadoc and sources.

@@ -48,6 +48,7 @@
     <module>lease-cli</module>
     <module>examples</module>
     <module>lease-testkit</module>
+    <module>lease-harness</module>
     <module>cluster-tests</module>
     <module>compat-tests</module>
     <module>lease-bench</module>
@@ -96,8 +97,9 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
 
-    <!-- A client to test with; only compat-tests knows it. -->
+    <!-- A client for compat-tests and lease-bench. gRPC's and Vert.x's Netty differ; it gets one of them whole. -->
     <jetcd.version>0.8.7</jetcd.version>
+    <jetcd.netty.version>4.2.17.Final</jetcd.netty.version>
     <!-- Only deploy-tests knows these. -->
     <testcontainers.version>2.0.5</testcontainers.version>
     <kubernetes-model.version>8.0.0</kubernetes-model.version>

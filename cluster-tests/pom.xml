@@ -18,6 +18,12 @@
   <dependencies>
     <dependency>
       <groupId>io.leasehold</groupId>
+      <artifactId>lease-harness</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.leasehold</groupId>
       <artifactId>lease-api</artifactId>
       <scope>test</scope>
     </dependency>

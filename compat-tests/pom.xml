@@ -13,8 +13,6 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- gRPC's and Vert.x's Netty differ; jetcd gets one of them whole. -->
-    <netty.version>4.2.17.Final</netty.version>
   </properties>
 
   <dependencyManagement>
@@ -22,7 +20,7 @@
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
-        <version>${netty.version}</version>
+        <version>${jetcd.netty.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -51,9 +49,8 @@
     <!-- Starts members as processes. -->
     <dependency>
       <groupId>io.leasehold</groupId>
-      <artifactId>cluster-tests</artifactId>
+      <artifactId>lease-harness</artifactId>
       <version>${project.version}</version>
-      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <!-- Ours beside theirs. -->
@@ -92,22 +89,6 @@
 
   <build>
     <plugins>
-      <!-- For the benchmark. -->
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>libraries</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>

@@ -18,6 +18,11 @@
   <dependencies>
     <dependency>
       <groupId>io.leasehold</groupId>
+      <artifactId>lease-harness</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.leasehold</groupId>
       <artifactId>lease-api</artifactId>
     </dependency>
     <!-- Makes the certificates of closed clusters. -->
@@ -82,7 +87,6 @@
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.jsoup</groupId>

@@ -15,6 +15,18 @@
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${jetcd.netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>io.leasehold</groupId>
@@ -28,14 +40,18 @@
     <!-- Starts members as processes. -->
     <dependency>
       <groupId>io.leasehold</groupId>
-      <artifactId>cluster-tests</artifactId>
+      <artifactId>lease-harness</artifactId>
       <version>${project.version}</version>
-      <type>test-jar</type>
     </dependency>
-    <!-- With which those classes make certificates. -->
+    <!-- For the benchmarks of clients. -->
     <dependency>
       <groupId>io.leasehold</groupId>
-      <artifactId>lease-tls</artifactId>
+      <artifactId>lease-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-core</artifactId>
+      <version>${jetcd.version}</version>
     </dependency>
     <!-- So that the distribution is built before it is run; nothing of it is linked. -->
     <dependency>

@@ -6,6 +6,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.leasehold.api.etcdserverpb.ClusterGrpc;
 import io.leasehold.api.etcdserverpb.Member;
 import io.leasehold.api.etcdserverpb.MemberListRequest;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.FreePorts;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.Server;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -30,11 +35,12 @@ final class AddressesIT {
   @Tag("long")
   void membersAtIpv6AddressesElectWriteAndRestart() {
     assumeTrue(hasIpv6(), "this machine has no IPv6 loopback address");
-    try (Cluster cluster = Cluster.startAt(IPV6_LOOPBACK, home)) {
-      List<Long> leases = cluster.members().stream().map(m -> Cluster.grant(m, 600)).toList();
+    try (LoopbackCluster cluster = LoopbackCluster.startAt(IPV6_LOOPBACK, home)) {
+      List<Long> leases =
+          cluster.members().stream().map(m -> LoopbackCluster.grant(m, 600)).toList();
       cluster.awaitEqualStates(MAX);
       for (MemberProcess member : cluster.members()) {
-        assertThat(Cluster.leaseIds(member)).containsExactlyInAnyOrderElementsOf(leases);
+        assertThat(LoopbackCluster.leaseIds(member)).containsExactlyInAnyOrderElementsOf(leases);
         Conditions.await(
             "all members on record",
             MAX,
@@ -50,27 +56,28 @@ final class AddressesIT {
       cluster.members().forEach(MemberProcess::start);
       cluster.awaitReady();
       cluster.assertAllRun();
-      long after = Cluster.grant(cluster.follower(), 600);
+      long after = LoopbackCluster.grant(cluster.follower(), 600);
       cluster.awaitEqualStates(MAX);
       for (MemberProcess member : cluster.members()) {
-        assertThat(Cluster.leaseIds(member)).containsAll(leases).contains(after);
+        assertThat(LoopbackCluster.leaseIds(member)).containsAll(leases).contains(after);
       }
     }
   }
 
   @Test
-  @Tag("long") void aMemberWithAnotherPeerUrlRejoinsAndCounts() {
-    try (Cluster cluster = Cluster.start(home)) {
+  @Tag("long")
+  void aMemberWithAnotherPeerUrlRejoinsAndCounts() {
+    try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
       MemberProcess moved = cluster.follower();
       assertThat(moved.stop()).isZero();
-      long whileAway = Cluster.grant(cluster.leader(moved), 600);
+      long whileAway = LoopbackCluster.grant(cluster.leader(moved), 600);
       String url = "http://127.0.0.1:" + FreePorts.run(1);
       moved.set("--listen-peer-urls", url);
       moved.set("--initial-advertise-peer-urls", url);
       moved.start();
       cluster.awaitReady();
       cluster.awaitEqualStates(MAX);
-      assertThat(Cluster.leaseIds(moved)).contains(whileAway);
+      assertThat(LoopbackCluster.leaseIds(moved)).contains(whileAway);
       for (MemberProcess member : cluster.members()) {
         Conditions.await(
             "the new URL in the list of " + member.name(),
@@ -85,7 +92,8 @@ final class AddressesIT {
       killed.kill();
       cluster.awaitReady();
       for (MemberProcess member : cluster.running()) {
-        assertThat(Cluster.remainingSeconds(member, Cluster.grant(member, 600))).isPositive();
+        assertThat(LoopbackCluster.remainingSeconds(member, LoopbackCluster.grant(member, 600)))
+            .isPositive();
       }
 
       // The settings of the others still name the former address.
@@ -93,7 +101,7 @@ final class AddressesIT {
       cluster.members().forEach(MemberProcess::start);
       cluster.awaitReady();
       cluster.assertAllRun();
-      assertThat(Cluster.leaseIds(moved)).contains(whileAway);
+      assertThat(LoopbackCluster.leaseIds(moved)).contains(whileAway);
     }
   }
 
@@ -113,7 +121,7 @@ final class AddressesIT {
       for (int starts = 0; starts < 2; starts++) {
         member.start();
         Conditions.await("the member leads", MAX, () -> member.status().getLeader() != 0);
-        assertThat(Cluster.grant(member, 600)).isNotZero();
+        assertThat(LoopbackCluster.grant(member, 600)).isNotZero();
         Member listed =
             Conditions.awaitValue(
                 "the member on record",

@@ -23,6 +23,7 @@ import io.leasehold.api.etcdserverpb.RangeResponse;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.TxnResponse;
+import io.leasehold.harness.MemberProcess;
 import java.util.Comparator;
 
 /** Sends requests and normalizes the responses, so that those of two clusters can be compared. */

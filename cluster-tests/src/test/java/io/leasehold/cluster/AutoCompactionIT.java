@@ -8,6 +8,10 @@ import io.grpc.StatusRuntimeException;
 import io.leasehold.api.etcdserverpb.DeleteRangeRequest;
 import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.mvccpb.Event;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.MetricsPage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -52,8 +56,8 @@ final class AutoCompactionIT {
   void severalTimesTheQuotaIsWrittenAndNothingIsRefused() throws Exception {
     long quotaBytes = 256 << 20;
     long puts = 3 * quotaBytes / PUT_BYTES;
-    try (Cluster cluster =
-        Cluster.start(home, "--quota-backend-bytes", String.valueOf(quotaBytes))) {
+    try (LoopbackCluster cluster =
+        LoopbackCluster.start(home, "--quota-backend-bytes", String.valueOf(quotaBytes))) {
       MemberProcess follower = cluster.follower();
       int beats = 0;
       try (Watching watching = Watching.prefix(follower, "beat/", 0)) {
@@ -79,8 +83,8 @@ final class AutoCompactionIT {
   @Test
   void clusterThatIsFullOfKeysTakesWritesAgainOnceTheyAreDeleted() {
     long quotaBytes = 32 << 20;
-    try (Cluster cluster =
-        Cluster.start(home, "--quota-backend-bytes", String.valueOf(quotaBytes))) {
+    try (LoopbackCluster cluster =
+        LoopbackCluster.start(home, "--quota-backend-bytes", String.valueOf(quotaBytes))) {
       fillWithKeys(cluster, quotaBytes);
       MemberProcess follower = cluster.follower();
       var unused =
@@ -105,7 +109,7 @@ final class AutoCompactionIT {
     }
   }
 
-  private void fillWithKeys(Cluster cluster, long quotaBytes) {
+  private void fillWithKeys(LoopbackCluster cluster, long quotaBytes) {
     StatusRuntimeException refused = null;
     for (int i = 0; refused == null; i++) {
       assertThat(i * (long) VALUE_BYTES).as("bytes of keys").isLessThan(2 * quotaBytes);

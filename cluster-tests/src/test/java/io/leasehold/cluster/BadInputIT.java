@@ -15,6 +15,9 @@ import io.leasehold.api.etcdserverpb.LeaseKeepAliveResponse;
 import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
 import io.leasehold.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.leasehold.api.etcdserverpb.LeaseTimeToLiveResponse;
+import io.leasehold.harness.Distribution;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,11 +44,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class BadInputIT {
   @TempDir static Path home;
-  private static Cluster cluster;
+  private static LoopbackCluster cluster;
 
   @BeforeAll
   static void startCluster() {
-    cluster = Cluster.start(home);
+    cluster = LoopbackCluster.start(home);
   }
 
   @AfterAll

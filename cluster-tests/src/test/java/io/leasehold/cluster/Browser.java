@@ -4,6 +4,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.HarnessException;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -209,7 +211,7 @@ final class Browser implements AutoCloseable {
   void await(String expression) {
     try {
       Conditions.await(expression, SHOWN_MAX, () -> evaluate("!!(" + expression + ")").asBoolean());
-    } catch (AssertionError e) {
+    } catch (AssertionError | HarnessException e) {
       String shown = evaluate("document.body.innerText").asText();
       throw new AssertionError(e.getMessage() + "\nThe page:\n" + shown + "\n" + errors, e);
     }

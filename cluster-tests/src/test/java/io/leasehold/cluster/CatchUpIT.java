@@ -2,7 +2,9 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.cluster.MemberProcess.StateAt;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.MemberProcess.StateAt;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +23,7 @@ final class CatchUpIT {
 
   @Test
   void memberThatMissedTruncatedLogCatchesUpBySnapshot() {
-    try (Cluster cluster = Cluster.start(home, "--snapshot-count", "100")) {
+    try (LoopbackCluster cluster = LoopbackCluster.start(home, "--snapshot-count", "100")) {
       MemberProcess behind = cluster.follower();
       behind.stop();
       grantPastTruncation(cluster, 2000);
@@ -32,13 +34,13 @@ final class CatchUpIT {
       System.out.printf(
           "Down past log truncation: %s holds hash %08x at index %d like the others%n",
           behind.name(), state.hash(), state.appliedIndex());
-      assertThat(Cluster.leaseIds(behind)).hasSize(2000);
+      assertThat(LoopbackCluster.leaseIds(behind)).hasSize(2000);
     }
   }
 
   @Test
   void wipedMemberRefusesToStartUntilItIsToldToReplaceItself() {
-    try (Cluster cluster = Cluster.start(home, "--snapshot-count", "100")) {
+    try (LoopbackCluster cluster = LoopbackCluster.start(home, "--snapshot-count", "100")) {
       List<Long> leases = grantPastTruncation(cluster, 500);
       MemberProcess wiped = cluster.follower();
       wiped.stop();
@@ -58,11 +60,11 @@ final class CatchUpIT {
       assertThat(code).isNotZero();
       assertThat(refusal).as(wiped.lastLines()).hasSize(1);
       System.out.println("Wiped member: " + refusal.get(0));
-      assertThat(Cluster.leaseIds(cluster.leader())).containsAll(leases);
+      assertThat(LoopbackCluster.leaseIds(cluster.leader())).containsAll(leases);
 
       wiped.start("--replace-member", "true");
       cluster.awaitEqualStates(CAUGHT_UP_MAX);
-      assertThat(Cluster.leaseIds(wiped)).containsAll(leases);
+      assertThat(LoopbackCluster.leaseIds(wiped)).containsAll(leases);
 
       wiped.stop();
       wiped.start();
@@ -71,7 +73,7 @@ final class CatchUpIT {
   }
 
   /** Few at a time, so that the log gets many entries and not a few large ones. */
-  private static List<Long> grantPastTruncation(Cluster cluster, int count) {
+  private static List<Long> grantPastTruncation(LoopbackCluster cluster, int count) {
     return Grants.many(cluster.running(), count, 3600, 4);
   }
 }

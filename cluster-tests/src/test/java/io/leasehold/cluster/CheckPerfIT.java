@@ -2,6 +2,7 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.LoopbackCluster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,7 @@ final class CheckPerfIT {
   @Test
   void checkPerfRunsToItsVerdictOverAllMembers() {
     Etcdctl.assumeInstalled();
-    try (Cluster cluster = Cluster.start(home)) {
+    try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
       // Its 50 clients go round the endpoints. How fast that went depends on what else this machine
       // is doing, so the verdict is printed and no more.
       String output =

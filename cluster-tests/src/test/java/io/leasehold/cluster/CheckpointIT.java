@@ -2,6 +2,9 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -86,7 +89,8 @@ final class CheckpointIT {
   }
 
   private Lifetime threeLeaderKills() {
-    try (Cluster cluster = Cluster.start(killed, "--lease-checkpoint-interval", "5s")) {
+    try (LoopbackCluster cluster =
+        LoopbackCluster.start(killed, "--lease-checkpoint-interval", "5s")) {
       return lifetimeWhile(
           cluster,
           () -> {
@@ -103,7 +107,8 @@ final class CheckpointIT {
   }
 
   private Lifetime fullRestart() {
-    try (Cluster cluster = Cluster.start(restarted, "--lease-checkpoint-interval", "5s")) {
+    try (LoopbackCluster cluster =
+        LoopbackCluster.start(restarted, "--lease-checkpoint-interval", "5s")) {
       return lifetimeWhile(
           cluster,
           () -> {
@@ -116,12 +121,12 @@ final class CheckpointIT {
   }
 
   /** Grants leases, has something done to the cluster, and waits for their end. */
-  private static Lifetime lifetimeWhile(Cluster cluster, Runnable faults) {
+  private static Lifetime lifetimeWhile(LoopbackCluster cluster, Runnable faults) {
     long termBefore = cluster.leader().status().getRaftTerm();
     Duration ttl = Duration.ofSeconds((long) TTL_SECONDS);
     // One lease more is renewed all the time: it shows for how long there was no leader.
     try (RenewalLoad pulse = new RenewalLoad(cluster.members(), ttl, PULSE)) {
-      pulse.add(Cluster.grant(cluster.member(0), ttl.toSeconds()));
+      pulse.add(LoopbackCluster.grant(cluster.member(0), ttl.toSeconds()));
       long sentNanos = System.nanoTime();
       List<Long> leases = Grants.many(cluster.members(), LEASES, ttl.toSeconds(), 4);
       long grantedNanos = System.nanoTime();
@@ -153,7 +158,7 @@ final class CheckpointIT {
     }
   }
 
-  private static Set<Long> leasesOf(Cluster cluster) {
-    return Cluster.leaseIds(cluster.running().get(0));
+  private static Set<Long> leasesOf(LoopbackCluster cluster) {
+    return LoopbackCluster.leaseIds(cluster.running().get(0));
   }
 }

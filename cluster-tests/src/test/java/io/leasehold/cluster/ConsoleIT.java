@@ -17,6 +17,9 @@ import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.v3lockpb.LockGrpc;
 import io.leasehold.api.v3lockpb.LockRequest;
 import io.leasehold.api.v3lockpb.LockResponse;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -107,8 +110,9 @@ final class ConsoleIT {
   void aStuckLockIsFoundAndReleased() throws Exception {
     Path audit = home.resolve("audit.log");
     try (Browser browser = Browser.start(home.resolve("browser"));
-        Cluster cluster =
-            Cluster.start(home.resolve("cluster"), "384m", 1, "--audit-log", audit.toString())) {
+        LoopbackCluster cluster =
+            LoopbackCluster.start(
+                home.resolve("cluster"), "384m", 1, "--audit-log", audit.toString())) {
       MemberProcess member = cluster.member(0);
       String token = enableRights(member);
       assertHeld(lock(member, token, "web-3", "jobs/nightly"));
@@ -154,7 +158,7 @@ final class ConsoleIT {
   @Test
   void theLeadershipMovesThroughAFollower() throws Exception {
     try (Browser browser = Browser.start(home.resolve("browser"));
-        Cluster cluster = Cluster.start(home.resolve("cluster"))) {
+        LoopbackCluster cluster = LoopbackCluster.start(home.resolve("cluster"))) {
       MemberProcess leader = cluster.leader();
       MemberProcess follower = cluster.follower();
       assertThat(enableRights(leader)).isNotEmpty();
@@ -176,7 +180,7 @@ final class ConsoleIT {
   @Test
   void hostileNamesAreTextAndWithoutUsersThePagesAreReadOnly() throws Exception {
     try (Browser browser = Browser.start(home.resolve("browser"));
-        Cluster cluster = Cluster.start(home.resolve("cluster"), "384m", 1)) {
+        LoopbackCluster cluster = LoopbackCluster.start(home.resolve("cluster"), "384m", 1)) {
       MemberProcess member = cluster.member(0);
       // The last character would turn round what follows it.
       assertHeld(lock(member, "", HOSTILE, HOSTILE + "\u202e"));

@@ -14,6 +14,8 @@ import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.api.v1.RenewBatchRequest;
 import io.leasehold.api.v1.RenewBatchResponse;
 import io.leasehold.api.v1.RenewalsGrpc;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.MemberProcess;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;

@@ -2,6 +2,8 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.HarnessException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -93,7 +95,7 @@ final class Etcdctl {
     void awaitOutput(String text, Duration max) {
       try {
         Conditions.await("etcdctl prints its lines", max, () -> output().equals(text));
-      } catch (AssertionError e) {
+      } catch (AssertionError | HarnessException e) {
         assertThat(output()).isEqualTo(text);
         throw e;
       }

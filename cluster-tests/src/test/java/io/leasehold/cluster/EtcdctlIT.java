@@ -2,6 +2,9 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +28,7 @@ final class EtcdctlIT {
   @Test
   void leaseCommandsPrintTheirUsualOutputAgainstEveryMember() {
     Etcdctl.assumeInstalled();
-    try (Cluster cluster = Cluster.start(home)) {
+    try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
       for (MemberProcess member : cluster.members()) {
         String endpoint = member.endpoint();
         Matcher granted = GRANTED.matcher(Etcdctl.output(endpoint, "lease", "grant", "10"));
@@ -59,7 +62,7 @@ final class EtcdctlIT {
   @Test
   void keepAliveGoesOnUntilTheLeaseIsRevoked() {
     Etcdctl.assumeInstalled();
-    try (Cluster cluster = Cluster.start(home)) {
+    try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
       String endpoint = cluster.follower().endpoint();
       Matcher granted = GRANTED.matcher(Etcdctl.output(endpoint, "lease", "grant", "10"));
       assertThat(granted.matches()).isTrue();
@@ -79,7 +82,7 @@ final class EtcdctlIT {
   @Test
   void memberListAndEndpointStatusNameTheMembersAndOneLeader() {
     Etcdctl.assumeInstalled();
-    try (Cluster cluster = Cluster.start(home)) {
+    try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
       Conditions.await(
           "every member is listed with its client URL",
           Duration.ofSeconds(30),
@@ -115,7 +118,7 @@ final class EtcdctlIT {
   @Test
   void memberCommandsPrintTheirUsualOutputAndTakeEffect() {
     Etcdctl.assumeInstalled();
-    try (Cluster cluster = Cluster.start(home)) {
+    try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
       String endpoints = cluster.endpoints();
       MemberProcess joiner = cluster.prepare("n4");
       String peerUrls = "--peer-urls=" + joiner.setting("--initial-advertise-peer-urls");
@@ -151,7 +154,7 @@ final class EtcdctlIT {
   @Test
   void keyCommandsPrintTheirUsualOutputAgainstEveryMember() {
     Etcdctl.assumeInstalled();
-    try (Cluster cluster = Cluster.start(home)) {
+    try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
       for (MemberProcess member : cluster.members()) {
         String endpoint = member.endpoint();
         assertThat(Etcdctl.output(endpoint, "put", "a/1", "one")).isEqualTo("OK\n");
@@ -201,7 +204,7 @@ final class EtcdctlIT {
   @Test
   void leadershipMovesToTheMemberThatIsNamed() {
     Etcdctl.assumeInstalled();
-    try (Cluster cluster = Cluster.start(home)) {
+    try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
       MemberProcess target = cluster.follower();
       String id = Long.toHexString(target.status().getHeader().getMemberId());
       assertThat(Etcdctl.output(cluster.endpoints(), "move-leader", id))
@@ -213,7 +216,7 @@ final class EtcdctlIT {
   @Test
   void refusalsAreEtcdsOwn() {
     Etcdctl.assumeInstalled();
-    try (Cluster cluster = Cluster.start(home)) {
+    try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
       String endpoint = cluster.follower().endpoint();
 
       assertThat(Etcdctl.run(endpoint, "lease", "revoke", "1234").output())

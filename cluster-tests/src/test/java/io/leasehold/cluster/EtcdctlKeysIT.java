@@ -6,6 +6,8 @@ import io.leasehold.api.etcdserverpb.AlarmRequest;
 import io.leasehold.api.etcdserverpb.AlarmType;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.mvccpb.KeyValue;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.MemberProcess;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;

@@ -2,6 +2,9 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.Distribution;
+import io.leasehold.harness.LoopbackCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,13 +30,13 @@ final class ExamplesIT {
   private static final Duration SOON = Duration.ofSeconds(40);
 
   @TempDir static Path home;
-  private static Cluster cluster;
+  private static LoopbackCluster cluster;
 
   private final List<Example> started = new ArrayList<>();
 
   @BeforeAll
   static void startCluster() {
-    cluster = Cluster.start(home.resolve("cluster"));
+    cluster = LoopbackCluster.start(home.resolve("cluster"));
   }
 
   @AfterAll

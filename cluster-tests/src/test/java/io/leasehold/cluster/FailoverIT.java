@@ -2,6 +2,9 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +21,7 @@ final class FailoverIT {
 
   @Test
   void killedLeaderEndsNoRenewedLease() {
-    try (Cluster cluster = Cluster.start(home)) {
+    try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
       try (RenewalLoad load = new RenewalLoad(cluster.members(), TTL, Duration.ofMillis(1500))) {
         List<Long> leases = Grants.many(cluster.members(), 1000, TTL.toSeconds(), 64, load::add);
         awaitAnswers(load, 2000);
@@ -38,7 +41,7 @@ final class FailoverIT {
                 + " longest time between two renewals of one lease %d ms, leases ended: %d%n",
             TTL.toSeconds(), pauseMillis, gapMillis, load.ended().size());
         assertThat(load.ended()).isEmpty();
-        assertThat(Cluster.leaseIds(killed)).containsAll(leases);
+        assertThat(LoopbackCluster.leaseIds(killed)).containsAll(leases);
         assertThat(pauseMillis)
             .as("longest pause, in milliseconds; %s", cluster.lastLines())
             .isLessThan(3000);
@@ -48,7 +51,7 @@ final class FailoverIT {
 
   @Test
   void leaderFrozenForEightSecondsEndsNoLeaseRenewedThroughTheOthers() {
-    try (Cluster cluster = Cluster.start(home)) {
+    try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
       MemberProcess frozen = cluster.leader();
       List<MemberProcess> others =
           cluster.members().stream().filter(member -> member != frozen).toList();
@@ -67,7 +70,7 @@ final class FailoverIT {
             "Leader frozen for 8 s under 300 leases of %d s: leases ended: %d, longest pause %d ms%n",
             TTL.toSeconds(), load.ended().size(), load.longestPauseMillis());
         assertThat(load.ended()).isEmpty();
-        assertThat(Cluster.leaseIds(frozen)).containsAll(leases);
+        assertThat(LoopbackCluster.leaseIds(frozen)).containsAll(leases);
       }
     }
   }

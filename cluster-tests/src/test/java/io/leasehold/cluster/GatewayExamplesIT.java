@@ -2,6 +2,11 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.Distribution;
+import io.leasehold.harness.FirstUsers;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.Server;
+import io.leasehold.harness.TlsFixtures;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -36,7 +41,7 @@ final class GatewayExamplesIT {
   void commandsOfThePagePrintWhatItShows() throws Exception {
     Programs.assume(
         Programs.isInstalled("curl", "--version"), "curl is not installed (Debian package curl)");
-    try (Cluster cluster = Cluster.start(home, "384m", 1)) {
+    try (LoopbackCluster cluster = LoopbackCluster.start(home, "384m", 1)) {
       run("http://" + cluster.member(0).endpoint(), "");
     }
   }
@@ -50,15 +55,15 @@ final class GatewayExamplesIT {
     assertThat(Files.readString(PAGE)).contains("`" + files + "`");
     TlsFixtures tls = new TlsFixtures(home.resolve("certs"));
     var unused = tls.clientOf("billing");
-    try (Cluster cluster =
-        Cluster.startSecured(
+    try (LoopbackCluster cluster =
+        LoopbackCluster.startSecured(
             Server.LEASEHOLD,
             home.resolve("members"),
             "384m",
             1,
             tls.clientOf(FirstUsers.ROOT),
             tls.flags())) {
-      FirstUsers.add(cluster.member(0), "billing");
+      FirstUsers.add(cluster.member(0).channel(), "billing");
       run(
           "https://" + cluster.member(0).endpoint(),
           files.replace("certs/", home.resolve("certs") + "/") + " ");

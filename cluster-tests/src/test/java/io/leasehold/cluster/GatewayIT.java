@@ -2,6 +2,8 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -18,7 +20,7 @@ final class GatewayIT {
 
   @Test
   void requestsThatWereGivenUpDuringAPauseDoNotRun() throws Exception {
-    try (Cluster cluster = Cluster.start(home, "384m", 1)) {
+    try (LoopbackCluster cluster = LoopbackCluster.start(home, "384m", 1)) {
       MemberProcess member = cluster.member(0);
       // In base64: kept, lost.
       try (Socket waiting = new Socket(InetAddress.getLoopbackAddress(), member.clientPort())) {

@@ -5,6 +5,7 @@ import io.grpc.stub.StreamObserver;
 import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.api.etcdserverpb.LeaseGrantResponse;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
+import io.leasehold.harness.Reachable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

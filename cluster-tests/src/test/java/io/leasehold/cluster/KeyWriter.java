@@ -3,6 +3,7 @@ package io.leasehold.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.StatusRuntimeException;
+import io.leasehold.harness.MemberProcess;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -24,6 +24,8 @@ import io.leasehold.api.etcdserverpb.RequestOp;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.TxnResponse;
 import io.leasehold.api.mvccpb.KeyValue;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +48,7 @@ final class KeysIT {
 
   @TempDir static Path home;
 
-  private static Cluster cluster;
+  private static LoopbackCluster cluster;
   private static int tests;
 
   private final String prefix = "test" + ++tests + "/";
@@ -54,7 +56,7 @@ final class KeysIT {
 
   @BeforeAll
   static void start() {
-    cluster = Cluster.start(home);
+    cluster = LoopbackCluster.start(home);
   }
 
   @AfterAll
@@ -162,7 +164,7 @@ final class KeysIT {
   }
 
   private long grant() {
-    return Cluster.grant(member, TTL_SECONDS);
+    return LoopbackCluster.grant(member, TTL_SECONDS);
   }
 
   private long revoke(long leaseId) {

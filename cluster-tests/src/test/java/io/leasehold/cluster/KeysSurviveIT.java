@@ -10,6 +10,10 @@ import io.leasehold.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.mvccpb.Event;
 import io.leasehold.api.mvccpb.KeyValue;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.Server;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Timeout(180)
 final class KeysSurviveIT {
-  private static final String SERVERS = "io.leasehold.cluster.Server#present";
+  private static final String SERVERS = "io.leasehold.harness.Server#present";
   private static final Duration CAUGHT_UP_MAX = Duration.ofSeconds(60);
   private static final Duration EVENTS_MAX = Duration.ofSeconds(20);
 
@@ -35,7 +39,7 @@ final class KeysSurviveIT {
   @ParameterizedTest
   @MethodSource(SERVERS)
   void everythingIsThereAfterAllMembersWereKilled(Server server) {
-    try (Cluster cluster = Cluster.start(server, home)) {
+    try (LoopbackCluster cluster = LoopbackCluster.start(server, home)) {
       Written written = write(cluster);
       List<Event> seen;
       try (Watching watching =
@@ -57,7 +61,7 @@ final class KeysSurviveIT {
   @ParameterizedTest
   @MethodSource(SERVERS)
   void everythingIsOnMemberThatMissedTruncatedLog(Server server) {
-    try (Cluster cluster = Cluster.start(server, home, "--snapshot-count", "100")) {
+    try (LoopbackCluster cluster = LoopbackCluster.start(server, home, "--snapshot-count", "100")) {
       MemberProcess behind = cluster.follower();
       behind.stop();
       MemberProcess writer = cluster.leader(behind);
@@ -132,7 +136,7 @@ final class KeysSurviveIT {
     }
 
     /** Checks that a watcher resumes on the member, and that the lease still holds its keys. */
-    void resumesOn(Cluster cluster, MemberProcess member) {
+    void resumesOn(LoopbackCluster cluster, MemberProcess member) {
       try (Watching watching = Watching.prefix(member, "kept/", newest + 1)) {
         long revision = Keys.put(cluster.member(0), "kept/after", "");
         cluster
@@ -156,7 +160,7 @@ final class KeysSurviveIT {
     }
   }
 
-  private static Written write(Cluster cluster) {
+  private static Written write(LoopbackCluster cluster) {
     MemberProcess member = cluster.leader();
     Keys.put(member, "kept/changed", "before the compaction");
     long compacted = Keys.put(member, "kept/changed", "at the compaction");
@@ -164,7 +168,7 @@ final class KeysSurviveIT {
     for (int i = 0; i < 8; i++) {
       revisions.add(Keys.put(member, "kept/changed", "value " + i));
     }
-    long lease = Cluster.grant(member, 3600);
+    long lease = LoopbackCluster.grant(member, 3600);
     Keys.put(member, "kept/leased", "by the lease", lease);
     Keys.put(member, "kept/also leased", "by the lease", lease);
     Keys.put(member, "kept/deleted", "");

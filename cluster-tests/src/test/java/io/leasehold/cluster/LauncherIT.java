@@ -2,6 +2,9 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.Distribution;
+import io.leasehold.harness.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -80,7 +83,8 @@ final class LauncherIT {
   }
 
   @Test
-  @Tag("long") void aClosedClusterIsOneWordAndStaysClosed() throws Exception {
+  @Tag("long")
+  void aClosedClusterIsOneWordAndStaysClosed() throws Exception {
     Result up = leasehold("up", "--tls", "--base-port", "" + basePort, "--no-build");
     assertThat(up.code).as(up.output).isZero();
     awaitThreeReady();
@@ -150,7 +154,8 @@ final class LauncherIT {
   }
 
   @Test
-  @Tag("long") void replacedMemberComesBackWithAnEmptyDirectory() throws Exception {
+  @Tag("long")
+  void replacedMemberComesBackWithAnEmptyDirectory() throws Exception {
     Result up = leasehold("up", "--base-port", "" + basePort, "--no-build");
     assertThat(up.code).as(up.output).isZero();
     assertThat(leasehold("stop", "3").output).contains("n3 stopped");
@@ -207,7 +212,8 @@ final class LauncherIT {
   }
 
   @Test
-  @Tag("long") void theOthersServeWhereOneMemberHasLostItsDirectory() throws Exception {
+  @Tag("long")
+  void theOthersServeWhereOneMemberHasLostItsDirectory() throws Exception {
     Result up = leasehold("up", "--base-port", "" + basePort, "--no-build");
     assertThat(up.code).as(up.output).isZero();
     assertThat(leasehold("down").code).isZero();

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
 import io.leasehold.api.mvccpb.Event;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,11 +30,11 @@ final class LeaseEndIT {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void allKeysGoAtOneRevisionAndTheLeaderStays(boolean isRevoked) throws Exception {
-    try (Cluster cluster = Cluster.start(home)) {
+    try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
       MemberProcess member = cluster.follower();
       long term = member.status().getRaftTerm();
       AttachedKeys keys = new AttachedKeys(PREFIX, KEYS);
-      long lease = Cluster.grant(member, TTL_SECONDS);
+      long lease = LoopbackCluster.grant(member, TTL_SECONDS);
       keys.attach(member, lease);
       long revision = Keys.revision(member);
       try (Watching watching = Watching.prefix(member, PREFIX, revision + 1)) {

@@ -23,6 +23,10 @@ import io.leasehold.api.etcdserverpb.WatchCreateRequest;
 import io.leasehold.api.mvccpb.Event;
 import io.leasehold.api.mvccpb.Event.EventType;
 import io.leasehold.api.mvccpb.KeyValue;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.HarnessException;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,7 +60,7 @@ final class LeasesIT extends OnEachMember {
 
   @BeforeAll
   static void start() {
-    cluster = Cluster.start(home);
+    cluster = LoopbackCluster.start(home);
   }
 
   private static LeaseGrantResponse grant(MemberProcess through, long id, long ttlSeconds) {
@@ -66,7 +70,7 @@ final class LeasesIT extends OnEachMember {
   }
 
   private long grant() {
-    return Cluster.grant(member, TTL_SECONDS);
+    return LoopbackCluster.grant(member, TTL_SECONDS);
   }
 
   private long effectiveTtl(long requestedSeconds) {
@@ -100,8 +104,8 @@ final class LeasesIT extends OnEachMember {
 
   private static void assertGone(long lease) {
     for (MemberProcess each : cluster.members()) {
-      assertThat(Cluster.remainingSeconds(each, lease)).isEqualTo(-1);
-      assertThat(Cluster.leaseIds(each)).doesNotContain(lease);
+      assertThat(LoopbackCluster.remainingSeconds(each, lease)).isEqualTo(-1);
+      assertThat(LoopbackCluster.leaseIds(each)).doesNotContain(lease);
     }
   }
 
@@ -163,7 +167,7 @@ final class LeasesIT extends OnEachMember {
     cluster.awaitReady();
     for (int i = 0; i < ids.length; i++) {
       through(i);
-      assertThat(Cluster.leaseIds(member))
+      assertThat(LoopbackCluster.leaseIds(member))
           .contains(ids[(i + 1) % ids.length], ids[(i + 2) % ids.length]);
       LeaseTimeToLiveResponse kept = timeToLive(member, ids[i], true);
       assertThat(kept.getGrantedTTL()).isEqualTo(TTL_SECONDS);
@@ -351,7 +355,7 @@ final class LeasesIT extends OnEachMember {
       assertThat(revoke(member, lease)).isEqualTo(put + 1);
       for (MemberProcess each : cluster.members()) {
         assertThat(Keys.get(each, key("a"))).isNull();
-        assertThat(Cluster.remainingSeconds(each, lease)).isEqualTo(-1);
+        assertThat(LoopbackCluster.remainingSeconds(each, lease)).isEqualTo(-1);
       }
     }
   }
@@ -368,7 +372,7 @@ final class LeasesIT extends OnEachMember {
       try {
         scenario.accept(leader);
         return;
-      } catch (AssertionError e) {
+      } catch (AssertionError | HarnessException e) {
         cluster.awaitReady();
         if (play == PLAYS_MAX || cluster.leader().status().getRaftTerm() == term) {
           throw e;
@@ -381,7 +385,7 @@ final class LeasesIT extends OnEachMember {
   void c20_aRenewalThatWaitsForARevokeFindsNothing() {
     underOneLeader(
         leader -> {
-          long lease = Cluster.grant(leader, TTL_SECONDS);
+          long lease = LoopbackCluster.grant(leader, TTL_SECONDS);
           List<MemberProcess> followers = othersThan(leader);
           try (var renewals = Conversation.renewals(leader)) {
             assertThat(renewals.ask(renewal(lease)).getTTL()).isEqualTo(TTL_SECONDS);
@@ -443,7 +447,7 @@ final class LeasesIT extends OnEachMember {
     Conditions.await(
         "some of the TTL is spent",
         SETTLED_MAX,
-        () -> Cluster.remainingSeconds(member, lease) < TTL_SECONDS);
+        () -> LoopbackCluster.remainingSeconds(member, lease) < TTL_SECONDS);
     for (MemberProcess each : cluster.members()) {
       LeaseKeepAliveResponse renewed = renew(each, lease);
       assertThat(renewed.getID()).isEqualTo(lease);
@@ -525,7 +529,7 @@ final class LeasesIT extends OnEachMember {
     long ttlSeconds = 2;
     Map<MemberProcess, Long> leases = new HashMap<>();
     for (MemberProcess each : cluster.members()) {
-      long lease = Cluster.grant(each, ttlSeconds);
+      long lease = LoopbackCluster.grant(each, ttlSeconds);
       long unused = Keys.put(each, key(each.name()), "v", lease);
       leases.put(each, lease);
     }
@@ -577,7 +581,7 @@ final class LeasesIT extends OnEachMember {
     underOneLeader(
         leader -> {
           long askedNanos = System.nanoTime();
-          long lease = Cluster.grant(leader, ttl.toSeconds());
+          long lease = LoopbackCluster.grant(leader, ttl.toSeconds());
           long grantedNanos = System.nanoTime();
           long unused = Keys.put(leader, key("a"), "v", lease);
           List<MemberProcess> followers = othersThan(leader);
@@ -649,8 +653,8 @@ final class LeasesIT extends OnEachMember {
       Map<MemberProcess, Long> leases = new HashMap<>();
       Map<MemberProcess, Long> bare = new HashMap<>();
       for (MemberProcess each : cluster.members()) {
-        leases.put(each, Cluster.grant(each, ttl.toSeconds()));
-        bare.put(each, Cluster.grant(each, ttl.toSeconds()));
+        leases.put(each, LoopbackCluster.grant(each, ttl.toSeconds()));
+        bare.put(each, LoopbackCluster.grant(each, ttl.toSeconds()));
         for (String name : List.of("/b", "/a")) {
           long unused = Keys.put(each, key(each.name() + name), "v", leases.get(each));
         }
@@ -684,7 +688,7 @@ final class LeasesIT extends OnEachMember {
               .removeIf(
                   entry -> {
                     boolean isThere =
-                        Cluster.leaseIds(entry.getKey()).contains(entry.getValue().lease());
+                        LoopbackCluster.leaseIds(entry.getKey()).contains(entry.getValue().lease());
                     if (!isThere) {
                       entry.getValue().assertEndedInTime(System.nanoTime(), ttl);
                     }
@@ -738,7 +742,7 @@ final class LeasesIT extends OnEachMember {
       for (MemberProcess each : cluster.members()) {
         assertThat(putWithoutDeadline(each, key(each.name()))).isPositive();
       }
-    } while (!Cluster.leaseIds(cluster.member(0)).isEmpty());
+    } while (!LoopbackCluster.leaseIds(cluster.member(0)).isEmpty());
   }
 
   /** The time limit of the test is the only one. */
@@ -784,7 +788,7 @@ final class LeasesIT extends OnEachMember {
   void c47_lessThanASecondLeftIsZero() {
     Map<MemberProcess, Long> leases = new HashMap<>();
     for (MemberProcess each : cluster.members()) {
-      leases.put(each, Cluster.grant(each, 2));
+      leases.put(each, LoopbackCluster.grant(each, 2));
     }
     Set<MemberProcess> seenAtZero = new HashSet<>();
     Conditions.await(
@@ -825,7 +829,7 @@ final class LeasesIT extends OnEachMember {
     for (int i = 0; i < 5; i++) {
       long lease = grant();
       for (MemberProcess each : cluster.members()) {
-        assertThat(Cluster.leaseIds(each)).hasSize(i + 1).contains(lease);
+        assertThat(LoopbackCluster.leaseIds(each)).hasSize(i + 1).contains(lease);
       }
     }
   }
@@ -834,10 +838,10 @@ final class LeasesIT extends OnEachMember {
   @ValueSource(ints = {0, 1, 2})
   void c51_withoutLeasesTheListIsEmpty(int index) {
     through(index);
-    assertThat(Cluster.leaseIds(member)).isEmpty();
+    assertThat(LoopbackCluster.leaseIds(member)).isEmpty();
     long lease = grant();
-    assertThat(Cluster.leaseIds(member)).containsExactly(lease);
+    assertThat(LoopbackCluster.leaseIds(member)).containsExactly(lease);
     long unused = revoke(member, lease);
-    assertThat(Cluster.leaseIds(member)).isEmpty();
+    assertThat(LoopbackCluster.leaseIds(member)).isEmpty();
   }
 }

@@ -18,6 +18,9 @@ import io.leasehold.api.v3lockpb.LockGrpc;
 import io.leasehold.api.v3lockpb.LockRequest;
 import io.leasehold.api.v3lockpb.LockResponse;
 import io.leasehold.api.v3lockpb.UnlockRequest;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -39,11 +42,11 @@ final class LocksIT extends OnEachMember {
 
   @BeforeAll
   static void start() {
-    cluster = Cluster.start(home);
+    cluster = LoopbackCluster.start(home);
   }
 
   private long grant() {
-    return Cluster.grant(member, TTL_SECONDS);
+    return LoopbackCluster.grant(member, TTL_SECONDS);
   }
 
   private static Future<LockResponse> lock(MemberProcess through, String name, long lease) {
@@ -128,12 +131,14 @@ final class LocksIT extends OnEachMember {
     Map<MemberProcess, Long> grantedNanos = new HashMap<>();
     for (MemberProcess each : cluster.members()) {
       holders.put(
-          each, answerOf(lock(each, held(each), Cluster.grant(each, TTL_SECONDS))).getKey());
-      long waiter = Cluster.grant(each, TTL_SECONDS);
+          each,
+          answerOf(lock(each, held(each), LoopbackCluster.grant(each, TTL_SECONDS))).getKey());
+      long waiter = LoopbackCluster.grant(each, TTL_SECONDS);
       grantedNanos.put(each, System.nanoTime());
-      var unused = answerOf(lock(each, lost(each), Cluster.grant(each, SHORT_TTL.toSeconds())));
+      var unused =
+          answerOf(lock(each, lost(each), LoopbackCluster.grant(each, SHORT_TTL.toSeconds())));
       waiters.put(each, lock(each, lost(each), waiter));
-      ending.put(each, lock(each, held(each), Cluster.grant(each, SHORT_TTL.toSeconds())));
+      ending.put(each, lock(each, held(each), LoopbackCluster.grant(each, SHORT_TTL.toSeconds())));
     }
     for (MemberProcess each : cluster.members()) {
       LockResponse won = answerOf(waiters.get(each));

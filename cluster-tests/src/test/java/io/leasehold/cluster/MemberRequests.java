@@ -10,6 +10,9 @@ import io.leasehold.api.etcdserverpb.MemberRemoveResponse;
 import io.leasehold.api.v1.MembersGrpc;
 import io.leasehold.api.v1.ReplaceRequest;
 import io.leasehold.api.v1.ReplaceResponse;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -23,10 +26,10 @@ final class MemberRequests {
   private static final Duration DONE_MAX = Duration.ofSeconds(90);
   private static final long CALL_SECONDS_MAX = 10;
 
-  private final Cluster cluster;
+  private final LoopbackCluster cluster;
   private int asked;
 
-  MemberRequests(Cluster cluster) {
+  MemberRequests(LoopbackCluster cluster) {
     this.cluster = cluster;
   }
 

@@ -3,6 +3,8 @@ package io.leasehold.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.api.v1.ReplaceRequest;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +29,7 @@ final class MembersComeAndGoIT {
 
   @Test
   void threeMembersBecomeFiveAreAllReplacedAndBecomeThree() throws Exception {
-    try (Cluster cluster = Cluster.start(home);
+    try (LoopbackCluster cluster = LoopbackCluster.start(home);
         RenewalLoad load = new RenewalLoad(cluster.members(), TTL, INTERVAL);
         KeyWriter writer = new KeyWriter(cluster.members())) {
       List<MemberProcess> first = List.copyOf(cluster.members());
@@ -68,7 +70,7 @@ final class MembersComeAndGoIT {
           .containsExactly("n1b", "n2b", "n3b");
       assertThat(writer.stop()).isGreaterThan(100);
       for (MemberProcess member : cluster.members()) {
-        assertThat(Cluster.leaseIds(member)).containsAll(leases);
+        assertThat(LoopbackCluster.leaseIds(member)).containsAll(leases);
         writer.assertAllAreIn(member);
       }
     }
@@ -80,7 +82,8 @@ final class MembersComeAndGoIT {
    * @param spared is not killed, since it may just have begun
    * @param leaving may be gone before it has caught up
    */
-  private static void killLeader(Cluster cluster, MemberProcess spared, MemberProcess leaving) {
+  private static void killLeader(
+      LoopbackCluster cluster, MemberProcess spared, MemberProcess leaving) {
     MemberProcess leader = cluster.leader(spared);
     leader.kill();
     if (leader == leaving) {
@@ -91,7 +94,7 @@ final class MembersComeAndGoIT {
   }
 
   /** The cluster has removed it: it finds out, says so and ends. */
-  private static void assertEndsByItself(Cluster cluster, MemberProcess removed) {
+  private static void assertEndsByItself(LoopbackCluster cluster, MemberProcess removed) {
     assertThat(removed.awaitExit()).isEqualTo(4);
     assertThat(removed.logText()).contains("was removed from the cluster for good");
     cluster.forget(removed);

@@ -8,6 +8,8 @@ import io.grpc.StatusRuntimeException;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
 import io.leasehold.api.etcdserverpb.LeaseRevokeResponse;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +32,7 @@ abstract class OnEachMember {
   private static final long ANSWER_SECONDS_MAX = 10;
 
   @TempDir static Path home;
-  static Cluster cluster;
+  static LoopbackCluster cluster;
   private static int tests;
 
   final String prefix = "test" + ++tests + "/";
@@ -48,7 +50,7 @@ abstract class OnEachMember {
   void leasesEndAndStatesAreEqual() {
     cluster.assertAllRun();
     List<Future<LeaseRevokeResponse>> revokes =
-        Cluster.leaseIds(cluster.leader()).stream()
+        LoopbackCluster.leaseIds(cluster.leader()).stream()
             .map(lease -> revokeLater(cluster.member(0), lease))
             .toList();
     revokes.forEach(OnEachMember::assertEndedByNow);

@@ -1,5 +1,7 @@
 package io.leasehold.cluster;
 
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.Server;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,17 +16,17 @@ import org.junit.jupiter.params.provider.MethodSource;
  * share the cluster, so each uses its own keys.
  */
 @ParameterizedClass(name = "{0}")
-@MethodSource("io.leasehold.cluster.Server#present")
+@MethodSource("io.leasehold.harness.Server#present")
 @Timeout(180)
 abstract class OnEachServer {
   @TempDir static Path home;
-  static Cluster cluster;
+  static LoopbackCluster cluster;
 
   @Parameter Server server;
 
   @BeforeParameterizedClassInvocation
   static void startCluster(Server chosen) {
-    cluster = Cluster.start(chosen, home.resolve(chosen.name()));
+    cluster = LoopbackCluster.start(chosen, home.resolve(chosen.name()));
   }
 
   @AfterParameterizedClassInvocation

@@ -2,6 +2,12 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.Distribution;
+import io.leasehold.harness.FreePorts;
+import io.leasehold.harness.HarnessException;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -55,7 +61,7 @@ final class PatroniIT {
     ScheduledExecutorService watchman = Executors.newSingleThreadScheduledExecutor();
     AtomicInteger looks = new AtomicInteger();
     AtomicInteger doubles = new AtomicInteger();
-    try (Cluster cluster = Cluster.start(home);
+    try (LoopbackCluster cluster = LoopbackCluster.start(home);
         Node first = new Node("pg1", FreePorts.run(2), cluster, data);
         Node second = new Node("pg2", FreePorts.run(2), cluster, data)) {
       var unused =
@@ -73,7 +79,7 @@ final class PatroniIT {
 
       try {
         switchOverAndFailOver(cluster, first, second);
-      } catch (AssertionError e) {
+      } catch (AssertionError | HarnessException e) {
         throw new AssertionError(
             e.getMessage() + "\n" + first.lastLines() + "\n" + second.lastLines(), e);
       }
@@ -85,7 +91,7 @@ final class PatroniIT {
     assertThat(looks).hasValueGreaterThan(100);
   }
 
-  private static void switchOverAndFailOver(Cluster cluster, Node first, Node second)
+  private static void switchOverAndFailOver(LoopbackCluster cluster, Node first, Node second)
       throws Exception {
     first.start();
     Conditions.await("pg1 is the primary", STEP_MAX, first::isPrimary);
@@ -132,7 +138,7 @@ final class PatroniIT {
     private volatile boolean isStarted;
     private Process patroni;
 
-    Node(String name, int port, Cluster cluster, Path data) {
+    Node(String name, int port, LoopbackCluster cluster, Path data) {
       this.name = name;
       this.data = data;
       this.log = data.resolve(name + ".log");

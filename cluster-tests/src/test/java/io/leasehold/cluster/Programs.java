@@ -2,7 +2,7 @@ package io.leasehold.cluster;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.IOException;
+import io.leasehold.harness.HostPrograms;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,19 +14,7 @@ public final class Programs {
   public static boolean isInstalled(String program, String... arguments) {
     List<String> command = new ArrayList<>(List.of(program));
     command.addAll(List.of(arguments));
-    try {
-      return new ProcessBuilder(command)
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .start()
-              .waitFor()
-          == 0;
-    } catch (IOException e) {
-      return false;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new AssertionError(e);
-    }
+    return HostPrograms.works(command.toArray(String[]::new));
   }
 
   /** Skips the test, and says why, unless the condition holds. */

@@ -20,6 +20,9 @@ import io.leasehold.api.etcdserverpb.RangeRequest;
 import io.leasehold.api.etcdserverpb.RequestOp;
 import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.api.etcdserverpb.TxnRequest;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -56,7 +59,7 @@ final class QuotaIT {
   private static final long MAINTENANCE_SECONDS_MAX = 60;
 
   @TempDir Path home;
-  private Cluster cluster;
+  private LoopbackCluster cluster;
 
   /** The values must not become smaller on disk. */
   private final Random random = new Random(1);
@@ -64,7 +67,7 @@ final class QuotaIT {
   @BeforeEach
   void start() {
     cluster =
-        Cluster.start(
+        LoopbackCluster.start(
             home,
             "--quota-backend-bytes",
             String.valueOf(QUOTA_BYTES),
@@ -142,7 +145,7 @@ final class QuotaIT {
                 .leases()
                 .leaseGrant(LeaseGrantRequest.newBuilder().setID(12).setTTL(TTL_SECONDS).build()));
     assertThat(Keys.get(through, "small")).isNull();
-    assertThat(Cluster.leaseIds(through)).doesNotContain(12L);
+    assertThat(LoopbackCluster.leaseIds(through)).doesNotContain(12L);
   }
 
   /** Every member lists the same alarms, and reports them and its size in its status. */
@@ -179,7 +182,7 @@ final class QuotaIT {
       assertThat(status.getErrorsList()).isEmpty();
       assertThat(status.getDbSize()).isLessThan(QUOTA_BYTES / 2);
       assertThat(Keys.put(member, "again/" + member.name(), "v")).isPositive();
-      assertThat(Cluster.grant(member, TTL_SECONDS)).isPositive();
+      assertThat(LoopbackCluster.grant(member, TTL_SECONDS)).isPositive();
       assertThat(alarms(member)).isEmpty();
     }
     assertThat(cluster.awaitEqualStates(SETTLED_MAX)).isNotNull();
@@ -188,9 +191,9 @@ final class QuotaIT {
   @Test
   void c12And21_aFullClusterRefusesWhatGrowsAndGoesOnWithTheRestUntilItIsMadeSmaller() {
     MemberProcess follower = cluster.follower();
-    long revoked = Cluster.grant(follower, TTL_SECONDS);
-    long kept = Cluster.grant(follower, TTL_SECONDS);
-    long ending = Cluster.grant(follower, SHORT_TTL_SECONDS);
+    long revoked = LoopbackCluster.grant(follower, TTL_SECONDS);
+    long kept = LoopbackCluster.grant(follower, TTL_SECONDS);
+    long ending = LoopbackCluster.grant(follower, SHORT_TTL_SECONDS);
     long unused = Keys.put(follower, "revoked", "v", revoked);
     unused = Keys.put(follower, "ending", "v", ending);
     unused = Keys.put(follower, "deleted", "v");
@@ -204,7 +207,7 @@ final class QuotaIT {
     assertThat(Keys.revision(follower)).isEqualTo(full);
     for (MemberProcess member : cluster.members()) {
       assertThat(renew(member, kept)).isEqualTo(TTL_SECONDS);
-      assertThat(Cluster.remainingSeconds(member, kept)).isPositive();
+      assertThat(LoopbackCluster.remainingSeconds(member, kept)).isPositive();
       assertThat(Keys.withPrefix(member, "full/")).hasSize(KEYS);
     }
     assertThat(Keys.delete(follower, "deleted")).isEqualTo(full + 1);
@@ -233,7 +236,7 @@ final class QuotaIT {
         "a lease that nobody renews ends in a full cluster",
         SETTLED_MAX,
         () -> Keys.get(follower, "ending") == null);
-    assertThat(Cluster.leaseIds(follower)).containsExactly(kept);
+    assertThat(LoopbackCluster.leaseIds(follower)).containsExactly(kept);
 
     follower.kill();
     follower.start();

@@ -2,7 +2,9 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.cluster.MemberProcess.StateAt;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.MemberProcess.StateAt;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +29,7 @@ final class RandomRestartsIT {
     System.out.println("Random restarts: seed " + seed + " (-Dseed=" + seed + " repeats it)");
     Random random = new Random(seed);
     List<Long> leases = new ArrayList<>();
-    try (Cluster cluster = Cluster.start(home, "--snapshot-count", "50")) {
+    try (LoopbackCluster cluster = LoopbackCluster.start(home, "--snapshot-count", "50")) {
       for (int round = 0; round < ROUNDS; round++) {
         leases.addAll(Grants.many(cluster.members(), 60, 3600, 4));
         List<MemberProcess> victims = new ArrayList<>(cluster.members());
@@ -46,7 +48,7 @@ final class RandomRestartsIT {
           "After %d rounds: hash %08x at index %d on all members, %d leases%n",
           ROUNDS, state.hash(), state.appliedIndex(), leases.size());
       for (MemberProcess member : cluster.members()) {
-        assertThat(Cluster.leaseIds(member)).containsAll(leases).hasSameSizeAs(leases);
+        assertThat(LoopbackCluster.leaseIds(member)).containsAll(leases).hasSameSizeAs(leases);
       }
     }
   }

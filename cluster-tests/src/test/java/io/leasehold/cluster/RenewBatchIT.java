@@ -7,6 +7,10 @@ import io.grpc.Status.Code;
 import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
 import io.leasehold.api.v1.RenewBatchRequest;
 import io.leasehold.api.v1.RenewBatchResponse;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.MetricsPage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,11 +32,11 @@ final class RenewBatchIT {
   private static final Duration SOON = Duration.ofSeconds(30);
 
   @TempDir static Path home;
-  private static Cluster cluster;
+  private static LoopbackCluster cluster;
 
   @BeforeAll
   static void start() {
-    cluster = Cluster.start(home, "--lease-checkpoint-interval", "3s");
+    cluster = LoopbackCluster.start(home, "--lease-checkpoint-interval", "3s");
   }
 
   @AfterAll
@@ -99,10 +103,10 @@ final class RenewBatchIT {
 
   @Test
   void leasesThatExpiredWereRevokedOrNeverExistedAreRefused() {
-    long expiring = Cluster.grant(cluster.member(0), 2);
-    long revoked = Cluster.grant(cluster.member(1), TTL_SECONDS);
-    long alive = Cluster.grant(cluster.member(2), TTL_SECONDS);
-    long shorter = Cluster.grant(cluster.member(2), 60);
+    long expiring = LoopbackCluster.grant(cluster.member(0), 2);
+    long revoked = LoopbackCluster.grant(cluster.member(1), TTL_SECONDS);
+    long alive = LoopbackCluster.grant(cluster.member(2), TTL_SECONDS);
+    long shorter = LoopbackCluster.grant(cluster.member(2), 60);
     var unused =
         cluster
             .member(0)
@@ -110,7 +114,9 @@ final class RenewBatchIT {
             .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(revoked).build());
     for (MemberProcess member : cluster.members()) {
       Conditions.await(
-          "the lease has expired", SOON, () -> !Cluster.leaseIds(member).contains(expiring));
+          "the lease has expired",
+          SOON,
+          () -> !LoopbackCluster.leaseIds(member).contains(expiring));
     }
     long never = 404;
     for (MemberProcess member : cluster.members()) {
@@ -124,7 +130,7 @@ final class RenewBatchIT {
   @Test
   void oneLeaseTooManyClosesOnlyThatStream() {
     List<Long> tooMany = LongStream.rangeClosed(1, BATCH_MAX + 1).boxed().toList();
-    long lease = Cluster.grant(cluster.member(0), TTL_SECONDS);
+    long lease = LoopbackCluster.grant(cluster.member(0), TTL_SECONDS);
     for (MemberProcess member : cluster.members()) {
       try (var batches = Conversation.batches(member);
           var others = Conversation.batches(member)) {
@@ -170,7 +176,7 @@ final class RenewBatchIT {
         "half of the time is over, and recorded",
         SOON,
         () ->
-            Cluster.remainingSeconds(leader, throughLeader.get(0)) <= ttlSeconds / 2
+            LoopbackCluster.remainingSeconds(leader, throughLeader.get(0)) <= ttlSeconds / 2
                 && MetricsPage.value(leader, "leasehold_checkpoints_total") >= 40);
     long sentNanos = System.nanoTime();
     assertRenewed(leader, throughLeader, ttlSeconds);
@@ -179,7 +185,7 @@ final class RenewBatchIT {
     try {
       MemberProcess next = cluster.leader(leader);
       for (long lease : List.of(throughLeader.get(0), throughFollower.get(0))) {
-        long remaining = Cluster.remainingSeconds(next, lease);
+        long remaining = LoopbackCluster.remainingSeconds(next, lease);
         double elapsed = (System.nanoTime() - sentNanos) / 1e9;
         assertThat((double) remaining).isGreaterThan(ttlSeconds - elapsed - 1);
       }

@@ -4,6 +4,7 @@ import io.grpc.stub.StreamObserver;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveResponse;
+import io.leasehold.harness.Reachable;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

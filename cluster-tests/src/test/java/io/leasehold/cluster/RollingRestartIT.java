@@ -2,6 +2,9 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +25,7 @@ final class RollingRestartIT {
 
   @Test
   void everyMemberRestartedInTurnLosesNoLeaseAndNoAcknowledgedWrite() throws Exception {
-    try (Cluster cluster = Cluster.start(home);
+    try (LoopbackCluster cluster = LoopbackCluster.start(home);
         RenewalLoad load = new RenewalLoad(cluster.members(), TTL, Duration.ofSeconds(2));
         KeyWriter writer = new KeyWriter(cluster.members())) {
       List<Long> leases = Grants.many(cluster.members(), LEASES, TTL.toSeconds(), 64, load::add);
@@ -56,7 +59,7 @@ final class RollingRestartIT {
       assertThat(load.ended()).isEmpty();
       assertThat(written).isGreaterThan(100);
       for (MemberProcess member : cluster.members()) {
-        assertThat(Cluster.leaseIds(member)).containsAll(leases);
+        assertThat(LoopbackCluster.leaseIds(member)).containsAll(leases);
       }
       writer.assertAllAreIn(cluster.follower());
     }

@@ -9,6 +9,10 @@ import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.WatchCreateRequest;
 import io.leasehold.api.mvccpb.Event;
 import io.leasehold.cluster.Answers.Answer;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.Server;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -60,8 +64,8 @@ final class SameAnswersIT {
     System.out.printf(
         "%d random calls to etcd and %s, seed %d; again: make it TEST=SameAnswersIT SEED=%d%n",
         CALLS, server, seed, seed);
-    try (Cluster etcd = Cluster.start(Server.ETCD, home.resolve("etcd"), "64m", 1);
-        Cluster other = Cluster.start(server, home.resolve("other"))) {
+    try (LoopbackCluster etcd = LoopbackCluster.start(Server.ETCD, home.resolve("etcd"), "64m", 1);
+        LoopbackCluster other = LoopbackCluster.start(server, home.resolve("other"))) {
       RandomCalls calls = new RandomCalls(seed);
       Deque<String> shown = new ArrayDeque<>();
       Map<String, Integer> outcomes = new TreeMap<>();

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.Server;
 import java.io.BufferedReader;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -98,8 +101,8 @@ final class SameJsonIT {
     Programs.assume(
         Server.present().containsAll(List.of(Server.ETCD, Server.LEASEHOLD)),
         "etcd or Leasehold is not there to be compared with");
-    try (Cluster etcd = Cluster.start(Server.ETCD, home.resolve("etcd"), "64m", 1);
-        Cluster ours = Cluster.start(home.resolve("ours"), "384m", 1)) {
+    try (LoopbackCluster etcd = LoopbackCluster.start(Server.ETCD, home.resolve("etcd"), "64m", 1);
+        LoopbackCluster ours = LoopbackCluster.start(home.resolve("ours"), "384m", 1)) {
       boolean isOld = isOfVersion34(etcd.member(0));
       for (String request : REQUESTS) {
         if (isOld && request.startsWith("/v3beta/")) {

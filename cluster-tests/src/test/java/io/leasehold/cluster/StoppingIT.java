@@ -8,6 +8,9 @@ import io.grpc.Status;
 import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.api.etcdserverpb.LeaseGrantResponse;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +29,7 @@ final class StoppingIT {
 
   @Test
   void memberWhoseRequestsWaitForALeaderStopsAndSaysSo() throws InterruptedException {
-    try (Cluster cluster = Cluster.start(home)) {
+    try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
       MemberProcess last = cluster.follower();
       List<MemberProcess> others =
           cluster.members().stream().filter(member -> member != last).toList();

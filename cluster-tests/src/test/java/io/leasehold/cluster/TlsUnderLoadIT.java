@@ -2,6 +2,11 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.MetricsPage;
+import io.leasehold.harness.TlsFixtures;
 import io.leasehold.tls.CertificateAuthority;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +38,7 @@ final class TlsUnderLoadIT {
     String[] both =
         Stream.concat(Stream.of(files.flags()), Stream.of("--tls-migration=true"))
             .toArray(String[]::new);
-    try (Cluster cluster = Cluster.start(home.resolve("members"));
+    try (LoopbackCluster cluster = LoopbackCluster.start(home.resolve("members"));
         RenewalLoad load = new RenewalLoad(cluster.members(), TTL, Duration.ofSeconds(2))) {
       List<Long> leases = Grants.many(cluster.members(), LEASES, TTL.toSeconds(), 64, load::add);
       awaitAnswers(load, LEASES);
@@ -65,7 +70,7 @@ final class TlsUnderLoadIT {
 
       assertThat(load.ended()).isEmpty();
       for (MemberProcess member : cluster.members()) {
-        assertThat(Cluster.leaseIds(member)).containsAll(leases);
+        assertThat(LoopbackCluster.leaseIds(member)).containsAll(leases);
       }
     }
   }
@@ -79,7 +84,7 @@ final class TlsUnderLoadIT {
     member.set("--initial-cluster", peers);
   }
 
-  private static void restartInTurn(Cluster cluster, RenewalLoad load, String... flags) {
+  private static void restartInTurn(LoopbackCluster cluster, RenewalLoad load, String... flags) {
     for (MemberProcess member : cluster.members()) {
       assertThat(member.stop()).as(member.lastLines()).isZero();
       long applied = cluster.leader(member).status().getRaftAppliedIndex();
@@ -103,8 +108,8 @@ final class TlsUnderLoadIT {
   @Test
   void theAuthorityIsReplacedUnderAHundredThousandLeases() throws Exception {
     TlsFixtures files = new TlsFixtures(home.resolve("tls"));
-    try (Cluster cluster =
-            Cluster.startSecured(home.resolve("members"), files.client(), files.flags());
+    try (LoopbackCluster cluster =
+            LoopbackCluster.startSecured(home.resolve("members"), files.client(), files.flags());
         RenewalLoad load = new RenewalLoad(cluster.members(), LONG_TTL, LONG_TTL.dividedBy(4))) {
       List<Long> leases =
           Grants.many(cluster.members(), MANY_LEASES, LONG_TTL.toSeconds(), 256, load::add);
@@ -132,16 +137,16 @@ final class TlsUnderLoadIT {
       follower.start(files.flags());
       cluster.awaitReady();
       assertThat(load.ended()).isEmpty();
-      assertThat(Cluster.leaseIds(cluster.leader())).containsAll(leases);
+      assertThat(LoopbackCluster.leaseIds(cluster.leader())).containsAll(leases);
     }
   }
 
   /** Has clients begin new connections with the files as they are now. */
-  private static void reconnect(Cluster cluster, TlsFixtures files) {
+  private static void reconnect(LoopbackCluster cluster, TlsFixtures files) {
     cluster.members().forEach(member -> member.speakTls(files.client()));
   }
 
-  private static void awaitReloads(Cluster cluster, int count) {
+  private static void awaitReloads(LoopbackCluster cluster, int count) {
     for (MemberProcess member : cluster.members()) {
       for (String port : List.of("client", "peer")) {
         Conditions.await(

@@ -5,6 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.api.etcdserverpb.ClusterGrpc;
 import io.leasehold.api.etcdserverpb.MemberAddRequest;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.Distribution;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.MetricsPage;
+import io.leasehold.harness.Server;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +35,7 @@ final class UpgradeIT {
     Programs.assume(
         Files.isDirectory(Distribution.FORMER),
         "the last release is not built (scripts/former-release)");
-    try (Cluster cluster = Cluster.start(Server.FORMER, home);
+    try (LoopbackCluster cluster = LoopbackCluster.start(Server.FORMER, home);
         RenewalLoad load = new RenewalLoad(cluster.members(), TTL, Duration.ofSeconds(2));
         KeyWriter writer = new KeyWriter(cluster.members())) {
       List<Long> leases = Grants.many(cluster.members(), LEASES, TTL.toSeconds(), 64, load::add);
@@ -66,7 +72,7 @@ final class UpgradeIT {
       assertThat(load.ended()).isEmpty();
       assertThat(writer.stop()).isGreaterThan(100);
       for (MemberProcess member : cluster.members()) {
-        assertThat(Cluster.leaseIds(member)).containsAll(leases);
+        assertThat(LoopbackCluster.leaseIds(member)).containsAll(leases);
         writer.assertAllAreIn(member);
       }
     }
@@ -74,7 +80,7 @@ final class UpgradeIT {
 
   /** Has members run another release, one after the other. */
   private static void move(
-      Cluster cluster, RenewalLoad load, Server release, MemberProcess... members) {
+      LoopbackCluster cluster, RenewalLoad load, Server release, MemberProcess... members) {
     for (MemberProcess member : members) {
       assertThat(member.stop()).as(member.lastLines()).isZero();
       member.runBy(release);

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.api.mvccpb.Event;
 import io.leasehold.api.mvccpb.KeyValue;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +37,7 @@ final class WalkThroughIT extends OnEachServer {
         discoverers.add(Watching.prefix(member, prefix, 0));
       }
       for (MemberProcess member : cluster.members()) {
-        long lease = Cluster.grant(member, TTL.toSeconds());
+        long lease = LoopbackCluster.grant(member, TTL.toSeconds());
         Keys.put(member, prefix + member.name(), member.endpoint(), lease);
         Etcdctl.Running service =
             Etcdctl.start(home, member.endpoint(), "lease", "keep-alive", Long.toHexString(lease));

@@ -15,6 +15,9 @@ import io.leasehold.api.etcdserverpb.WatchProgressRequest;
 import io.leasehold.api.etcdserverpb.WatchRequest;
 import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.api.mvccpb.Event;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +39,7 @@ final class WatchIT extends OnEachMember {
   @BeforeAll
   static void start() {
     cluster =
-        Cluster.start(
+        LoopbackCluster.start(
             home, "--watch-progress-notify-interval", PROGRESS_INTERVAL.toMillis() + "ms");
   }
 
@@ -288,7 +291,7 @@ final class WatchIT extends OnEachMember {
   @ValueSource(ints = {0, 1, 2})
   void c92_aLargeAnswerIsCutOnlyForWhoAskedForFragments(int index) {
     through(index);
-    long lease = Cluster.grant(member, TTL_SECONDS);
+    long lease = LoopbackCluster.grant(member, TTL_SECONDS);
     String value = "0123456789".repeat(60_000);
     for (int i = 0; i < 4; i++) {
       long unused = Keys.put(member, key("k" + i), value, lease);

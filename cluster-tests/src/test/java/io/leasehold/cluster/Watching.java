@@ -6,6 +6,8 @@ import io.leasehold.api.etcdserverpb.WatchGrpc;
 import io.leasehold.api.etcdserverpb.WatchRequest;
 import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.api.mvccpb.Event;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.MemberProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package io.leasehold.compat;
 
 import io.etcd.jetcd.Client;
-import io.leasehold.cluster.MemberProcess;
+import io.leasehold.harness.MemberProcess;
 import java.util.List;
 
 /** Creates jetcd clients. */

@@ -32,10 +32,10 @@ import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.support.CloseableClient;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.grpc.stub.StreamObserver;
-import io.leasehold.cluster.Cluster;
-import io.leasehold.cluster.Conditions;
-import io.leasehold.cluster.MemberProcess;
-import io.leasehold.cluster.Server;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.Server;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,21 +62,21 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests jetcd's lease, key, watch, lock and election clients. Each test uses its own keys. */
 @ParameterizedClass(name = "{0}")
-@MethodSource("io.leasehold.cluster.Server#present")
+@MethodSource("io.leasehold.harness.Server#present")
 @Timeout(120)
 final class JetcdIT {
   private static final Duration MAX = Duration.ofSeconds(15);
   private static final long TTL_SECONDS = 60;
 
   @TempDir static Path home;
-  static Cluster cluster;
+  static LoopbackCluster cluster;
 
   @Parameter Server server;
   private Client client;
 
   @BeforeParameterizedClassInvocation
   static void startCluster(Server chosen) {
-    cluster = Cluster.start(chosen, home.resolve(chosen.name()));
+    cluster = LoopbackCluster.start(chosen, home.resolve(chosen.name()));
   }
 
   @AfterParameterizedClassInvocation

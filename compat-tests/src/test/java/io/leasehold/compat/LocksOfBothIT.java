@@ -12,9 +12,9 @@ import io.leasehold.client.KeyRange;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.Session;
-import io.leasehold.cluster.Cluster;
-import io.leasehold.cluster.Conditions;
-import io.leasehold.cluster.Server;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.Server;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,14 +33,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that jetcd and Leasehold's client exclude each other on locks of the same name. */
 @ParameterizedClass(name = "{0}")
-@MethodSource("io.leasehold.cluster.Server#present")
+@MethodSource("io.leasehold.harness.Server#present")
 @Timeout(120)
 final class LocksOfBothIT {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final Duration TTL = Duration.ofSeconds(30);
 
   @TempDir static Path home;
-  static Cluster cluster;
+  static LoopbackCluster cluster;
 
   @Parameter Server server;
   private Client jetcd;
@@ -48,7 +48,7 @@ final class LocksOfBothIT {
 
   @BeforeParameterizedClassInvocation
   static void startCluster(Server chosen) {
-    cluster = Cluster.start(chosen, home.resolve(chosen.name()));
+    cluster = LoopbackCluster.start(chosen, home.resolve(chosen.name()));
   }
 
   @AfterParameterizedClassInvocation

@@ -1,8 +1,8 @@
 package io.leasehold.deploy;
 
 import com.github.dockerjava.api.exception.NotFoundException;
-import io.leasehold.cluster.Conditions;
 import io.leasehold.cluster.Programs;
+import io.leasehold.harness.Conditions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -15,7 +15,7 @@ import io.leasehold.api.etcdserverpb.RangeRequest;
 import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.api.mvccpb.KeyValue;
-import io.leasehold.cluster.Reachable;
+import io.leasehold.harness.Reachable;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

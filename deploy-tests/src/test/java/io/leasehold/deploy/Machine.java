@@ -1,6 +1,6 @@
 package io.leasehold.deploy;
 
-import io.leasehold.cluster.Conditions;
+import io.leasehold.harness.Conditions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

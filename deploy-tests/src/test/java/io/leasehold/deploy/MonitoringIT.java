@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.leasehold.cluster.Cluster;
-import io.leasehold.cluster.MetricsPage;
-import io.leasehold.cluster.Server;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MetricsPage;
+import io.leasehold.harness.Server;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
@@ -47,7 +47,7 @@ final class MonitoringIT {
     assertThat(ofDashboard).isGreaterThan(40);
     assertThat(expressions).hasSizeGreaterThan(ofDashboard + 10);
 
-    try (Cluster cluster = Cluster.start(Server.LEASEHOLD, home)) {
+    try (LoopbackCluster cluster = LoopbackCluster.start(Server.LEASEHOLD, home)) {
       String page = MetricsPage.text(cluster.leader());
       Set<String> published = new TreeSet<>(OF_PROMETHEUS);
       Pattern.compile("(?m)^(\\w+)(?:\\{| )")

@@ -12,6 +12,7 @@ final class LayersTest {
   private final JavaClasses generator =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
+          .withImportOption(location -> !location.contains("/bench/clients/"))
           .importPackages("io.leasehold.bench");
 
   @Test

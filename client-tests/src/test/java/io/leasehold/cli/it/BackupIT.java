@@ -7,11 +7,11 @@ import io.leasehold.client.KeyRange;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.Session;
-import io.leasehold.cluster.Cluster;
-import io.leasehold.cluster.Conditions;
-import io.leasehold.cluster.MemberProcess;
 import io.leasehold.cluster.Programs;
-import io.leasehold.cluster.Server;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.Server;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,7 +73,8 @@ final class BackupIT {
   @Test
   void holderThatLivesThroughARestoreKeepsItsLock() throws Exception {
     Path file = home.resolve("backup.db");
-    try (Cluster cluster = Cluster.start(Server.LEASEHOLD, home.resolve("cluster"));
+    try (LoopbackCluster cluster =
+            LoopbackCluster.start(Server.LEASEHOLD, home.resolve("cluster"));
         LeaseClient client = LeaseClient.connect(cluster.endpoints());
         Session holder = client.openSession(Duration.ofMinutes(3))) {
       assertThat(holder.lock("nightly").tryLock()).isTrue();
@@ -108,7 +109,8 @@ final class BackupIT {
 
   @Test
   void survivorOfALostMajorityStartsANewClusterAndTheOthersJoinIt() {
-    try (Cluster cluster = Cluster.start(Server.LEASEHOLD, home.resolve("cluster"));
+    try (LoopbackCluster cluster =
+            LoopbackCluster.start(Server.LEASEHOLD, home.resolve("cluster"));
         LeaseClient client = LeaseClient.connect(cluster.endpoints())) {
       client.keys().put(Bytes.of("kept"), Bytes.of("value"));
       MemberProcess survivor = cluster.follower();
@@ -162,8 +164,10 @@ final class BackupIT {
         "etcd 3.5 or newer is not installed");
     Path fromEtcd = home.resolve("etcd.db");
     Path fromUs = home.resolve("leasehold.db");
-    try (Cluster etcd = Cluster.start(Server.ETCD, home.resolve("etcd"), "256m", 1);
-        Cluster ours = Cluster.start(Server.LEASEHOLD, home.resolve("ours"), "256m", 1)) {
+    try (LoopbackCluster etcd =
+            LoopbackCluster.start(Server.ETCD, home.resolve("etcd"), "256m", 1);
+        LoopbackCluster ours =
+            LoopbackCluster.start(Server.LEASEHOLD, home.resolve("ours"), "256m", 1)) {
       MemberProcess theirs = etcd.member(0);
       try (LeaseClient client = LeaseClient.connect(theirs.endpoint())) {
         client.keys().put(Bytes.of("app/one"), Bytes.of("1"));
@@ -197,7 +201,8 @@ final class BackupIT {
 
   @Test
   void aMemberThatRefusesTheQuestionIsNotLostAndLostMembersCanBeRemoved() {
-    try (Cluster cluster = Cluster.start(Server.LEASEHOLD, home.resolve("cluster"))) {
+    try (LoopbackCluster cluster =
+        LoopbackCluster.start(Server.LEASEHOLD, home.resolve("cluster"))) {
       MemberProcess survivor = cluster.member(0);
       String endpoint = survivor.endpoint();
       output(endpoint, "user", "add", "root:secret");

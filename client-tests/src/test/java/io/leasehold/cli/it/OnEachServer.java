@@ -1,7 +1,7 @@
 package io.leasehold.cli.it;
 
-import io.leasehold.cluster.Cluster;
-import io.leasehold.cluster.Server;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.Server;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Timeout;
@@ -17,19 +17,19 @@ import org.junit.jupiter.params.provider.MethodSource;
  * suite share the cluster.
  */
 @ParameterizedClass(name = "{0}")
-@MethodSource("io.leasehold.cluster.Server#present")
+@MethodSource("io.leasehold.harness.Server#present")
 @Timeout(180)
 abstract class OnEachServer {
   static final Duration SOON = Duration.ofSeconds(30);
 
   @TempDir static Path home;
-  static Cluster cluster;
+  static LoopbackCluster cluster;
 
   @Parameter Server server;
 
   @BeforeParameterizedClassInvocation
   static void startCluster(Server chosen) {
-    cluster = Cluster.start(chosen, home.resolve(chosen.name()));
+    cluster = LoopbackCluster.start(chosen, home.resolve(chosen.name()));
   }
 
   @AfterParameterizedClassInvocation

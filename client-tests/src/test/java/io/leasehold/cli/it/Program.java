@@ -1,6 +1,6 @@
 package io.leasehold.cli.it;
 
-import io.leasehold.cluster.Conditions;
+import io.leasehold.harness.Conditions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -4,7 +4,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.leasehold.api.etcdserverpb.CompactionRequest;
 import io.leasehold.api.etcdserverpb.KVGrpc;
-import io.leasehold.cluster.MemberProcess;
+import io.leasehold.harness.MemberProcess;
 import java.util.concurrent.TimeUnit;
 
 /** Compacts key history through a separate gRPC library, because the client has no call for it. */

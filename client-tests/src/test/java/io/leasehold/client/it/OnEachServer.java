@@ -1,8 +1,8 @@
 package io.leasehold.client.it;
 
 import io.leasehold.client.LeaseClient;
-import io.leasehold.cluster.Cluster;
-import io.leasehold.cluster.Server;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.Server;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -20,20 +20,20 @@ import org.junit.jupiter.params.provider.MethodSource;
  * suite share the cluster, and each has its own client.
  */
 @ParameterizedClass(name = "{0}")
-@MethodSource("io.leasehold.cluster.Server#present")
+@MethodSource("io.leasehold.harness.Server#present")
 @Timeout(180)
 abstract class OnEachServer {
   static final Duration SOON = Duration.ofSeconds(20);
 
   @TempDir static Path home;
-  static Cluster cluster;
+  static LoopbackCluster cluster;
 
   @Parameter Server server;
   LeaseClient client;
 
   @BeforeParameterizedClassInvocation
   static void startCluster(Server chosen) {
-    cluster = Cluster.start(chosen, home.resolve(chosen.name()));
+    cluster = LoopbackCluster.start(chosen, home.resolve(chosen.name()));
   }
 
   @AfterParameterizedClassInvocation

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Session;
-import io.leasehold.cluster.Cluster;
-import io.leasehold.cluster.Conditions;
-import io.leasehold.cluster.MemberProcess;
-import io.leasehold.cluster.Server;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.Server;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,11 +32,11 @@ final class PausedClientIT {
   private static final long TTL_SECONDS = 3;
 
   @TempDir Path home;
-  private Cluster cluster;
+  private LoopbackCluster cluster;
 
   @BeforeEach
   void start() {
-    cluster = Cluster.start(Server.present().get(0), home.resolve("cluster"));
+    cluster = LoopbackCluster.start(Server.present().get(0), home.resolve("cluster"));
   }
 
   @AfterEach

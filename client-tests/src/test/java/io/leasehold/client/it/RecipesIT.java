@@ -19,7 +19,7 @@ import io.leasehold.client.ServiceInstance;
 import io.leasehold.client.ServiceRegistry;
 import io.leasehold.client.ServiceView;
 import io.leasehold.client.Session;
-import io.leasehold.cluster.Conditions;
+import io.leasehold.harness.Conditions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -10,7 +10,7 @@ import io.leasehold.client.KeyRange;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.Session;
-import io.leasehold.cluster.Conditions;
+import io.leasehold.harness.Conditions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,11 +8,11 @@ import io.leasehold.cli.command.Terminal;
 import io.leasehold.cli.time.Clocks;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Session;
-import io.leasehold.cluster.Cluster;
-import io.leasehold.cluster.Conditions;
-import io.leasehold.cluster.MemberProcess;
 import io.leasehold.cluster.Programs;
-import io.leasehold.cluster.Server;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.Server;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -55,11 +55,11 @@ final class WhyIT {
           "cut-off", new Cause("it is cut off", "UNREACHABLE"));
 
   @TempDir Path home;
-  private Cluster cluster;
+  private LoopbackCluster cluster;
 
   @BeforeEach
   void start() {
-    cluster = Cluster.start(Server.LEASEHOLD, home.resolve("cluster"));
+    cluster = LoopbackCluster.start(Server.LEASEHOLD, home.resolve("cluster"));
   }
 
   @AfterEach

@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.bugs;
 
-import io.leasehold.jepsen.cluster.Repository;
+import io.leasehold.harness.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

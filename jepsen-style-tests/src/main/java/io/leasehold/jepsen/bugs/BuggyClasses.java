@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.bugs;
 
-import io.leasehold.jepsen.cluster.Repository;
+import io.leasehold.harness.Repository;
 import io.leasehold.jepsen.cluster.ServerProgram;
 import java.io.File;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.cluster;
 
+import io.leasehold.harness.HarnessException;
 import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -124,7 +125,7 @@ public enum Backend {
   public FaultCluster open(ClusterPlan plan) {
     String reason = reasonMissing(plan);
     if (reason != null) {
-      throw new FaultClusterException(reason);
+      throw new HarnessException(reason);
     }
     return make(plan);
   }

@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.cluster;
 
+import io.leasehold.harness.HarnessException;
 import org.jspecify.annotations.Nullable;
 
 /** Runs every cleanup step, even if earlier ones fail. Not thread-safe. */
@@ -35,7 +36,7 @@ public final class Cleanup {
   /** Throws when a step failed, with the first failure as the cause and the others attached. */
   public void finish(String complaint) {
     if (first != null) {
-      throw new FaultClusterException(complaint + ": " + first.getMessage(), first);
+      throw new HarnessException(complaint + ": " + first.getMessage(), first);
     }
   }
 }

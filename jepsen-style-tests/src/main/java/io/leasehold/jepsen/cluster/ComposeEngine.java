@@ -10,6 +10,8 @@ import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.Frame;
 import com.github.dockerjava.api.model.Network;
 import com.github.dockerjava.api.model.WaitResponse;
+import io.leasehold.harness.HarnessException;
+import io.leasehold.harness.HostPrograms;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
@@ -288,12 +290,12 @@ final class ComposeEngine implements ContainerEngine {
     byte[] await() {
       try {
         if (!awaitCompletion(READ_SECONDS_MAX, TimeUnit.SECONDS)) {
-          throw new FaultClusterException("the engine says no more, and does not end");
+          throw new HarnessException("the engine says no more, and does not end");
         }
         return bytes.toByteArray();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new FaultClusterException("interrupted", e);
+        throw new HarnessException("interrupted", e);
       }
     }
   }
@@ -308,7 +310,7 @@ final class ComposeEngine implements ContainerEngine {
     List<Container> found =
         docker().listContainersCmd().withShowAll(true).withLabelFilter(labels).exec();
     if (found.size() != 1) {
-      throw new FaultClusterException("there are " + found.size() + " containers of " + member);
+      throw new HarnessException("there are " + found.size() + " containers of " + member);
     }
     return found.get(0);
   }
@@ -323,7 +325,7 @@ final class ComposeEngine implements ContainerEngine {
     return docker().listContainersCmd().withShowAll(true).withLabelFilter(ours()).exec().stream()
         .map(container -> container.getLabels().get(PROJECT_LABEL))
         .findFirst()
-        .orElseThrow(() -> new FaultClusterException("no container is left of this cluster"));
+        .orElseThrow(() -> new HarnessException("no container is left of this cluster"));
   }
 
   private String network() {
@@ -395,10 +397,10 @@ final class ComposeEngine implements ContainerEngine {
   private static <T> T ask(String what, Supplier<T> question) {
     try {
       return question.get();
-    } catch (FaultClusterException e) {
+    } catch (HarnessException e) {
       throw e;
     } catch (RuntimeException e) {
-      throw new FaultClusterException("the engine cannot " + what + ": " + e.getMessage(), e);
+      throw new HarnessException("the engine cannot " + what + ": " + e.getMessage(), e);
     }
   }
 }

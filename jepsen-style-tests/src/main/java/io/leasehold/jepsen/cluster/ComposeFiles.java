@@ -1,5 +1,7 @@
 package io.leasehold.jepsen.cluster;
 
+import io.leasehold.harness.HarnessException;
+import io.leasehold.harness.Repository;
 import io.leasehold.jepsen.history.Json;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -66,7 +68,7 @@ final class ComposeFiles {
     if (isFree("127.0.0.1", size)) {
       return "127.0.0.1";
     }
-    throw new FaultClusterException(
+    throw new HarnessException(
         "ports " + CLIENT_PORTS.subList(0, size) + " are taken on all loopback addresses tried");
   }
 
@@ -114,7 +116,7 @@ final class ComposeFiles {
       // What is JSON is YAML as well.
       Files.writeString(ours, Json.writeIndented(added()));
     } catch (IOException e) {
-      throw new FaultClusterException("cannot write " + ours + ": " + e.getMessage(), e);
+      throw new HarnessException("cannot write " + ours + ": " + e.getMessage(), e);
     }
     return List.of(base(plan.size()), ours);
   }

@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.cluster;
 
+import io.leasehold.harness.HarnessException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -7,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
  * Runs the containers of one cluster, addressed by member name. Thread-safe, but only one thread at
  * a time may change a given member.
  *
- * <p>Failures throw {@link FaultClusterException}.
+ * <p>Failures throw {@link HarnessException}.
  */
 interface ContainerEngine extends AutoCloseable {
   /** Makes the containers, volumes and network of all members, and starts them. */

@@ -1,5 +1,7 @@
 package io.leasehold.jepsen.cluster;
 
+import io.leasehold.harness.HarnessException;
+import io.leasehold.harness.ManagedMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +39,7 @@ final class ContainerMember implements ManagedMember {
   /** Bytes of the log written by earlier containers. */
   private long earlierBytes;
 
-  private volatile FaultCluster.UnexpectedEnd listener = (member, exitCode) -> {};
+  private volatile ManagedMember.UnexpectedEnd listener = (member, exitCode) -> {};
 
   ContainerMember(String name, ContainerEngine engine, Path log) {
     this.name = name;
@@ -56,7 +58,7 @@ final class ContainerMember implements ManagedMember {
   }
 
   @Override
-  public void onUnexpectedEnd(FaultCluster.UnexpectedEnd told) {
+  public void onUnexpectedEnd(ManagedMember.UnexpectedEnd told) {
     listener = told;
   }
 
@@ -106,7 +108,7 @@ final class ContainerMember implements ManagedMember {
   public synchronized int stop() {
     Life current = life;
     if (current == null) {
-      throw new FaultClusterException(name + " was never started");
+      throw new HarnessException(name + " was never started");
     }
     if (isRunning()) {
       resume();
@@ -141,10 +143,10 @@ final class ContainerMember implements ManagedMember {
         }
       }
     } catch (TimeoutException e) {
-      throw new FaultClusterException(
+      throw new HarnessException(
           name + ": its container still runs " + EXIT_MAX.toSeconds() + " s after its end", e);
     } catch (ExecutionException e) {
-      throw new FaultClusterException(name + ": the engine does not say how it ended", e);
+      throw new HarnessException(name + ": the engine does not say how it ended", e);
     } finally {
       if (wasInterrupted) {
         Thread.currentThread().interrupt();
@@ -166,7 +168,7 @@ final class ContainerMember implements ManagedMember {
       try {
         engine.pause(name);
         return;
-      } catch (FaultClusterException e) {
+      } catch (HarnessException e) {
         if (left == 0 || !isRunning()) {
           throw e;
         }
@@ -190,7 +192,7 @@ final class ContainerMember implements ManagedMember {
   /** Removes the member's data and container. */
   synchronized void wipe() {
     if (isRunning()) {
-      throw new FaultClusterException(name + " runs: stop it before its data is deleted");
+      throw new HarnessException(name + " runs: stop it before its data is deleted");
     }
     if (isMade) {
       keepLog();
@@ -216,7 +218,7 @@ final class ContainerMember implements ManagedMember {
       Files.write(log, earlier);
       Files.write(log, written, StandardOpenOption.APPEND);
     } catch (IOException e) {
-      throw new FaultClusterException("cannot write " + log + ": " + e.getMessage(), e);
+      throw new HarnessException("cannot write " + log + ": " + e.getMessage(), e);
     }
   }
 
@@ -224,7 +226,7 @@ final class ContainerMember implements ManagedMember {
     try {
       return Files.exists(file) ? Files.size(file) : 0;
     } catch (IOException e) {
-      throw new FaultClusterException("cannot read " + file + ": " + e.getMessage(), e);
+      throw new HarnessException("cannot read " + file + ": " + e.getMessage(), e);
     }
   }
 }

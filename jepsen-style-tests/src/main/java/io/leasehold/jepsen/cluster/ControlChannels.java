@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.leasehold.api.etcdserverpb.StatusResponse;
+import io.leasehold.harness.HarnessException;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -69,7 +70,7 @@ final class ControlChannels implements AutoCloseable {
             // Does not answer: counts for nothing.
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new FaultClusterException("interrupted", e);
+            throw new HarnessException("interrupted", e);
           }
         });
     return answers;

@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.cluster;
 
+import io.leasehold.harness.HarnessException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -63,7 +64,7 @@ final class ControlPage implements AutoCloseable {
       channel.write(ByteBuffer.allocate(BYTES));
       return new ControlPage(file, channel);
     } catch (IOException e) {
-      throw new FaultClusterException("cannot make " + file + ": " + e.getMessage(), e);
+      throw new HarnessException("cannot make " + file + ": " + e.getMessage(), e);
     }
   }
 
@@ -77,7 +78,7 @@ final class ControlPage implements AutoCloseable {
     try {
       channel.write(bytes, field.offset());
     } catch (IOException e) {
-      throw new FaultClusterException("cannot write " + file + ": " + e.getMessage(), e);
+      throw new HarnessException("cannot write " + file + ": " + e.getMessage(), e);
     }
   }
 
@@ -86,7 +87,7 @@ final class ControlPage implements AutoCloseable {
     try {
       channel.read(bytes, field.offset());
     } catch (IOException e) {
-      throw new FaultClusterException("cannot read " + file + ": " + e.getMessage(), e);
+      throw new HarnessException("cannot read " + file + ": " + e.getMessage(), e);
     }
     return bytes.getLong(0);
   }
@@ -96,7 +97,7 @@ final class ControlPage implements AutoCloseable {
     try {
       channel.close();
     } catch (IOException e) {
-      throw new FaultClusterException("cannot close " + file + ": " + e.getMessage(), e);
+      throw new HarnessException("cannot close " + file + ": " + e.getMessage(), e);
     }
   }
 }

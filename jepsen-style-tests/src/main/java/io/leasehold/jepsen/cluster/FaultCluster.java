@@ -2,6 +2,8 @@ package io.leasehold.jepsen.cluster;
 
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.leasehold.api.etcdserverpb.StatusResponse;
+import io.leasehold.harness.HarnessException;
+import io.leasehold.harness.ManagedMember;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe: clients query while a nemesis injects faults. Changes to one member are mutually
  * exclusive. Closing stops everything that was started, in any state, and is idempotent.
  *
- * <p>Failures throw {@link FaultClusterException}; operations outside the capabilities throw {@link
+ * <p>Failures throw {@link HarnessException}; operations outside the capabilities throw {@link
  * UnsupportedOperationException}.
  */
 public interface FaultCluster extends AutoCloseable {
@@ -82,7 +84,7 @@ public interface FaultCluster extends AutoCloseable {
    * Registers a listener for unexpected member exits, called on a system thread. Earlier exits are
    * not reported.
    */
-  void onUnexpectedEnd(UnexpectedEnd listener);
+  void onUnexpectedEnd(ManagedMember.UnexpectedEnd listener);
 
   /** Whether all running members follow one leader now. */
   boolean isReady();
@@ -156,9 +158,4 @@ public interface FaultCluster extends AutoCloseable {
 
   @Override
   void close();
-
-  /** Listens for unexpected member exits. */
-  interface UnexpectedEnd {
-    void ended(String member, int exitCode);
-  }
 }

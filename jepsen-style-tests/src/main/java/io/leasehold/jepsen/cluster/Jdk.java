@@ -1,5 +1,8 @@
 package io.leasehold.jepsen.cluster;
 
+import io.leasehold.harness.HarnessException;
+import io.leasehold.harness.HostPrograms;
+import io.leasehold.harness.Repository;
 import java.nio.file.Path;
 
 /** Locates the JDK for members: the one that {@code ./leasehold} would use. */
@@ -22,7 +25,7 @@ final class Jdk {
             .strip()
             .split("\n", -1);
     if (found.length != 2) {
-      throw new FaultClusterException("scripts/jdk.sh says " + String.join(" ", found));
+      throw new HarnessException("scripts/jdk.sh says " + String.join(" ", found));
     }
     return new Jdk(Path.of(found[0]), Integer.parseInt(found[1]));
   }

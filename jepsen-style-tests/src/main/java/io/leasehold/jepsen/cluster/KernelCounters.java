@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.cluster;
 
+import io.leasehold.harness.HarnessException;
 import java.util.List;
 
 /** Parses Linux network counters from {@code /proc/net/snmp}. */
@@ -18,7 +19,7 @@ final class KernelCounters {
             .toList();
     int at = lines.size() == 2 ? lines.get(0).indexOf(WITHOUT_WAY) : -1;
     if (at < 0 || at >= lines.get(1).size()) {
-      throw new FaultClusterException("the kernel does not count " + WITHOUT_WAY + ": " + page);
+      throw new HarnessException("the kernel does not count " + WITHOUT_WAY + ": " + page);
     }
     return Long.parseLong(lines.get(1).get(at));
   }

@@ -1,5 +1,7 @@
 package io.leasehold.jepsen.cluster;
 
+import io.leasehold.harness.HarnessException;
+import io.leasehold.harness.HostPrograms;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -47,7 +49,7 @@ final class LoopDisk implements Disk, AutoCloseable {
         file.setLength((long) mebibytes << 20);
       }
     } catch (IOException e) {
-      throw new FaultClusterException("cannot make " + disk.image + ": " + e.getMessage(), e);
+      throw new HarnessException("cannot make " + disk.image + ": " + e.getMessage(), e);
     }
     HostPrograms.run("mkfs.ext4", "-q", "-F", disk.image.toString());
     disk.mount();
@@ -87,7 +89,7 @@ final class LoopDisk implements Disk, AutoCloseable {
     try {
       Files.deleteIfExists(directory.resolve(BALLAST));
     } catch (IOException e) {
-      throw new FaultClusterException("cannot delete the ballast of " + image, e);
+      throw new HarnessException("cannot delete the ballast of " + image, e);
     }
   }
 
@@ -133,7 +135,7 @@ final class LoopDisk implements Disk, AutoCloseable {
         }
       }
     } catch (IOException e) {
-      throw new FaultClusterException("cannot read " + MOUNTS, e);
+      throw new HarnessException("cannot read " + MOUNTS, e);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.cluster;
 
+import io.leasehold.harness.FreePorts;
 import java.util.List;
 import java.util.Set;
 
@@ -10,7 +11,7 @@ final class LoopbackNetwork implements Network {
   private final int firstPort;
 
   LoopbackNetwork(int size) {
-    firstPort = FreePortRange.run(size * PORTS_PER_MEMBER);
+    firstPort = FreePorts.run(size * PORTS_PER_MEMBER);
   }
 
   @Override

@@ -3,6 +3,13 @@ package io.leasehold.jepsen.cluster;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.leasehold.api.etcdserverpb.StatusResponse;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.FirstUsers;
+import io.leasehold.harness.HarnessException;
+import io.leasehold.harness.LogEnd;
+import io.leasehold.harness.ManagedMember;
+import io.leasehold.harness.MetricsPage;
+import io.leasehold.harness.TlsFixtures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -19,13 +26,18 @@ import org.jspecify.annotations.Nullable;
  * and shutting down with the run.
  */
 abstract class ManagedCluster<M extends ManagedMember> implements FaultCluster {
+  /** The user of all clients, who may read and write all keys. */
+  private static final String CLIENT_USER = "clients";
+
   final ClusterPlan plan;
   final Map<String, M> members = new LinkedHashMap<>();
   final Map<String, M> spares = new LinkedHashMap<>();
   final ControlChannels channels = new ControlChannels(this);
 
   /** Set when members are configured; null without TLS and auth. */
-  @Nullable ClusterSecurity access;
+  @Nullable TlsFixtures access;
+
+  private boolean hasUsers;
 
   final MembershipControl membership = new MembershipControl(this, channels);
   private final Duration readyMax;
@@ -65,7 +77,7 @@ abstract class ManagedCluster<M extends ManagedMember> implements FaultCluster {
       return this;
     } catch (IOException e) {
       close();
-      throw new FaultClusterException("cannot make " + plan.home() + ": " + e.getMessage(), e);
+      throw new HarnessException("cannot make " + plan.home() + ": " + e.getMessage(), e);
     } catch (RuntimeException | Error e) {
       close();
       throw e;
@@ -112,27 +124,27 @@ abstract class ManagedCluster<M extends ManagedMember> implements FaultCluster {
     refuseIfClosed();
     startAll();
     // A member that exited will never become ready, so do not wait for it.
-    Waits.until(readyMax, () -> isReady() || !members().stream().allMatch(this::isRunning));
+    Conditions.until(readyMax, () -> isReady() || !members().stream().allMatch(this::isRunning));
     for (String member : members()) {
       if (!isRunning(member)) {
-        throw new FaultClusterException(member + " has ended\n" + LogEnd.of(log(member)));
+        throw new HarnessException(member + " has ended\n" + LogEnd.of(log(member)));
       }
     }
     awaitReady(Duration.ZERO);
-    ClusterSecurity closed = access;
-    if (closed != null) {
-      Waits.await("a leader", readyMax, () -> leader().isPresent());
+    if (access != null && !hasUsers) {
+      Conditions.await("a leader", readyMax, () -> leader().isPresent());
       try {
-        closed.close(channels.of(leader().orElseThrow()).channel());
+        FirstUsers.add(channels.of(leader().orElseThrow()).channel(), CLIENT_USER);
+        hasUsers = true;
       } catch (StatusRuntimeException e) {
-        throw new FaultClusterException("users cannot be added: " + e.getMessage(), e);
+        throw new HarnessException("users cannot be added: " + e.getMessage(), e);
       }
     }
   }
 
   @Override
   public final @Nullable SslContext tlsOfClients() {
-    return access == null ? null : access.of(ClusterSecurity.CLIENTS);
+    return access == null ? null : access.clientOf(CLIENT_USER);
   }
 
   void startAll() {
@@ -150,7 +162,7 @@ abstract class ManagedCluster<M extends ManagedMember> implements FaultCluster {
 
   private void refuseIfClosed() {
     if (isClosed.get()) {
-      throw new FaultClusterException("the cluster is closed");
+      throw new HarnessException("the cluster is closed");
     }
   }
 
@@ -211,8 +223,8 @@ abstract class ManagedCluster<M extends ManagedMember> implements FaultCluster {
 
   @Override
   public final void awaitReady(Duration max) {
-    if (!Waits.until(max, this::isReady)) {
-      throw new FaultClusterException(
+    if (!Conditions.until(max, this::isReady)) {
+      throw new HarnessException(
           "not within "
               + max.toMillis()
               + " ms: all running members follow one leader\n"
@@ -223,13 +235,13 @@ abstract class ManagedCluster<M extends ManagedMember> implements FaultCluster {
   }
 
   @Override
-  public final void onUnexpectedEnd(UnexpectedEnd listener) {
+  public final void onUnexpectedEnd(ManagedMember.UnexpectedEnd listener) {
     members.values().forEach(member -> member.onUnexpectedEnd(listener));
   }
 
   @Override
   public final String metrics(String member) throws IOException {
-    return MetricsScraper.read(metricsEndpoint(member));
+    return MetricsPage.read(metricsEndpoint(member).url());
   }
 
   @Override
@@ -270,7 +282,7 @@ abstract class ManagedCluster<M extends ManagedMember> implements FaultCluster {
   private void closeAtExit() {
     try {
       closeAll();
-    } catch (FaultClusterException e) {
+    } catch (HarnessException e) {
       // A concurrent cleanup may already have removed something.
       System.err.println(e.getMessage());
     }

@@ -1,6 +1,7 @@
 package io.leasehold.jepsen.cluster;
 
 import io.leasehold.api.etcdserverpb.Member;
+import io.leasehold.harness.HarnessException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,7 @@ final class MembershipControl {
         return channels.of(member);
       }
     }
-    throw new FaultClusterException("no member but " + than + " can be asked");
+    throw new HarnessException("no member but " + than + " can be asked");
   }
 
   private @Nullable Member find(String member) {

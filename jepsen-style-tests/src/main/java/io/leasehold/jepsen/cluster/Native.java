@@ -1,5 +1,7 @@
 package io.leasehold.jepsen.cluster;
 
+import io.leasehold.harness.HarnessException;
+import io.leasehold.harness.HostPrograms;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -25,7 +27,7 @@ final class Native {
           HostPrograms.attempt(
               "#include <dlfcn.h>\n", "gcc", "-E", "-x", "c", "-o", "/dev/null", "-");
       return ended.exitCode() == 0 ? null : "gcc finds no headers (Debian package libc6-dev)";
-    } catch (FaultClusterException e) {
+    } catch (HarnessException e) {
       return "to move wall clocks, and to hinder syncs and packets, needs gcc (Debian package gcc)";
     }
   }
@@ -48,11 +50,11 @@ final class Native {
     Path source = directory.resolve(name + ".c");
     try (InputStream in = Native.class.getResourceAsStream(name + ".c")) {
       if (in == null) {
-        throw new FaultClusterException("no " + name + ".c beside the classes");
+        throw new HarnessException("no " + name + ".c beside the classes");
       }
       Files.copy(in, source, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
-      throw new FaultClusterException("cannot write " + source + ": " + e.getMessage(), e);
+      throw new HarnessException("cannot write " + source + ": " + e.getMessage(), e);
     }
     String[] command = new String[5 + options.length];
     System.arraycopy(new String[] {"gcc", "-O2", "-Wall", source.toString()}, 0, command, 0, 4);

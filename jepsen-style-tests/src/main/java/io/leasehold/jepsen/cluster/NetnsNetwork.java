@@ -1,5 +1,7 @@
 package io.leasehold.jepsen.cluster;
 
+import io.leasehold.harness.HarnessException;
+import io.leasehold.harness.HostPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,7 +110,7 @@ final class NetnsNetwork implements Network {
         return prefix;
       }
     }
-    throw new FaultClusterException("no free network in 198.18.0.0/15");
+    throw new HarnessException("no free network in 198.18.0.0/15");
   }
 
   private void build(ClusterPlan plan) {
@@ -163,7 +165,7 @@ final class NetnsNetwork implements Network {
   private static void filter(String script) {
     HostPrograms.Ended ended = HostPrograms.attempt(script, "nft", "-f", "-");
     if (ended.exitCode() != 0) {
-      throw new FaultClusterException("nft: " + ended.output() + "\n" + script);
+      throw new HarnessException("nft: " + ended.output() + "\n" + script);
     }
   }
 
@@ -291,7 +293,7 @@ final class NetnsNetwork implements Network {
     try {
       Files.createDirectories(home);
     } catch (IOException e) {
-      throw new FaultClusterException("cannot make " + home + ": " + e.getMessage(), e);
+      throw new HarnessException("cannot make " + home + ": " + e.getMessage(), e);
     }
     return Native.wire(home);
   }
@@ -320,7 +322,7 @@ final class NetnsNetwork implements Network {
     String counter = HostPrograms.run("nft", "list", "counter", "bridge", tag, name);
     Matcher matcher = Pattern.compile("packets (\\d+)").matcher(counter);
     if (!matcher.find()) {
-      throw new FaultClusterException("nft shows no counter: " + counter);
+      throw new HarnessException("nft shows no counter: " + counter);
     }
     return Long.parseLong(matcher.group(1));
   }

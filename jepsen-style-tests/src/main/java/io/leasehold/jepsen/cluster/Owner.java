@@ -1,5 +1,7 @@
 package io.leasehold.jepsen.cluster;
 
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.HarnessException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -48,7 +50,7 @@ final class Owner {
         }
       }
     } catch (IOException e) {
-      throw new FaultClusterException("cannot read " + PROCESSES, e);
+      throw new HarnessException("cannot read " + PROCESSES, e);
     }
   }
 
@@ -87,7 +89,7 @@ final class Owner {
             process -> {
               System.out.println("Left over from an earlier run: process " + pid + ", killed");
               process.destroyForcibly();
-              Waits.await("process " + pid + " ends", EXIT_MAX, () -> !process.isAlive());
+              Conditions.await("process " + pid + " ends", EXIT_MAX, () -> !process.isAlive());
             });
   }
 }

@@ -1,5 +1,8 @@
 package io.leasehold.jepsen.cluster;
 
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.HarnessException;
+import io.leasehold.harness.HostPrograms;
 import io.leasehold.jepsen.cluster.ControlPage.Field;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -48,7 +51,7 @@ final class PacketRelay implements AutoCloseable {
     try {
       PacketRelay wire = new PacketRelay(builder.start(), page);
       boolean isThere =
-          Waits.until(
+          Conditions.until(
               START_MAX,
               () ->
                   !wire.process.isAlive()
@@ -56,12 +59,12 @@ final class PacketRelay implements AutoCloseable {
                           && HostPrograms.works("ip", "-n", namespace, "link", "show", inner)));
       if (!isThere || !wire.process.isAlive()) {
         wire.close();
-        throw new FaultClusterException("no wire to " + namespace + "; see " + log);
+        throw new HarnessException("no wire to " + namespace + "; see " + log);
       }
       return wire;
     } catch (IOException e) {
       page.close();
-      throw new FaultClusterException("cannot start " + program + ": " + e.getMessage(), e);
+      throw new HarnessException("cannot start " + program + ": " + e.getMessage(), e);
     }
   }
 

@@ -1,6 +1,10 @@
 package io.leasehold.jepsen.cluster;
 
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.leasehold.harness.FirstUsers;
+import io.leasehold.harness.HarnessException;
+import io.leasehold.harness.ServerProcess;
+import io.leasehold.harness.TlsFixtures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +22,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Runs members as local processes on a given network. */
-final class ProcessCluster extends ManagedCluster<ProcessMember> {
+final class ProcessCluster extends ManagedCluster<ServerProcess> {
   private static final Duration READY_MAX = Duration.ofSeconds(60);
 
   private final Network network;
@@ -57,10 +61,10 @@ final class ProcessCluster extends ManagedCluster<ProcessMember> {
       hosts.add(network.places(i).client().host());
       hosts.add(network.places(i).peer().host());
     }
-    ClusterSecurity closed =
-        plan.isClosed() ? ClusterSecurity.make(plan.home().resolve("tls"), hosts) : null;
+    TlsFixtures closed =
+        plan.isClosed() ? new TlsFixtures(plan.home().resolve("tls"), List.copyOf(hosts)) : null;
     access = closed;
-    SslContext tls = closed == null ? null : closed.of(ClusterSecurity.ROOT);
+    SslContext tls = closed == null ? null : closed.clientOf(FirstUsers.ROOT);
     // Another cluster that once had these addresses must not be mistaken for this one.
     String token = Owner.current() + "-" + plan.home();
     List<String> program = plan.target().command(plan.jvmOptions(), plan.classesFirst());
@@ -89,11 +93,14 @@ final class ProcessCluster extends ManagedCluster<ProcessMember> {
       command.addAll(List.of("--initial-cluster", String.join(",", peers) + own));
       command.addAll(List.of("--initial-cluster-token", token));
       if (closed != null) {
-        command.addAll(closed.memberFlags());
+        command.addAll(List.of(closed.flags()));
+        command.addAll(List.of("--peer-cert-allowed-cn", "member"));
       }
       command.addAll(plan.flags());
-      Map<String, ProcessMember> all = isSpare ? spares : members;
-      all.put(name, new ProcessMember(name, command, plan.environment(), log(name)));
+      Map<String, ServerProcess> all = isSpare ? spares : members;
+      Map<String, String> environment = new HashMap<>(plan.environment());
+      environment.put(Owner.VARIABLE, Owner.current());
+      all.put(name, new ServerProcess(name, command, environment, log(name)));
       channels.add(name, at.client(), tls);
       membership.know(name, at.peer().url(plan.isClosed()));
     }
@@ -105,7 +112,7 @@ final class ProcessCluster extends ManagedCluster<ProcessMember> {
     try {
       return home.toRealPath().resolve(home.relativize(dataDirectory(member)));
     } catch (IOException e) {
-      throw new FaultClusterException(home + ": " + e.getMessage(), e);
+      throw new HarnessException(home + ": " + e.getMessage(), e);
     }
   }
 
@@ -149,7 +156,7 @@ final class ProcessCluster extends ManagedCluster<ProcessMember> {
   }
 
   @Override
-  void launch(ProcessMember member, List<String> furtherFlags) {
+  void launch(ServerProcess member, List<String> furtherFlags) {
     member.start(furtherFlags);
   }
 
@@ -167,7 +174,7 @@ final class ProcessCluster extends ManagedCluster<ProcessMember> {
   @Override
   public void wipe(String member) {
     if (isRunning(member)) {
-      throw new FaultClusterException(member + " runs: stop it before its data is deleted");
+      throw new HarnessException(member + " runs: stop it before its data is deleted");
     }
     Path directory = dataDirectory(member);
     if (!Files.exists(directory)) {
@@ -178,14 +185,14 @@ final class ProcessCluster extends ManagedCluster<ProcessMember> {
         Files.delete(file);
       }
     } catch (IOException e) {
-      throw new FaultClusterException("cannot delete " + directory + ": " + e.getMessage(), e);
+      throw new HarnessException("cannot delete " + directory + ": " + e.getMessage(), e);
     }
   }
 
   @Override
   public Path setAside(String member) {
     if (isRunning(member)) {
-      throw new FaultClusterException(member + " runs: stop it before its data is moved");
+      throw new HarnessException(member + " runs: stop it before its data is moved");
     }
     Path directory = dataDirectory(member);
     Path aside = directory;
@@ -195,7 +202,7 @@ final class ProcessCluster extends ManagedCluster<ProcessMember> {
     try {
       return Files.move(directory, aside);
     } catch (IOException e) {
-      throw new FaultClusterException("cannot move " + directory + ": " + e.getMessage(), e);
+      throw new HarnessException("cannot move " + directory + ": " + e.getMessage(), e);
     }
   }
 

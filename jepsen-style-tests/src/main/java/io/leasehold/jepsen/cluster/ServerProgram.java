@@ -1,5 +1,8 @@
 package io.leasehold.jepsen.cluster;
 
+import io.leasehold.harness.Distribution;
+import io.leasehold.harness.HostPrograms;
+import io.leasehold.harness.Repository;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +23,7 @@ public enum ServerProgram {
     @Override
     List<String> command(List<String> jvmOptions, List<Path> classesFirst) {
       Jdk jdk = Jdk.find();
-      List<String> member = memberArguments(jdk.home());
+      List<String> member = Distribution.jvmArguments(Repository.root(), jdk.home().toString());
       List<String> command = new ArrayList<>();
       command.add(jdk.java().toString());
       command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
@@ -54,8 +57,6 @@ public enum ServerProgram {
     }
   };
 
-  private static final long TRAINING_SECONDS_MAX = 180;
-
   /** Environment variable with space-separated JVM options for members. */
   private static final String FURTHER_OPTIONS = "JEPSEN_MEMBER_OPTIONS";
 
@@ -85,16 +86,6 @@ public enum ServerProgram {
     return options.stream()
         .filter(
             option -> !option.startsWith("-XX:AOT") && !option.startsWith("-XX:SharedArchiveFile"))
-        .toList();
-  }
-
-  /**
-   * Returns a member's JVM arguments, with the class path last. The first call may take seconds.
-   */
-  private static List<String> memberArguments(Path javaHome) {
-    Path script = Repository.root().resolve("scripts/member-jvm");
-    return HostPrograms.run(TRAINING_SECONDS_MAX, "sh", script.toString(), javaHome.toString())
-        .lines()
         .toList();
   }
 }

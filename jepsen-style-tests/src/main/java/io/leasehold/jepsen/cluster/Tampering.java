@@ -1,5 +1,7 @@
 package io.leasehold.jepsen.cluster;
 
+import io.leasehold.harness.HarnessException;
+import io.leasehold.harness.HostPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,7 +115,7 @@ public record Tampering(
         }
       }
     } catch (IOException e) {
-      throw new FaultClusterException("cannot tidy up " + SHARED_MEMORY + ": " + e.getMessage(), e);
+      throw new HarnessException("cannot tidy up " + SHARED_MEMORY + ": " + e.getMessage(), e);
     }
   }
 

@@ -1,9 +1,9 @@
 package io.leasehold.jepsen.nemesis;
 
+import io.leasehold.harness.Conditions;
 import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.Cleanup;
 import io.leasehold.jepsen.cluster.FaultCluster;
-import io.leasehold.jepsen.cluster.Waits;
 import java.time.Duration;
 import java.util.Random;
 import java.util.Set;
@@ -49,7 +49,7 @@ final class FailingDisk implements Fault {
     for (String member : hit) {
       all.attempt(() -> refused += cluster.syncs(member).refused() - refusedBefore);
       if (refused > 0) {
-        Waits.until(END_MAX, () -> !cluster.isRunning(member));
+        Conditions.until(END_MAX, () -> !cluster.isRunning(member));
       }
       outcome +=
           cluster.isRunning(member)

@@ -1,8 +1,8 @@
 package io.leasehold.jepsen.nemesis;
 
+import io.leasehold.harness.Conditions;
 import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.FaultCluster;
-import io.leasehold.jepsen.cluster.Waits;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -47,12 +47,12 @@ final class LeaderTransferFault implements Fault {
         asked++;
         // The new leader reports its role after a short delay.
         if (cluster.moveLeader(leader.get(), target)
-            && Waits.until(SHOWN_MAX, () -> cluster.leader().equals(Optional.of(target)))) {
+            && Conditions.until(SHOWN_MAX, () -> cluster.leader().equals(Optional.of(target)))) {
           led.add(target);
           handedOver++;
         }
       }
-      Waits.pause(BETWEEN);
+      Conditions.letPass(BETWEEN);
     }
   }
 

@@ -1,9 +1,9 @@
 package io.leasehold.jepsen.nemesis;
 
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.HarnessException;
 import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.FaultCluster;
-import io.leasehold.jepsen.cluster.FaultClusterException;
-import io.leasehold.jepsen.cluster.Waits;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -82,13 +82,13 @@ final class LossFault implements Fault {
       outcome = "; it has no " + part.folder + " yet";
     } else {
       cluster.start(chosen);
-      boolean hasStopped = Waits.until(REFUSAL_MAX, () -> !cluster.isRunning(chosen));
+      boolean hasStopped = Conditions.until(REFUSAL_MAX, () -> !cluster.isRunning(chosen));
       outcome = hasStopped ? "; it stopped: " + LastLine.of(cluster.log(chosen)) : "; it went on";
     }
   }
 
   private static boolean allServe(FaultCluster cluster) {
-    return Waits.until(
+    return Conditions.until(
         READY_MAX,
         () -> cluster.isReady() && cluster.members().stream().allMatch(cluster::isRunning));
   }
@@ -111,7 +111,7 @@ final class LossFault implements Fault {
       }
       return file;
     } catch (IOException e) {
-      throw new FaultClusterException("cannot flip a byte in " + folder + ": " + e.getMessage(), e);
+      throw new HarnessException("cannot flip a byte in " + folder + ": " + e.getMessage(), e);
     }
   }
 

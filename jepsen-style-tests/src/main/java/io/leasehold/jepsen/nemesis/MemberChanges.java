@@ -1,7 +1,7 @@
 package io.leasehold.jepsen.nemesis;
 
+import io.leasehold.harness.Conditions;
 import io.leasehold.jepsen.cluster.FaultCluster;
-import io.leasehold.jepsen.cluster.Waits;
 import java.time.Duration;
 
 /** Adds, replaces and removes members, and retries until the cluster has done so. Stateless. */
@@ -16,7 +16,7 @@ final class MemberChanges {
   private MemberChanges() {}
 
   static void ask(String what, Change change) {
-    Waits.await(
+    Conditions.await(
         what,
         DONE_MAX,
         () -> {
@@ -29,14 +29,14 @@ final class MemberChanges {
   static void add(FaultCluster cluster, String member) {
     ask("the cluster adds " + member, () -> cluster.add(member));
     start(cluster, member);
-    Waits.await(member + " votes", DONE_MAX, () -> cluster.votes(member));
+    Conditions.await(member + " votes", DONE_MAX, () -> cluster.votes(member));
   }
 
   /** Replaces a member and stops the old one. */
   static void replace(FaultCluster cluster, String former, String successor) {
     ask(successor + " is to replace " + former, () -> cluster.replace(former, successor));
     start(cluster, successor);
-    Waits.await(
+    Conditions.await(
         successor + " has replaced " + former, DONE_MAX, () -> cluster.replace(former, successor));
     end(cluster, former);
   }

@@ -1,9 +1,9 @@
 package io.leasehold.jepsen.nemesis;
 
+import io.leasehold.harness.Conditions;
 import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.cluster.Cleanup;
 import io.leasehold.jepsen.cluster.FaultCluster;
-import io.leasehold.jepsen.cluster.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,8 +34,7 @@ public final class Nemesis {
    * Runs the schedule and returns a report for each started step, including any failure to inject
    * or heal its fault. An interrupt ends the run early, stays set, and leaves nothing broken.
    *
-   * @throws io.leasehold.jepsen.cluster.FaultClusterException when the cluster could not be
-   *     restored
+   * @throws io.leasehold.harness.HarnessException when the cluster could not be restored
    */
   public List<FaultReport> run(Schedule schedule) {
     List<FaultReport> reports = new ArrayList<>();
@@ -93,7 +92,7 @@ public final class Nemesis {
   }
 
   private boolean awaitReady() {
-    return Waits.until(READY_MAX, cluster::isReady);
+    return Conditions.until(READY_MAX, cluster::isReady);
   }
 
   /** Returns whether the time passed without an interrupt, which stays set. */

@@ -1,9 +1,9 @@
 package io.leasehold.jepsen.nemesis;
 
+import io.leasehold.harness.Conditions;
 import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.Cleanup;
 import io.leasehold.jepsen.cluster.FaultCluster;
-import io.leasehold.jepsen.cluster.Waits;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
@@ -73,7 +73,7 @@ final class Suspension implements Fault {
 
   private boolean isNoticed(FaultCluster cluster, String member) {
     long before = readsBefore.getOrDefault(member, 0L);
-    return Waits.until(NOTICED_MAX, () -> cluster.wallClock(member).readsHeldBack() > before);
+    return Conditions.until(NOTICED_MAX, () -> cluster.wallClock(member).readsHeldBack() > before);
   }
 
   @Override

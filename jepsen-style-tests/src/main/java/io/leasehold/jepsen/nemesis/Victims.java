@@ -1,7 +1,7 @@
 package io.leasehold.jepsen.nemesis;
 
+import io.leasehold.harness.Conditions;
 import io.leasehold.jepsen.cluster.FaultCluster;
-import io.leasehold.jepsen.cluster.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -21,7 +21,7 @@ enum Victims {
   LEADER {
     @Override
     List<String> choose(FaultCluster cluster, Random random) {
-      Waits.until(LEADER_MAX, () -> cluster.leader().isPresent());
+      Conditions.until(LEADER_MAX, () -> cluster.leader().isPresent());
       return cluster.leader().map(List::of).orElse(List.of());
     }
   },

@@ -1,7 +1,7 @@
 package io.leasehold.jepsen.run;
 
+import io.leasehold.harness.Repository;
 import io.leasehold.jepsen.cluster.Backend;
-import io.leasehold.jepsen.cluster.Repository;
 import io.leasehold.jepsen.cluster.ServerProgram;
 import java.nio.file.Path;
 import java.security.SecureRandom;

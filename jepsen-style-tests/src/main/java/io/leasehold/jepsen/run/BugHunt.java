@@ -1,11 +1,11 @@
 package io.leasehold.jepsen.run;
 
+import io.leasehold.harness.HarnessException;
 import io.leasehold.jepsen.bugs.Bug;
 import io.leasehold.jepsen.bugs.BuggyClasses;
 import io.leasehold.jepsen.bugs.StaleBugException;
 import io.leasehold.jepsen.check.Ruling;
 import io.leasehold.jepsen.check.Verdict;
-import io.leasehold.jepsen.cluster.FaultClusterException;
 import io.leasehold.jepsen.cluster.ServerProgram;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -61,7 +61,7 @@ final class BugHunt {
       RunResult result =
           new Run(plan, directory, out, report, List.of(classes), command(bug, order)).carryOut();
       judge(bug, order, result);
-    } catch (FaultClusterException | StaleBugException e) {
+    } catch (HarnessException | StaleBugException e) {
       out.println(e.getMessage());
       note(bug, order, "not caught: no verdict", "");
     }

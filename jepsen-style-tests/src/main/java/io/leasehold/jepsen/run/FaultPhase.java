@@ -1,8 +1,8 @@
 package io.leasehold.jepsen.run;
 
+import io.leasehold.harness.Conditions;
 import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.cluster.FaultCluster;
-import io.leasehold.jepsen.cluster.Waits;
 import io.leasehold.jepsen.nemesis.FaultKind;
 import io.leasehold.jepsen.nemesis.FaultReport;
 import io.leasehold.jepsen.nemesis.Nemesis;
@@ -65,7 +65,7 @@ final class FaultPhase {
         (kind, times) -> complaints.add(kind + ": tried %d times, in vain".formatted(times)));
     long left = endNanos - clock.nowNanos();
     if (left > 0) {
-      Waits.pause(Duration.ofNanos(left));
+      Conditions.letPass(Duration.ofNanos(left));
     }
     return complaints;
   }

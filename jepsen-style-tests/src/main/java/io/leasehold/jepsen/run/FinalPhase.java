@@ -1,10 +1,10 @@
 package io.leasehold.jepsen.run;
 
+import io.leasehold.harness.Conditions;
 import io.leasehold.jepsen.client.Client;
 import io.leasehold.jepsen.client.MemberReading;
 import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.cluster.FaultCluster;
-import io.leasehold.jepsen.cluster.Waits;
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Counter;
 import io.leasehold.jepsen.history.KeyRange;
@@ -60,7 +60,7 @@ final class FinalPhase {
   void awaitService(Duration max) {
     for (String member : stage.members()) {
       Client client = stage.pinned(member);
-      Waits.until(
+      Conditions.until(
           max,
           () ->
               stage
@@ -79,7 +79,7 @@ final class FinalPhase {
    */
   void drain(Duration longestTtl) {
     Client client = stage.movingOn(0);
-    Waits.until(
+    Conditions.until(
         longestTtl.plus(DRAIN_MARGIN),
         () -> {
           Op op = stage.record(client.call(stage.listOfLeases()));
@@ -87,7 +87,7 @@ final class FinalPhase {
               op.answer() instanceof Answer.Leases leases
                   && stage.lasting().containsAll(leases.ids());
           if (!isDrained) {
-            Waits.pause(Duration.ofMillis(AGAIN_MILLIS));
+            Conditions.letPass(Duration.ofMillis(AGAIN_MILLIS));
           }
           return isDrained;
         });
@@ -113,7 +113,7 @@ final class FinalPhase {
   /** Polls until all members are at the same index, and records the last reading. */
   private long readStates() {
     List<MemberState> states = new ArrayList<>();
-    Waits.until(
+    Conditions.until(
         AGREEMENT_MAX,
         () -> {
           states.clear();

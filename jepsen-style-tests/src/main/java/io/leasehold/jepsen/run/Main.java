@@ -1,8 +1,8 @@
 package io.leasehold.jepsen.run;
 
+import io.leasehold.harness.HarnessException;
 import io.leasehold.jepsen.bugs.Bug;
 import io.leasehold.jepsen.bugs.BugBank;
-import io.leasehold.jepsen.cluster.FaultClusterException;
 import io.leasehold.jepsen.cluster.ServerProgram;
 import io.leasehold.jepsen.report.Report;
 import io.leasehold.jepsen.workload.Workloads;
@@ -111,7 +111,7 @@ public final class Main {
               if (e instanceof IllegalArgumentException) {
                 out.println(e.getMessage() + "\n\n" + command.getUsageMessage());
                 return ExitCode.USAGE;
-              } else if (e instanceof FaultClusterException || e instanceof IOException) {
+              } else if (e instanceof HarnessException || e instanceof IOException) {
                 out.println("did not come to a verdict: " + e.getMessage());
                 return ExitCode.SOFTWARE;
               }

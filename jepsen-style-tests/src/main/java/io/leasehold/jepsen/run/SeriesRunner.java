@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.run;
 
-import io.leasehold.jepsen.cluster.FaultClusterException;
+import io.leasehold.harness.HarnessException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -92,7 +92,7 @@ final class SeriesRunner {
       } else {
         Run.delete(directory);
       }
-    } catch (FaultClusterException e) {
+    } catch (HarnessException e) {
       out.println("did not come to a verdict: " + e.getMessage());
       series.addUnfinished(order);
     }

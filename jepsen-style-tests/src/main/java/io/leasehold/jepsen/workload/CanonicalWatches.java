@@ -1,8 +1,8 @@
 package io.leasehold.jepsen.workload;
 
+import io.leasehold.harness.Conditions;
 import io.leasehold.jepsen.client.RecordedWatch;
 import io.leasehold.jepsen.client.WatchPlan;
-import io.leasehold.jepsen.cluster.Waits;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -57,7 +57,7 @@ public final class CanonicalWatches implements AutoCloseable {
 
   /** Waits until each member has delivered all events up to a revision; returns whether all did. */
   public boolean awaitRevision(long revision, Duration max) {
-    return Waits.until(max, () -> haveReached(revision));
+    return Conditions.until(max, () -> haveReached(revision));
   }
 
   private synchronized boolean haveReached(long revision) {

@@ -3,7 +3,7 @@ package io.leasehold.jepsen.bugs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.jepsen.cluster.Repository;
+import io.leasehold.harness.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

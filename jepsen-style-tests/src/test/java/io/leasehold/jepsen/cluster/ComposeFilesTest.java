@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.leasehold.harness.HarnessException;
+import io.leasehold.harness.Repository;
 import io.leasehold.jepsen.history.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,7 +88,7 @@ final class ComposeFilesTest {
 
     assertThat(KernelCounters.withoutWay(page)).isEqualTo(17);
     assertThatThrownBy(() -> KernelCounters.withoutWay("Ip: Forwarding\nIp: 1\n"))
-        .isInstanceOf(FaultClusterException.class)
+        .isInstanceOf(HarnessException.class)
         .hasMessageContaining("OutNoRoutes");
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leasehold.harness.HarnessException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,7 +61,7 @@ final class ContainerClusterTest {
     other.endingAtOnce.add("n2");
     try (FaultCluster begun = open(other)) {
       assertThatThrownBy(begun::start)
-          .isInstanceOf(FaultClusterException.class)
+          .isInstanceOf(HarnessException.class)
           .hasMessageContaining("n2 has ended")
           .hasMessageContaining("container 1 of n2");
     }
@@ -204,7 +205,7 @@ final class ContainerClusterTest {
     engine.failing.add("attach n1");
 
     assertThatThrownBy(() -> cluster.restore())
-        .isInstanceOf(FaultClusterException.class)
+        .isInstanceOf(HarnessException.class)
         .hasMessageContaining("attach n1");
     assertThat(engine.calls).containsExactly("attach n1", "unpause n2", "start n3");
 

@@ -2,6 +2,8 @@ package io.leasehold.jepsen.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.HostPrograms;
+import io.leasehold.harness.Repository;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Timeout;

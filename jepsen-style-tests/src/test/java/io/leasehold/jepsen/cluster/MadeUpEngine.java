@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.cluster;
 
+import io.leasehold.harness.HarnessException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ final class MadeUpEngine implements ContainerEngine {
     int times = failingTimes.getOrDefault(call, 0);
     failingTimes.put(call, times - 1);
     if (times > 0 || failing.contains(call)) {
-      throw new FaultClusterException("the engine cannot " + call);
+      throw new HarnessException("the engine cannot " + call);
     }
   }
 
@@ -44,7 +45,7 @@ final class MadeUpEngine implements ContainerEngine {
   private CompletableFuture<Integer> of(String member) {
     CompletableFuture<Integer> end = ends.get(member);
     if (end == null) {
-      throw new FaultClusterException("there are 0 containers of " + member);
+      throw new HarnessException("there are 0 containers of " + member);
     }
     return end;
   }

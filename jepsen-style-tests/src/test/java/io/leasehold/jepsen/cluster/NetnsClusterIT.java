@@ -3,6 +3,7 @@ package io.leasehold.jepsen.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.leasehold.harness.HostPrograms;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;

@@ -1,11 +1,12 @@
 package io.leasehold.jepsen.nemesis;
 
 import io.leasehold.api.etcdserverpb.StatusResponse;
+import io.leasehold.harness.HarnessException;
+import io.leasehold.harness.ManagedMember;
 import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.DirectedPair;
 import io.leasehold.jepsen.cluster.Disk;
 import io.leasehold.jepsen.cluster.FaultCluster;
-import io.leasehold.jepsen.cluster.FaultClusterException;
 import io.leasehold.jepsen.cluster.HostPort;
 import io.leasehold.jepsen.cluster.LinkQuality;
 import io.leasehold.jepsen.cluster.MemberClocks;
@@ -88,7 +89,7 @@ public final class FakeFaultCluster implements FaultCluster {
   private void called(String call) {
     calls.add(call);
     if (failingOnce.remove(call)) {
-      throw new FaultClusterException(call + " fails");
+      throw new HarnessException(call + " fails");
     }
   }
 
@@ -194,7 +195,7 @@ public final class FakeFaultCluster implements FaultCluster {
   @Override
   public void awaitReady(Duration max) {
     if (!isReady()) {
-      throw new FaultClusterException("not ready");
+      throw new HarnessException("not ready");
     }
   }
 
@@ -298,7 +299,7 @@ public final class FakeFaultCluster implements FaultCluster {
   }
 
   @Override
-  public void onUnexpectedEnd(UnexpectedEnd listener) {}
+  public void onUnexpectedEnd(ManagedMember.UnexpectedEnd listener) {}
 
   @Override
   public long packetsCut() {

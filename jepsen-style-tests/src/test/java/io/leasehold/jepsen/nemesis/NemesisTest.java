@@ -3,9 +3,9 @@ package io.leasehold.jepsen.nemesis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leasehold.harness.HarnessException;
 import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.cluster.Capability;
-import io.leasehold.jepsen.cluster.FaultClusterException;
 import io.leasehold.jepsen.nemesis.Schedule.Step;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -195,7 +195,7 @@ final class NemesisTest {
 
     assertThatThrownBy(
             () -> failing.run(Schedule.script(new Step(FaultKind.PARTITION_HALF, 1, 0, 0))))
-        .isInstanceOf(FaultClusterException.class)
+        .isInstanceOf(HarnessException.class)
         .hasMessageContaining("listener");
     assertThat(cluster.calls).contains("restore");
     assertThat(cluster.isWhole()).isTrue();

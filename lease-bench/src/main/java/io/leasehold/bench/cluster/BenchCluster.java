@@ -3,12 +3,13 @@ package io.leasehold.bench.cluster;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.leasehold.api.etcdserverpb.StatusResponse;
-import io.leasehold.cluster.Cluster;
-import io.leasehold.cluster.Conditions;
-import io.leasehold.cluster.FirstUsers;
-import io.leasehold.cluster.MemberProcess;
-import io.leasehold.cluster.Server;
-import io.leasehold.cluster.TlsFixtures;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.FirstUsers;
+import io.leasehold.harness.HarnessException;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.Server;
+import io.leasehold.harness.TlsFixtures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -37,12 +38,12 @@ public final class BenchCluster implements AutoCloseable {
 
   private final String label;
   private final List<BenchMember> members = new ArrayList<>();
-  private final @Nullable Cluster own;
+  private final @Nullable LoopbackCluster own;
   private final @Nullable Path home;
   private final Thread closeAtExit;
 
   private BenchCluster(
-      String label, @Nullable Cluster own, @Nullable Path home, Thread closeAtExit) {
+      String label, @Nullable LoopbackCluster own, @Nullable Path home, Thread closeAtExit) {
     this.label = label;
     this.own = own;
     this.home = home;
@@ -74,19 +75,19 @@ public final class BenchCluster implements AutoCloseable {
     // From here on, the members are stopped however the program exits.
     Thread closeAtExit = new Thread(() -> endMembers(home), "close-cluster");
     Runtime.getRuntime().addShutdownHook(closeAtExit);
-    Cluster own;
+    LoopbackCluster own;
     SslContext tls = null;
     LoadTls tlsOfLoad = null;
     try {
       if (access == SecurityMode.OPEN) {
-        own = Cluster.start(target.server(), home, heap, size, all.toArray(String[]::new));
+        own = LoopbackCluster.start(target.server(), home, heap, size, all.toArray(String[]::new));
       } else {
         TlsFixtures files = new TlsFixtures(home.resolve("tls"));
         all.addAll(List.of(files.flags()));
         tls = files.clientOf(FirstUsers.ROOT);
         tlsOfLoad = new LoadTls(files.clientOf(LOAD_USER), files.http1ClientOf(LOAD_USER));
         own =
-            Cluster.startSecured(
+            LoopbackCluster.startSecured(
                 target.server(), home, heap, size, tls, all.toArray(String[]::new));
       }
     } catch (RuntimeException | Error e) {
@@ -104,10 +105,10 @@ public final class BenchCluster implements AutoCloseable {
     return cluster;
   }
 
-  private void addUsers(Cluster members) {
+  private void addUsers(LoopbackCluster members) {
     try {
-      FirstUsers.add(members.leader(), LOAD_USER);
-    } catch (StatusRuntimeException | AssertionError e) {
+      FirstUsers.add(members.leader().channel(), LOAD_USER);
+    } catch (StatusRuntimeException | AssertionError | HarnessException e) {
       close();
       throw new BenchException(label + ": users cannot be added: " + e.getMessage(), e);
     }
@@ -131,7 +132,7 @@ public final class BenchCluster implements AutoCloseable {
     try {
       Conditions.await("all members answer", ANSWER_MAX, this::allAnswer);
       return this;
-    } catch (AssertionError e) {
+    } catch (AssertionError | HarnessException e) {
       close();
       throw new BenchException(label + ": " + e.getMessage() + ", last " + e.getCause(), e);
     }

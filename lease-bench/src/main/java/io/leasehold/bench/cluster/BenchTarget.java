@@ -1,6 +1,6 @@
 package io.leasehold.bench.cluster;
 
-import io.leasehold.cluster.Server;
+import io.leasehold.harness.Server;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;

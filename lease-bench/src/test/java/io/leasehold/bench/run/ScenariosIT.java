@@ -6,7 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.leasehold.bench.scenario.Scenario;
 import io.leasehold.bench.scenario.Scenarios;
-import io.leasehold.cluster.Server;
+import io.leasehold.harness.Server;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -91,7 +91,8 @@ final class ScenariosIT {
   /** Renewals and JSON over mutual TLS, on both. */
   @Test
   @Timeout(240)
-  @Tag("long") void bothServersAreMeasuredOverTls() throws Exception {
+  @Tag("long")
+  void bothServersAreMeasuredOverTls() throws Exception {
     for (Server server : Server.present()) {
       printed.reset();
       int code =

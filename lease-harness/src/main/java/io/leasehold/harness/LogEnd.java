@@ -1,4 +1,4 @@
-package io.leasehold.jepsen.cluster;
+package io.leasehold.harness;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Reads the tail of a member's log for display. */
-final class LogEnd {
+public final class LogEnd {
   private static final int LINES_SHOWN = 25;
 
   private LogEnd() {}
 
-  static String of(Path log) {
+  public static String of(Path log) {
     try {
       List<String> lines =
           Files.exists(log) ? Files.readAllLines(log) : List.of("(it wrote nothing)");

@@ -1,4 +1,4 @@
-package io.leasehold.compat;
+package io.leasehold.bench.clients;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -6,8 +6,8 @@ import io.etcd.jetcd.Lock;
 import io.leasehold.client.DistributedLock;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Session;
-import io.leasehold.cluster.Cluster;
-import io.leasehold.cluster.Server;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.Server;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -32,10 +32,10 @@ final class LocksBench {
   private static final int ROUNDS = 2;
 
   private final Duration time;
-  private final Cluster cluster;
+  private final LoopbackCluster cluster;
   private int names;
 
-  private LocksBench(Duration time, Cluster cluster) {
+  private LocksBench(Duration time, LoopbackCluster cluster) {
     this.time = time;
     this.cluster = cluster;
   }
@@ -44,7 +44,7 @@ final class LocksBench {
     Duration time = Duration.ofSeconds(arguments.length < 1 ? 10 : Long.parseLong(arguments[0]));
     Server server = arguments.length < 2 ? Server.LEASEHOLD : Server.valueOf(arguments[1]);
     Path home = Files.createTempDirectory("locks-bench");
-    try (Cluster cluster = Cluster.start(server, home)) {
+    try (LoopbackCluster cluster = LoopbackCluster.start(server, home)) {
       new LocksBench(time, cluster).run(server);
     } finally {
       delete(home);
@@ -66,7 +66,13 @@ final class LocksBench {
   private void measure(int turn, String client, int contenders) throws Exception {
     String name = "bench/" + names++;
     List<Holder> holders = new ArrayList<>();
-    try (Client jetcd = JetcdClients.of(cluster.members());
+    try (Client jetcd =
+            Client.builder()
+                .endpoints(
+                    cluster.members().stream()
+                        .map(member -> "http://" + member.endpoint())
+                        .toArray(String[]::new))
+                .build();
         LeaseClient ours = LeaseClient.connect(cluster.endpoints())) {
       for (int i = 0; i < contenders; i++) {
         holders.add(client.equals("jetcd") ? new Theirs(jetcd, name) : new Ours(ours, name));

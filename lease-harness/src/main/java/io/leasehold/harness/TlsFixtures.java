@@ -1,4 +1,4 @@
-package io.leasehold.cluster;
+package io.leasehold.harness;
 
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
@@ -19,13 +19,24 @@ import javax.net.ssl.SSLException;
 
 /** Keeps certificates for members on loopback in a directory, as an operator would. */
 public final class TlsFixtures {
-  private static final Duration VALIDITY = Duration.ofDays(1);
+  private static final Duration VALIDITY = Duration.ofDays(60);
+
+  /** Longer than any fault moves the clocks of members. */
+  private static final Duration BACKDATED = Duration.ofDays(2);
 
   private final Path directory;
-  private final Instant notBefore = new SystemInstantSource().instant().minusSeconds(60);
+  private final Instant notBefore = new SystemInstantSource().instant().minus(BACKDATED);
   private CertificateAuthority authority = newAuthority();
 
+  private final List<String> memberHosts;
+
   public TlsFixtures(Path directory) {
+    this(directory, List.of("localhost", "127.0.0.1"));
+  }
+
+  /** Issues certificates for members at these hosts. */
+  public TlsFixtures(Path directory, List<String> memberHosts) {
+    this.memberHosts = memberHosts;
     this.directory = directory;
     try {
       Files.createDirectories(directory);
@@ -40,18 +51,18 @@ public final class TlsFixtures {
     return CertificateAuthority.create("test CA", notBefore, VALIDITY);
   }
 
-  CertificateAuthority authority() {
+  public CertificateAuthority authority() {
     return authority;
   }
 
   /** Issues from another authority from now on, and returns it. */
-  CertificateAuthority changeAuthority() {
+  public CertificateAuthority changeAuthority() {
     authority = newAuthority();
     return authority;
   }
 
   /** Trusts only the given CAs. */
-  void trust(CertificateAuthority... authorities) {
+  public void trust(CertificateAuthority... authorities) {
     StringBuilder text = new StringBuilder();
     for (CertificateAuthority one : authorities) {
       text.append(PemText.of(one.own().chain()));
@@ -64,8 +75,8 @@ public final class TlsFixtures {
   }
 
   /** Issues new certificates to members and clients. */
-  void renew() {
-    issue("member", Usage.MEMBER, List.of("localhost", "127.0.0.1"));
+  public void renew() {
+    issue("member", Usage.MEMBER, memberHosts);
     issue("client", Usage.CLIENT, List.of());
   }
 
@@ -80,7 +91,7 @@ public final class TlsFixtures {
     }
   }
 
-  Path file(String name) {
+  public Path file(String name) {
     return directory.resolve(name);
   }
 
@@ -108,12 +119,12 @@ public final class TlsFixtures {
   }
 
   /** Returns what a client speaks that has the files as they are now. */
-  SslContext client() {
+  public SslContext client() {
     return context(GrpcSslContexts.forClient(), "client");
   }
 
   /** Issues a certificate that names a user, and returns what a client speaks that has it. */
-  public SslContext clientOf(String user) {
+  public synchronized SslContext clientOf(String user) {
     issue(user, Usage.CLIENT, List.of());
     return context(GrpcSslContexts.forClient(), user);
   }

@@ -1,6 +1,7 @@
-package io.leasehold.cluster;
+package io.leasehold.harness;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Channel;
 import io.leasehold.api.authpb.Permission;
 import io.leasehold.api.authpb.UserAddOptions;
 import io.leasehold.api.etcdserverpb.AuthEnableRequest;
@@ -27,7 +28,7 @@ public final class FirstUsers {
    *
    * @param others users besides {@link #ROOT}, who may read and write all keys
    */
-  public static void add(MemberProcess member, String... others) {
+  public static void add(Channel member, String... others) {
     for (String user : others) {
       var unusedRole = auth(member).roleAdd(AuthRoleAddRequest.newBuilder().setName(user).build());
       var unusedPermission =
@@ -48,7 +49,7 @@ public final class FirstUsers {
   }
 
   /** Adds a user without a password, and gives it the role of its name. */
-  private static void addWithRole(MemberProcess member, String user) {
+  private static void addWithRole(Channel member, String user) {
     var unusedUser =
         auth(member)
             .userAdd(
@@ -62,8 +63,7 @@ public final class FirstUsers {
                 AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(user).build());
   }
 
-  private static AuthBlockingStub auth(MemberProcess member) {
-    return AuthGrpc.newBlockingStub(member.channel())
-        .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS);
+  private static AuthBlockingStub auth(Channel member) {
+    return AuthGrpc.newBlockingStub(member).withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS);
   }
 }

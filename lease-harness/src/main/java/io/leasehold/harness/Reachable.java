@@ -1,4 +1,4 @@
-package io.leasehold.cluster;
+package io.leasehold.harness;
 
 import io.grpc.ManagedChannel;
 

@@ -1,4 +1,4 @@
-package io.leasehold.jepsen.cluster;
+package io.leasehold.harness;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -8,31 +8,31 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Runs short-lived commands on this machine. */
-final class HostPrograms {
+public final class HostPrograms {
   private static final long SECONDS_MAX = 30;
 
   private HostPrograms() {}
 
   /** The result of a finished program. Standard error is part of the output. */
-  record Ended(int exitCode, String output) {}
+  public record Ended(int exitCode, String output) {}
 
   /** Runs a program that must succeed, and returns its output. */
-  static String run(String... command) {
+  public static String run(String... command) {
     return run(SECONDS_MAX, command);
   }
 
   /** As {@link #run(String...)}, with a timeout in seconds. */
-  static String run(long secondsMax, String... command) {
+  public static String run(long secondsMax, String... command) {
     Ended ended = attempt(secondsMax, "", command);
     if (ended.exitCode() != 0) {
-      throw new FaultClusterException(
+      throw new HarnessException(
           String.join(" ", command) + ": exit code " + ended.exitCode() + "\n" + ended.output());
     }
     return ended.output();
   }
 
   /** Runs a program that may fail. */
-  static Ended attempt(String input, String... command) {
+  public static Ended attempt(String input, String... command) {
     return attempt(SECONDS_MAX, input, command);
   }
 
@@ -50,7 +50,7 @@ final class HostPrograms {
         process.getOutputStream().close();
         if (!process.waitFor(secondsMax, TimeUnit.SECONDS)) {
           process.destroyForcibly();
-          throw new FaultClusterException(
+          throw new HarnessException(
               String.join(" ", command) + ": did not end within " + secondsMax + " s");
         }
         return new Ended(process.exitValue(), Files.readString(output));
@@ -58,18 +58,18 @@ final class HostPrograms {
         Files.deleteIfExists(output);
       }
     } catch (IOException e) {
-      throw new FaultClusterException(String.join(" ", command) + ": " + e.getMessage(), e);
+      throw new HarnessException(String.join(" ", command) + ": " + e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new FaultClusterException("interrupted in " + String.join(" ", command), e);
+      throw new HarnessException("interrupted in " + String.join(" ", command), e);
     }
   }
 
   /** Returns whether a program exists and succeeds. */
-  static boolean works(String... command) {
+  public static boolean works(String... command) {
     try {
       return attempt("", command).exitCode() == 0;
-    } catch (FaultClusterException e) {
+    } catch (HarnessException e) {
       return false;
     }
   }

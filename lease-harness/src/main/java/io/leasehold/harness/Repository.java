@@ -1,4 +1,4 @@
-package io.leasehold.jepsen.cluster;
+package io.leasehold.harness;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ public final class Repository {
         return at;
       }
     }
-    throw new FaultClusterException(
+    throw new HarnessException(
         "no Leasehold in " + Path.of("").toAbsolutePath() + " or above; run it in the repository");
   }
 }

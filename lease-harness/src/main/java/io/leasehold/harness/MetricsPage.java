@@ -1,4 +1,4 @@
-package io.leasehold.cluster;
+package io.leasehold.harness;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,11 +28,13 @@ public final class MetricsPage {
 
   /** Returns the whole page. */
   public static String text(MemberProcess member) throws IOException {
+    return read("http://127.0.0.1:" + (member.clientPort() + 2));
+  }
+
+  /** Returns the whole page of the metrics port at a URL. */
+  public static String read(String url) throws IOException {
     HttpURLConnection connection =
-        (HttpURLConnection)
-            URI.create("http://127.0.0.1:" + (member.clientPort() + 2) + "/metrics")
-                .toURL()
-                .openConnection();
+        (HttpURLConnection) URI.create(url + "/metrics").toURL().openConnection();
     connection.setConnectTimeout(MILLIS_MAX);
     connection.setReadTimeout(MILLIS_MAX);
     try (InputStream in = connection.getInputStream()) {

@@ -1,4 +1,4 @@
-package io.leasehold.cluster;
+package io.leasehold.harness;
 
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
@@ -6,7 +6,7 @@ import io.leasehold.api.etcdserverpb.LeaseLeasesRequest;
 import io.leasehold.api.etcdserverpb.LeaseStatus;
 import io.leasehold.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.leasehold.api.etcdserverpb.StatusResponse;
-import io.leasehold.cluster.MemberProcess.StateAt;
+import io.leasehold.harness.MemberProcess.StateAt;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,12 +17,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a cluster of real members on free loopback ports, in a directory of its own. Closing it
  * kills what still runs. Test thread only.
  */
-public final class Cluster implements AutoCloseable {
+public final class LoopbackCluster implements AutoCloseable {
   private static final Duration READY_MAX = Duration.ofSeconds(60);
   private static final int PORTS_PER_MEMBER = 3;
   private static final String LOOPBACK = "127.0.0.1";
@@ -38,12 +39,12 @@ public final class Cluster implements AutoCloseable {
   private final List<String> flags;
   private final String token;
 
-  private Cluster(
+  private LoopbackCluster(
       Server server, String host, Path home, String heap, int size, List<String> flags) {
     this(server, "http://", host, home, heap, size, flags);
   }
 
-  private Cluster(
+  private LoopbackCluster(
       Server server,
       String scheme,
       String host,
@@ -85,7 +86,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   /** Returns a new member without TLS, to be started once it has been added to the cluster. */
-  MemberProcess prepare(String name) {
+  public MemberProcess prepare(String name) {
     int port = FreePorts.run(PORTS_PER_MEMBER);
     List<String> peers = new ArrayList<>();
     members.forEach(
@@ -99,7 +100,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   /** Leaves a member out from now on, which the cluster has removed. It may still run. */
-  void forget(MemberProcess removed) {
+  public void forget(MemberProcess removed) {
     boolean unused = members.remove(removed);
   }
 
@@ -107,7 +108,7 @@ public final class Cluster implements AutoCloseable {
    * Starts a stopped member, and waits until it has caught up with the state that the others had at
    * its start.
    */
-  void startAgain(MemberProcess member) {
+  public void startAgain(MemberProcess member) {
     long applied = leader(member).status().getRaftAppliedIndex();
     member.start();
     awaitReady();
@@ -118,42 +119,44 @@ public final class Cluster implements AutoCloseable {
   }
 
   /** Starts three members with further server flags and waits until they serve. */
-  static Cluster start(Path home, String... flags) {
+  public static LoopbackCluster start(Path home, String... flags) {
     return start(Server.LEASEHOLD, home, flags);
   }
 
   /** Starts three members of a server in a directory, which need not exist, as above. */
-  public static Cluster start(Server server, Path home, String... flags) {
+  public static LoopbackCluster start(Server server, Path home, String... flags) {
     return start(server, home, "384m", 3, flags);
   }
 
-  static Cluster start(Path home, String heap, int size, String... flags) {
+  public static LoopbackCluster start(Path home, String heap, int size, String... flags) {
     return start(Server.LEASEHOLD, home, heap, size, flags);
   }
 
-  public static Cluster start(Server server, Path home, String heap, int size, String... flags) {
-    return start(new Cluster(server, LOOPBACK, home, heap, size, List.of(flags)), home);
+  public static LoopbackCluster start(
+      Server server, Path home, String heap, int size, String... flags) {
+    return start(new LoopbackCluster(server, LOOPBACK, home, heap, size, List.of(flags)), home);
   }
 
   /** Starts three members on another address of this machine, an IPv6 address in brackets. */
-  static Cluster startAt(String host, Path home) {
-    return start(new Cluster(Server.LEASEHOLD, host, home, "384m", 3, List.of()), home);
+  public static LoopbackCluster startAt(String host, Path home) {
+    return start(new LoopbackCluster(Server.LEASEHOLD, host, home, "384m", 3, List.of()), home);
   }
 
   /** Starts three members that speak TLS, as the flags say, and connects with the given one. */
-  static Cluster startSecured(Path home, SslContext tls, String... flags) {
+  public static LoopbackCluster startSecured(Path home, SslContext tls, String... flags) {
     return startSecured(Server.LEASEHOLD, home, "384m", 3, tls, flags);
   }
 
   /** As {@link #start(Server, Path, String, int, String...)}, with members that speak TLS. */
-  public static Cluster startSecured(
+  public static LoopbackCluster startSecured(
       Server server, Path home, String heap, int size, SslContext tls, String... flags) {
-    Cluster cluster = new Cluster(server, "https://", LOOPBACK, home, heap, size, List.of(flags));
+    LoopbackCluster cluster =
+        new LoopbackCluster(server, "https://", LOOPBACK, home, heap, size, List.of(flags));
     cluster.members.forEach(member -> member.speakTls(tls));
     return start(cluster, home);
   }
 
-  private static Cluster start(Cluster cluster, Path home) {
+  private static LoopbackCluster start(LoopbackCluster cluster, Path home) {
     try {
       Files.createDirectories(home);
       cluster.members.forEach(MemberProcess::start);
@@ -175,7 +178,7 @@ public final class Cluster implements AutoCloseable {
     return members.get(index);
   }
 
-  List<MemberProcess> running() {
+  public List<MemberProcess> running() {
     return members.stream().filter(MemberProcess::isRunning).toList();
   }
 
@@ -187,7 +190,7 @@ public final class Cluster implements AutoCloseable {
   public void awaitReady() {
     try {
       Conditions.await("all running members follow one leader", READY_MAX, this::isReady);
-    } catch (AssertionError e) {
+    } catch (HarnessException e) {
       throw new AssertionError(e.getMessage() + "\n" + lastLines(), e);
     }
   }
@@ -203,7 +206,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   /** Checks that query only running members would miss a member that exited unexpectedly. */
-  void assertAllRun() {
+  public void assertAllRun() {
     for (MemberProcess member : members) {
       if (!member.isRunning()) {
         throw new AssertionError(member.name() + " has ended\n" + member.lastLines());
@@ -218,7 +221,7 @@ public final class Cluster implements AutoCloseable {
     return Conditions.awaitValue("a leader", READY_MAX, () -> leaderNow(List.of(notAsked)));
   }
 
-  private @org.jspecify.annotations.Nullable MemberProcess leaderNow(List<MemberProcess> notAsked) {
+  private @Nullable MemberProcess leaderNow(List<MemberProcess> notAsked) {
     for (MemberProcess member : members) {
       if (member.isRunning() && !notAsked.contains(member)) {
         StatusResponse status = member.status();
@@ -237,7 +240,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   /** Waits until all members hold the same state at the same index, and returns it. */
-  StateAt awaitEqualStates(Duration max) {
+  public StateAt awaitEqualStates(Duration max) {
     return Conditions.awaitValue(
         "equal states on all running members",
         max,
@@ -254,21 +257,21 @@ public final class Cluster implements AutoCloseable {
         });
   }
 
-  static long grant(MemberProcess member, long ttlSeconds) {
+  public static long grant(MemberProcess member, long ttlSeconds) {
     return member
         .leases()
         .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build())
         .getID();
   }
 
-  static long remainingSeconds(MemberProcess member, long leaseId) {
+  public static long remainingSeconds(MemberProcess member, long leaseId) {
     return member
         .leases()
         .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(leaseId).build())
         .getTTL();
   }
 
-  static Set<Long> leaseIds(MemberProcess member) {
+  public static Set<Long> leaseIds(MemberProcess member) {
     return member
         .leases()
         .leaseLeases(LeaseLeasesRequest.getDefaultInstance())
@@ -278,7 +281,7 @@ public final class Cluster implements AutoCloseable {
         .collect(Collectors.toSet());
   }
 
-  String lastLines() {
+  public String lastLines() {
     return members.stream().map(MemberProcess::lastLines).collect(Collectors.joining("\n"));
   }
 

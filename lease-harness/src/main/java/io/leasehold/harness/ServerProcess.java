@@ -1,4 +1,4 @@
-package io.leasehold.jepsen.cluster;
+package io.leasehold.harness;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Controls one member's process and files. Thread-safe: changes are serialized and may be slow;
  * queries never wait.
  */
-final class ProcessMember implements ManagedMember {
+public final class ServerProcess implements ManagedMember {
   private static final Duration EXIT_MAX = Duration.ofSeconds(25);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(10);
 
@@ -32,16 +32,17 @@ final class ProcessMember implements ManagedMember {
   /** The process that was asked to exit; any other exit is unexpected. */
   private volatile long endingPid = -1;
 
-  private volatile FaultCluster.UnexpectedEnd listener = (member, exitCode) -> {};
+  private volatile ManagedMember.UnexpectedEnd listener = (member, exitCode) -> {};
 
-  ProcessMember(String name, List<String> command, Map<String, String> environment, Path log) {
+  public ServerProcess(
+      String name, List<String> command, Map<String, String> environment, Path log) {
     this.name = name;
     this.command = List.copyOf(command);
     this.environment = Map.copyOf(environment);
     this.log = log;
   }
 
-  synchronized void start(List<String> furtherFlags) {
+  public synchronized void start(List<String> furtherFlags) {
     if (isRunning()) {
       return;
     }
@@ -56,7 +57,7 @@ final class ProcessMember implements ManagedMember {
     variables.keySet().removeIf(key -> key.startsWith("LEASEHOLD_") || key.startsWith("ETCD_"));
     variables.putAll(ENVIRONMENT);
     variables.putAll(environment);
-    variables.put(Owner.VARIABLE, Owner.current());
+
     try {
       Process started = builder.start();
       process = started;
@@ -71,12 +72,12 @@ final class ProcessMember implements ManagedMember {
                     }
                   });
     } catch (IOException e) {
-      throw new FaultClusterException("cannot start " + name + ": " + e.getMessage(), e);
+      throw new HarnessException("cannot start " + name + ": " + e.getMessage(), e);
     }
   }
 
   @Override
-  public void onUnexpectedEnd(FaultCluster.UnexpectedEnd told) {
+  public void onUnexpectedEnd(ManagedMember.UnexpectedEnd told) {
     listener = told;
   }
 
@@ -86,7 +87,8 @@ final class ProcessMember implements ManagedMember {
     return current != null && current.isAlive();
   }
 
-  private long pid() {
+  /** Returns the ID of the last process; -1 before the first start. */
+  public long pid() {
     Process current = process;
     return current == null ? -1 : current.pid();
   }
@@ -95,7 +97,7 @@ final class ProcessMember implements ManagedMember {
   public synchronized int stop() {
     Process current = process;
     if (current == null) {
-      throw new FaultClusterException(name + " was never started");
+      throw new HarnessException(name + " was never started");
     }
     resume();
     endingPid = current.pid();
@@ -115,8 +117,17 @@ final class ProcessMember implements ManagedMember {
     endingPid = current.pid();
     current.destroyForcibly();
     if (!awaitExit(current)) {
-      throw new FaultClusterException(name + " (process " + current.pid() + ") cannot be killed");
+      throw new HarnessException(name + " (process " + current.pid() + ") cannot be killed");
     }
+  }
+
+  /** Waits until the process has ended by itself, and returns its exit code. */
+  public int awaitExit() {
+    Process current = process;
+    if (current == null || !awaitExit(current)) {
+      throw new HarnessException(name + " did not end within " + EXIT_MAX + "\n" + lastLines());
+    }
+    return current.exitValue();
   }
 
   private static boolean awaitExit(Process process) {
@@ -143,7 +154,7 @@ final class ProcessMember implements ManagedMember {
     if (isRunning()) {
       wasPaused = true;
       signal("STOP");
-      Waits.await(name + " is frozen", PAUSE_MAX, () -> isPaused() || !isRunning());
+      Conditions.await(name + " is frozen", PAUSE_MAX, () -> isPaused() || !isRunning());
     }
   }
 
@@ -180,7 +191,7 @@ final class ProcessMember implements ManagedMember {
     HostPrograms.run("sh", "-c", "kill -" + signal + " \"$1\"", "sh", Long.toString(pid()));
   }
 
-  String lastLines() {
+  public String lastLines() {
     return LogEnd.of(log);
   }
 }

@@ -1,4 +1,4 @@
-package io.leasehold.cluster;
+package io.leasehold.harness;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -13,17 +13,17 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Manages one member's process, its files and a connection to it. Test thread only. */
 public final class MemberProcess implements Reachable, AutoCloseable {
-  private static final Duration EXIT_MAX = Duration.ofSeconds(25);
+
   private static final long CALL_SECONDS_MAX = 10;
 
   private Server server;
@@ -35,9 +35,9 @@ public final class MemberProcess implements Reachable, AutoCloseable {
   private final String heap;
   private final List<String> arguments;
   private volatile ManagedChannel channel;
-  private @Nullable Process process;
+  private final ServerProcess process;
 
-  MemberProcess(
+  public MemberProcess(
       Server server,
       String name,
       String host,
@@ -52,6 +52,7 @@ public final class MemberProcess implements Reachable, AutoCloseable {
     this.dataDirectory = home.resolve(name);
     this.log = home.resolve(name + ".log");
     this.heap = heap;
+    this.process = new ServerProcess(name, List.of(), Map.of(), log);
     this.arguments = new ArrayList<>(arguments);
     this.arguments.addAll(List.of("--name", name, "--data-dir", dataDirectory.toString()));
     this.channel = builder().usePlaintext().build();
@@ -63,7 +64,7 @@ public final class MemberProcess implements Reachable, AutoCloseable {
   }
 
   /** Reconnects, and uses TLS from now on. */
-  void speakTls(SslContext tls) {
+  public void speakTls(SslContext tls) {
     ManagedChannel former = channel;
     channel = builder().sslContext(tls).build();
     former.shutdownNow();
@@ -83,7 +84,7 @@ public final class MemberProcess implements Reachable, AutoCloseable {
 
   /** Returns the process's number; 0 when it does not run. */
   public long pid() {
-    return process != null && process.isAlive() ? process.pid() : 0;
+    return process.isRunning() ? process.pid() : 0;
   }
 
   @Override
@@ -96,7 +97,7 @@ public final class MemberProcess implements Reachable, AutoCloseable {
   }
 
   /** Has the member run another program, from its next start on. */
-  void runBy(Server other) {
+  public void runBy(Server other) {
     server = other;
   }
 
@@ -106,7 +107,7 @@ public final class MemberProcess implements Reachable, AutoCloseable {
   }
 
   /** Gives the member a flag that it does not have, from its next start on. */
-  void add(String flag, String value) {
+  public void add(String flag, String value) {
     arguments.addAll(List.of(flag, value));
   }
 
@@ -127,61 +128,38 @@ public final class MemberProcess implements Reachable, AutoCloseable {
   public void start(String... further) {
     List<String> all = new ArrayList<>(arguments);
     all.addAll(List.of(further));
-    try {
-      ProcessBuilder builder = new ProcessBuilder(server.command(heap, all));
-      builder
-          .environment()
-          .keySet()
-          .removeIf(key -> key.startsWith("LEASEHOLD_") || key.startsWith("ETCD_"));
-      process =
-          builder
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-              .start();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    process.start(server.command(heap, all));
     channel.resetConnectBackoff();
   }
 
   @Override
   public boolean isRunning() {
-    return process != null && process.isAlive();
+    return process.isRunning();
   }
 
   /** As a crash would: no signal handler, no flush. */
   public void kill() {
-    running().destroyForcibly();
-    awaitExit();
+    process.kill();
   }
 
   /** In good order. Returns the exit code. */
   public int stop() {
-    running().destroy();
-    return awaitExit();
+    return process.stop();
   }
 
   /** Stops the process where it is; its sockets stay open. */
   public void freeze() {
-    signal("STOP");
+    process.pause();
   }
 
   /** Lets a frozen process go on. */
   public void thaw() {
-    signal("CONT");
+    process.resume();
   }
 
   /** Waits until the process has ended and returns its exit code. */
   public int awaitExit() {
-    try {
-      if (!running().waitFor(EXIT_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new AssertionError(name + " did not end within " + EXIT_MAX + "\n" + lastLines());
-      }
-      return running().exitValue();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new AssertionError(e);
-    }
+    return process.awaitExit();
   }
 
   /** Deletes everything the member has on disk. */
@@ -195,11 +173,11 @@ public final class MemberProcess implements Reachable, AutoCloseable {
     }
   }
 
-  LeaseGrpc.LeaseBlockingStub leases() {
+  public LeaseGrpc.LeaseBlockingStub leases() {
     return LeaseGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS);
   }
 
-  KVGrpc.KVBlockingStub keys() {
+  public KVGrpc.KVBlockingStub keys() {
     return KVGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS);
   }
 
@@ -213,10 +191,10 @@ public final class MemberProcess implements Reachable, AutoCloseable {
   }
 
   /** The state's hash with the applied index it belongs to. */
-  record StateAt(long appliedIndex, int hash) {}
+  public record StateAt(long appliedIndex, int hash) {}
 
   /** Returns the hash of the state, or null when the index moved meanwhile. */
-  @Nullable StateAt stateHash() {
+  public @Nullable StateAt stateHash() {
     long before = status().getRaftAppliedIndex();
     int hash = maintenance().hash(HashRequest.getDefaultInstance()).getHash();
     return before == status().getRaftAppliedIndex() ? new StateAt(before, hash) : null;
@@ -230,36 +208,8 @@ public final class MemberProcess implements Reachable, AutoCloseable {
     }
   }
 
-  String lastLines() {
-    List<String> lines = logText().lines().toList();
-    return name
-        + ".log ends:\n  "
-        + String.join("\n  ", lines.subList(Math.max(0, lines.size() - 25), lines.size()));
-  }
-
-  private void signal(String signal) {
-    try {
-      int code =
-          new ProcessBuilder("sh", "-c", "kill -" + signal + " " + running().pid())
-              .inheritIO()
-              .start()
-              .waitFor();
-      if (code != 0) {
-        throw new AssertionError("cannot send SIG" + signal + " to " + name);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new AssertionError(e);
-    }
-  }
-
-  private Process running() {
-    if (process == null) {
-      throw new IllegalStateException(name + " was never started");
-    }
-    return process;
+  public String lastLines() {
+    return process.lastLines();
   }
 
   @Override

@@ -1,4 +1,4 @@
-package io.leasehold.cluster;
+package io.leasehold.harness;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -49,7 +49,7 @@ public enum Server {
             CHOICE.isEmpty()
                 ? List.of(LEASEHOLD, ETCD)
                 : Arrays.stream(CHOICE.split(",", -1)).map(Server::valueOf).toList());
-    if (servers.contains(ETCD) && !Programs.isInstalled(ETCD_PROGRAM, "--version")) {
+    if (servers.contains(ETCD) && !HostPrograms.works(ETCD_PROGRAM, "--version")) {
       System.out.println(
           "Skipped against etcd: etcd is not installed (Debian package etcd-server)");
       servers.remove(ETCD);

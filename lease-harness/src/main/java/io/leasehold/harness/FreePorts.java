@@ -1,4 +1,4 @@
-package io.leasehold.jepsen.cluster;
+package io.leasehold.harness;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -7,18 +7,18 @@ import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Finds consecutive free loopback ports below the ephemeral range, so that a restarted member finds
- * its ports still free.
+ * Finds consecutive free loopback ports below the ephemeral range, so that a member's ports are
+ * still free when it restarts.
  */
-final class FreePortRange {
+public final class FreePorts {
   private static final int LOWEST = 12_000;
   private static final int HIGHEST = 32_000;
   private static final int TRIES_MAX = 500;
 
-  private FreePortRange() {}
+  private FreePorts() {}
 
   /** Returns the first of {@code count} free ports in a row. */
-  static int run(int count) {
+  public static int run(int count) {
     for (int tries = 0; tries < TRIES_MAX; tries++) {
       int first = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST - count);
       boolean areFree = true;
@@ -29,7 +29,7 @@ final class FreePortRange {
         return first;
       }
     }
-    throw new FaultClusterException("no " + count + " free ports in a row on loopback");
+    throw new HarnessException("no " + count + " free ports in a row");
   }
 
   private static boolean isFree(int port) {

@@ -1,14 +1,14 @@
-package io.leasehold.client.it;
+package io.leasehold.bench.clients;
 
 import io.leasehold.client.ClientStatistics;
 import io.leasehold.client.GrantedLease;
 import io.leasehold.client.KeptLease;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseState;
-import io.leasehold.cluster.Cluster;
-import io.leasehold.cluster.Conditions;
-import io.leasehold.cluster.MemberProcess;
-import io.leasehold.cluster.Server;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ final class KeptLeasesBench {
     int leases = words.isEmpty() ? 100_000 : Integer.parseInt(words.get(0));
     Duration ttl = Duration.ofSeconds(words.size() < 2 ? 30 : Long.parseLong(words.get(1)));
     Path home = Files.createTempDirectory("kept-leases");
-    try (Cluster cluster = Cluster.start(Server.LEASEHOLD, home);
+    try (LoopbackCluster cluster = LoopbackCluster.start(Server.LEASEHOLD, home);
         LeaseClient client = LeaseClient.connect(cluster.endpoints())) {
       long heapBefore = usedHeap();
       int threadsBefore = Thread.activeCount();
@@ -85,7 +85,7 @@ final class KeptLeasesBench {
     return kept;
   }
 
-  private static void kill(Cluster cluster, Duration ttl) {
+  private static void kill(LoopbackCluster cluster, Duration ttl) {
     for (MemberProcess member : cluster.members()) {
       member.kill();
       print("%s killed", member.name());

@@ -1,0 +1,26 @@
+package io.leasehold.harness;
+
+/**
+ * Controls one member's lifecycle on any backend. As in its cluster, changes are serialized and
+ * queries never wait.
+ */
+public interface ManagedMember {
+  int stop();
+
+  void kill();
+
+  void pause();
+
+  void resume();
+
+  boolean isRunning();
+
+  boolean isPaused();
+
+  void onUnexpectedEnd(ManagedMember.UnexpectedEnd listener);
+
+  /** Listens for unexpected member exits. */
+  interface UnexpectedEnd {
+    void ended(String member, int exitCode);
+  }
+}
