@@ -66,7 +66,7 @@ public final class RequestRouter implements AutoCloseable {
   private final Function<String, LeaderOperations> remoteLeaders;
   private final PendingCommands pending;
   private final NanoClock clock;
-  private final RandomSource random;
+  private final LeaseIdGenerator idGenerator;
   private final ScheduledExecutorService scheduler;
   private final DeadlineList underWay = new DeadlineList(REQUESTS_MAX);
   private final ArrayDeque<RoutedRequest> parked = new ArrayDeque<>();
@@ -98,7 +98,7 @@ public final class RequestRouter implements AutoCloseable {
     this.remoteLeaders = remoteLeaders;
     this.pending = pending;
     this.clock = clock;
-    this.random = random;
+    this.idGenerator = new LeaseIdGenerator(random);
     this.scheduler = scheduler;
     this.stalledNanos = clock.nanoTime();
   }
@@ -163,7 +163,7 @@ public final class RequestRouter implements AutoCloseable {
       Reply<Outcome> reply) {
     propose(
         client,
-        new Command.Grant(chooseLeaseId(), ttlMillis, description),
+        new Command.Grant(idGenerator.next(), ttlMillis, description),
         deadlineNanos,
         new Reply<>() {
           @Override
@@ -263,16 +263,6 @@ public final class RequestRouter implements AutoCloseable {
 
   Replica replica() {
     return replica;
-  }
-
-  /** Returns a random ID in 1 .. 2^63 - 1. */
-  private long chooseLeaseId() {
-    for (; ; ) {
-      long leaseId = random.nextLong() & Long.MAX_VALUE;
-      if (leaseId != 0) {
-        return leaseId;
-      }
-    }
   }
 
   long nanoTime() {
