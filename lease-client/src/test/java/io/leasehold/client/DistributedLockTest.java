@@ -357,8 +357,6 @@ final class DistributedLockTest {
     assertThat(cluster.line("l/")).isEmpty();
   }
 
-  
-
   @Test
   void aLockThatIsNotFreeLeavesNoPlaceBehind() throws Exception {
     hold(session(TTL).lock("l"));

@@ -78,7 +78,8 @@ final class RunIT {
 
   /** Over mutual TLS, by users with rights. */
   @Test
-  @Tag("long") void leasesOfAClosedClusterOutliveItsLeaders() throws IOException {
+  @Tag("long")
+  void leasesOfAClosedClusterOutliveItsLeaders() throws IOException {
     RunResult result = carryOut(order("lease-renew", "leader-kill", Backend.PROCESS).withTls(true));
     assertNothingUnsafe(result);
     assertThat(result.verdicts().of("P1").ruling()).isEqualTo(Ruling.OK);

@@ -152,7 +152,7 @@ public final class GuardedCommand {
       begunNanos = clocks.nanoTime();
       Duration remaining = hold.remaining();
       // The guard counts milliseconds, and must not end the command before termNanos.
-Duration untilTerm = Duration.ofMillis(rule.untilTerm(remaining).toMillis());
+      Duration untilTerm = Duration.ofMillis(rule.untilTerm(remaining).toMillis());
       termNanos = begunNanos + untilTerm.toNanos();
       tell(seconds(untilTerm) + " " + seconds(rule.fromTermToKill(remaining)));
       // If this process was paused in between, it sent a stale value.
