@@ -27,7 +27,7 @@ public final class Licenses {
   /** Matches the usual names of licence and notice files, but not classes about licences. */
   private static final Pattern TEXT =
       Pattern.compile(
-          "(META-INF/(license/)?)?[^/]*(licen[cs]e|notice|al2|lgpl)[^/]*",
+          "(META-INF/(.*/)?)?[^/]*(licen[cs]e|notice|al2|lgpl)[^/]*",
           Pattern.CASE_INSENSITIVE);
 
   /** Licences whose text is the same as this project's, or that have no text to redistribute. */
