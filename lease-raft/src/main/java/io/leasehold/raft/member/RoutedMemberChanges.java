@@ -214,7 +214,10 @@ public final class RoutedMemberChanges implements ClusterMembers {
     @Override
     public void onError(Throwable error) {
       if (Status.fromThrowable(error).getCode() == Status.Code.UNIMPLEMENTED) {
-        end(Answer.TOO_EARLY, "the leader runs an earlier release", 0);
+        end(
+            Answer.TOO_EARLY,
+            "members can be changed once all of them run this release; the leader does not",
+            0);
       } else {
         askLater();
       }
