@@ -208,7 +208,7 @@ final class HeldKeyTest {
     assertThat(permit.release()).isTrue();
     assertThat(hadStopped).isTrue();
     assertThat(cluster.line("s/")).isEmpty();
-    assertThat(working.failure(LeaseLostException.class)).hasMessageContaining("given back");
+    assertThat(working.failure(LeaseLostException.class)).hasMessageContaining("was released");
   }
 
   @Test

@@ -359,7 +359,7 @@ final class LeaderElectionTest {
           deleted.countDown();
         });
     leader.resign();
-    assertThat(working.failure(LeaseLostException.class)).hasMessageContaining("given back");
+    assertThat(working.failure(LeaseLostException.class)).hasMessageContaining("was released");
     assertThat(BackgroundCall.await(deleted, Duration.ofSeconds(20))).isTrue();
     assertThat(hadStopped).isTrue();
     leader.close();

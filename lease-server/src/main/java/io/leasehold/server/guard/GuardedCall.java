@@ -40,6 +40,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
 
   private final Decisions decisions;
   private final ServerCall<Q, A> call;
+  private final RefusableCall<Q, A> responses;
   private final Metadata metadata;
   private final ServerCallHandler<Q, A> next;
   private final Executor loop;
@@ -69,6 +70,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
       Executor loop) {
     this.decisions = decisions;
     this.call = call;
+    this.responses = new RefusableCall<>(call);
     this.metadata = metadata;
     this.next = next;
     this.loop = loop;
@@ -100,7 +102,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
     if (call instanceof AuditedCall<Q, A> audited) {
       audited.isFrom(found);
     }
-    service = Contexts.interceptCall(found.inContext(Context.current()), call, metadata, next);
+    service = Contexts.interceptCall(found.inContext(Context.current()), responses, metadata, next);
   }
 
   @Override
@@ -227,16 +229,12 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
     if (!isClosed) {
       isClosed = true;
       waiting.clear();
-      call.close(error.status(), new Metadata());
+      responses.close(error.status(), new Metadata());
     }
   }
 
   private void failed(Throwable failure) {
     LOG.error("{} failed unexpectedly", call.getMethodDescriptor().getFullMethodName(), failure);
-    try {
-      call.close(FailureBarrier.INTERNAL, new Metadata());
-    } catch (IllegalStateException alreadyClosed) {
-      LOG.debug("the call was closed already", alreadyClosed);
-    }
+    responses.close(FailureBarrier.INTERNAL, new Metadata());
   }
 }

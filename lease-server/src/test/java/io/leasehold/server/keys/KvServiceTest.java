@@ -84,7 +84,8 @@ final class KvServiceTest {
   }
 
   private static long revision() {
-    return cluster.replica("n1").revision();
+    // A follower may answer a write before the leader has applied it.
+    return Math.max(cluster.replica("n1").revision(), cluster.replica("n2").revision());
   }
 
   @ParameterizedTest
