@@ -12,6 +12,11 @@
   <name>Leasehold test kit</name>
   <description>A real cluster in the JVM of a test, with buttons for what may happen to its members</description>
 
+  <properties>
+    <!-- LeftoversTest must see no temporary directories of other tests. -->
+    <test.forks>1</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.leasehold</groupId>

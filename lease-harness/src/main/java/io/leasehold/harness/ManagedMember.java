@@ -1,8 +1,8 @@
 package io.leasehold.harness;
 
 /**
- * Controls one member's lifecycle on any backend. As in its cluster, changes are serialized and
- * queries never wait.
+ * Stops, kills, pauses and resumes one member on any backend, and reports unexpected exits. As in
+ * its cluster, changes are serialized and queries never wait.
  */
 public interface ManagedMember {
   int stop();

@@ -40,6 +40,9 @@ public final class GuardedCommand {
   /** A message to the guard that took longer may set too late a deadline, and is resent. */
   private static final Duration STALE = Duration.ofMillis(50);
 
+  /** The guard rounds both the delay and its clock down to hundredths of a second. */
+  private static final Duration GUARD_EARLY_MAX = Duration.ofMillis(20);
+
   private static final Duration CHECK_MOST = Duration.ofMillis(250);
   private static final int CHECKS_PER_TTL = 40;
 
@@ -151,8 +154,7 @@ public final class GuardedCommand {
     do {
       begunNanos = clocks.nanoTime();
       Duration remaining = hold.remaining();
-      // The guard counts milliseconds, and must not end the command before termNanos.
-      Duration untilTerm = Duration.ofMillis(rule.untilTerm(remaining).toMillis());
+      Duration untilTerm = rule.untilTerm(remaining);
       termNanos = begunNanos + untilTerm.toNanos();
       tell(seconds(untilTerm) + " " + seconds(rule.fromTermToKill(remaining)));
       // If this process was paused in between, it sent a stale value.
@@ -188,7 +190,7 @@ public final class GuardedCommand {
         renew();
       }
     }
-    wasEnded |= clocks.nanoTime() - termNanos >= 0;
+    wasEnded |= clocks.nanoTime() + GUARD_EARLY_MAX.toNanos() - termNanos >= 0;
     if (wasEnded) {
       // The command has exited, but its child processes may still be running.
       send("KILL", true);

@@ -7,8 +7,8 @@ import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Stores events in the {@link StateStore}. When there are too many, trims the oldest to the latest
- * few per name.
+ * Stores the history of ended leases, detached keys and cluster changes, trimming older events to
+ * the latest few per name. When there are too many, trims the oldest to the latest few per name.
  *
  * <p>Events are kept for a day, up to {@link #ALL_BYTES_MAX}, and for longer while they are few.
  * What is deleted depends on the records alone, so that members agree on it (rule S10). Apply

@@ -11,7 +11,10 @@ import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.guard.RpcRules.Kind;
 import java.util.Set;
 
-/** Writes a call's outcome to the audit log, if it was a change or permission was denied. */
+/**
+ * Writes a call's outcome to the audit log if it requested a change, failed authentication or
+ * authorization, or exceeded a limit.
+ */
 final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   private static final Set<String> REFUSALS =
       Set.of(

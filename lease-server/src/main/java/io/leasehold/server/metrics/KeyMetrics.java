@@ -11,7 +11,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Counts and times requests on keys. No metric carries a key. Any thread. */
+/**
+ * Counts and times KV requests, and counts the puts and deletes that this member applies. No metric
+ * carries a key. Any thread.
+ */
 public final class KeyMetrics implements KeyListener {
 
   /** The calls there are. */
