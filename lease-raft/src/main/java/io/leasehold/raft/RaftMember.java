@@ -219,7 +219,7 @@ public final class RaftMember implements AutoCloseable {
               links,
               loops,
               peerServices);
-      ClusterJoin enrolment =
+      ClusterJoin join =
           new ClusterJoin(
               config,
               directory,
@@ -228,7 +228,7 @@ public final class RaftMember implements AutoCloseable {
               addresses::reported,
               () -> replica.leadership().leader() != null,
               clock);
-      Thread confirming = threads("enrolment").newThread(() -> enrolment.confirm(fatal));
+      Thread confirming = threads("cluster-join").newThread(() -> join.confirm(fatal));
       ClusterMembers members =
           new RoutedMemberChanges(
               replica, roster, changes, channels::channel, clock, environment.random(), timer);
@@ -247,7 +247,7 @@ public final class RaftMember implements AutoCloseable {
       ScheduledFuture<?> unused =
           timer.scheduleWithFixedDelay(
               channels::hurry, HURRY_MILLIS, HURRY_MILLIS, TimeUnit.MILLISECONDS);
-      boolean isFounder = enrolment.awaitAdmission();
+      boolean isFounder = join.awaitAdmission();
       RaftTransport transport =
           new RaftTransport(
               identity.clientInterceptor(),
@@ -264,7 +264,6 @@ public final class RaftMember implements AutoCloseable {
               workers,
               electionNanos);
       replica.start(
-          directory,
           isFounder ? cluster.raftAddresses().values() : List.of(),
           links,
           new MemberNodeOptions(transport));

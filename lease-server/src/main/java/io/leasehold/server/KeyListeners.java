@@ -4,8 +4,12 @@ import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyListener;
 import java.util.List;
 
-/** Forwards key changes to several listeners. */
-record KeyListeners(List<KeyListener> listeners) implements KeyListener {
+/**
+ * Forwards key changes to several listeners.
+ *
+ * @param afterReset runs when a snapshot has replaced the state
+ */
+record KeyListeners(List<KeyListener> listeners, Runnable afterReset) implements KeyListener {
   KeyListeners {
     listeners = List.copyOf(listeners);
   }
@@ -33,5 +37,6 @@ record KeyListeners(List<KeyListener> listeners) implements KeyListener {
   @Override
   public void reset(long revision) {
     listeners.forEach(listener -> listener.reset(revision));
+    afterReset.run();
   }
 }

@@ -81,7 +81,7 @@ final class MemberAuth implements AutoCloseable {
             0,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(PASSWORDS_MAX),
-            DaemonThreads.named("passwords"));
+            ServerThreads.named("passwords"));
     this.callers =
         new Callers(
             replica::auth,
@@ -116,7 +116,7 @@ final class MemberAuth implements AutoCloseable {
           settings.auditLogBytesMax(),
           settings.auditLogFilesMax(),
           environment.wallClock(),
-          DaemonThreads.named("audit-log"));
+          ServerThreads.named("audit-log"));
     } catch (IOException e) {
       throw new StartException("--audit-log " + file + ": cannot be written: " + e);
     }

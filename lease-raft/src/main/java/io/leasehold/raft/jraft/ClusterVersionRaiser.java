@@ -8,10 +8,7 @@ import io.leasehold.core.member.Membership;
 import io.leasehold.raft.jraft.rpc.Replicators;
 import io.leasehold.raft.member.Roster;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,9 +30,8 @@ final class ClusterVersionRaiser {
   private final IntSupplier clusterVersion;
   private final LeadershipTracker leadership;
   private final CommandLog log;
-  private final Executor workers;
+  private final PeriodicCheck check;
   private volatile @Nullable Replicators replicators;
-  private volatile @Nullable ScheduledFuture<?> looking;
 
   ClusterVersionRaiser(
       Roster roster,
@@ -47,7 +43,7 @@ final class ClusterVersionRaiser {
     this.clusterVersion = clusterVersion;
     this.leadership = leadership;
     this.log = log;
-    this.workers = workers;
+    this.check = new PeriodicCheck(workers, this::isDue, this::look);
   }
 
   /** Notes what knows the versions of the followers. */
@@ -56,26 +52,15 @@ final class ClusterVersionRaiser {
   }
 
   void start(ScheduledExecutorService timer) {
-    looking =
-        timer.scheduleWithFixedDelay(
-            this::lookOnExecutor, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    check.start(timer, LOOK_MILLIS);
   }
 
   void stop() {
-    ScheduledFuture<?> current = looking;
-    if (current != null) {
-      current.cancel(false);
-    }
+    check.stop();
   }
 
-  private void lookOnExecutor() {
-    if (clusterVersion.getAsInt() < ClusterVersion.NEWEST && leadership.lessor() != null) {
-      try {
-        workers.execute(this::look);
-      } catch (RejectedExecutionException e) {
-        LOG.debug("stopping", e);
-      }
-    }
+  private boolean isDue() {
+    return clusterVersion.getAsInt() < ClusterVersion.NEWEST && leadership.lessor() != null;
   }
 
   void look() {

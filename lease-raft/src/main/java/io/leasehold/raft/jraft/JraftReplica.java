@@ -1,16 +1,13 @@
 package io.leasehold.raft.jraft;
 
 import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.RaftGroupService;
-import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.option.RaftOptions;
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LoggedCommand;
-import io.leasehold.core.command.RequestId;
 import io.leasehold.core.event.EntryEvents;
 import io.leasehold.core.event.StoredEvents;
 import io.leasehold.core.key.KeyListener;
@@ -40,10 +37,8 @@ import io.leasehold.raft.jraft.rpc.MemberNodeOptions;
 import io.leasehold.raft.jraft.rpc.RaftLinkService;
 import io.leasehold.raft.jraft.rpc.ReadIndexProcessor;
 import io.leasehold.raft.jraft.rpc.Replicators;
-import io.leasehold.raft.jraft.snapshot.SnapshotAudit;
 import io.leasehold.raft.member.ClusterIdentity;
 import io.leasehold.raft.member.DataDirectory;
-import io.leasehold.raft.member.DataDirectoryException;
 import io.leasehold.raft.member.DiskSpace;
 import io.leasehold.raft.member.Roster;
 import io.leasehold.raft.member.VoterChanges;
@@ -63,40 +58,31 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Implements the replica with SOFAJRaft: owns the node, the store and, while leading, the lessor.
+ * Implements {@link Replica} with SOFAJRaft and RocksDB, by delegating each call to one of its
+ * parts.
  *
  * <p>Roles change and entries are applied on JRaft's apply thread; everything else may be called
  * from any thread.
  */
-public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Roles {
-  private static final Logger LOG = LoggerFactory.getLogger(JraftReplica.class);
-
+public final class JraftReplica implements Replica {
   /** The maximum number of election timeouts between a leader's last action and the next leader. */
   private static final int LEADERLESS_ELECTIONS = 3;
 
   private final RaftMemberConfig config;
   private final Roster roster;
   private final DataDirectory directory;
-  private final NanoClock clock;
-  private final Executor workers;
   private final ScheduledExecutorService timer;
-  private final TermTracker terms;
+  private final RaftNode node;
   private final WallClock wallClock;
   private final RocksStateStore store;
   private final CommittedKeyChanges keyChanges = new CommittedKeyChanges();
   private final LeaseStateMachine machine;
   private final RaftMembership membership;
-
-  /** The last leader that this member followed. Apply thread. */
-  private @Nullable PeerAddress followed;
-
   private final Voters voters;
   private final Snapshots snapshots;
-  private final SnapshotTrigger snapshotTurns;
+  private final SnapshotTrigger snapshotTrigger;
   private final LeaseStateMachineAdapter stateMachine;
   private final AppliedWaiters waiters = new AppliedWaiters();
   private final EntryAppender appender = new EntryAppender();
@@ -105,29 +91,14 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
   private final ObservableCommitIndex observableIndex = new ObservableCommitIndex();
   private final ReadBarrier readBarrier;
   private final LessorLifecycle lessors;
-  private final ElectionTimeoutTuner electionHaste;
+  private final ElectionTimeoutTuner electionTuner;
   private final CommitIndexNotifier commitNotices;
   private final LeadershipTransfer transfer;
   private final DiskSpace space;
   private final SpaceGuard spaceGuard;
-  private final StorageFault fault;
   private final ExecutorService snapshotWriter =
-      Executors.newSingleThreadExecutor(
-          task -> {
-            Thread thread = new Thread(task, "snapshot-writer");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newSingleThreadExecutor(new DefaultThreadFactory("snapshot-writer", true));
   private final AtomicBoolean closed = new AtomicBoolean();
-  private volatile @Nullable Node node;
-  private volatile @Nullable Replicators replicators;
-  private volatile @Nullable SnapshotAudit snapshotAudit;
-  private volatile @Nullable MemberStorageFactory storages;
-  private volatile long logIndexAtStart;
-  private @Nullable RaftGroupService group;
-
-  /** The cluster version that the data directory was last marked with. Apply thread. */
-  private int directoryVersion = ClusterVersion.NONE;
 
   /**
    * Opens the state in the data directory. {@link #start} must follow before the replica
@@ -155,11 +126,10 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
     this.config = config;
     this.roster = roster;
     this.directory = directory;
-    this.clock = clock;
     this.wallClock = wallClock;
-    this.workers = workers;
     this.timer = timer;
-    this.terms = terms;
+    StorageFault fault = new StorageFault(directory.raftMeta());
+    this.node = new RaftNode(config, directory, terms, fault, workers, clock);
     this.proposals = new ProposalBatcher(appender, this::entryMillis);
     this.commitNotices = new CommitIndexNotifier(ownPeer(), observableIndex, proposals);
     this.leadership =
@@ -168,7 +138,7 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
             lease,
             gate,
             terms::term,
-            this::leadsByNode,
+            node::isLeader,
             workers,
             timer,
             config.electionTimeoutMillis());
@@ -178,7 +148,7 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
             this::memberships,
             this::clusterVersion,
             this::appliedIndex,
-            () -> node,
+            node::get,
             leadership,
             commitNotices,
             this,
@@ -187,10 +157,9 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
     this.voters = membership.voters();
     this.space = directory.space();
     this.spaceGuard = new SpaceGuard(space, voters::others, () -> leadership().isLeader(), workers);
-    this.fault = new StorageFault(directory.raftMeta());
     this.transfer =
         new LeadershipTransfer(
-            () -> node,
+            node::get,
             workers,
             timer,
             (int) (config.electionTimeoutMillis() * LeadershipTransfer.ANSWER_SHARE),
@@ -219,7 +188,7 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
             timer,
             observer,
             fatal);
-    this.electionHaste =
+    this.electionTuner =
         new ElectionTimeoutTuner(
             clock,
             gate,
@@ -235,6 +204,8 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
             directory.state(), () -> directory.clusterVersion() >= ClusterVersion.REQUEST_IDS);
     this.machine = new LeaseStateMachine(store, store.keys(), lessors, keyChanges);
     this.snapshots = new Snapshots(store, snapshotWriter, fatal);
+    this.snapshotTrigger =
+        new SnapshotTrigger(node::get, timer, config.snapshotEntries(), store.appliedIndex());
     this.stateMachine =
         new LeaseStateMachineAdapter(
             clock,
@@ -244,13 +215,19 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
             snapshots,
             observableIndex,
             waiters,
-            this,
+            new RoleChanges(
+                roster,
+                directory,
+                leadership,
+                lessors,
+                membership,
+                commitNotices,
+                snapshotTrigger,
+                this::clusterVersion),
             observer,
             fatal,
             fault);
     waiters.applied(store.appliedIndex());
-    this.snapshotTurns =
-        new SnapshotTrigger(() -> node, timer, config.snapshotEntries(), store.appliedIndex());
   }
 
   /** Returns the timestamp for a new entry; 0 while members of an earlier release may read it. */
@@ -279,42 +256,13 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
    * @param founders the initial configuration; empty for a member that is added later
    */
   public void start(
-      DataDirectory directory,
-      Collection<PeerAddress> founders,
-      RaftLinkService links,
-      MemberNodeOptions options)
+      Collection<PeerAddress> founders, RaftLinkService links, MemberNodeOptions options)
       throws RaftStartException {
-    Configuration initial = new Configuration();
-    founders.forEach(address -> initial.addPeer(RaftSettings.peer(address)));
-    RaftOptions raftOptions = RaftSettings.raftOptions(config);
-    MemberStorageFactory created =
-        new MemberStorageFactory(terms, directory, fault, raftOptions, workers, clock);
-    options.setRaftOptions(raftOptions);
-    RaftSettings.fill(options, config, directory, initial, stateMachine, created);
-    RaftGroupService service = new RaftGroupService(RaftSettings.GROUP, ownPeer(), options, links);
     links.registerProcessor(new ReadIndexProcessor(readBarrier));
-    Node started;
-    try {
-      started = service.start();
-    } catch (IllegalStateException e) {
-      throw new RaftStartException(
-          directory.root()
-              + ": Raft does not start: "
-              + fault.describe(
-                  "the reason was logged before",
-                  "; if that says that its log or metadata is damaged, move the data directory"
-                      + " aside and start the member once with --replace-member"),
-          e);
-    }
-    group = service;
-    logIndexAtStart = started.getLastLogIndex();
-    storages = created;
-    node = started;
-    SnapshotAudit audit = new SnapshotAudit(created.snapshots(), workers, this::transferLeadership);
-    started.addReplicatorStateListener(audit);
-    snapshotAudit = audit;
-    electionHaste.start(started);
-    links.onLeaderCutOff(electionHaste::leaderCutOff);
+    Node started =
+        node.start(ownPeer(), founders, stateMachine, links, options, this::transferLeadership);
+    electionTuner.start(started);
+    links.onLeaderCutOff(electionTuner::leaderCutOff);
     links.reportSpace(space::isShort);
     spaceGuard.start(timer);
     readBarrier.start(((NodeImpl) started).getRpcService());
@@ -376,11 +324,6 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
         machine.clusterVersion() == ClusterVersion.NONE && machine.members().isEmpty();
     // A cluster formed by this release has no earlier release to downgrade to.
     return isNewCluster ? new Command.SetClusterVersion(ClusterVersion.NEWEST) : null;
-  }
-
-  private boolean leadsByNode() {
-    Node current = node;
-    return current != null && current.isLeader(false);
   }
 
   @Override
@@ -522,12 +465,12 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
    * for JRaft's lock, so it is safe on network threads and while holding other locks.
    */
   public long heldLogIndex() {
-    return Math.max(logIndexAtStart, appliedIndex());
+    return Math.max(node.logIndexAtStart(), appliedIndex());
   }
 
   /** Tells whether the log has been opened. */
   public boolean isStarted() {
-    return node != null;
+    return node.get() != null;
   }
 
   /** Returns whether this member has an empty log and knows no leader. Takes no lock. */
@@ -537,25 +480,13 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
 
   @Override
   public Status status() {
-    Node current = node;
     LeaseStateMachineAdapter.Applied applied = stateMachine.applied();
-    long lastLogIndex = heldLogIndex();
-    long committedIndex = applied.index();
-    if (current != null) {
-      try {
-        lastLogIndex = current.getLastLogIndex();
-        committedIndex = current.getLastCommittedIndex();
-      } catch (IllegalStateException e) {
-        // The node has failed or is stopping: use the values available without it.
-        LOG.debug("the node is not active", e);
-      }
-    }
     return new Status(
         Math.max(leadership().term(), applied.term()),
-        lastLogIndex,
-        committedIndex,
+        node.index(Node::getLastLogIndex, heldLogIndex()),
+        node.index(Node::getLastCommittedIndex, applied.index()),
         applied.index(),
-        snapshotTurns.index(),
+        snapshotTrigger.index(),
         applied.stateHash(),
         applied.revision(),
         store.sizeBytes());
@@ -564,8 +495,7 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
   @Override
   public LogPosition lastEntry() {
     LeaseStateMachineAdapter.Applied applied = stateMachine.applied();
-    MemberStorageFactory opened = storages;
-    LogPosition last = opened == null ? new LogPosition(0, 0) : opened.lastEntry();
+    LogPosition last = node.lastEntry();
     return last.term() == 0 || last.index() <= applied.index()
         ? new LogPosition(applied.term(), applied.index())
         : last;
@@ -574,97 +504,14 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
   /** Returns metrics of the state store and in-flight proposals, by name. Any thread. */
   @Override
   public Map<String, Long> figures() {
-    Map<String, Long> figures = new TreeMap<>();
+    Map<String, Long> figures = new TreeMap<>(node.figures());
     store.figures().forEach((name, value) -> figures.put("rocksdb_" + name, value));
     figures.put("snapshots_loaded", snapshots.loaded());
     figures.put("snapshots_saved", snapshots.saved());
-    SnapshotAudit audit = snapshotAudit;
-    figures.put("snapshot_files_damaged", audit == null ? 0L : audit.damagedFiles());
     figures.put("disk_free_bytes", space.freeBytes());
-    MemberStorageFactory opened = storages;
-    figures.put("log_write_micros", opened == null ? 0L : opened.logWriteMicros());
     figures.put("proposals_queued", (long) proposals.queued());
     figures.put("proposal_entries_in_flight", (long) proposals.inFlight());
     return figures;
-  }
-
-  // ---------------------------------------------------------------- roles, on the apply thread
-
-  @Override
-  public void leaderStarted(long term) {
-    commitNotices.startOver(term);
-    boolean leadsOn = lessors.begin(term);
-    Replicators byJraft = replicators;
-    if (leadsOn && byJraft != null) {
-      membership.restore(byJraft);
-    }
-    membership.leads();
-  }
-
-  @Override
-  public void leaderStopped(String why) {
-    lessors.end(why);
-  }
-
-  @Override
-  public void following(long term, PeerAddress leader) {
-    followed = leader;
-    String name = roster.nameOf(leader);
-    LOG.info("following {} in term {}", name, term);
-    leadership.follows(term, name);
-  }
-
-  @Override
-  public void leaderLost(long term) {
-    leadership.follows(term, null);
-  }
-
-  @Override
-  public void configured(List<PeerAddress> addresses) {
-    membership.configured(addresses);
-  }
-
-  @Override
-  public void entriesCommitted(long index, long term, List<LoggedCommand> commands) {
-    if (lessors.isPromoted()) {
-      commitNotices.committed(index, term, commands.stream().anyMatch(this::isAwaitedElsewhere));
-    }
-  }
-
-  /** Returns whether a client of another member waits until that member applies a command. */
-  private boolean isAwaitedElsewhere(LoggedCommand command) {
-    long asked = command.request().member();
-    return asked != RequestId.NONE.member() && asked != roster.own().id();
-  }
-
-  @Override
-  public void entriesApplied(long index, long term) {
-    if (lessors.isPromoted()) {
-      commitNotices.applied(index, term);
-    }
-    snapshotTurns.applied(store.appliedIndex());
-    PeerAddress leader = followed;
-    if (membership.applied() && leader != null) {
-      leadership.leaderIsNamed(roster.nameOf(leader));
-    }
-    int version = clusterVersion();
-    if (version > directoryVersion) {
-      directoryVersion = version;
-      requireVersion(version);
-    }
-  }
-
-  /**
-   * After a failure an earlier release can still open the directory, but the other members reject
-   * it.
-   */
-  private void requireVersion(int version) {
-    try {
-      directory.requireClusterVersion(version);
-      LOG.info("the cluster has version {}", version);
-    } catch (DataDirectoryException e) {
-      LOG.warn("{}; it is tried again when this member starts", e.getMessage());
-    }
   }
 
   /** Returns the listener for appends sent to followers. */
@@ -674,7 +521,6 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
 
   /** Sets the component that replicates this member's entries while it leads. */
   public void replicatesBy(Replicators byJraft) {
-    replicators = byJraft;
     commitNotices.sendBy(byJraft);
     leadership.rounds().sendBy(byJraft);
     transfer.sendBy(byJraft);
@@ -717,20 +563,11 @@ public final class JraftReplica implements Replica, LeaseStateMachineAdapter.Rol
     proposals.close();
     appender.stop();
     readBarrier.stop();
-    electionHaste.stop();
+    electionTuner.stop();
     spaceGuard.stop();
     membership.stop();
-    node = null;
-    RaftGroupService service = group;
-    if (service != null) {
-      service.shutdown();
-      try {
-        service.join();
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
-    }
-    leaderStopped("this member stops");
+    node.stop();
+    lessors.end("this member stops");
     snapshotWriter.shutdown();
     store.close();
   }

@@ -216,7 +216,7 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
           entries.forEach(this::publishEvents);
           commit(index, term);
           long writtenNanos = clock.nanoTime();
-          tellIfSlow(index, madeNanos - begunNanos, writtenNanos - madeNanos);
+          warnIfSlow(index, madeNanos - begunNanos, writtenNanos - madeNanos);
           observer.applied(writtenNanos - begunNanos);
           entries.forEach(this::answer);
           waiters.applied(index);
@@ -262,7 +262,7 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
     }
   }
 
-  private static void tellIfSlow(long index, long makingNanos, long writingNanos) {
+  private static void warnIfSlow(long index, long makingNanos, long writingNanos) {
     if (makingNanos + writingNanos > SLOW_NANOS) {
       LOG.warn(
           "applying the log up to entry {} took {} ms, {} ms of them to write what it changed",

@@ -13,11 +13,7 @@ import io.leasehold.raft.jraft.rpc.Replicators;
 import io.leasehold.raft.member.Roster;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -50,14 +46,13 @@ final class MembershipReconciler {
   private final Runnable handOver;
   private final Executor workers;
   private final LearnerProgress progress;
-  private final AtomicBoolean isLooking = new AtomicBoolean();
+  private final PeriodicCheck check;
   private volatile @Nullable Replicators replicators;
-  private volatile @Nullable ScheduledFuture<?> looking;
 
   /** Whether a member is between being a learner and being a voter. */
   private volatile boolean isPromoting;
 
-  /** The term in which {@link #progress} was polled. Guarded by the flag. */
+  /** The term in which {@link #progress} was polled. Used by the check alone. */
   private long askedTerm;
 
   /**
@@ -90,6 +85,7 @@ final class MembershipReconciler {
     this.handOver = handOver;
     this.workers = workers;
     this.progress = new LearnerProgress(appliedIndex);
+    this.check = new PeriodicCheck(workers, this::isDue, this::look);
   }
 
   /** Notes what sends heartbeats to learners. */
@@ -98,16 +94,11 @@ final class MembershipReconciler {
   }
 
   void start(ScheduledExecutorService timer) {
-    looking =
-        timer.scheduleWithFixedDelay(
-            this::lookSoon, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    check.start(timer, LOOK_MILLIS);
   }
 
   void stop() {
-    ScheduledFuture<?> current = looking;
-    if (current != null) {
-      current.cancel(false);
-    }
+    check.stop();
   }
 
   /** Returns whether a learner had caught up at its last response to this leader. */
@@ -117,23 +108,11 @@ final class MembershipReconciler {
 
   /** Schedules a check on the executor unless one is in progress. Any thread; does not block. */
   void lookSoon() {
-    if (leadership.lessor() == null
-        || (isSteady() && !voters.isChanging())
-        || !isLooking.compareAndSet(false, true)) {
-      return;
-    }
-    try {
-      workers.execute(
-          () -> {
-            try {
-              look();
-            } finally {
-              isLooking.set(false);
-            }
-          });
-    } catch (RejectedExecutionException e) {
-      LOG.debug("stopping", e);
-    }
+    check.runSoon();
+  }
+
+  private boolean isDue() {
+    return leadership.lessor() != null && (!isSteady() || voters.isChanging());
   }
 
   private void look() {

@@ -43,6 +43,8 @@ final class RaftMembership {
   /** The members last published. Apply thread. */
   private List<Membership> known = List.of();
 
+  private volatile @Nullable Replicators replicators;
+
   /**
    * @param recorded returns the members in the applied state
    * @param node supplies no node while this member is not participating in Raft
@@ -112,23 +114,27 @@ final class RaftMembership {
 
   /** Notes what sends to followers. */
   void sendBy(Replicators by) {
+    replicators = by;
     reconciler.askBy(by);
     versionRaiser.askBy(by);
   }
 
-  /** On becoming leader, checks whether a previous leader left a change incomplete. */
-  void leads() {
+  /**
+   * On becoming leader, checks whether a previous leader left a change incomplete.
+   *
+   * @param isResumed whether a leadership transfer failed, after which replication must restart
+   */
+  void leads(boolean isResumed) {
+    Replicators by = replicators;
+    if (isResumed && by != null) {
+      // Not on this thread: it may wait for the node's lock, whose holder may wait for this thread.
+      workers.execute(
+          () -> {
+            voters.others().forEach(by::restore);
+            learners().forEach(by::restoreLearner);
+          });
+    }
     reconciler.lookSoon();
-  }
-
-  /** Restarts replication to all followers after a failed leadership transfer. */
-  void restore(Replicators by) {
-    // Not on this thread: it may wait for the node's lock, whose holder may wait for this thread.
-    workers.execute(
-        () -> {
-          voters.others().forEach(by::restore);
-          learners().forEach(by::restoreLearner);
-        });
   }
 
   /** Notes the configuration that was applied. Apply thread. */

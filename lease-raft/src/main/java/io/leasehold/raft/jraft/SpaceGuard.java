@@ -6,11 +6,7 @@ import io.leasehold.raft.jraft.rpc.Replicators;
 import io.leasehold.raft.member.DiskSpace;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,10 +28,8 @@ final class SpaceGuard {
   private final DiskSpace own;
   private final Supplier<List<PeerId>> others;
   private final BooleanSupplier leads;
-  private final Executor executor;
-  private final AtomicBoolean isLooking = new AtomicBoolean();
+  private final PeriodicCheck check;
   private volatile @Nullable Replicators replicators;
-  private volatile @Nullable ScheduledFuture<?> looking;
   private volatile boolean refuses;
 
   /**
@@ -48,7 +42,7 @@ final class SpaceGuard {
     this.leads = leads;
     this.own = own;
     this.others = others;
-    this.executor = executor;
+    this.check = new PeriodicCheck(executor, () -> true, this::look);
   }
 
   /** Notes what knows of the followers' disks. */
@@ -57,16 +51,11 @@ final class SpaceGuard {
   }
 
   void start(ScheduledExecutorService timer) {
-    looking =
-        timer.scheduleWithFixedDelay(
-            this::lookOnExecutor, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    check.start(timer, LOOK_MILLIS);
   }
 
   void stop() {
-    ScheduledFuture<?> current = looking;
-    if (current != null) {
-      current.cancel(false);
-    }
+    check.stop();
   }
 
   /** Returns whether the leader refuses a command for lack of disk space. */
@@ -74,24 +63,6 @@ final class SpaceGuard {
     return refuses
         && (command instanceof Command.Grant
             || (command instanceof Command.Transact transact && transact.txn().hasPut()));
-  }
-
-  /** A hung disk blocks one thread, but not the timer. */
-  private void lookOnExecutor() {
-    if (isLooking.compareAndSet(false, true)) {
-      try {
-        executor.execute(
-            () -> {
-              try {
-                look();
-              } finally {
-                isLooking.set(false);
-              }
-            });
-      } catch (RejectedExecutionException e) {
-        LOG.debug("stopping");
-      }
-    }
   }
 
   void look() {

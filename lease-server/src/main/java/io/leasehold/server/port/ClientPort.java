@@ -22,7 +22,6 @@ import io.leasehold.server.call.ServerEventLoops;
 import io.leasehold.server.http.BodyMemory;
 import io.leasehold.server.http.HttpService;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -73,7 +72,6 @@ public final class ClientPort implements AutoCloseable {
 
   private static final int ACCEPT_BACKLOG = 1024;
 
-  private final List<SocketAddress> addresses;
   private final Server server;
   private final HealthStatusManager health = new HealthStatusManager();
   private final ServerEventLoops loops;
@@ -101,7 +99,6 @@ public final class ClientPort implements AutoCloseable {
     if (addresses.isEmpty()) {
       throw new IllegalArgumentException("a client port listens somewhere");
     }
-    this.addresses = List.copyOf(addresses);
     ServerTransportLogs.quieten();
     this.loops = loops;
     int messageBytesMax = requestBytesMax + MESSAGE_OVERHEAD_BYTES;
@@ -169,11 +166,6 @@ public final class ClientPort implements AutoCloseable {
     return server.getPort();
   }
 
-  /** Returns the listen addresses, with the ports actually bound. */
-  public List<InetSocketAddress> listening() {
-    return server.getListenSockets().stream().map(InetSocketAddress.class::cast).toList();
-  }
-
   /** Sets the status that the health service reports. */
   public void setServing(boolean isServing) {
     health.setStatus(
@@ -184,11 +176,6 @@ public final class ClientPort implements AutoCloseable {
   /** Permanently marks this member as not serving. */
   public void stopServing() {
     health.enterTerminalState();
-  }
-
-  /** Returns the addresses that were asked for. */
-  public List<SocketAddress> addresses() {
-    return addresses;
   }
 
   /**

@@ -1,0 +1,155 @@
+package io.leasehold.raft.jraft;
+
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.RaftGroupService;
+import com.alipay.sofa.jraft.StateMachine;
+import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import io.leasehold.core.time.NanoClock;
+import io.leasehold.raft.PeerAddress;
+import io.leasehold.raft.RaftMemberConfig;
+import io.leasehold.raft.RaftStartException;
+import io.leasehold.raft.Replica.LogPosition;
+import io.leasehold.raft.jraft.rpc.MemberNodeOptions;
+import io.leasehold.raft.jraft.rpc.RaftLinkService;
+import io.leasehold.raft.jraft.snapshot.SnapshotAudit;
+import io.leasehold.raft.member.DataDirectory;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts and stops JRaft's node, and reports the state of its log. Started and stopped on one
+ * thread; any thread may query.
+ */
+final class RaftNode {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
+
+  private final RaftMemberConfig config;
+  private final DataDirectory directory;
+  private final StorageFault fault;
+  private final Executor workers;
+  private final RaftOptions raftOptions;
+  private final MemberStorageFactory storages;
+
+  private volatile @Nullable Node node;
+  private volatile @Nullable SnapshotAudit snapshotAudit;
+  private volatile long logIndexAtStart;
+  private @Nullable RaftGroupService group;
+
+  RaftNode(
+      RaftMemberConfig config,
+      DataDirectory directory,
+      TermTracker terms,
+      StorageFault fault,
+      Executor workers,
+      NanoClock clock) {
+    this.config = config;
+    this.directory = directory;
+    this.fault = fault;
+    this.workers = workers;
+    this.raftOptions = RaftSettings.raftOptions(config);
+    this.storages = new MemberStorageFactory(terms, directory, fault, raftOptions, workers, clock);
+  }
+
+  /**
+   * Opens the log and starts the node.
+   *
+   * @param founders the initial configuration; empty for a member that is added later
+   * @param transferLeadership runs when this member's own snapshot turns out to be damaged
+   */
+  Node start(
+      PeerId self,
+      Collection<PeerAddress> founders,
+      StateMachine stateMachine,
+      RaftLinkService links,
+      MemberNodeOptions options,
+      Runnable transferLeadership)
+      throws RaftStartException {
+    Configuration initial = new Configuration();
+    founders.forEach(address -> initial.addPeer(RaftSettings.peer(address)));
+    options.setRaftOptions(raftOptions);
+    RaftSettings.fill(options, config, directory, initial, stateMachine, storages);
+    RaftGroupService service = new RaftGroupService(RaftSettings.GROUP, self, options, links);
+    Node started;
+    try {
+      started = service.start();
+    } catch (IllegalStateException e) {
+      throw new RaftStartException(
+          directory.root()
+              + ": Raft does not start: "
+              + fault.describe(
+                  "the reason was logged before",
+                  "; if that says that its log or metadata is damaged, move the data directory"
+                      + " aside and start the member once with --replace-member"),
+          e);
+    }
+    group = service;
+    logIndexAtStart = started.getLastLogIndex();
+    node = started;
+    SnapshotAudit audit = new SnapshotAudit(storages.snapshots(), workers, transferLeadership);
+    started.addReplicatorStateListener(audit);
+    snapshotAudit = audit;
+    return started;
+  }
+
+  /** Returns the node; null before the start and after the stop. */
+  @Nullable Node get() {
+    return node;
+  }
+
+  /** Returns whether the node leads, without waiting for its lock. */
+  boolean isLeader() {
+    Node current = node;
+    return current != null && current.isLeader(false);
+  }
+
+  long logIndexAtStart() {
+    return logIndexAtStart;
+  }
+
+  /** Reads an index from the node; returns the fallback if the node has failed or is stopped. */
+  long index(ToLongFunction<Node> reader, long fallback) {
+    Node current = node;
+    try {
+      return current == null ? fallback : reader.applyAsLong(current);
+    } catch (IllegalStateException e) {
+      LOG.debug("the node is not active", e);
+      return fallback;
+    }
+  }
+
+  /** Returns the last entry on disk; its term is 0 if the log is empty or not open. */
+  LogPosition lastEntry() {
+    return node == null ? new LogPosition(0, 0) : storages.lastEntry();
+  }
+
+  /** Returns metrics of the log and of snapshots, by name. */
+  Map<String, Long> figures() {
+    SnapshotAudit audit = snapshotAudit;
+    return Map.of(
+        "snapshot_files_damaged",
+        audit == null ? 0L : audit.damagedFiles(),
+        "log_write_micros",
+        storages.logWriteMicros());
+  }
+
+  /** Stops the node and waits for its threads. */
+  void stop() {
+    node = null;
+    RaftGroupService service = group;
+    if (service != null) {
+      service.shutdown();
+      try {
+        service.join();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+}

@@ -1,0 +1,376 @@
+package io.leasehold.server;
+
+import io.grpc.BindableService;
+import io.grpc.ServerInterceptor;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.leasehold.raft.Environment;
+import io.leasehold.raft.Replica;
+import io.leasehold.server.admin.MemberGauges;
+import io.leasehold.server.auth.Caller;
+import io.leasehold.server.backup.Backups;
+import io.leasehold.server.call.OpenStreams;
+import io.leasehold.server.call.RequireLeader;
+import io.leasehold.server.call.ResponseHeaders;
+import io.leasehold.server.call.ServerEventLoops;
+import io.leasehold.server.cluster.ClusterService;
+import io.leasehold.server.cluster.LeadershipService;
+import io.leasehold.server.cluster.MaintenanceService;
+import io.leasehold.server.cluster.MemberService;
+import io.leasehold.server.cluster.MoveLeaderHandler;
+import io.leasehold.server.config.HttpUrl;
+import io.leasehold.server.config.ServerConfig;
+import io.leasehold.server.contact.ClientConnections;
+import io.leasehold.server.contact.LastRenewals;
+import io.leasehold.server.forward.ForwardClient;
+import io.leasehold.server.forward.LeaseLists;
+import io.leasehold.server.history.AutoCompactor;
+import io.leasehold.server.history.HistoryGrowth;
+import io.leasehold.server.insight.Insight;
+import io.leasehold.server.insight.InsightService;
+import io.leasehold.server.insight.MemberFacts;
+import io.leasehold.server.insight.MemberInsightService;
+import io.leasehold.server.keys.KeyReads;
+import io.leasehold.server.keys.KvService;
+import io.leasehold.server.keys.ReadMemory;
+import io.leasehold.server.lease.Descriptions;
+import io.leasehold.server.lease.KeepAliveFrames;
+import io.leasehold.server.lease.KeepAlives;
+import io.leasehold.server.lease.LeaseService;
+import io.leasehold.server.lease.RenewalsService;
+import io.leasehold.server.lock.ClientKeyAccess;
+import io.leasehold.server.lock.ElectionService;
+import io.leasehold.server.lock.KeyAccess;
+import io.leasehold.server.lock.LockService;
+import io.leasehold.server.metrics.EventMetrics;
+import io.leasehold.server.metrics.KeyMetrics;
+import io.leasehold.server.metrics.ServerMetrics;
+import io.leasehold.server.quota.AbsentMemberAlarms;
+import io.leasehold.server.quota.SpaceQuota;
+import io.leasehold.server.route.LocalLeader;
+import io.leasehold.server.route.PendingCommands;
+import io.leasehold.server.route.RequestRouter;
+import io.leasehold.server.route.StartupCatchUp;
+import io.leasehold.server.watch.WatchHub;
+import io.leasehold.server.watch.WatchService;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Assembles the services that clients call, and the parts that they share.
+ *
+ * <p>Created, started and closed on one thread.
+ */
+final class ClientServices {
+  /** Recent changes kept in memory for watchers that lag: some hundred thousand small ones. */
+  private static final long WATCH_RECENT_BYTES_MAX = 32L << 20;
+
+  private final ServerConfig config;
+  private final Environment environment;
+  private final MemberEngine engine;
+  private final Replica replica;
+  private final ServerThreads threads;
+  private final ServerMetrics metrics;
+  private final ServerEventLoops loops;
+
+  private final ForwardClient forwardClient;
+  private final RequestRouter router;
+  private final StartupCatchUp catchUp;
+  private final OpenStreams openStreams;
+  private final ResponseHeaders headers;
+  private final KeyReads keyReads;
+  private final KeyMetrics keyMetrics;
+  private final MemberAuth auth;
+  private final WatchHub watchHub;
+  private final SpaceQuota quota;
+  private final HistoryGrowth historyGrowth = new HistoryGrowth();
+  private final Backups backups;
+  private final ClientConnections connections;
+  private final LastRenewals lastRenewals;
+  private final KeepAlives keepAlives;
+  private final Insight insight;
+  private final MemberGauges gauges;
+
+  /**
+   * @param peerInsight answers the diagnostic queries of other members, once it is started here
+   * @throws StartException if a file that the settings name cannot be used
+   */
+  ClientServices(
+      ServerConfig config,
+      Environment environment,
+      MemberEngine engine,
+      ServerThreads threads,
+      ServerEventLoops loops,
+      MeterRegistry registry,
+      ServerMetrics metrics,
+      MemberInsightService peerInsight)
+      throws StartException {
+    this.config = config;
+    this.environment = environment;
+    this.engine = engine;
+    this.replica = engine.replica();
+    this.threads = threads;
+    this.loops = loops;
+    this.metrics = metrics;
+    long memberId = engine.memberId(config.name());
+
+    PendingCommands pending = new PendingCommands(memberId, environment.random().nextLong());
+    this.forwardClient = new ForwardClient(engine::channel, pending, loops::afterReads, metrics);
+    this.router = newRouter(pending);
+    this.catchUp = new StartupCatchUp(router, threads.router);
+    this.openStreams = new OpenStreams(config.electionTimeoutMillis(), threads.router);
+    this.headers = new ResponseHeaders(engine.clusterId(), memberId, replica);
+    this.keyReads =
+        new KeyReads(
+            replica::openKeys,
+            Math.max(2, Runtime.getRuntime().availableProcessors()),
+            ServerThreads.named("key-reads"),
+            ServerThreads.named("key-scans"));
+    this.keyMetrics = new KeyMetrics(registry);
+    this.auth =
+        new MemberAuth(
+            config.auth(), environment, replica, router, keyReads, headers, loops, registry);
+    this.watchHub =
+        new WatchHub(
+            WATCH_RECENT_BYTES_MAX,
+            replica::revision,
+            replica::openKeys,
+            threads.watchDispatch,
+            threads.watchReads);
+    this.quota =
+        new SpaceQuota(
+            memberId,
+            config.quotaBytes(),
+            !config.historyRetention().isOff(),
+            replica,
+            router,
+            threads.spaceQuota);
+    this.backups =
+        new Backups(
+            replica,
+            router,
+            environment.clock(),
+            environment.wallClock(),
+            ServerThreads.named("backups"));
+    this.connections = new ClientConnections(environment.wallClock());
+    this.lastRenewals =
+        new LastRenewals(
+            replica.leases(), environment.leaseClock(), environment.wallClock(), connections);
+    this.keepAlives =
+        new KeepAlives(
+            router,
+            auth.callers(),
+            auth.renewals(),
+            headers,
+            openStreams,
+            new RequireLeader(replica),
+            lastRenewals,
+            environment.clock(),
+            metrics);
+    this.insight = newInsight(peerInsight, registry);
+    this.gauges = new MemberGauges(registry, replica, router, openStreams, watchHub);
+  }
+
+  private RequestRouter newRouter(PendingCommands pending) {
+    LocalLeader localLeader =
+        new LocalLeader(
+            replica,
+            environment.leaseClock(),
+            metrics::proposed,
+            (request, why) -> pending.refused(request.number(), why));
+    return new RequestRouter(
+        config.name(),
+        replica,
+        localLeader,
+        forwardClient::to,
+        pending,
+        environment.clock(),
+        environment.random(),
+        threads.router);
+  }
+
+  private Insight newInsight(MemberInsightService peerInsight, MeterRegistry registry) {
+    MemberFacts facts =
+        new MemberFacts(
+            config,
+            replica,
+            engine.members(),
+            environment.leaseClock(),
+            environment.wallClock(),
+            () -> OpenPorts.open(config, checksPermissions()),
+            () -> OpenPorts.readable(config, checksPermissions()));
+    peerInsight.start(lastRenewals, facts);
+    return new Insight(
+        facts,
+        auth.access(),
+        keyReads,
+        router,
+        lastRenewals,
+        engine::channel,
+        threads.insight,
+        new EventMetrics(registry));
+  }
+
+  /** Returns all gRPC services; the JSON gateway calls the same. */
+  List<BindableService> services() {
+    return Stream.of(auth.services(), leaseServices(), keyServices(), clusterServices())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private List<BindableService> leaseServices() {
+    return List.of(
+        new LeaseService(
+            auth.access(),
+            keepAlives,
+            new LeaseLists(config.name(), replica, engine::channel),
+            config.minTtl(),
+            threads.bulkReads,
+            keyReads,
+            quota),
+        new RenewalsService(
+            lastRenewals,
+            auth.renewals(),
+            router,
+            headers,
+            openStreams,
+            loops,
+            environment.clock(),
+            metrics),
+        new InsightService(insight, headers, openStreams));
+  }
+
+  private List<BindableService> keyServices() {
+    Function<Caller, KeyAccess> keysOf =
+        caller -> new ClientKeyAccess(router, keyReads, watchHub, auth.access(), caller);
+    return List.of(
+        new KvService(
+            auth.access(),
+            replica,
+            router,
+            catchUp,
+            keyReads,
+            ReadMemory.ofHeap(Runtime.getRuntime().maxMemory()),
+            config.transactionOperationsMax(),
+            config.requestBytesMax(),
+            quota,
+            headers,
+            environment.clock(),
+            keyMetrics),
+        new WatchService(
+            loops,
+            auth.watches(),
+            watchHub,
+            router,
+            catchUp,
+            headers,
+            openStreams,
+            threads.router,
+            environment.random(),
+            config.watchProgressMillis()),
+        new LockService(keysOf, headers, openStreams),
+        new ElectionService(keysOf, headers, openStreams));
+  }
+
+  private List<BindableService> clusterServices() {
+    MoveLeaderHandler transfers = new MoveLeaderHandler(replica, threads.router);
+    HttpUrl ownPeerUrl = config.initialCluster().get(config.name());
+    return List.of(
+        new MemberService(config.name(), replica, engine.members(), keyReads::execute),
+        new LeadershipService(replica, transfers, engine::channel, headers),
+        new ClusterService(
+            engine.members(), router, headers, ownPeerUrl != null && ownPeerUrl.isTls()),
+        new MaintenanceService(
+            replica,
+            router,
+            keyReads,
+            quota,
+            transfers,
+            threads.maintenance,
+            backups,
+            headers,
+            engine::memberId,
+            this::isLearner));
+  }
+
+  private boolean isLearner() {
+    long memberId = engine.memberId(config.name());
+    return engine.members().list().stream()
+        .anyMatch(member -> member.id() == memberId && member.isLearner());
+  }
+
+  /** Returns the interceptors of all calls; the last runs first. */
+  List<ServerInterceptor> interceptors() {
+    return List.of(keepAlives.requireLeader(), new Descriptions(), auth.interceptor());
+  }
+
+  /** Prepares a new HTTP/2 connection before it reads anything. */
+  void connected(GrpcHttp2ConnectionHandler connection, int messageBytesMax) {
+    KeepAliveFrames.install(keepAlives, messageBytesMax, connection);
+    connections.install(connection);
+  }
+
+  RequestRouter router() {
+    return router;
+  }
+
+  boolean checksPermissions() {
+    return auth.access().isOn();
+  }
+
+  /** Subscribes to the replica's changes, and starts the periodic work. */
+  void start() {
+    replica.onKeyChange(
+        new KeyListeners(
+            List.of(keyMetrics, watchHub, historyGrowth, auth.renewals().keyListener()),
+            insight::skipped));
+    // Covers revisions applied between the creation of the hub and its first change.
+    watchHub.reset(replica.revision());
+    insight.start();
+    router.start();
+    catchUp.start();
+    catchUp.whenOver(quota::caughtUp);
+    quota.start();
+    auth.start(threads.spaceQuota);
+    new AutoCompactor(
+            config.name(),
+            config.historyRetention(),
+            replica,
+            router,
+            quota,
+            historyGrowth,
+            environment.clock(),
+            threads.maintenance)
+        .start(threads.spaceQuota);
+    if (!config.historyRetention().isOff()) {
+      new AbsentMemberAlarms(engine::memberId, replica, router, environment.clock())
+          .start(threads.spaceQuota);
+    }
+  }
+
+  void leadershipChanged(Replica.Leadership leadership) {
+    forwardClient.leadershipChanged(leadership);
+    openStreams.leadershipChanged(leadership);
+  }
+
+  /** Ends the clients' open streams, so that the client port can drain. */
+  void endStreams() {
+    openStreams.cutAll();
+  }
+
+  /** Stops the work that uses the engine in the background. Call before the engine closes. */
+  void releaseEngine() {
+    forwardClient.close();
+    threads.watchReads.shutdownNow();
+    threads.watchDispatch.shutdownNow();
+    backups.close();
+  }
+
+  /** Stops the rest. Call after the engine has closed. */
+  void close() {
+    gauges.close();
+    keyReads.close();
+    auth.close();
+  }
+}
