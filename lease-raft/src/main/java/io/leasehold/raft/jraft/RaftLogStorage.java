@@ -1,5 +1,6 @@
 package io.leasehold.raft.jraft;
 
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
@@ -34,6 +35,12 @@ class RaftLogStorage extends RocksDBLogStorage {
   private final LogReset reset;
   private final StorageFault fault;
 
+  /**
+   * The data entry appended last; null after any other change. JRaft reads the last entry for every
+   * heartbeat to learn its term, and would load it from disk and compute its checksum each time.
+   */
+  private volatile @Nullable LogEntry last;
+
   RaftLogStorage(String path, RaftOptions options, LogReset reset, StorageFault fault) {
     super(path, options);
     this.path = path;
@@ -58,6 +65,7 @@ class RaftLogStorage extends RocksDBLogStorage {
 
   @Override
   public boolean reset(long nextLogIndex) {
+    last = null;
     try {
       reset.begin(nextLogIndex);
       if (noted(super.reset(nextLogIndex))) {
@@ -72,23 +80,41 @@ class RaftLogStorage extends RocksDBLogStorage {
 
   @Override
   public boolean appendEntry(LogEntry entry) {
+    last = null;
     return noted(super.appendEntry(entry));
   }
 
   @Override
   public int appendEntries(@Nullable List<LogEntry> entries) {
+    if (entries == null || entries.isEmpty()) {
+      return 0;
+    }
     int appended = super.appendEntries(entries);
-    boolean unused = noted(entries == null || appended == entries.size());
+    LogEntry newest = entries.get(entries.size() - 1);
+    boolean isCached =
+        noted(appended == entries.size()) && newest.getType() == EntryType.ENTRY_TYPE_DATA;
+    last = isCached ? new VerifiedEntry(newest) : null;
     return appended;
   }
 
   @Override
+  public @Nullable LogEntry getEntry(long index) {
+    LogEntry cached = last;
+    return cached != null && cached.getId().getIndex() == index ? cached : super.getEntry(index);
+  }
+
+  @Override
   public boolean truncatePrefix(long firstIndexKept) {
+    LogEntry cached = last;
+    if (cached != null && cached.getId().getIndex() < firstIndexKept) {
+      last = null;
+    }
     return noted(super.truncatePrefix(firstIndexKept));
   }
 
   @Override
   public boolean truncateSuffix(long lastIndexKept) {
+    last = null;
     return noted(super.truncateSuffix(lastIndexKept));
   }
 
@@ -147,6 +173,23 @@ class RaftLogStorage extends RocksDBLogStorage {
       return (RocksDB) field.get(this);
     } catch (ReflectiveOperationException e) {
       return null;
+    }
+  }
+
+  /** A copy of an entry that has not left memory since JRaft computed its checksum. */
+  private static final class VerifiedEntry extends LogEntry {
+    VerifiedEntry(LogEntry entry) {
+      super(entry.getType());
+      setId(entry.getId().copy());
+      setData(entry.sliceData());
+      if (entry.hasChecksum()) {
+        setChecksum(entry.getChecksum());
+      }
+    }
+
+    @Override
+    public boolean isCorrupted() {
+      return false;
     }
   }
 }
