@@ -12,7 +12,7 @@
   <name>Leasehold API</name>
   <description>The client contract: the etcd v3 interface and our own extensions</description>
   <properties>
-    <!-- Nothing but generated code. -->
+    <!-- This module contains only generated code. -->
     <lint.args>-Xlint:none</lint.args>
     <spotless.check.skip>true</spotless.check.skip>
   </properties>
