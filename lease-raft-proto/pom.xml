@@ -12,7 +12,7 @@
   <name>Leasehold Raft messages</name>
   <description>What members write to the log and say to each other</description>
   <properties>
-    <!-- Nothing but generated code. -->
+    <!-- This module contains only generated code. -->
     <lint.args>-Xlint:none</lint.args>
     <spotless.check.skip>true</spotless.check.skip>
   </properties>
