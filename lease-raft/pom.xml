@@ -25,12 +25,12 @@
       <groupId>io.leasehold</groupId>
       <artifactId>lease-tls</artifactId>
     </dependency>
-    <!-- Becomes part of the jar: see below. -->
+    <!-- Shaded into this module's jar; see maven-shade-plugin below. -->
     <dependency>
       <groupId>com.alipay.sofa</groupId>
       <artifactId>jraft-core</artifactId>
     </dependency>
-    <!-- What JRaft needs. -->
+    <!-- JRaft's dependencies. -->
     <dependency>
       <groupId>com.alipay.sofa</groupId>
       <artifactId>bolt</artifactId>
@@ -59,7 +59,7 @@
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm</artifactId>
     </dependency>
-    <!-- Ours, and JRaft's too. -->
+    <!-- Used by both this module and JRaft. -->
     <dependency>
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
@@ -130,8 +130,8 @@
           </excludes>
         </configuration>
       </plugin>
-      <!-- JRaft's POM cannot be read by those who depend on this artifact, since its parent was never published. So its
-           classes are in our jar, and our POM names what they need in its place. -->
+      <!-- Dependent projects cannot resolve JRaft's POM, because its parent was never published. JRaft's classes are
+           therefore shaded into this jar, and this POM declares their dependencies. -->
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
@@ -152,7 +152,7 @@
                   <artifact>com.alipay.sofa:jraft-core</artifact>
                   <excludes>
                     <exclude>META-INF/MANIFEST.MF</exclude>
-                    <!-- Ours takes its place. -->
+                    <!-- Replaced by this module's own RaftRpcFactory. -->
                     <exclude>META-INF/services/com.alipay.sofa.jraft.rpc.RaftRpcFactory</exclude>
                   </excludes>
                 </filter>
