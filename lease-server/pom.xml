@@ -57,7 +57,7 @@
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
     </dependency>
-    <!-- grpc-services brings one for an older protobuf. -->
+    <!-- Overrides the version from grpc-services, which is for an older protobuf. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java-util</artifactId>
@@ -146,14 +146,14 @@
         <directory>${project.build.directory}/generated-resources</directory>
       </resource>
       <resource>
-        <!-- Not filtered: ${...} is JavaScript's. -->
+        <!-- Not filtered, because JavaScript uses ${...} itself. -->
         <directory>src/main/console</directory>
         <targetPath>io/leasehold/server/console</targetPath>
       </resource>
     </resources>
     <plugins>
       <plugin>
-        <!-- Jars of another version of ours would be on the class path, too. -->
+        <!-- Removes Leasehold jars of other versions, which would otherwise be on the class path too. -->
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
           <execution>
@@ -209,7 +209,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- What the launcher runs: dist/lib with every jar, dist/jvm-options with what the JVM needs. -->
+        <!-- The launcher's inputs: all jars in dist/lib, and the JVM options in dist/jvm-options. -->
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
@@ -220,13 +220,13 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <!-- Part of lease-raft's jar. -->
+              <!-- Already shaded into lease-raft's jar. -->
               <excludeArtifactIds>jraft-core</excludeArtifactIds>
               <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
             </configuration>
           </execution>
           <execution>
-            <!-- Which of the jars there belong to this build: what packages are made of. -->
+            <!-- Lists the jars in dist/lib that belong to this build. Packages are built from this list. -->
             <id>class-path</id>
             <phase>package</phase>
             <goals>
@@ -234,7 +234,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <!-- Part of lease-raft's jar. -->
+              <!-- Already shaded into lease-raft's jar. -->
               <excludeArtifactIds>jraft-core</excludeArtifactIds>
               <prefix>lib</prefix>
               <pathSeparator>:</pathSeparator>

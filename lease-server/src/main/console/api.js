@@ -1,7 +1,7 @@
-// Calls the member over its JSON gateway, and follows its events.
+// Calls the member's JSON gateway and streams its events.
 //
-// The token goes into a header of each request. There is no cookie, so no other site can make a browser send one, and a
-// member takes the browser's certificate for a user only if its own page asks.
+// Each request carries the token in a header. There is no cookie, so another site cannot make the browser send
+// credentials. A member authenticates a user by the browser's client certificate only for requests from its own page.
 
 const ANSWER_MILLIS = 15_000;
 const RETRY_MILLIS_MAX = 10_000;
@@ -9,7 +9,7 @@ const TOKEN = "leasehold-token";
 const UNAUTHENTICATED = 16;
 const PERMISSION_DENIED = 7;
 
-/** Why a request was refused; status is 0 when no answer came. */
+/** A failed request; status is 0 if there was no response. */
 export class Refusal extends Error {
   constructor(status, code, message) {
     super(message);
@@ -26,10 +26,10 @@ export class Refusal extends Error {
   }
 }
 
-/** What the user typed. It stays in memory, since a token lasts for minutes; a reload forgets it. */
+/** The user's credentials, kept in memory because a token expires within minutes. A reload discards them. */
 let login = null;
 
-/** The login under way for requests whose token has run out. */
+/** The login in progress, shared by all requests whose token has expired. */
 let renewal = null;
 
 function headers() {
@@ -42,7 +42,8 @@ async function send(path, body, options) {
   try {
     response = await fetch(path, {
       method: "POST",
-      // For the certificate that the browser may have: it admits to the port, and names a user without a token.
+      // Sends the browser's client certificate, if any. It gives access to the port, and identifies the user when there
+      // is no token.
       credentials: "same-origin",
       cache: "no-store",
       body: JSON.stringify(body),
@@ -59,7 +60,7 @@ async function send(path, body, options) {
   return response;
 }
 
-/** Sends a request; if the token has run out, logs in again first. */
+/** Sends a request. If the token has expired, logs in again and retries. */
 async function request(path, body, options) {
   try {
     return await send(path, body, options());
@@ -69,14 +70,14 @@ async function request(path, body, options) {
     }
     renewal ??= authenticate(login).finally(() => (renewal = null));
     await renewal.catch((failure) => {
-      // The password was changed, or the user is gone: it has to be typed again.
+      // The password was changed or the user was deleted, so the user must log in again.
       throw failure.status === 0 ? failure : refusal;
     });
     return send(path, body, options());
   }
 }
 
-/** Calls a method and returns its answer. */
+/** Calls a method and returns its response. */
 export async function call(path, body = {}) {
   const response = await request(path, body, () => ({ signal: AbortSignal.timeout(ANSWER_MILLIS) }));
   return response.json();
@@ -104,10 +105,10 @@ export function logOut() {
 }
 
 /**
- * Follows events until the returned function is called. After a break it goes on behind the last one.
+ * Streams events until the returned function is called. After a disconnect, resumes after the last event received.
  *
- * @param query which events, as the method takes it
- * @param listener gets each message
+ * @param query the EventsRequest
+ * @param listener receives each message
  */
 export function follow(query, listener) {
   const ended = new AbortController();
@@ -138,7 +139,7 @@ async function run(query, listener, signal) {
       }
     } catch (failure) {
       if (failure.needsLogin) {
-        return; // the page asks for a login, and begins anew
+        return; // the page prompts for a login and then restarts the stream
       }
     }
     await new Promise((resume) => setTimeout(resume, retryMillis));

@@ -1,4 +1,4 @@
-// Shows the page that the address names, keeps it up to date, and asks for a login where one is needed.
+// Shows the page that the URL selects, refreshes it, and prompts for a login when needed.
 
 import { call, follow, hasToken, logOut, Refusal } from "./api.js";
 import { h, show } from "./dom.js";
@@ -20,13 +20,13 @@ const notice = document.getElementById("notice");
 const health = document.getElementById("health");
 const user = document.getElementById("user");
 
-/** What the member said last about the cluster and the user; null before it did. */
+/** The latest overview of the cluster and the user; null until the first response. */
 let overview = null;
 let page = null;
 let stopEvents = () => {};
 let ticks = 0;
 
-/** Opens the page of the address, which is "#/PAGE/ARGUMENT?OPTION=VALUE". */
+/** Opens the page that the URL selects: "#/PAGE/ARGUMENT?OPTION=VALUE". */
 function route() {
   const [path, query] = location.hash.replace(/^#\/?/, "").split("?");
   const [which, ...rest] = path.split("/");
@@ -42,15 +42,15 @@ function decoded(text) {
   try {
     return decodeURIComponent(text);
   } catch {
-    return text; // typed by hand
+    return text; // a hand-typed URL may not be validly encoded
   }
 }
 
 /**
- * Puts a page in place of the present one.
+ * Replaces the current page.
  *
- * A module's open(root, argument, options, app) returns an object with the title, and if it wants them: refresh(), which
- * asks for what it shows; everyTicks, how often that is done; events, the ones after which it is done.
+ * A module's open(root, argument, options, app) returns an object with a title and these optional fields: refresh(),
+ * which fetches the page's data; everyTicks, the refresh interval; and events, the events that trigger a refresh.
  */
 function open(module, argument, options) {
   const isFirst = page === null;
@@ -61,7 +61,7 @@ function open(module, argument, options) {
   opened.ask = paced(() => ask(opened, problem));
   page = opened;
   document.title = `${page.title} – Leasehold`;
-  // On a phone a keyboard would cover the page.
+  // Do not focus a field on a phone: the on-screen keyboard would cover the page.
   const isPhone = matchMedia("(pointer: coarse)").matches && !page.isLogin;
   const field = isPhone ? null : root.querySelector("[data-first]");
   if (field !== null || !isFirst) {
@@ -72,7 +72,7 @@ function open(module, argument, options) {
   listen();
 }
 
-/** Asks who the user is; all is asked for anew after that. */
+/** Shows the login page. All data is fetched again after the login. */
 function askLogin() {
   overview = null;
   user.hidden = true;
@@ -100,7 +100,7 @@ async function ask(asked, problem) {
   }
 }
 
-/** Follows the events that the page wants, while it can be seen and the user is known. */
+/** Subscribes to the page's events while the tab is visible and the user is known. */
 function listen() {
   stopEvents();
   stopEvents = () => {};
@@ -113,9 +113,9 @@ function listen() {
   }
 }
 
-/** Deals with what is wrong with the login or the connection; returns whether that was it. */
+/** Handles authentication and connection failures; returns whether the failure was one of these. */
 function failed(failure) {
-  // A certificate may name somebody who is not a user.
+  // The name in a client certificate may not be an existing user.
   const isUnknown = failure.needsLogin || (failure.isNoRight && overview === null && !hasToken());
   if (isUnknown && !page.isLogin) {
     askLogin();
@@ -125,7 +125,7 @@ function failed(failure) {
   return isUnknown || failure.status === 0;
 }
 
-/** The member does not answer: names the others, which serve this page as well. */
+/** Reports that the member is not responding, and links to the same page on the other members. */
 function lost(failure) {
   const others = (overview?.members ?? [])
     .filter((member) => member.name !== overview.member && /^https?:\/\//.test(member.client_urls?.[0] ?? ""))
@@ -135,11 +135,11 @@ function lost(failure) {
   say("bad", "No answer");
 }
 
-/** Asks how the cluster is, and begins to follow events once that is known. */
+/** Fetches the cluster overview, and subscribes to events after the first response. */
 async function look() {
   const answer = await call("/leasehold/v1/overview");
   if (page.isLogin) {
-    return; // it is about the user who left
+    return; // the response is for the previous user
   }
   const isFirst = overview === null;
   overview = answer;
@@ -165,7 +165,7 @@ async function look() {
   }
 }
 
-/** What changes here is read out, so the same is not said again. */
+/** Updates the health text only if it has changed, because screen readers announce every update. */
 function say(className, text) {
   if (health.textContent !== text) {
     health.className = className;
@@ -181,7 +181,7 @@ function leave() {
   route();
 }
 
-/** Lets times go on between two answers. */
+/** Advances the displayed durations between responses. */
 function tick() {
   for (const element of main.querySelectorAll("[data-since]")) {
     element.textContent = duration(now() - Number(element.dataset.since));
@@ -222,7 +222,7 @@ document.addEventListener("keydown", (event) => {
 document.getElementById("skip").addEventListener("click", () => main.focus());
 document.querySelector("header").addEventListener("click", (event) => {
   if (page.isLogin && event.target.closest("a")?.hash === location.hash) {
-    route(); // back to the page that the address names already
+    route(); // the URL does not change, so no hashchange event fires
   }
 });
 addEventListener("hashchange", route);

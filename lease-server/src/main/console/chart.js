@@ -1,4 +1,4 @@
-// Draws columns over time with uPlot, and says the same in a sentence for those who do not see them.
+// Draws bar charts over time with uPlot, each with a text summary for screen readers.
 
 import uPlot from "./uplot.js";
 import { h } from "./dom.js";
@@ -6,11 +6,11 @@ import { h } from "./dom.js";
 const HEIGHT = 170;
 
 /**
- * Makes a chart that is updated in place.
+ * Creates a chart that is updated in place.
  *
- * @param series label and name of the style sheet's colour of each
- * @param isTime whether x is a time of day, in seconds
- * @param axis how to write a value of x
+ * @param series the label and CSS colour variable of each series
+ * @param isTime whether x is a timestamp in seconds
+ * @param axis formats a value of x
  */
 export function chart(title, series, isTime, axis) {
   const box = h("div", { class: "plot", "aria-hidden": "true" });
@@ -20,7 +20,7 @@ export function chart(title, series, isTime, axis) {
   let plot = null;
   let data = null;
 
-  /** Returns a colour of the style sheet as a canvas knows it. */
+  /** Resolves a CSS colour variable to a value that a canvas accepts. */
   function colour(name) {
     box.style.color = `var(--${name})`;
     return getComputedStyle(box).color;
@@ -55,7 +55,7 @@ export function chart(title, series, isTime, axis) {
   dark.addEventListener("change", () => data && draw());
   return {
     figure,
-    /** @param values x, and a list for each series */
+    /** @param values the x values, followed by one list per series */
     update(values, sentence) {
       data = values;
       caption.replaceChildren(h("b", {}, title), " ", sentence);
@@ -64,7 +64,7 @@ export function chart(title, series, isTime, axis) {
   };
 }
 
-/** Each column stands on those of the series after it, which are drawn over it. */
+/** Stacks the series: each value includes those of the later series, which are drawn over it. */
 function stacked([x, ...lists]) {
   return [x, ...lists.map((_, i) => x.map((_, at) => lists.slice(i).reduce((sum, list) => sum + list[at], 0)))];
 }

@@ -1,4 +1,4 @@
-// Shows how each member is, examines the cluster, and moves the leadership.
+// The cluster page: shows each member's status, runs the cluster checks, and transfers leadership.
 
 import { call } from "./api.js";
 import { confirm } from "./confirm.js";

@@ -1,12 +1,12 @@
-// Asks for a name to be typed before something is done that cannot be taken back.
+// Makes the user confirm an irreversible action by typing a name.
 
 import { h, show } from "./dom.js";
 
 /**
  * Opens a dialog.
  *
- * @param word what has to be typed
- * @param run does it; what it fails with is shown, and the dialog stays
+ * @param word the text that the user must type
+ * @param run performs the action; if it fails, the dialog stays open and shows the error
  */
 export function confirm({ title, text, word, action, run }) {
   const typed = h("input", { id: "typed", autocomplete: "off", autocapitalize: "none", spellcheck: "false", oninput: check });

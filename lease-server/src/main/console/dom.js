@@ -1,6 +1,6 @@
-// Builds elements and puts them on the page. Text stays text: nothing here reads HTML.
+// Builds and inserts DOM elements. Strings are always inserted as text, never parsed as HTML.
 
-/** Makes an element. An attribute "onclick" takes a function; one that is false or null is left out. */
+/** Creates an element. Attributes such as "onclick" take a function; false or null attributes are omitted. */
 export function h(tag, attributes, ...children) {
   const element = document.createElement(tag);
   for (const [name, value] of Object.entries(attributes ?? {})) {
@@ -17,8 +17,8 @@ export function h(tag, attributes, ...children) {
 }
 
 /**
- * Replaces what an element contains, and keeps the focus on the element with the same data-key.
- * Does nothing while somebody marks text in it, to copy it for example.
+ * Replaces an element's children, and keeps the focus on the element with the same data-key.
+ * Does nothing while the user has text selected in it, for example to copy it.
  */
 export function show(container, ...children) {
   const selection = document.getSelection();

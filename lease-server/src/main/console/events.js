@@ -1,4 +1,4 @@
-// Shows what happens, as it happens.
+// The events page: shows events live.
 
 import { h, show } from "./dom.js";
 import { addressOf } from "./locks.js";
@@ -60,7 +60,7 @@ function line(event) {
     h("span", {}, words));
 }
 
-/** Returns how an event is marked, and what is said of it. */
+/** Returns the CSS class of an event's marker, and the event's description. */
 function sentence(event) {
   const hold = event.hold ?? {};
   const who = (held) => h("b", {}, visible(held?.display_name ?? "somebody"));

@@ -1,4 +1,4 @@
-// Shows how many leases end, and which end soonest.
+// The leases page: shows how many leases end over time, and which expire next.
 
 import { call } from "./api.js";
 import { chart } from "./chart.js";
@@ -7,7 +7,7 @@ import { count, duration, leaseId, now, time, visible } from "./text.js";
 
 const SHOWN = 50;
 
-/** A lease with less than this part of its TTL left was not renewed in time. */
+/** A lease with less than this fraction of its TTL left is overdue for renewal. */
 const LATE = 1 / 3;
 
 export function open(root) {

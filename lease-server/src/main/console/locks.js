@@ -1,4 +1,4 @@
-// Lists who holds what: the page on which a search for a stuck lock begins.
+// The locks page: lists held names and their holders. It is the starting point for finding a stuck lock.
 
 import { call } from "./api.js";
 import { h, show } from "./dom.js";
@@ -15,12 +15,12 @@ export const KINDS = {
   SERVICE: "service",
 };
 
-/** Returns the address of the page about a name; a name that is not UTF-8 is found by a lease. */
+/** Returns the URL of a name's page. A name that is not UTF-8 is looked up by lease ID. */
 export function addressOf(name, hold) {
   return `#/name/${encodeURIComponent(textOf(name) ?? leaseId(hold?.lease_id))}`;
 }
 
-/** Tells whether the first holds it and the others wait. */
+/** Returns whether this kind has one holder, followed by waiters. */
 export function isQueue(kind) {
   return kind === "LOCK" || kind === "ELECTION";
 }
@@ -44,7 +44,7 @@ export function open(root, argument, options, app) {
   let after = null;
   let timer;
 
-  /** The user pressed Enter, and wants to go on with what is found. */
+  /** Set when the user presses Enter: the next refresh opens the only result, or focuses the first. */
   let isSent = false;
 
   function select(id, label, choices) {
@@ -53,7 +53,7 @@ export function open(root, argument, options, app) {
     return h("label", {}, `${label} `, h("select", { id, onchange: changed }, entries));
   }
 
-  /** Has the address say what is shown, so that it can be passed on. */
+  /** Stores the filters in the URL, so that it can be shared, and refreshes the list. */
   function changed() {
     after = null;
     const chosen = new URLSearchParams();
@@ -140,7 +140,7 @@ function heading() {
   return h("li", { class: "heading", "aria-hidden": "true" }, ["Name", "Held by", "Asked for it", "Waiting"].map((text) => h("span", {}, text)));
 }
 
-/** Reads as a sentence: "nightly lock, held by web-3, asked for it 3 h ago, 4 wait". */
+/** Builds a row that reads as a sentence: "nightly lock, held by web-3, asked for it 3 h ago, 4 wait". */
 function row(group) {
   const holder = group.holds?.[0] ?? {};
   const others = (group.count ?? 1) - 1;

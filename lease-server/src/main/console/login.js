@@ -1,4 +1,4 @@
-// Asks for a user and a password.
+// The login page: asks for a user name and a password.
 
 import { logIn } from "./api.js";
 import { h, show } from "./dom.js";

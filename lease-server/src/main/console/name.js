@@ -1,4 +1,4 @@
-// Tells who holds one name, who waits for it, and who held it before; and takes it from its holder.
+// The page for one name: shows its holder, waiters and previous holders, and can force a release.
 
 import { call } from "./api.js";
 import { confirm } from "./confirm.js";
@@ -6,7 +6,7 @@ import { h, show } from "./dom.js";
 import { isQueue, KINDS } from "./locks.js";
 import { count, duration, leaseId, now, readable, time, visible } from "./text.js";
 
-/** What is known of the connection of a holder that is late with its renewal, or was when its lease expired. */
+/** Explanations by connection state, for a holder that is late renewing or whose lease has expired. */
 const CAUSES = {
   CLOSED: "most likely its process ended: its connection was closed",
   SILENT: "most likely its process stands still: its machine answers, the process does not",
@@ -14,7 +14,7 @@ const CAUSES = {
   ANSWERS: "its process runs and can be reached",
 };
 
-/** Puts the reason of an end into words. */
+/** Describes why a hold ended. */
 function reason(end) {
   const by = [end.by_user, end.by_address].filter(Boolean).join(" from ");
   const cause = CAUSES[end.hold?.last_renewal?.connection];
@@ -57,7 +57,7 @@ export function open(root, name, options, app) {
       timeline(holders, ends, isOne));
   }
 
-  /** Deletes the key of one holder, if it still has this fencing token: the next holder has another. */
+  /** Deletes a holder's key only if it still has this fencing token, so the next holder is never affected. */
   function release(hold, next) {
     const holder = visible(hold.display_name);
     confirm({
@@ -96,7 +96,7 @@ export function open(root, name, options, app) {
   return { title: visible(name), refresh, everyTicks: 3, events: { types: ["ACQUIRED", "HANDED_OVER", "RELEASED"] } };
 }
 
-/** Says whether the holder is alive, and what that means for who waits. */
+/** Describes whether the holder is alive, and what that means for the waiters. */
 function state(hold, why) {
   const renewal = hold.last_renewal;
   const left = Number(why.remaining_millis ?? 0);
@@ -136,7 +136,7 @@ function waiter(hold) {
     Number(hold.since_millis) > 0 && [" for ", h("span", { "data-since": hold.since_millis })]);
 }
 
-/** Lists who held it, the newest first, each with a bar as long as it held. */
+/** Lists the previous holders, newest first, each with a bar proportional to its hold time. */
 function timeline(holders, ends, isOne) {
   if (ends.length === 0) {
     return null;

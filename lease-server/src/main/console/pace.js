@@ -1,13 +1,13 @@
-// Keeps a page from asking the member all the time.
+// Limits how often a page polls the member.
 
 const REST_MILLIS_MIN = 1000;
 
-/** A member that takes long to answer is asked the less often: it works for a page a tenth of the time at the most. */
+/** The pause as a multiple of the response time, so that a page uses at most a tenth of a member's time. */
 const REST_PER_ANSWER = 9;
 
 /**
- * Returns two functions that run an action, one run at a time: now() for what the user wants, and later() for what can wait
- * until the member had its rest.
+ * Returns two functions that run an action, never concurrently: now() for user actions, and later() for background
+ * refreshes, which wait until the pause has passed.
  */
 export function paced(action) {
   let isRunning = false;

@@ -1,8 +1,8 @@
-// Puts names, times and IDs into words.
+// Formats names, times and IDs.
 
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** Characters that cannot be seen, or change the order in which others are read. */
+/** Characters that are invisible or change the text direction. */
 const UNSEEN = /[\p{Cc}\p{Cf}\p{Cn}\p{Co}\p{Cs}\p{Zl}\p{Zp}]/gu;
 
 const SECOND = 1000;
@@ -12,7 +12,7 @@ const DAY = 24 * HOUR;
 
 let clockAheadMillis = 0;
 
-/** Returns the text of bytes in base64, or null if they are not UTF-8. */
+/** Decodes base64 bytes as UTF-8; returns null if they are not valid UTF-8. */
 export function textOf(base64) {
   const bytes = Uint8Array.from(atob(base64 ?? ""), (char) => char.charCodeAt(0));
   try {
@@ -22,12 +22,12 @@ export function textOf(base64) {
   }
 }
 
-/** Returns a text with escapes in place of what cannot be seen; an absent field is empty. */
+/** Escapes invisible characters. An absent field becomes the empty string. */
 export function visible(text = "") {
   return text.replace(UNSEEN, (char) => `\\u{${char.codePointAt(0).toString(16)}}`);
 }
 
-/** Returns bytes in base64 as people can read them. */
+/** Formats base64 bytes for display. */
 export function readable(base64) {
   const text = textOf(base64);
   if (text !== null) {
@@ -43,12 +43,12 @@ export function leaseId(decimal) {
   return BigInt.asUintN(64, BigInt(decimal ?? 0)).toString(16).padStart(16, "0");
 }
 
-/** Takes the time of day of the member that answers. */
+/** Records the offset between the member's clock and the browser's. */
 export function setClock(millis) {
   clockAheadMillis = millis - Date.now();
 }
 
-/** Returns the time of day by the member's clock. */
+/** Returns the current time by the member's clock. */
 export function now() {
   return Date.now() + clockAheadMillis;
 }
@@ -68,7 +68,7 @@ export function duration(millis) {
   return `${Math.floor(left / DAY)} days`;
 }
 
-/** Returns a time of day, with the date if that was another day. */
+/** Formats a time of day, with the date unless it is today. */
 export function time(millis) {
   const date = new Date(Number(millis));
   const isToday = date.toDateString() === new Date(now()).toDateString();
