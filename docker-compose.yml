@@ -1,9 +1,9 @@
 # Three members on this machine: docker compose up --build -d
 # With dashboards: docker compose --profile monitoring up --build -d
-# Three more, closed to all without a certificate and a user: docker compose up --build -d secured
+# A second cluster that requires a client certificate and a user: docker compose up --build -d secured
 #
-# Client ports are 2379, 22379, 32379 of loopback, since whoever reaches a member's ports is let in; LEASEHOLD_BIND is
-# another address to publish them at. See docs/operations.md.
+# The client ports 2379, 22379 and 32379 are published on loopback only, because the members accept any client. Set
+# LEASEHOLD_BIND to publish them on another address. See docs/operations.md.
 
 x-cluster: &cluster
   LEASEHOLD_INITIAL_CLUSTER: n1=http://n1:2380,n2=http://n2:2380,n3=http://n3:2380
@@ -49,8 +49,8 @@ services:
     volumes:
       - n3:/data
 
-  # A cluster of its own that speaks mutual TLS and checks rights, on the ports 3379, 23379, 33379 of loopback. Its client, with the
-  # certificate of the user root: docker compose run --rm secured lease grant 10
+  # A separate cluster with mutual TLS and auth, on the loopback ports 3379, 23379 and 33379. This service is its
+  # client, with the certificate of the user root: docker compose run --rm secured lease grant 10
   secured:
     extends:
       file: deploy/secured.yml

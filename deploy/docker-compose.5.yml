@@ -1,6 +1,6 @@
 # Five members on this machine: docker compose -f deploy/docker-compose.5.yml up --build -d
 #
-# The first three are those of docker-compose.yml, told of two more; client ports 42379 and 52379 are added.
+# The three members of docker-compose.yml, plus two more with the client ports 42379 and 52379.
 
 x-cluster: &cluster
   LEASEHOLD_INITIAL_CLUSTER: n1=http://n1:2380,n2=http://n2:2380,n3=http://n3:2380,n4=http://n4:2380,n5=http://n5:2380

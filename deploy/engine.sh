@@ -1,12 +1,12 @@
-# Builds images with Docker's engine where it answers, else with buildah, which needs none. Sourced; POSIX sh.
+# Functions that build images with Docker if its daemon responds, otherwise with buildah, which needs no daemon. Source
+# this file; it is POSIX sh.
 
 engine=
 if docker info >/dev/null 2>&1; then
   engine=docker
 elif command -v buildah >/dev/null 2>&1; then
   engine=buildah
-  # A shell in a directory takes the place of a container, so that no runtime is needed. Health checks are only in
-  # Docker's format.
+  # chroot isolation needs no container runtime. Only Docker's image format supports health checks.
   export BUILDAH_ISOLATION=chroot BUILDAH_FORMAT=docker
 fi
 
@@ -19,7 +19,7 @@ image_is_present() {
   esac
 }
 
-# Makes image $1 of the files in the tar archive that is read, with the variables $2...
+# Creates image $1 from the tar archive on standard input, with the environment variables $2...
 image_import() {
   _name=$1
   shift
@@ -43,7 +43,7 @@ image_import() {
   fi
 }
 
-# Builds image $1 of the Dockerfile $2 in directory $3; the rest are build arguments, NAME=VALUE.
+# Builds image $1 from Dockerfile $2 with context directory $3. Further arguments are build arguments, NAME=VALUE.
 image_build() {
   _name=$1
   _file=$2

@@ -1,4 +1,4 @@
-# What the members of a compose cluster have in common; docker-compose.yml and docker-compose.5.yml extend it.
+# The shared member definition that docker-compose.yml and docker-compose.5.yml extend.
 services:
   member:
     image: ${LEASEHOLD_IMAGE:-leasehold:local}
@@ -11,10 +11,10 @@ services:
         MAVEN_ARGS: ${LEASEHOLD_MAVEN_ARGS:-}
     environment:
       LEASEHOLD_INITIAL_CLUSTER_TOKEN: compose
-      # true for one start of a member whose volume is gone: see docs/operations.md.
+      # Set to true for one start of a member that has lost its volume; see docs/operations.md.
       LEASEHOLD_REPLACE_MEMBER: ${LEASEHOLD_REPLACE_MEMBER:-false}
     restart: unless-stopped
-    # Longer than a member allows itself for handing its leadership over.
+    # Longer than a member's timeout for transferring leadership.
     stop_grace_period: 20s
     mem_limit: 1g
     read_only: true

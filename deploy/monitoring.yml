@@ -1,4 +1,4 @@
-# What watches a compose cluster, in profile "monitoring": Grafana on port 3000, Prometheus on 9090, both on loopback.
+# Monitoring for a compose cluster (profile "monitoring"): Grafana on port 3000, Prometheus on 9090, both on loopback.
 services:
   prometheus:
     image: ${LEASEHOLD_PROMETHEUS_IMAGE:-prom/prometheus:v3.5.0}
@@ -15,7 +15,7 @@ services:
   grafana:
     image: ${LEASEHOLD_GRAFANA_IMAGE:-grafana/grafana:12.1.0}
     environment:
-      # Loopback, and nothing to change: everybody may look.
+      # Anonymous access is allowed because it is read-only and on loopback.
       GF_AUTH_ANONYMOUS_ENABLED: "true"
       GF_AUTH_ANONYMOUS_ORG_ROLE: Viewer
       GF_AUTH_DISABLE_LOGIN_FORM: "true"

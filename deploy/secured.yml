@@ -1,7 +1,7 @@
-# What the parts of a closed compose cluster have in common, in profile "tls". All certificates are in one volume,
-# the authority's key too: for a look, not for production. docs/security.md has that.
+# Shared service definitions for the secured compose cluster (profile "tls"). All certificates and the CA's private key
+# are in one volume, so this is a demo. For production, see docs/security.md.
 services:
-  # Issues the certificates, each time anew but for the authority's own, and ends.
+  # Issues the certificates and exits. Each run reissues all of them except the CA's.
   certificates:
     extends:
       file: member.yml
@@ -29,7 +29,7 @@ services:
       LEASEHOLD_TRUSTED_CA_FILE: /tls/ca.pem
       LEASEHOLD_PEER_TRUSTED_CA_FILE: /tls/ca.pem
       LEASEHOLD_PEER_CERT_ALLOWED_CN: s1,s2,s3
-  # Adds the users whom the certificates name, and has rights checked; once that is so, nothing.
+  # Adds the users named in the certificates and enables auth. Does nothing if auth is already enabled.
   users:
     extends:
       service: client
@@ -48,7 +48,7 @@ services:
         leasectl role grant-permission app readwrite app/ --prefix
         leasectl user grant-role app app
         leasectl auth enable
-  # leasectl with all that it needs to be let in, as the user root.
+  # leasectl, configured to authenticate as the user root.
   client:
     extends:
       file: member.yml

@@ -1,7 +1,8 @@
-# Three members that are closed to all without a certificate and a user: kubectl apply -k deploy/kubernetes
+# Three members that require a client certificate and a user: kubectl apply -k deploy/kubernetes
 #
-# The members share a certificate, which they read from the secret leasehold-tls, as cert-manager writes it too. With that of the
-# user root, in the secret leasehold-root, the first users are added:
+# The members share one certificate, which they read from the secret leasehold-tls, in the format that cert-manager
+# writes. The first users are added with the certificate of the user root, from the secret leasehold-root. To create
+# both secrets:
 #
 #   leasectl cert init
 #   leasectl cert member leasehold leasehold-{0,1,2}.leasehold leasehold leasehold-client
@@ -11,9 +12,10 @@
 #   kubectl create secret generic leasehold-root --from-file=ca.crt=certs/ca.pem \
 #     --from-file=tls.crt=certs/root.pem --from-file=tls.key=certs/root.key
 #
-# Clients in other namespaces ask for leasehold.NAMESPACE.svc: name that as well. docs/security.md has the rest.
+# Clients in other namespaces connect to leasehold.NAMESPACE.svc, so add that name to the member certificate too. See
+# docs/security.md for details.
 #
-# An image of another name: kustomize edit set image leasehold=registry.example/leasehold:0.2.0
+# To use another image: kustomize edit set image leasehold=registry.example/leasehold:0.2.0
 resources:
   - leasehold.yaml
   - users.yaml

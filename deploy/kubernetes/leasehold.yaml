@@ -1,11 +1,11 @@
 # Three members in Kubernetes: kubectl apply -f deploy/kubernetes/leasehold.yaml
 #
-# Set the image to one that the cluster can pull, and the storage class if the default is not a local or otherwise fast
-# disk: every write waits for an fsync of the majority. Clients that take a name for several members, as the Java client
-# does, use leasehold:2379; all others leasehold-client:2379.
+# Set the image to one that the cluster can pull. Set the storage class if the default is not a local or otherwise fast
+# disk: every write waits for an fsync on a majority of members. Clients that resolve one DNS name to several members,
+# as the Java client does, use leasehold:2379; all others use leasehold-client:2379.
 #
-# Five members: replicas: 5, and all five in LEASEHOLD_INITIAL_CLUSTER. That is for a new cluster; members cannot be added
-# to one that has state.
+# For five members, set replicas: 5 and list all five in LEASEHOLD_INITIAL_CLUSTER. This works only for a new cluster:
+# changing these values does not add members to a cluster that already has data.
 apiVersion: v1
 kind: Service
 metadata:
@@ -13,7 +13,8 @@ metadata:
   labels:
     app.kubernetes.io/name: leasehold
 spec:
-  # Headless: each member has a name of its own, leasehold-0.leasehold, which follows it to another address.
+  # Headless: each member gets its own DNS name, such as leasehold-0.leasehold, which stays the same when its IP address
+  # changes.
   clusterIP: None
   # Members must find each other before they are ready.
   publishNotReadyAddresses: true
@@ -51,7 +52,7 @@ metadata:
   labels:
     app.kubernetes.io/name: leasehold
 spec:
-  # One at a time, however many there are: the others must hold the majority.
+  # One member at a time, whatever the cluster size, so that the others keep quorum.
   maxUnavailable: 1
   selector:
     matchLabels:
@@ -64,9 +65,9 @@ metadata:
   labels:
     app.kubernetes.io/name: leasehold
 spec:
-  # Without TLS, everybody who reaches a port can use it. Only members may connect to the peer port. Restrict the client
-  # and metrics ports to your own workloads.
-  # users.yaml adds TLS and users.
+  # Without TLS, any client that can reach a port can use it. This policy allows only members to connect to the peer
+  # port. Restrict the client and metrics ports to your own workloads.
+  # kustomization.yaml adds TLS and users.
   podSelector:
     matchLabels:
       app.kubernetes.io/name: leasehold
@@ -92,12 +93,12 @@ metadata:
 spec:
   serviceName: leasehold
   replicas: 3
-  # All at once: a member alone waits for a majority, so one after the other would wait for ever.
+  # Start all pods at once. A member is not ready without quorum, so an ordered start would never finish.
   podManagementPolicy: Parallel
   updateStrategy:
-    # One member at a time, each when the one before is ready.
+    # Update one member at a time, each after the previous one is ready.
     type: RollingUpdate
-  # A member that looks ready must stay so for a while before the next one goes.
+  # A member must stay ready for this long before the next one is restarted.
   minReadySeconds: 10
   selector:
     matchLabels:
@@ -110,10 +111,10 @@ spec:
         prometheus.io/scrape: "true"
         prometheus.io/port: "2381"
     spec:
-      # Otherwise the services above become variables LEASEHOLD_..., which the member refuses as settings it does not know.
+      # Service links would add LEASEHOLD_... variables, which the member rejects as unknown settings.
       enableServiceLinks: false
       automountServiceAccountToken: false
-      # A member allows itself 15 s for handing its leadership over and stopping.
+      # A member takes up to 15 s to transfer leadership and stop.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
@@ -125,7 +126,7 @@ spec:
           type: RuntimeDefault
       affinity:
         podAntiAffinity:
-          # Two members on one machine die together.
+          # Two members on one node would fail together.
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
@@ -163,8 +164,8 @@ spec:
               containerPort: 2380
             - name: metrics
               containerPort: 2381
-          # Ready needs a leader and a read confirmed by the majority; alive needs neither, so that no loss of the majority
-          # makes Kubernetes restart those that are left.
+          # Readiness requires a leader and a read confirmed by a quorum. Liveness requires neither, so that Kubernetes
+          # does not restart the surviving members when quorum is lost.
           startupProbe:
             httpGet:
               path: /livez
@@ -190,7 +191,7 @@ spec:
               cpu: 500m
               memory: 1Gi
             limits:
-              # No limit on processor time: a leader that is throttled looks like one that is paused.
+              # No CPU limit, because a throttled leader looks like a paused one.
               memory: 1Gi
           securityContext:
             allowPrivilegeEscalation: false

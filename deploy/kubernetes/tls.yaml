@@ -1,4 +1,4 @@
-# What members with mutual TLS have that others have not. A new secret is noticed without a restart.
+# A patch that enables mutual TLS. Members reload an updated secret without a restart.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -9,7 +9,7 @@ spec:
       containers:
         - name: leasehold
           env:
-            # A variable of another's is seen only by those below it.
+            # Must come first: $(POD_NAME) expands only in variables that are defined after it.
             - name: POD_NAME
               valueFrom:
                 fieldRef:
@@ -36,7 +36,7 @@ spec:
               value: /tls/tls.key
             - name: LEASEHOLD_PEER_TRUSTED_CA_FILE
               value: /tls/ca.crt
-            # The authority vouches for clients too, who have no business among members.
+            # The CA also signs client certificates, which must not be accepted on the peer port.
             - name: LEASEHOLD_PEER_CERT_ALLOWED_CN
               value: leasehold
           volumeMounts:

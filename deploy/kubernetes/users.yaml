@@ -1,5 +1,6 @@
-# Adds the first users, and has members check rights; where they do so already, nothing changes. A certificate names its user: the
-# secret leasehold-root has that of root, who may do everything. The user app may read and write the keys below app/.
+# Adds the first users and enables auth; does nothing if auth is already enabled. A client certificate identifies its
+# user. The secret leasehold-root holds the certificate of root, which has all permissions. The user app can read and
+# write the keys under app/.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -9,7 +10,7 @@ spec:
   template:
     metadata:
       labels:
-        # Not that of the members, whom services find by it.
+        # Must differ from the members' labels, or the services would route clients to this pod.
         app.kubernetes.io/component: leasehold-users
     spec:
       restartPolicy: OnFailure

@@ -1,10 +1,10 @@
 # Three members on this machine: docker compose up -d
 #
-# Client ports are 2379, 22379 and 32379 of loopback, since members accept every client.
+# The client ports 2379, 22379 and 32379 are published on loopback only, because the members accept any client.
 x-member: &member
   image: ${LEASEHOLD_IMAGE:-leasehold:0.2.0}
   restart: unless-stopped
-  # Longer than a member allows itself for handing its leadership over.
+  # Longer than a member's timeout for transferring leadership.
   stop_grace_period: 20s
   mem_limit: 1g
   read_only: true

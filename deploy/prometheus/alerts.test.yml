@@ -1,4 +1,4 @@
-# What each alert fires on, and what it keeps quiet about. Run with: promtool test rules alerts.test.yml
+# Tests when each alert fires and when it does not. Run with: promtool test rules alerts.test.yml
 rule_files:
   - alerts.yml
 evaluation_interval: 5s

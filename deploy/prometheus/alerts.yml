@@ -1,5 +1,5 @@
-# When to wake somebody ("critical") and when to tell somebody ("warning"). Metrics are described in docs/metrics.md; what
-# to do about each alert is in docs/operations.md. promtool test rules alerts.test.yml runs the tests.
+# "critical" alerts should page an operator; "warning" alerts should only notify. docs/metrics.md describes the metrics,
+# and docs/operations.md the response to each alert. To run the tests: promtool test rules alerts.test.yml
 groups:
   - name: leasehold-cluster
     rules:
@@ -95,7 +95,7 @@ groups:
   - name: leasehold-resources
     rules:
       - alert: LeaseholdStateNearQuota
-        # Four fifths of the default quota; another --quota-backend-bytes wants another number here.
+        # 80% of the default quota. Adjust this number if you set --quota-backend-bytes.
         expr: leasehold_state_size_bytes > 0.8 * 2147483648
         for: 1m
         labels:
@@ -109,7 +109,7 @@ groups:
         annotations:
           summary: RocksDB of {{ $labels.instance }} cannot write in the background. Look at its disk.
       - alert: LeaseholdDiskSpaceLow
-        # Members lack space below 256 MiB, or a twentieth of a smaller disk.
+        # A member counts as out of space below 256 MiB free, or below 5% of the disk if that is less.
         expr: leasehold_engine_disk_free_bytes < 2147483648 or predict_linear(leasehold_engine_disk_free_bytes[1h], 24 * 3600) < 0
         for: 5m
         labels:

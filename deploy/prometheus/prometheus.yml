@@ -1,4 +1,4 @@
-# What a compose cluster's Prometheus scrapes and watches for.
+# Scrape targets and alert rules for the Prometheus of a compose cluster.
 global:
   scrape_interval: 5s
   evaluation_interval: 5s
@@ -12,7 +12,7 @@ scrape_configs:
       - files:
           - members.yml
     relabel_configs:
-      # The member's name says more than its address.
+      # Label each instance with the member's name, which is more useful than its address.
       - source_labels: [__address__]
         regex: "([^:]+):.*"
         target_label: instance

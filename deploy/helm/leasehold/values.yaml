@@ -1,46 +1,48 @@
-# Members: 3, 5, or 1 to try it. Decide before the first start.
+# The number of members: 3, 5, or 1 for a trial. Set it before the first start.
 replicas: 3
 
 image:
   repository: leasehold
-  # The chart's own version unless given.
+  # Defaults to the chart's appVersion.
   tag: ""
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# Tells clusters apart that can reach each other; the same for ever.
+# Distinguishes clusters that can reach each other. Never change it after the first start.
 clusterToken: kubernetes
 
-# Further settings of the members, by the names of docs/configuration.md, such as quota-backend-bytes: 4GiB.
+# Additional member settings, named as in docs/configuration.md, such as quota-backend-bytes: 4GiB.
 settings: {}
 # Options for the members' JVMs.
 javaOptions: ""
 
 tls:
-  # Clients and members speak TLS. Metrics and probes stay plain, for inside the cluster.
+  # Enables TLS for client and peer connections. Metrics and probes stay plaintext, for use inside the cluster.
   enabled: false
-  # A secret with tls.crt, tls.key and ca.crt. With a release named leasehold the certificate is for the hosts leasehold,
-  # leasehold-client, leasehold-0.leasehold and so on.
+  # A secret with tls.crt, tls.key and ca.crt. For a release named leasehold, the certificate must cover the hosts
+  # leasehold, leasehold-client, leasehold-0.leasehold and so on.
   secretName: ""
-  # Clients must show a certificate of ca.crt.
+  # Requires clients to present a certificate signed by ca.crt.
   clientCertAuth: false
   peer:
-    # The same kind of secret for what members say to each other; that above unless given. Members always show a certificate.
-    # If its ca.crt signs certificates of clients too, set settings.peer-cert-allowed-cn to its common name.
+    # The same kind of secret for peer connections; defaults to tls.secretName. Peers always present a certificate. If
+    # this ca.crt also signs client certificates, set settings.peer-cert-allowed-cn to the peer certificate's common
+    # name.
     secretName: ""
-  # Has cert-manager make both secrets, by this issuer: name, and kind Issuer or ClusterIssuer.
+  # A cert-manager issuer: its name, and its kind (Issuer or ClusterIssuer). It issues one certificate, which replaces
+  # tls.secretName and is the default for tls.peer.secretName.
   issuerRef: {}
 
 auth:
-  # A job adds the user root and switches authentication on.
+  # Runs a job that adds the user root and enables authentication.
   enabled: false
-  # A secret with the key password.
+  # A secret that has root's password under the key "password".
   rootPasswordSecret: ""
-  # Kind of token, as etcd's --auth-token names it.
+  # The token type, as in etcd's --auth-token.
   token: ""
 
 persistence:
-  # A local or otherwise fast disk: every write waits for an fsync of the majority.
+  # Use a local or otherwise fast disk: every write waits for an fsync on a majority of members.
   storageClassName: ""
   size: 8Gi
 
@@ -49,19 +51,20 @@ resources:
     cpu: 500m
     memory: 1Gi
   limits:
-    # Four tenths are heap. No limit on processor time: a leader that is throttled looks like one that is paused.
+    # The heap gets 40% of this. There is no CPU limit, because a throttled leader looks like a paused one.
     memory: 1Gi
 
-# How many members an eviction may take at a time: the others must hold the majority.
+# Limits evictions to one member at a time, so that the others keep quorum.
 podDisruptionBudget:
   enabled: true
 
-# required: never two members on one node, which would die together. preferred: only if it cannot be helped.
+# required: never schedule two members on one node, where they would fail together.
+# preferred: share a node only if there is no alternative.
 antiAffinity: required
 
-# A member that stops is given so many seconds until no new connections are led to it.
+# Seconds to wait before stopping a member, so that new connections are no longer routed to it.
 preStopSeconds: 3
-# Longer than preStopSeconds and the 15 s that a leader allows itself for handing its leadership over.
+# Must exceed preStopSeconds plus the 15 s that a leader may take to transfer leadership.
 terminationGracePeriodSeconds: 30
 
 serviceMonitor:
@@ -71,7 +74,7 @@ serviceMonitor:
   labels: {}
 
 networkPolicy:
-  # Only members may speak to members. Who may reach the client port is for you to narrow down.
+  # Allows only members to connect to the peer port. Restrict access to the client port yourself.
   enabled: true
 
 podAnnotations: {}

@@ -29,7 +29,7 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{ ternary "https" "http" .Values.tls.enabled }}
 {{- end -}}
 
-{{/* The secret with the certificate that clients are shown. */}}
+{{/* The secret with the server certificate for client connections. */}}
 {{- define "leasehold.tlsSecret" -}}
 {{- if .Values.tls.issuerRef.name -}}
 {{ include "leasehold.fullname" . }}-tls
@@ -42,7 +42,7 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{ .Values.tls.peer.secretName | default (include "leasehold.tlsSecret" .) }}
 {{- end -}}
 
-{{/* Every member by the name that the headless service gives it. */}}
+{{/* Lists every member by its DNS name in the headless service. */}}
 {{- define "leasehold.initialCluster" -}}
 {{- $name := include "leasehold.fullname" . -}}
 {{- $scheme := include "leasehold.scheme" . -}}
@@ -53,7 +53,7 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{ join "," $members }}
 {{- end -}}
 
-{{/* Who runs what is in the image, and what that may do. */}}
+{{/* The user that the containers run as, and their restrictions. */}}
 {{- define "leasehold.podSecurityContext" -}}
 runAsNonRoot: true
 runAsUser: 65532
@@ -72,7 +72,7 @@ capabilities:
     - ALL
 {{- end -}}
 
-{{/* What leasectl in a container needs to speak to members. */}}
+{{/* The TLS variables that leasectl needs to connect to members from a container. */}}
 {{- define "leasehold.leasectlTls" -}}
 {{- if .Values.tls.enabled -}}
 - name: LEASECTL_CACERT

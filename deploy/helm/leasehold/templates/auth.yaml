@@ -3,7 +3,7 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  # A job cannot be changed, so each release of the chart has its own.
+  # Jobs are immutable, so each revision of the release gets its own.
   name: {{ $name }}-auth-{{ .Release.Revision }}
   labels:
     {{- include "leasehold.labels" . | nindent 4 }}
@@ -30,7 +30,7 @@ spec:
           command:
             - sh
             - -euc
-            # A second run finds the user there, or authentication on.
+            # Safe to rerun: skips the user if it exists, and exits if authentication is already enabled.
             - |
               enabled() { leasectl auth status | grep -q "Status: true"; }
               if enabled; then exit 0; fi

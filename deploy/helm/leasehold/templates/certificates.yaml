@@ -22,7 +22,7 @@ spec:
     - {{ printf "%s.%s.svc" $host $.Release.Namespace | quote }}
     - {{ printf "%s.%s.svc.cluster.local" $host $.Release.Namespace | quote }}
     {{- end }}
-  # Members show it to each other from both sides, and leasectl in their containers shows it to them.
+  # Members use it as both server and client certificate, and leasectl in their containers as its client certificate.
   usages:
     - server auth
     - client auth

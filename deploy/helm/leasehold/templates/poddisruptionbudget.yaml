@@ -6,7 +6,7 @@ metadata:
   labels:
     {{- include "leasehold.labels" . | nindent 4 }}
 spec:
-  # One at a time, however many there are: the others must hold the majority.
+  # One member at a time, whatever the cluster size, so that the others keep quorum.
   maxUnavailable: 1
   selector:
     matchLabels:

@@ -12,7 +12,7 @@ spec:
   selector:
     matchLabels:
       {{- include "leasehold.selector" . | nindent 6 }}
-  # Of the two services only the headless one has the port.
+  # The selector matches both services, but only the headless one has the metrics port.
   endpoints:
     - port: metrics
       interval: {{ .Values.serviceMonitor.interval }}

@@ -5,7 +5,7 @@ metadata:
   labels:
     {{- include "leasehold.labels" . | nindent 4 }}
 spec:
-  # Headless: each member has a name of its own, which follows it to another address.
+  # Headless: each member gets its own DNS name, which stays the same when its IP address changes.
   clusterIP: None
   # Members must find each other before they are ready.
   publishNotReadyAddresses: true

@@ -9,12 +9,12 @@ metadata:
 spec:
   serviceName: {{ $name }}
   replicas: {{ .Values.replicas }}
-  # All at once: a member alone waits for a majority, so one after the other would wait for ever.
+  # Start all pods at once. A member is not ready without quorum, so an ordered start would never finish.
   podManagementPolicy: Parallel
   updateStrategy:
-    # One member at a time, each when the one before is ready.
+    # Update one member at a time, each after the previous one is ready.
     type: RollingUpdate
-  # A member that looks ready must stay so for a while before the next one goes.
+  # A member must stay ready for this long before the next one is restarted.
   minReadySeconds: 10
   selector:
     matchLabels:
@@ -30,7 +30,7 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
-      # Otherwise the services become variables LEASEHOLD_..., which the member refuses as settings it does not know.
+      # Service links would add LEASEHOLD_... variables, which the member rejects as unknown settings.
       enableServiceLinks: false
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
@@ -118,7 +118,7 @@ spec:
             - name: LEASEHOLD_PEER_CLIENT_CERT_AUTH
               value: "true"
             {{- if and .Values.tls.issuerRef.name (not .Values.tls.peer.secretName) }}
-            # The issuer signs certificates of clients too, which must not reach the peer port.
+            # The issuer also signs client certificates, which must not be accepted on the peer port.
             - name: LEASEHOLD_PEER_CERT_ALLOWED_CN
               value: {{ $name }}
             {{- else if and .Values.tls.clientCertAuth (not .Values.tls.peer.secretName) (not (hasKey .Values.settings "peer-cert-allowed-cn")) }}
@@ -147,8 +147,8 @@ spec:
               containerPort: 2380
             - name: metrics
               containerPort: 2381
-          # Ready needs a leader and a read confirmed by the majority; alive needs neither, so that no loss of the majority
-          # makes Kubernetes restart those that are left.
+          # Readiness requires a leader and a read confirmed by a quorum. Liveness requires neither, so that Kubernetes
+          # does not restart the surviving members when quorum is lost.
           startupProbe:
             httpGet:
               path: /livez
