@@ -29,10 +29,10 @@
     <url>${leasehold.url}/leasehold.git</url>
   </scm>
 
-  <!-- Dependencies run one way: lease-core, lease-tls, lease-bolt and the two proto modules know nobody; lease-raft
-       stands on lease-core, and lease-backup on lease-raft and lease-bolt; lease-server puts them together, and
-       lease-testkit puts that into the JVM of a test. lease-client stands on lease-api alone, and lease-cli on it
-       and on lease-backup. -->
+  <!-- Module dependencies are acyclic. lease-core, lease-tls, lease-bolt and the two proto modules depend on no other
+       module. lease-raft builds on lease-core, and lease-backup on lease-raft and lease-bolt. lease-server assembles
+       them, and lease-testkit embeds the server in a test's JVM. lease-client depends only on lease-api and lease-tls;
+       lease-cli builds on lease-client and lease-backup. -->
   <modules>
     <module>leasehold-bom</module>
     <module>lease-api</module>
@@ -61,20 +61,20 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- Of every file in every archive, so that the same sources make the same bytes. -->
+    <!-- The timestamp of every file in every archive, which makes builds reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <!-- Where the project is published: to be set before the first release to a public repository. -->
+    <!-- The project's home page. Set it before the first release to a public repository. -->
     <leasehold.url>https://leasehold.example</leasehold.url>
-    <!-- true in modules that are of no use outside of this build. -->
+    <!-- true in modules that only this build uses. -->
     <maven.deploy.skip>false</maven.deploy.skip>
 
-    <!-- The engine's set: versions that resolve and run together. -->
+    <!-- JRaft and its dependencies: versions that resolve and run together. -->
     <jraft.version>1.4.1</jraft.version>
     <bolt.version>1.6.12</bolt.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <protobuf.version>4.36.2</protobuf.version>
     <grpc.version>1.85.1</grpc.version>
-    <!-- Newer code generators are listed without their binaries. -->
+    <!-- Newer versions of the code generator are listed in the repository, but their binaries are missing. -->
     <grpc.codegen.version>1.82.0</grpc.codegen.version>
     <disruptor.version>4.0.0</disruptor.version>
     <jctools.version>4.0.7</jctools.version>
@@ -97,16 +97,17 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
 
-    <!-- A client for compat-tests and lease-bench. gRPC's and Vert.x's Netty differ; it gets one of them whole. -->
+    <!-- The etcd client for compat-tests and lease-bench. gRPC and Vert.x need different Netty versions, so all of
+         jetcd's Netty modules are pinned to one. -->
     <jetcd.version>0.8.7</jetcd.version>
     <jetcd.netty.version>4.2.17.Final</jetcd.netty.version>
-    <!-- Only deploy-tests knows these. -->
+    <!-- Used only by deploy-tests. -->
     <testcontainers.version>2.0.5</testcontainers.version>
     <kubernetes-model.version>8.0.0</kubernetes-model.version>
     <helm-java.version>0.0.21</helm-java.version>
-    <!-- Class Console and page.ftlh of jepsen-style-tests name this version, too. -->
+    <!-- Class Console and page.ftlh in jepsen-style-tests also contain this version. -->
     <uplot.version>1.6.30</uplot.version>
-    <!-- The reports of jepsen-style-tests. -->
+    <!-- Renders the reports of jepsen-style-tests. -->
     <freemarker.version>2.3.35</freemarker.version>
     <jsoup.version>1.21.2</jsoup.version>
     <picocli.version>4.7.7</picocli.version>
@@ -115,7 +116,7 @@
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.4.1</archunit.version>
 
-    <!-- Only integrations know these: what they are compiled against is the oldest that they work with. -->
+    <!-- Used only by the integrations, which compile against the oldest versions that they support. -->
     <spring-boot-3.version>3.5.6</spring-boot-3.version>
     <spring-boot-4.version>4.0.0</spring-boot-4.version>
     <spring-integration.version>6.5.2</spring-integration.version>
@@ -129,16 +130,16 @@
 
     <errorprone.args>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/(generated-sources|generated-test-sources)/.* -Xep:AddNullMarkedToPackageInfo:OFF -Xep:RequireExplicitNullMarking:OFF</errorprone.args>
 
-    <!-- Lint that generated or third-party code would trip, not ours. -->
+    <!-- Excludes the lint categories that only generated or third-party code triggers. -->
     <lint.args>-Xlint:all,-processing,-classfile,-options</lint.args>
-    <!-- Tests and their members end before the optimising compiler has paid for its processor time. -->
+    <!-- Tests and their members exit too soon for the optimizing JIT compiler to repay its CPU time. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <test.jvm.args>-Xmx1g ${test.jit} -Dleasehold.member.jit=${test.jit} -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</test.jvm.args>
     <test.native.args/>
     <unit.skip>false</unit.skip>
-    <!-- Test classes that run at once, each in a JVM of its own: they wait more than they compute. -->
+    <!-- How many test classes run in parallel, each in its own JVM. Tests spend most of their time waiting. -->
     <test.forks>2</test.forks>
-    <!-- JUnit tags: what takes a minute or more is "long"; "containers" needs an engine and the image. -->
+    <!-- JUnit tags: "long" tests take a minute or more; "containers" tests need a container engine and the image. -->
     <it.groups/>
     <it.excludedGroups>long | containers</it.excludedGroups>
   </properties>
@@ -218,7 +219,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- Transitive, on which gRPC, protobuf and the engine disagree. -->
+      <!-- Transitive dependencies of which gRPC, protobuf and JRaft request different versions. -->
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
@@ -244,7 +245,7 @@
           </exclusion>
         </exclusions>
       </dependency>
-      <!-- JRaft's option classes are compiled against Bolt; only the jar is needed, none of what it brings. -->
+      <!-- JRaft's option classes are compiled against Bolt. Only its jar is needed, not its dependencies. -->
       <dependency>
         <groupId>com.alipay.sofa</groupId>
         <artifactId>bolt</artifactId>
@@ -326,7 +327,7 @@
         <artifactId>snakeyaml-engine</artifactId>
         <version>${snakeyaml-engine.version}</version>
       </dependency>
-      <!-- Passwords and tokens of users. -->
+      <!-- For user passwords and auth tokens. -->
       <dependency>
         <groupId>at.favre.lib</groupId>
         <artifactId>bcrypt</artifactId>
@@ -503,7 +504,7 @@
           <executions>
             <execution>
               <id>javadoc</id>
-              <!-- Before libraries become part of the jar, and leave the POM. -->
+              <!-- Runs before libraries are shaded into the jar and removed from the POM. -->
               <phase>prepare-package</phase>
               <goals>
                 <goal>jar</goal>
@@ -664,7 +665,7 @@
 
   <profiles>
     <profile>
-      <!-- For this build alone: the published artifacts do without. See third_party/README.md. -->
+      <!-- Needed only by this build, not by the published artifacts. See third_party/README.md. -->
       <id>stand-in-poms</id>
       <activation>
         <file>
@@ -685,7 +686,7 @@
       </repositories>
     </profile>
     <profile>
-      <!-- Minutes more of real members, for whoever works on the client: -P client-tests. -->
+      <!-- Adds several minutes of tests against real members, for work on the client: -P client-tests. -->
       <id>client-tests</id>
       <modules>
         <module>client-tests</module>
@@ -694,7 +695,7 @@
       </modules>
     </profile>
     <profile>
-      <!-- What is released: the packages in dist/target, and Javadoc jars beside all others: -P dist. -->
+      <!-- Builds the release packages in dist/target, and a Javadoc jar next to each jar: -P dist. -->
       <id>dist</id>
       <modules>
         <module>dist</module>
@@ -750,7 +751,7 @@
               </configuration>
               <executions>
                 <execution>
-                  <!-- Tests may look up what they know is there. -->
+                  <!-- NullAway is off for tests, which may dereference values that they know exist. -->
                   <id>default-testCompile</id>
                   <configuration>
                     <compilerArgs combine.self="override">
