@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class AccessRules {
   private AccessRules() {}
 
-  /** What the rules have to know of leases. */
+  /** Looks up the owner and the keys of a lease, for permission checks. */
   public interface Leases {
     /** Stands for the owner of a lease that does not exist. */
     long NO_LEASE = -1;

@@ -2,7 +2,9 @@ package io.leasehold.core.auth;
 
 import io.leasehold.core.key.Bytes;
 
-/** Describes a change of users, roles, limits, or of whether permissions are enforced. */
+/**
+ * Describes a replicated change of users, roles, limits, or of whether permissions are enforced.
+ */
 public sealed interface AuthChange {
 
   /**
@@ -19,7 +21,7 @@ public sealed interface AuthChange {
     }
   }
 
-  /** Ends that, and makes every token void. */
+  /** Disables login and permission checks, and invalidates every token. */
   record Disable() implements AuthChange {}
 
   /**
@@ -29,16 +31,16 @@ public sealed interface AuthChange {
    */
   record AddUser(String name, String passwordHash) implements AuthChange {}
 
-  /** Removes a user, whose tokens become void. */
+  /** Removes a user, and invalidates the user's tokens. */
   record DeleteUser(String name) implements AuthChange {}
 
   /** Changes a user's password, and invalidates the user's tokens. */
   record ChangePassword(String name, String passwordHash) implements AuthChange {}
 
-  /** Gives a user a role. */
+  /** Grants a role to a user. */
   record GrantRole(String user, String role) implements AuthChange {}
 
-  /** Takes a role from a user. */
+  /** Revokes a role from a user. */
   record RevokeRole(String user, String role) implements AuthChange {}
 
   /** Adds a role without permissions. */
@@ -47,13 +49,13 @@ public sealed interface AuthChange {
   /** Removes a role, and revokes it from all users. */
   record DeleteRole(String name) implements AuthChange {}
 
-  /** Gives a role a permission, in place of one for the same range. */
+  /** Grants a permission to a role, replacing one for the same range. */
   record GrantPermission(String role, Permission permission) implements AuthChange {}
 
   /** Revokes a role's permission, identified by its key and range end. */
   record RevokePermission(String role, Bytes key, Bytes rangeEnd) implements AuthChange {}
 
-  /** Sets a limit, in place of one for the same subject. */
+  /** Sets a limit, replacing one for the same subject. */
   record SetLimit(Limit limit) implements AuthChange {}
 
   /** Removes the limit for a subject, if there is one. */

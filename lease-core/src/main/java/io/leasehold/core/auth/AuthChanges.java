@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Applies changes to an {@link AuthState}, by etcd's rules. Deterministic: the same on every
- * member.
+ * Applies changes of users, roles and limits to an {@link AuthState}, by etcd's rules.
+ * Deterministic: the same on every member.
  */
 public final class AuthChanges {
   private AuthChanges() {}
@@ -16,7 +16,7 @@ public final class AuthChanges {
   /** Holds the result of a change: the new state, and the response for the client. */
   public record Applied(AuthState state, AuthResult result) {}
 
-  /** Returns what a change makes of a state. */
+  /** Returns the result of applying a change to a state. */
   public static Applied apply(AuthState before, AuthChange change) {
     Draft draft = new Draft(before);
     AuthResult result = draft.apply(change);
@@ -50,7 +50,7 @@ public final class AuthChanges {
 
     AuthResult apply(AuthChange change) {
       if (change instanceof AuthChange.Enable enable) {
-        return enable(enable); // which etcd does not count as a change
+        return enable(enable); // etcd does not count this as a change
       }
       revision++;
       if (change instanceof AuthChange.Disable) {

@@ -6,6 +6,6 @@ public enum AuthMode {
   OFF,
   /** Requests without permission are executed and reported. Users can log in. */
   REPORT_ONLY,
-  /** They are refused. */
+  /** Requests without permission are refused. */
   ON
 }

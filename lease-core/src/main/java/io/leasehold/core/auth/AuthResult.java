@@ -3,7 +3,7 @@ package io.leasehold.core.auth;
 /** Lists the results of a change of users, roles or limits. Only {@link #DONE} changed anything. */
 public enum AuthResult {
   DONE,
-  /** All is as it was asked for already. */
+  /** The requested state was already in effect. */
   UNCHANGED,
   /** Permission checks cannot be enabled until the root user exists. */
   NO_ROOT_USER,

@@ -1,8 +1,8 @@
 package io.leasehold.core.auth;
 
-/** Lists the reasons for which a request is denied. */
+/** Lists the reasons for which a permission check denies a request. */
 public enum Denial {
-  /** It names no user. */
+  /** The request names no user. */
   NO_USER,
   /** The user lacks a permission, or does not exist. */
   NO_RIGHT

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Combines the permissions on keys of all roles of one user. Immutable. */
+/** Combines the key permissions of all of a user's roles, for permission checks. Immutable. */
 final class EffectivePermissions {
   private static final KeyRange ALL_KEYS = new KeyRange(Bytes.EMPTY, null);
 

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Holds key ranges, merging those that overlap or are adjacent. Immutable. */
+/**
+ * Holds the key ranges that a user may read or write, merging those that overlap or are adjacent.
+ * Immutable.
+ */
 final class KeyRanges {
   private final TreeMap<Bytes, KeyRange> byFirst = new TreeMap<>();
 

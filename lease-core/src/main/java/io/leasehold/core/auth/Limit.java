@@ -4,7 +4,7 @@ import io.leasehold.core.key.Bytes;
 import java.util.Comparator;
 
 /**
- * Limits the resource use of one user or one key prefix.
+ * Defines a quota on one user's leases, watchers or request rate, or on the keys under one prefix.
  *
  * @param subject a user's name, or empty for each user without a limit of that kind; or a prefix
  * @param most the greatest number allowed
@@ -15,7 +15,7 @@ public record Limit(Kind kind, Bytes subject, long most) {
   static final Comparator<Limit> ORDER =
       Comparator.comparing(Limit::kind).thenComparing(Limit::subject);
 
-  /** What is counted. */
+  /** The resource that is limited. */
   public enum Kind {
     /** Leases that the user owns. */
     USER_LEASES,

@@ -16,14 +16,14 @@ public record Permission(Kind kind, Bytes key, Bytes rangeEnd) {
   static final Comparator<Permission> ORDER =
       Comparator.comparing(Permission::key).thenComparing(Permission::rangeEnd);
 
-  /** What is permitted. */
+  /** The permitted access: read, write or both. */
   public enum Kind {
     READ,
     WRITE,
     READ_WRITE
   }
 
-  /** Returns the keys meant. */
+  /** Returns the range of keys that this permission covers. */
   public KeyRange range() {
     return KeyRange.of(key, rangeEnd);
   }

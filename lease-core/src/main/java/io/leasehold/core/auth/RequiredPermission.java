@@ -2,44 +2,44 @@ package io.leasehold.core.auth;
 
 import io.leasehold.core.key.KeyRange;
 
-/** Names a permission that a request requires. */
+/** Describes a permission that a request requires: on a key range, a lease, a user or a role. */
 public sealed interface RequiredPermission {
 
-  /** To do something with all keys of a range. */
+  /** Permission to read or write all keys of a range. */
   record Keys(Verb verb, KeyRange range) implements RequiredPermission {}
 
   /**
-   * To renew a lease, or to attach keys to it: for its owner, and for users who may write all its
-   * keys. Any user may do so with a lease that has neither owner nor keys.
+   * Permission to renew a lease, or to attach keys to it: for its owner, and for users who may
+   * write all its keys. Any user may do so with a lease that has neither owner nor keys.
    */
   record HoldLease(long leaseId) implements RequiredPermission {}
 
   /**
-   * To end a lease: for users who may write all its keys. If it has none, for its owner, or for any
-   * user when there is no owner.
+   * Permission to revoke a lease: for users who may write all its keys. If it has none, for its
+   * owner, or for any user when there is no owner.
    */
   record EndLease(long leaseId) implements RequiredPermission {}
 
-  /** To learn which keys a lease has: for users who may read all of them. */
+  /** Permission to list the keys of a lease: for users who may read all of them. */
   record ReadAttached(long leaseId) implements RequiredPermission {}
 
   /**
-   * To learn that a lease exists: for its owner, and without an owner for users who may read all
-   * its keys.
+   * Permission to learn that a lease exists: for its owner, and without an owner for users who may
+   * read all its keys.
    */
   record KnowLease(long leaseId) implements RequiredPermission {}
 
-  /** To read the record of a user: for that user, and for administrators. */
+  /** Permission to read the record of a user: for that user, and for administrators. */
   record ReadUser(String name) implements RequiredPermission {}
 
-  /** To read the record of a role: for the users who have it, and for administrators. */
+  /** Permission to read the record of a role: for the users who have it, and for administrators. */
   record ReadRole(String name) implements RequiredPermission {}
 
-  /** What has to do with nothing in particular. */
+  /** Permissions that concern no particular key, lease, user or role. */
   enum Standing implements RequiredPermission {
-    /** To be a user. */
+    /** The caller must be a user. */
     USER,
-    /** To have the role {@link Role#ROOT}. */
+    /** The caller must have the role {@link Role#ROOT}. */
     ADMIN
   }
 }

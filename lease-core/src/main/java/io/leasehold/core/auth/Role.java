@@ -3,10 +3,9 @@ package io.leasehold.core.auth;
 import java.util.List;
 
 /**
- * Names a list of permissions that users can be given.
+ * Describes an auth role: a named list of key permissions that can be granted to users.
  *
- * @param permissions in order of keys; those of {@link #ROOT} are ignored, since it has all
- *     permissions
+ * @param permissions in key order; those of {@link #ROOT} are ignored, since it has all permissions
  */
 public record Role(String name, List<Permission> permissions) {
   /** The role that may do everything. */

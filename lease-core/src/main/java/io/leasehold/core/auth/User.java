@@ -24,7 +24,7 @@ public record User(
     roles = List.copyOf(roles);
   }
 
-  /** Tells whether the user may do everything. */
+  /** Returns whether the user may do everything. */
   public boolean isAdmin() {
     return roles.contains(Role.ROOT);
   }

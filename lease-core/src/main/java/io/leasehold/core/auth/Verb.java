@@ -1,9 +1,9 @@
 package io.leasehold.core.auth;
 
-/** Distinguishes reading keys from writing them. */
+/** Distinguishes read access to keys from write access, in permission checks. */
 public enum Verb {
-  /** Learns of them, by reading, watching or comparing. */
+  /** Reading, watching or comparing keys. */
   READ,
-  /** Puts or deletes them. */
+  /** Putting or deleting keys. */
   WRITE
 }

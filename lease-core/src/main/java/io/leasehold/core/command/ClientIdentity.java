@@ -1,7 +1,7 @@
 package io.leasehold.core.command;
 
 /**
- * Names the client that sent a request.
+ * Identifies the client of a logged command by its user and address.
  *
  * @param user name of the authenticated user; empty when there is none
  * @param address where the client connected from; empty when it is not known

@@ -3,8 +3,8 @@ package io.leasehold.core.command;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the versions of the formats that all members of a cluster share: log entries, rows of the
- * replicated state, messages between members.
+ * Defines the cluster versions, which gate new formats of log entries, stored state and peer
+ * messages during a rolling upgrade.
  *
  * <p>The version of a cluster is part of its replicated state and never falls. A member writes and
  * sends nothing that needs a higher one.
@@ -21,15 +21,15 @@ public final class ClusterVersion {
   public static final int REQUEST_IDS = 1;
 
   /**
-   * Log schema 5, in which members are added, removed and replaced; rows of the state that say who
-   * the members are.
+   * Log schema 5, in which members are added, removed and replaced; rows of the state that record
+   * the members.
    */
   public static final int MEMBER_CHANGES = 2;
 
   /**
    * Log schema 6, in which an entry records when it was appended, a grant describes the holder, and
-   * a term begins with the name of its leader; rows of the state that say who holds a lease, and
-   * what has happened to leases, keys and members.
+   * a term begins with the name of its leader; rows of the state that record lease holders, and the
+   * events of leases, keys and members.
    */
   public static final int EVENTS = 3;
 

@@ -143,7 +143,7 @@ public sealed interface Command {
   /** Changes the cluster membership. Needs {@link ClusterVersion#MEMBER_CHANGES}. */
   record ChangeMembers(MemberChange change) implements Command {}
 
-  /** Reads and changes keys in one step. */
+  /** Runs a transaction, which reads and changes keys atomically. */
   record Transact(Txn txn) implements Command {}
 
   /**

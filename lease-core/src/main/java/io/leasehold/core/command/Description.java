@@ -16,7 +16,7 @@ public record Description(String name, SortedMap<String, String> labels) {
 
   public static final int LABELS_MAX = 8;
 
-  /** Says nothing. */
+  /** The empty description. */
   public static final Description NONE = new Description("", new TreeMap<>());
 
   public Description {
@@ -39,7 +39,7 @@ public record Description(String name, SortedMap<String, String> labels) {
     }
   }
 
-  /** Tells whether this says nothing. */
+  /** Returns whether there is neither a name nor a label. */
   public boolean isEmpty() {
     return name.isEmpty() && labels.isEmpty();
   }

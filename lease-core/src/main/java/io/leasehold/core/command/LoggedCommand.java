@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Carries a command through the log together with the request that it serves.
+ * Wraps a command in the Raft log with its request ID and the client that sent it.
  *
  * <p>Applying uses the command, and the client's user for permission checks (rule S10).
  *

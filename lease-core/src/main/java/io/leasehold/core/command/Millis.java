@@ -3,8 +3,8 @@ package io.leasehold.core.command;
 import java.util.Arrays;
 
 /**
- * Holds an immutable list of durations in milliseconds, none negative and none above the longest
- * TTL.
+ * Holds the remaining lease times of a checkpoint: an immutable list of milliseconds, none negative
+ * and none above the longest TTL.
  */
 public final class Millis {
   private final long[] values;

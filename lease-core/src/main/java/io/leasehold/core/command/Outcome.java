@@ -76,7 +76,7 @@ public sealed interface Outcome {
    */
   record AuthAnswered(AuthResult result, long authRevision) implements Outcome {}
 
-  /** The alarm is as the command asked. */
+  /** The alarm was raised or disarmed as requested. */
   record AlarmSet(boolean changed) implements Outcome {}
 
   /** No restore is pending: it has been completed, or there was none. */

@@ -1,7 +1,8 @@
 package io.leasehold.core.command;
 
 /**
- * Identifies the request of a client across all members.
+ * Identifies a client request across the cluster, so that its member finds the outcome in the log
+ * and the leader drops duplicates.
  *
  * @param member ID of the member that received the request
  * @param start random number that this member drew when its process started

@@ -5,7 +5,10 @@ import io.leasehold.core.key.Attachment;
 import io.leasehold.core.lease.Holder;
 import java.util.List;
 
-/** Describes something that happened to a lease, an attached key, or the cluster. */
+/**
+ * Describes an event in the history that operators query: a lease granted or ended, a key attached
+ * or detached, or a cluster change.
+ */
 public sealed interface ClusterEvent {
 
   /** A lease was granted. */
@@ -38,7 +41,7 @@ public sealed interface ClusterEvent {
   record KeyDetached(long leaseId, Holder holder, Attachment key, EndCause cause, ClientIdentity by)
       implements ClusterEvent {}
 
-  /** A member has begun to lead. */
+  /** A member has become leader. */
   record LeaderChanged(long term, String leader) implements ClusterEvent {}
 
   /** A member has joined the cluster or changed its address. */

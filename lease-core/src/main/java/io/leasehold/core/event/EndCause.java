@@ -1,6 +1,9 @@
 package io.leasehold.core.event;
 
-/** Lists the reasons why a lease ends or a key is detached from it. */
+/**
+ * Lists the reasons why a lease ends or a key is detached from it, as recorded in the event
+ * history.
+ */
 public enum EndCause {
   /** The lease was not renewed in time. */
   EXPIRED(1),

@@ -5,8 +5,8 @@ import io.leasehold.core.lease.Lease;
 import java.util.List;
 
 /**
- * Holds what happened in one entry of the log, in the form in which it is stored. {@link
- * EventReader} reads it.
+ * Holds the encoded lease, key and member events that one log entry caused. {@link EventReader}
+ * reads it.
  *
  * @param index of the entry
  * @param revision of the keys after the entry

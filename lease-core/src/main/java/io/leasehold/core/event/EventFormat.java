@@ -1,8 +1,9 @@
 package io.leasehold.core.event;
 
 /**
- * Defines the tags that {@link EventRecorder} writes and {@link EventReader} reads. Records outlive
- * the version that wrote them, so a tag never changes its meaning.
+ * Defines the tags of the binary format of cluster events, which {@link EventRecorder} writes and
+ * {@link EventReader} reads. Records outlive the version that wrote them, so a tag never changes
+ * its meaning.
  */
 final class EventFormat {
   /** Starts each record, followed by the time of its entry. */

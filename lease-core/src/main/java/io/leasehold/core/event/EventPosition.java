@@ -3,7 +3,7 @@ package io.leasehold.core.event;
 import java.util.Comparator;
 
 /**
- * Identifies an event by its log position, which is the same on all members.
+ * Identifies a cluster event by its log position, which is the same on all members.
  *
  * @param index of the log entry that caused it
  * @param ordinal counts the events of that entry, from 1 on

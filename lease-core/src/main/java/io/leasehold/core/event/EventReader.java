@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Decodes events written by {@link EventRecorder} or merged by {@link MergedEvents}. Each instance
- * reads one record, on one thread.
+ * Decodes the lease, key and member events written by {@link EventRecorder} or merged by {@link
+ * MergedEvents}. Each instance reads one record, on one thread.
  */
 public final class EventReader {
   private final ByteBuffer in;

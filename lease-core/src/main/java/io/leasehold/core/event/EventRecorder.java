@@ -12,7 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records what the commands of a log entry do to leases and their keys. Apply thread.
+ * Records the lease, key and member events of each applied log entry, for the history that
+ * operators query. Apply thread.
  *
  * <p>What it writes depends on the entry and the replicated state alone (rule S10). Thousands of
  * leases may end at once, so their events are appended to one array, without an object for each.
@@ -77,7 +78,6 @@ public final class EventRecorder implements AttachmentListener {
     client = newClient;
   }
 
-  /** Records that a lease was granted. */
   public void granted(Lease lease) {
     if (isRecording) {
       begin(passing, EventFormat.LEASE_GRANTED);
@@ -87,7 +87,7 @@ public final class EventRecorder implements AttachmentListener {
     }
   }
 
-  // Ends of leases
+  // Ended leases
 
   /** Begins a command that ends at least one lease. */
   public void endsBegin(EndCause cause) {
@@ -135,7 +135,7 @@ public final class EventRecorder implements AttachmentListener {
     }
   }
 
-  // Keys of leases that live
+  // Keys of live leases
 
   @Override
   public void attached(long leaseId, Attachment attachment) {
@@ -171,7 +171,7 @@ public final class EventRecorder implements AttachmentListener {
 
   // The cluster
 
-  /** Records that a member has begun to lead. */
+  /** Records that a member has become leader. */
   public void leaderChanged(long term, String leader) {
     if (isRecording) {
       begin(kept, EventFormat.LEADER_CHANGED);
@@ -189,7 +189,6 @@ public final class EventRecorder implements AttachmentListener {
     }
   }
 
-  /** Records that a member has left. */
   public void memberLeft(String member) {
     if (isRecording) {
       begin(kept, EventFormat.MEMBER_LEFT);

@@ -10,8 +10,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Encodes events into a growable, reusable array. A small number takes one byte, and a repeated
- * holder at most two. One thread.
+ * Encodes cluster events for {@link EventRecorder} into a growable, reusable array. A small number
+ * takes one byte, and a repeated holder at most two. One thread.
  */
 final class EventWriter {
   /** Holders that may be referred to by their position. */
@@ -65,7 +65,7 @@ final class EventWriter {
     bytes[length++] = (byte) rest;
   }
 
-  /** Writes a number that may be anything, such as a lease's ID. */
+  /** Writes an arbitrary 64-bit number, such as a lease ID. */
   void putLong(long value) {
     reserve(Long.BYTES);
     for (int shift = Long.SIZE - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {

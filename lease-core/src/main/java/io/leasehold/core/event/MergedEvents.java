@@ -5,8 +5,8 @@ import io.leasehold.core.key.Bytes;
 import java.util.Collection;
 
 /**
- * Encodes events of several log entries as one record, which {@link EventReader} reads like that of
- * one entry. Stateless.
+ * Encodes the cluster events of several log entries as one stored record, which {@link EventReader}
+ * reads like that of one entry. Stateless.
  */
 public final class MergedEvents {
   /** Offset of the first tag in a record, after the format version and the time. */
@@ -14,7 +14,7 @@ public final class MergedEvents {
 
   private MergedEvents() {}
 
-  /** Tells whether a record was written by this class. */
+  /** Returns whether a record was written by this class. */
   public static boolean isMerged(Bytes record) {
     return record.length() > FIRST_MARK_AT && record.array()[FIRST_MARK_AT] == EventFormat.ENTRY;
   }

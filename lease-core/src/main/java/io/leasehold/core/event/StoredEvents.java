@@ -3,7 +3,7 @@ package io.leasehold.core.event;
 import io.leasehold.core.key.Bytes;
 
 /**
- * Holds the encoded events of a log entry.
+ * Holds the encoded cluster events of one log entry, as read from the state store.
  *
  * @param index of the entry
  * @param record see {@link EventReader}

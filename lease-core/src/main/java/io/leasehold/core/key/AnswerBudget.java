@@ -1,11 +1,14 @@
 package io.leasehold.core.key;
 
-/** Limits the memory used by responses. Each implementation documents which threads may use it. */
+/**
+ * Limits the memory that the response to a range read or transaction may use. Each implementation
+ * documents which threads may use it.
+ */
 public interface AnswerBudget {
   /** Memory overhead of a key beyond its name and value, including references to it. */
   int KEY_OVERHEAD_BYTES = 256;
 
-  /** A budget that is never spent. */
+  /** A budget without a limit. */
   AnswerBudget UNBOUNDED =
       new AnswerBudget() {
         @Override

@@ -10,7 +10,7 @@ package io.leasehold.core.key;
 public record Comparison(
     KeyRange range, Target target, Relation relation, long number, Bytes value) {
 
-  /** What of a key is compared. */
+  /** The field of a key that is compared. */
   public enum Target {
     VERSION,
     CREATE,
@@ -19,7 +19,7 @@ public record Comparison(
     LEASE
   }
 
-  /** How the key's must stand to the given. */
+  /** The comparison operator, with the key's field on the left. */
   public enum Relation {
     EQUAL,
     GREATER,

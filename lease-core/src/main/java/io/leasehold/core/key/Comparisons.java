@@ -58,7 +58,7 @@ final class Comparisons {
     };
   }
 
-  /** What a visit finds out. */
+  /** Whether the range had any key, and whether all its keys satisfied the comparison. */
   private static final class Seen {
     boolean any;
     boolean allHold;

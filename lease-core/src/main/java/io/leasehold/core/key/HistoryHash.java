@@ -1,7 +1,8 @@
 package io.leasehold.core.key;
 
 /**
- * Holds a hash of all versions of keys that were not compacted.
+ * Holds the result of etcd's HashKV call: a hash of all uncompacted key versions, which detects
+ * members that have diverged.
  *
  * @param hash equal on two members when the other two numbers are
  * @param compactedRevision the last compaction; compacted versions are not in the hash

@@ -1,6 +1,9 @@
 package io.leasehold.core.key;
 
-/** Describes the change of one key at one revision. A revision changes a key at most once. */
+/**
+ * Describes the put or deletion of one key at one revision, as history stores it and watchers
+ * receive it. A revision changes a key at most once.
+ */
 public sealed interface KeyEvent {
   Bytes key();
 

@@ -5,9 +5,9 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Computes the hash of all changes ever made to keys, which members compare (rule S10). It is a
- * chain, so members with equal hashes have equal keys and equal histories. Eight bytes a step,
- * since values may be long. Not for defence against forgery.
+ * Computes a running hash of all changes ever made to keys, which members compare to detect
+ * divergence (rule S10). It is a chain, so members with equal hashes have equal keys and equal
+ * histories. Eight bytes a step, since values may be long. Not for defence against forgery.
  */
 final class KeyHash {
   /** Distinguishes the kinds of links in the hash chain. */

@@ -38,7 +38,7 @@ public record KeyRange(Bytes first, @Nullable Bytes end) {
     return new KeyRange(prefix, null);
   }
 
-  /** Tells whether the range is one key. */
+  /** Returns whether the range is one key. */
   public boolean isSingle() {
     return end != null
         && end.length() == first.length() + 1
@@ -46,7 +46,7 @@ public record KeyRange(Bytes first, @Nullable Bytes end) {
         && end.array()[first.length()] == 0;
   }
 
-  /** Tells whether no key can be in the range. */
+  /** Returns whether no key can be in the range. */
   public boolean isEmpty() {
     return end != null && end.compareTo(first) <= 0;
   }

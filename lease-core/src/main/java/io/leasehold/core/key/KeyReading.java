@@ -1,8 +1,8 @@
 package io.leasehold.core.key;
 
 /**
- * Provides a point-in-time view of the committed keys, until the reader closes it. Nothing that is
- * committed, compacted or deleted later changes what it shows.
+ * Reads a point-in-time snapshot of the committed keys, like a read transaction, until the reader
+ * closes it. Nothing that is committed, compacted or deleted later changes what it shows.
  *
  * <p>Opened and closed on any thread; used by one at a time. May read the disk, so not for threads
  * that must not block. When the state is closed, or replaced by a snapshot of the leader's, the

@@ -46,14 +46,14 @@ public final class KeySpace {
   private long bytesTakenByEnds;
 
   /**
-   * @param leaseExists tells whether a lease is alive, as of the command being applied
+   * @param leaseExists returns whether a lease is alive, as of the command being applied
    */
   public KeySpace(KeyStore store, LongPredicate leaseExists, KeyListener listener) {
     this(store, leaseExists, leaseId -> {}, listener, DELETED_ONE_BY_ONE_MAX);
   }
 
   /**
-   * As the other constructor.
+   * Creates a key space with a custom threshold for bulk deletion.
    *
    * @param leaseGotKey called with a lease whenever a key is attached to it
    * @param deletedOneByOneMax the same on all members, see {@link #DELETED_ONE_BY_ONE_MAX}
@@ -204,9 +204,9 @@ public final class KeySpace {
   }
 
   /**
-   * Deletes the keys that are attached to a lease which ends: in order of keys, at one new
-   * revision, or at none when there are no keys (rule S7). Reads only key names, and not even those
-   * for a bulk deletion.
+   * Deletes the keys that are attached to a lease which ends: in key order, at one new revision, or
+   * at none when there are no keys (rule S7). Reads only key names, and not even those for a bulk
+   * deletion.
    */
   public void leaseEnded(long leaseId) {
     KeyView now = store.pending();

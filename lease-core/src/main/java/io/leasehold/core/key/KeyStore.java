@@ -45,14 +45,14 @@ public interface KeyStore {
   default void willDelete(KeyRange range, boolean wantsValues) {}
 
   /**
-   * Notes that a key existed before the last revision although it was created at that revision: a
+   * Records that a key existed before the last revision although it was created at that revision: a
    * transaction deleted it and put it again.
    */
   default void recreated(Bytes key) {}
 
   /**
    * Writes one revision at which all keys that are attached to a lease are deleted and detached, in
-   * order of keys, without listing them: for more keys than {@link #write} should be given at once.
+   * key order, without listing them: for more keys than {@link #write} should be given at once.
    * Rows on disk may be deleted later, in the background; readers see no difference. A key counts
    * as deleted if its newest version named the lease when the lease ended.
    *
@@ -61,7 +61,7 @@ public interface KeyStore {
    */
   void deleteAttached(long revision, long leaseId);
 
-  /** Notes that a key is attached to a lease. */
+  /** Records that a key is attached to a lease. */
   void attach(long leaseId, Bytes key);
 
   /** As {@link #attach(long, Bytes)}, with details to record. */
@@ -74,10 +74,10 @@ public interface KeyStore {
     return Attachment.of(key);
   }
 
-  /** Notes that a key is no longer attached to a lease. */
+  /** Records that a key is no longer attached to a lease. */
   void detach(long leaseId, Bytes key);
 
-  /** Notes that no key is attached to a lease any more. */
+  /** Records that no key is attached to a lease any more. */
   void detachAll(long leaseId);
 
   /**

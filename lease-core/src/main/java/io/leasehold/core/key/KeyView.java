@@ -3,7 +3,7 @@ package io.leasehold.core.key;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the keys, their history and their leases as of one moment. */
+/** Reads the keys, their change history and their lease attachments as of one point in time. */
 public interface KeyView extends RangeView {
   /**
    * Visits the changes of the revisions from {@code first} to {@code last}, in order of revisions,
@@ -11,7 +11,7 @@ public interface KeyView extends RangeView {
    */
   void forEachEvent(long first, long last, Visitor<KeyEvent> visitor);
 
-  /** Visits the keys attached to a lease in this view's newest revision, in order of keys. */
+  /** Visits the keys attached to a lease in this view's newest revision, in key order. */
   void forEachAttached(long leaseId, Visitor<Bytes> visitor);
 
   /** As {@link #forEachAttached}, with the recorded details of each key. */

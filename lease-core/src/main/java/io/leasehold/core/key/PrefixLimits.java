@@ -9,7 +9,7 @@ import java.util.List;
  * @param limits in no particular order
  */
 public record PrefixLimits(List<PrefixLimit> limits) {
-  /** Bounds nothing. */
+  /** No limits. */
   public static final PrefixLimits NONE = new PrefixLimits(List.of());
 
   /** The greatest number of keys that one prefix may have. */

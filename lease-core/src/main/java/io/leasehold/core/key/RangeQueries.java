@@ -11,7 +11,8 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers range queries, for transactions and for reads. Any thread with exclusive use of the view.
+ * Executes range requests against a view of the keys, with etcd's filters, sorting and limit. Any
+ * thread with exclusive use of the view.
  *
  * <p>A query with a limit keeps no more keys in memory than the limit says, whatever it sorts by,
  * and none keeps more than its budget.
@@ -58,7 +59,7 @@ public final class RangeQueries {
   /**
    * Visits the keys of a range; a single key is looked up directly.
    *
-   * @param wantsValues false for a visitor that does not look at values
+   * @param wantsValues false for a visitor that ignores values
    */
   static void visit(
       RangeView view,
@@ -148,7 +149,7 @@ public final class RangeQueries {
     return new TxnOpResult.Range(keyValues, found.count, found.more);
   }
 
-  /** Returns false when the budget has no room for another key: then the visit is over. */
+  /** Returns false when the budget has no room for another key: the scan then stops. */
   private static boolean keep(
       Collection<VersionedKeyValue> kept,
       VersionedKeyValue keyValue,
@@ -198,7 +199,7 @@ public final class RangeQueries {
     return query.keysOnly() ? keyValue.withoutValue() : keyValue;
   }
 
-  /** What a visit counts. */
+  /** The running totals of a range scan. */
   private static final class Found {
     long count;
     boolean more;

@@ -3,7 +3,7 @@ package io.leasehold.core.key;
 /**
  * Describes a range request: which keys, at which revision, filtered and sorted how.
  *
- * @param revision the revision to look at; 0 or less means the newest
+ * @param revision the revision to read at; 0 or less means the newest
  * @param limit the greatest number of keys wanted, after filtering and sorting; 0 or less for all
  * @param minModRevision as the other three, a filter when not 0
  * @param keysOnly leave the values out
@@ -38,7 +38,7 @@ public record RangeQuery(
     DESCEND
   }
 
-  /** Returns the query for everything in a range, newest revision, in order of keys. */
+  /** Returns the query for everything in a range, newest revision, in key order. */
   public static RangeQuery all(KeyRange range) {
     return new RangeQuery(range, 0, 0, SortTarget.KEY, SortOrder.NONE, 0, 0, 0, 0, false, false);
   }

@@ -3,9 +3,9 @@ package io.leasehold.core.key;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides keys by name and revision, to answer a {@link RangeQuery}. Revisions asked for lie
- * between {@link #compactedRevision()} and {@link #revision()}, both included; the caller ensures
- * that.
+ * Gets, scans and counts keys at a given revision: the storage interface that range requests and
+ * transactions read from. Revisions asked for lie between {@link #compactedRevision()} and {@link
+ * #revision()}, both included; the caller ensures that.
  *
  * <p>Visits end early when the visitor returns false. Used by one thread at a time. Methods throw
  * {@link io.leasehold.core.state.StateStoreException} when the storage fails.
@@ -21,19 +21,19 @@ public interface RangeView {
   @Nullable VersionedKeyValue get(Bytes key, long revision);
 
   /**
-   * As {@link #get}, for a caller that does not look at the value: it may be missing, which spares
-   * reading it.
+   * As {@link #get}, for a caller that ignores the value: it may be missing, which saves reading
+   * it.
    */
   default @Nullable VersionedKeyValue getWithoutValue(Bytes key, long revision) {
     return get(key, revision);
   }
 
-  /** Visits the keys of a range as they were at a revision, in order of keys. */
+  /** Visits the keys of a range as they were at a revision, in key order. */
   void forEach(KeyRange range, long revision, KeyView.Visitor<VersionedKeyValue> visitor);
 
   /**
-   * As {@link #forEach}, for a visitor that does not look at values: these may be missing, which
-   * spares reading them.
+   * As {@link #forEach}, for a visitor that ignores values: these may be missing, which saves
+   * reading them.
    */
   default void forEachWithoutValue(
       KeyRange range, long revision, KeyView.Visitor<VersionedKeyValue> visitor) {

@@ -55,12 +55,12 @@ public record Txn(List<Comparison> comparisons, List<TxnOp> success, List<TxnOp>
         : null;
   }
 
-  /** Tells whether no branch, nested ones included, could change a key. */
+  /** Returns whether no branch, nested ones included, could change a key. */
   public boolean isReadOnly() {
     return !hasOp(op -> op instanceof TxnOp.Put || op instanceof TxnOp.DeleteRange);
   }
 
-  /** Tells whether some branch, nested ones included, has a put. */
+  /** Returns whether some branch, nested ones included, has a put. */
   public boolean hasPut() {
     return hasOp(op -> op instanceof TxnOp.Put);
   }

@@ -1,11 +1,14 @@
 package io.leasehold.core.key;
 
-/** Holds the result of a transaction, or the reason why it was refused. */
+/**
+ * Holds the outcome of evaluating a key transaction: its {@link TxnResult}, or the reason why it
+ * was rejected.
+ */
 public sealed interface TxnAnswer {
 
-  /** It ran. */
+  /** The transaction ran. */
   record Ran(TxnResult result) implements TxnAnswer {}
 
-  /** It was refused; nothing of it took effect. */
+  /** The transaction was rejected; nothing of it took effect. */
   record Refused(KeyRefusal why) implements TxnAnswer {}
 }

@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the changes of one transaction in memory, and shows the keys as if they were written. They
- * are written once it is certain that the transaction takes effect. Dropping this object undoes
- * them.
+ * Buffers the writes of one transaction in memory, and overlays them on the keys that it reads. The
+ * writes reach the store once it is certain that the transaction takes effect. Dropping this object
+ * undoes them.
  */
 final class TxnChanges implements RangeView {
   private final RangeView before;
@@ -49,7 +49,7 @@ final class TxnChanges implements RangeView {
       return now == null ? 0 : now.leaseId();
     }
 
-    /** Tells whether the key was deleted and put again. */
+    /** Returns whether the key was deleted and put again. */
     boolean isRecreated() {
       return existed && now != null && now.isCreation();
     }
@@ -162,7 +162,7 @@ final class TxnChanges implements RangeView {
     return events;
   }
 
-  /** Visits the changed keys, in order of keys. */
+  /** Visits the changed keys, in key order. */
   void forEachChange(ChangeVisitor visitor) {
     if (only != null) {
       for (VersionedKeyValue keyValue : only.keys()) {

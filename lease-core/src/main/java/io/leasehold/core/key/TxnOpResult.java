@@ -20,16 +20,16 @@ public sealed interface TxnOpResult {
   }
 
   /**
-   * A put.
+   * Holds the result of a put.
    *
    * @param previous what the key was, when that was asked for and it existed
    */
   record Put(@Nullable VersionedKeyValue previous) implements TxnOpResult {}
 
   /**
-   * Deletions.
+   * Holds the result of a range deletion.
    *
-   * @param previous what was deleted, in order of keys; empty unless asked for
+   * @param previous what was deleted, in key order; empty unless asked for
    */
   record DeleteRange(long count, List<VersionedKeyValue> previous) implements TxnOpResult {
     public DeleteRange {
@@ -37,6 +37,6 @@ public sealed interface TxnOpResult {
     }
   }
 
-  /** A nested transaction. */
+  /** Holds the result of a nested transaction. */
   record Nested(TxnResult result) implements TxnOpResult {}
 }

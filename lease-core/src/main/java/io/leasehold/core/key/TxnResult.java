@@ -3,7 +3,8 @@ package io.leasehold.core.key;
 import java.util.List;
 
 /**
- * Holds the results of the branch that a transaction ran.
+ * Holds the response of a successful transaction: which branch ran, and the result of each
+ * operation.
  *
  * @param succeeded whether all comparisons held
  * @param results one for each operation of the branch that ran

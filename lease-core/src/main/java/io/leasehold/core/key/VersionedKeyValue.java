@@ -19,7 +19,7 @@ public record VersionedKeyValue(
     return createRevision == modRevision;
   }
 
-  /** Returns the same without the value. */
+  /** Returns a copy without the value. */
   VersionedKeyValue withoutValue() {
     return value.isEmpty()
         ? this

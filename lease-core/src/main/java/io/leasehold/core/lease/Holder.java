@@ -4,7 +4,8 @@ import io.leasehold.core.auth.User;
 import io.leasehold.core.command.Description;
 
 /**
- * Identifies who was granted a lease: its user, its host, and how it describes itself.
+ * Identifies the client that was granted a lease: its user, its host, and the name and labels that
+ * it sent.
  *
  * <p>Immutable. One object serves all leases of a client, since there may be millions.
  */

@@ -108,7 +108,7 @@ public class Lease {
   }
 
   /**
-   * Notes that a client has renewed the lease through this member. Any thread; stores at most two
+   * Records that a client has renewed the lease through this member. Any thread; stores at most two
    * fields.
    *
    * @param at see {@link Renewer#moment}
@@ -147,13 +147,14 @@ public class Lease {
   }
 
   /**
-   * Tells whether a key may be attached to the lease; false when none ever was. Apply thread only.
+   * Returns whether a key may be attached to the lease; false when none ever was. Apply thread
+   * only.
    */
   public final boolean mayHaveKeys() {
     return (packed & MAY_HAVE_KEYS) != 0;
   }
 
-  /** Notes that a key is, or may be, attached to the lease. Apply thread only. */
+  /** Records that a key is, or may be, attached to the lease. Apply thread only. */
   public final void noteKeys() {
     packed = packed | MAY_HAVE_KEYS;
   }
@@ -200,7 +201,7 @@ public class Lease {
     word = ending ? ending(first) : first;
   }
 
-  /** Marks the lease as gone, whatever was under way. Apply thread only. */
+  /** Marks the lease as gone, regardless of any pending revoke or checkpoint. Apply thread only. */
   public final void markGone() {
     word = GONE_WORD;
   }
@@ -227,7 +228,7 @@ public class Lease {
     WORD.setRelease(this, (generation * (FLAGS + 1)) | INHERITED_WORD);
   }
 
-  /** Tells whether the lease is from before this term, and has no deadline in it yet. */
+  /** Returns whether the lease is from before this term, and has no deadline in it yet. */
   public static boolean isInherited(long word) {
     return (word & FLAGS) == INHERITED_WORD;
   }

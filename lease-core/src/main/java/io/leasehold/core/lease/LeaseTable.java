@@ -6,8 +6,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds live leases by ID in a hash table whose segments grow one at a time. So no lease waits for
- * more than a small part of the table to be rebuilt. Collisions are resolved by open addressing.
+ * Holds the live leases in memory, in a hash table by ID whose segments grow one at a time. An
+ * insertion therefore waits for only a small part of the table to be rebuilt. Collisions are
+ * resolved by open addressing.
  *
  * <p>One writer, the apply thread. Readers on any thread take no lock: they see each lease from the
  * moment {@link #put} returns, and may for a moment still be handed one that was removed; such a
@@ -242,7 +243,7 @@ public final class LeaseTable {
     }
 
     /**
-     * Moves the live leases into a table of fitting size; readers go on with the old one until it
+     * Moves the live leases into a table of fitting size; readers keep using the old one until it
      * is published.
      */
     private void rebuild() {

@@ -4,7 +4,8 @@ import io.leasehold.core.command.ClientIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies a client that renews leases through this member. Not replicated. Any thread.
+ * Identifies a client that renews leases through this member, so that diagnostics can report who
+ * renewed a lease last. Not replicated. Any thread.
  *
  * <p>One for each stream of renewals: what is known of the client's connection is added by a
  * subclass.

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.NoSuchElementException;
 
 /**
- * Orders leases by the time of their next check.
+ * Orders leases by the time at which the lessor must next check them for expiry or a checkpoint.
  *
  * <p>This is a min-heap whose keys are corrected lazily: a renewal does not touch the heap, and an
  * entry whose lease was renewed is given its new key when it reaches the top. Four children a node,
@@ -50,13 +50,13 @@ final class DeadlineHeap {
     siftUp(size - 1, keyNanos, lease);
   }
 
-  /** Gives the top another key. */
+  /** Changes the key of the top entry. */
   void replaceTopKey(long keyNanos) {
     requireTop();
     siftDown(0, keyNanos, leases[0][0]);
   }
 
-  /** Takes the top away. */
+  /** Removes the top entry. */
   void pop() {
     requireTop();
     size--;

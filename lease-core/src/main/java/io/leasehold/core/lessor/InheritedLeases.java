@@ -52,7 +52,7 @@ final class InheritedLeases {
     return lease;
   }
 
-  /** Tells whether a part of the table has not been visited. Owner thread. */
+  /** Returns whether a part of the table has not been visited. Owner thread. */
   boolean hasUnvisited() {
     return nextSegment < LeaseTable.SEGMENTS;
   }

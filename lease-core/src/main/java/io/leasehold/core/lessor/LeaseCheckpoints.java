@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Records through the log how much time leases have left, and clears the record when one is
- * renewed.
+ * Checkpoints the remaining TTL of leases through the log, and clears a lease's checkpoint when it
+ * is renewed.
  *
  * <p>A lease that is not renewed for an interval gets a checkpoint, so that a new leader does not
  * give it its whole TTL again (rule S2). From then on the checkpoint counts down with lease time,
@@ -145,7 +145,7 @@ final class LeaseCheckpoints {
     return deadlineNanos - ttl + Math.min(context.config.checkpointIntervalNanos(), ttl);
   }
 
-  /** Tells whether to take a checkpoint now: never while one of the lease is being cleared. */
+  /** Returns whether to take a checkpoint now: never while one of the lease is being cleared. */
   boolean isDue(Lease lease, long deadlineNanos, long nowNanos) {
     return dueAt(lease, deadlineNanos) - nowNanos <= 0 && !clearings.contains(lease.id());
   }

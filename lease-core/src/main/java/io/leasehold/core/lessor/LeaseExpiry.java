@@ -98,7 +98,7 @@ final class LeaseExpiry {
   /**
    * Retries revokes that the log rejected or that may not have been applied.
    *
-   * @param isBeingRevoked tells whether a client's revoke of a lease with this ID is pending
+   * @param isBeingRevoked returns whether a client's revoke of a lease with this ID is pending
    */
   void repeatUnsettled(long nowNanos, LongPredicate isBeingRevoked) {
     if (unsettled.isEmpty() || nowNanos - repeatAtNanos < 0) {
@@ -191,7 +191,7 @@ final class LeaseExpiry {
     }
   }
 
-  /** Notes when the next tick is due at the latest. */
+  /** Records when the next tick is due at the latest. */
   void tickPlanned(long atNanos) {
     tickPlannedNanos = atNanos;
   }

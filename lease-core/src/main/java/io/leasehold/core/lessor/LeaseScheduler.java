@@ -51,7 +51,7 @@ final class LeaseScheduler {
     }
   }
 
-  /** Notes that {@code count} leases have ended. They leave the heap later. */
+  /** Records that {@code count} leases have ended. They leave the heap later. */
   void ended(int count) {
     endedSinceRemoval += count;
   }

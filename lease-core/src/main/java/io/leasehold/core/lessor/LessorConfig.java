@@ -1,7 +1,7 @@
 package io.leasehold.core.lessor;
 
 /**
- * Holds the settings of a lessor.
+ * Holds the lessor's settings for expiry, checkpoints and stall detection.
  *
  * @param electionTimeoutNanos every deadline is postponed by this much at promotion: a renewal may
  *     have been acknowledged up to the moment the former leader fell silent

@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds what the parts of one lessor share: its term, its ports, its inbox, and callbacks that wait
- * for the end of a lease.
+ * Holds what the parts of one lessor share: its term, its dependencies, its inbox, and callbacks
+ * that wait for the end of a lease.
  *
  * <p>Other threads reach the owner thread through the inbox alone.
  */

@@ -1,6 +1,9 @@
 package io.leasehold.core.lessor;
 
-/** Observes what a lessor does, for metrics. Called from any thread; must not block. */
+/**
+ * Observes a lessor's expiries, checkpoints and stalls, for metrics. Called from any thread; must
+ * not block.
+ */
 public interface LessorObserver {
   /** A lease was ended by expiry, {@code latenessNanos} after its deadline. */
   void expired(long latenessNanos);

@@ -58,9 +58,9 @@ final class PendingRevokes {
   }
 
   /**
-   * Tells whether a revoke of a lease is pending. If the lease was not in the table when the revoke
-   * was proposed, its grant comes before the revoke in the log and must be marked as it is applied.
-   * The apply thread asks after it has put the lease in the table.
+   * Returns whether a revoke of a lease is pending. If the lease was not in the table when the
+   * revoke was proposed, its grant comes before the revoke in the log and must be marked as it is
+   * applied. The apply thread asks after it has put the lease in the table.
    */
   boolean isPending(long leaseId) {
     return !announced.isEmpty() && announced.contains(leaseId);
@@ -101,7 +101,7 @@ final class PendingRevokes {
         });
   }
 
-  /** Notes that the schedule has dropped a lease because it is marked as ending. */
+  /** Records that the schedule has dropped a lease because it is marked as ending. */
   void unscheduled(long leaseId) {
     Revokes revokes = pending.get(leaseId);
     if (revokes != null) {
@@ -179,7 +179,9 @@ final class PendingRevokes {
     }
   }
 
-  /** Tells whether the lease is in the table, but the apply thread has yet to set its deadline. */
+  /**
+   * Returns whether the lease is in the table, but the apply thread has yet to set its deadline.
+   */
   private static boolean isBeingGranted(long word) {
     return !Lease.isScheduled(word) && !Lease.isGone(word);
   }

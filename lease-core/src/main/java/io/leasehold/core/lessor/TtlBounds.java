@@ -3,7 +3,8 @@ package io.leasehold.core.lessor;
 import io.leasehold.core.command.Command;
 
 /**
- * Bounds times to live: shorter requests are raised, longer ones refused.
+ * Enforces the minimum and maximum TTL of a lease grant: shorter requests are raised, longer ones
+ * refused.
  *
  * @param minMillis at least the time an election may take, or a lease could lapse before any leader
  *     serves its renewal

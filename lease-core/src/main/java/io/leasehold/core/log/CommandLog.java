@@ -25,7 +25,7 @@ public interface CommandLog {
     propose(command.command(), term, callback);
   }
 
-  /** Receives what became of one proposed command. */
+  /** Receives the result of one proposed command. */
   @FunctionalInterface
   interface Callback {
     void complete(ProposalResult result);

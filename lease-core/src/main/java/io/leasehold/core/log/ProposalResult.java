@@ -26,7 +26,7 @@ public sealed interface ProposalResult {
   enum Rejection {
     /** This member does not lead the term named in the proposal. */
     NOT_LEADER,
-    /** Too much is in flight. */
+    /** Too many proposals are in flight. */
     OVERLOADED,
     /** Too few members have disk space for what the command adds. */
     NO_SPACE,

@@ -3,7 +3,8 @@ package io.leasehold.core.member;
 import java.util.List;
 
 /**
- * Describes a change of the members of the cluster.
+ * Describes a replicated membership change, such as adding, promoting, updating or removing a
+ * member.
  *
  * <p>It states what Raft's configuration is to become. The leader changes that configuration
  * afterwards, one step at a time, and records completion with {@link Joined} or {@link Left}; a new
@@ -47,7 +48,7 @@ public sealed interface MemberChange {
   /** Records where the other members reach a member. */
   record Update(long id, String peerUrl) implements MemberChange {}
 
-  /** Takes a member out of the cluster. */
+  /** Removes a member from the cluster. */
   record Remove(long id) implements MemberChange {}
 
   /** Records that a member votes, and that the one which it replaces does not any more. */

@@ -1,6 +1,9 @@
 package io.leasehold.core.member;
 
-/** Lists the reasons for which a change of members is refused. A refused change has no effect. */
+/**
+ * Lists the reasons for which the state machine refuses a membership change. A refused change has
+ * no effect.
+ */
 public enum MemberRefusal {
   /** There is no such member, or it was removed. */
   NOT_FOUND,

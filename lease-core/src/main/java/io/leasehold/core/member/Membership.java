@@ -13,7 +13,7 @@ package io.leasehold.core.member;
 public record Membership(
     long id, String name, String raftAddress, String peerUrl, Role role, long replacedId) {
 
-  /** What a member is, or is to become. */
+  /** A member's current or target role. */
   public enum Role {
     /** Receives the log and has no vote. */
     LEARNER,
@@ -42,7 +42,7 @@ public record Membership(
     return role != Role.REMOVED;
   }
 
-  /** Tells whether the member receives the log without a vote. */
+  /** Returns whether the member receives the log without a vote. */
   public boolean isLearner() {
     return role == Role.LEARNER || role == Role.JOINING;
   }

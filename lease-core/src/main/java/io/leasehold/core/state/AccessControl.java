@@ -56,7 +56,7 @@ final class AccessControl implements AccessRules.Leases {
     auth = store.auth();
   }
 
-  /** Returns the hash of what is not part of any lease. */
+  /** Returns the hash of the users, roles and limits. */
   long hash() {
     return RecordHash.of(auth);
   }
@@ -104,7 +104,7 @@ final class AccessControl implements AccessRules.Leases {
   }
 
   /**
-   * Makes a lease, and counts it for its owner.
+   * Creates a lease, and counts it for its owner.
    *
    * @param notesRenewals whether it is to remember who renewed it, which takes memory
    */

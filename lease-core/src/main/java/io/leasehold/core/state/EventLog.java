@@ -7,8 +7,8 @@ import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Stores the history of ended leases, detached keys and cluster changes, trimming older events to
- * the latest few per name. When there are too many, trims the oldest to the latest few per name.
+ * Stores the history of ended leases, detached keys and cluster changes that operators query. When
+ * there are too many events, trims the oldest to the latest few per lock, election or service.
  *
  * <p>Events are kept for a day, up to {@link #ALL_BYTES_MAX}, and for longer while they are few.
  * What is deleted depends on the records alone, so that members agree on it (rule S10). Apply
@@ -27,10 +27,10 @@ final class EventLog {
   /** Below this size, all events are kept, even those older than a day. */
   static final long OLD_BYTES_MAX = 8 << 20;
 
-  /** Records are discarded in segments that end when they have so many bytes, */
+  /** Records are discarded in segments. A segment ends when it reaches this size. */
   private static final long SEGMENT_BYTES = 1 << 20;
 
-  /** or span so much time. */
+  /** A segment also ends when it spans this much time. */
   private static final long SEGMENT_MILLIS = TimeUnit.MINUTES.toMillis(30);
 
   /** Consecutive records. */

@@ -4,7 +4,10 @@ import io.leasehold.core.lease.Holder;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Shares one object among all leases of a holder, for as long as it has any. Apply thread. */
+/**
+ * Interns lease holders, so that all leases of one client share one object for as long as it has
+ * any. Apply thread.
+ */
 final class Holders {
   private static final class Shared {
     private final Holder holder;
@@ -28,7 +31,7 @@ final class Holders {
     return known.holder;
   }
 
-  /** Notes that a holder has one lease less. */
+  /** Decrements the lease count of a holder. */
   void remove(Holder holder) {
     Shared known = shared.get(holder);
     if (known != null && --known.leases == 0) {

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Selects the latest events per name: per lock, election, service and kind of cluster change. Pass
- * newer events first. One thread.
+ * Selects the events to retain when history is trimmed: the latest per lock, election, service and
+ * kind of cluster change. Pass newer events first. One thread.
  *
  * <p>Skips the ends of leases without keys, which have no name, and waiters that left a queue
  * before its head, which never held the lock.
@@ -95,7 +95,9 @@ final class LatestEventSelector {
     return at;
   }
 
-  /** Tells whether a key is that of a lock or an election, which ends with the ID of its lease. */
+  /**
+   * Returns whether a key is that of a lock or an election, which ends with the ID of its lease.
+   */
   private static boolean isInQueue(Bytes key, int slash, long leaseId) {
     byte[] id = Bytes.utf8(Long.toHexString(leaseId)).array();
     return slash > 0 && Arrays.equals(key.array(), slash + 1, key.length(), id, 0, id.length);

@@ -4,8 +4,8 @@ import io.leasehold.core.lease.Lease;
 import java.util.List;
 
 /**
- * Observes each change of a lease as it is applied. Called on the apply thread, in order; must not
- * block.
+ * Observes lease grants, revokes and checkpoints as they are applied, so that the lessor can follow
+ * them. Called on the apply thread, in order; must not block.
  */
 public interface LeaseChangeListener {
   void granted(Lease lease);

@@ -74,7 +74,8 @@ public final class LeaseStateMachine {
   }
 
   /**
-   * As the other constructor, for tests of leases with many keys.
+   * Creates a state machine with a custom threshold for bulk deletion, for tests of leases with
+   * many keys.
    *
    * @param deletedOneByOneMax see {@link KeySpace#DELETED_ONE_BY_ONE_MAX}
    */

@@ -16,7 +16,7 @@ public record MemberRecord(String name, String identity, List<String> clientUrls
     clientUrls = List.copyOf(clientUrls);
   }
 
-  /** Makes the record of a member whose peer URL is not known. */
+  /** Creates the record of a member whose peer URL is not known. */
   public MemberRecord(String name, String identity, List<String> clientUrls) {
     this(name, identity, clientUrls, "");
   }

@@ -11,7 +11,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies changes of members, and records the addresses that members register.
+ * Applies membership changes to the replicated state, and records the addresses that members
+ * register.
  *
  * <p>Until the founding members are recorded, which needs cluster version 2, any name may register.
  * Confined to the apply thread.

@@ -17,7 +17,10 @@ import java.nio.ByteOrder;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Hashes state records; members compare the sum of these hashes (rule S10). Stateless. */
+/**
+ * Hashes the records of the replicated state; members compare the sum of these hashes to detect
+ * divergence (rule S10). Stateless.
+ */
 final class RecordHash {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);

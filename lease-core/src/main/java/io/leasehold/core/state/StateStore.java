@@ -89,7 +89,7 @@ public interface StateStore {
     return null;
   }
 
-  /** Notes that nothing is left to do. */
+  /** Deletes the restore marker, since the restore is complete. */
   default void endRestoration() {}
 
   /**

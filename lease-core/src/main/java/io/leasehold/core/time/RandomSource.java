@@ -1,6 +1,9 @@
 package io.leasehold.core.time;
 
-/** Draws random numbers. Any thread may draw. */
+/**
+ * Supplies random numbers, so that tests and simulations can substitute deterministic ones. Any
+ * thread may draw.
+ */
 @FunctionalInterface
 public interface RandomSource {
   /** Returns the next number; all 64 bits are random. */

@@ -1,4 +1,4 @@
-/** Defines the only interface through which the domain reads a clock. */
+/** Defines the only interfaces through which the domain reads a clock or draws random numbers. */
 @NullMarked
 package io.leasehold.core.time;
 
