@@ -31,7 +31,7 @@ public interface ClusterMembers {
       MemberChange change, ClientIdentity client, boolean isForced, Consumer<ChangeResult> done);
 
   /**
-   * A member.
+   * Describes a member as clients see it.
    *
    * @param name empty until it has started for the first time
    * @param peerUrl where the other members reach it
@@ -68,14 +68,14 @@ public interface ClusterMembers {
     URL_TAKEN,
     /** The member votes already. */
     NOT_A_LEARNER,
-    /** The learner lacks a part of the log. */
+    /** The learner has not caught up with the leader's log. */
     NOT_LEVEL,
-    /** Too few members would be left that answer. */
+    /** Too few responsive members would remain. */
     UNHEALTHY,
     NO_RIGHT,
     /** Some members run a release that does not support membership changes. */
     TOO_EARLY,
-    /** Refused for what the detail says. */
+    /** Refused for the reason given in the detail. */
     REFUSED,
     /** The change may still be made. */
     TIMED_OUT

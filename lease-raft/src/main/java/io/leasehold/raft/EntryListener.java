@@ -5,8 +5,8 @@ import io.leasehold.core.command.Outcome;
 import java.util.List;
 
 /**
- * Observes the entries that this member applies. Called on the apply thread, in the order of the
- * log; must not block.
+ * Observes the log entries that this member applies, with their outcomes, so that waiting requests
+ * can be answered. Called on the apply thread, in the order of the log; must not block.
  */
 public interface EntryListener {
   /**

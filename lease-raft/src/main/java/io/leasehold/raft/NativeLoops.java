@@ -13,7 +13,7 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 
-/** Creates event loops that use epoll where the system has it. Any thread. */
+/** Creates Netty event loops and channels, with epoll where the system has it. Any thread. */
 public final class NativeLoops {
   private static final boolean IS_EPOLL = Epoll.isAvailable();
 
@@ -45,7 +45,7 @@ public final class NativeLoops {
     };
   }
 
-  /** Returns what connects on such loops. */
+  /** Returns the client channel type for these loops. */
   public static Class<? extends Channel> clientChannel() {
     return IS_EPOLL ? EpollSocketChannel.class : NioSocketChannel.class;
   }

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Reserves file descriptors for storage, because a member whose storage cannot open a file must
- * stop.
+ * Reserves file descriptors for storage by limiting connections, because a member whose storage
+ * cannot open a file must stop.
  *
  * <p>Counting open files gets slower as they grow, so this counts connections, and counts files
  * only near the limit. Any thread.

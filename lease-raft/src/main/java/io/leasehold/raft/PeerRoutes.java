@@ -1,13 +1,13 @@
 package io.leasehold.raft;
 
 /**
- * Finds the address to connect to for a member. Raft identifies each member by its address when the
- * cluster was formed. Routes map that to its current peer port, possibly through a tunnel or relay.
- * Any thread.
+ * Maps a member's Raft address to the network address to connect to. Raft identifies each member by
+ * its address when the cluster was formed. Routes map that to its current peer port, possibly
+ * through a tunnel or relay. Any thread.
  */
 @FunctionalInterface
 public interface PeerRoutes {
-  /** Straight to the address. */
+  /** Connects directly to the given address. */
   PeerRoutes DIRECT = peer -> peer;
 
   /** Returns where to connect to in order to reach the member with this address. */

@@ -65,7 +65,7 @@ public final class QuorumLossRecovery implements AutoCloseable {
     return RestoredFolder.isBeingMoved(dataDirectory.toAbsolutePath().normalize());
   }
 
-  /** Finishes a recovery that was cut off. */
+  /** Finishes an interrupted recovery. */
   public static void finish(Path dataDirectory) throws RaftStartException {
     Path root = dataDirectory.toAbsolutePath().normalize();
     try {
@@ -103,7 +103,6 @@ public final class QuorumLossRecovery implements AutoCloseable {
     return directory.root();
   }
 
-  /** Returns the name of the member. */
   public String name() {
     return directory.memberName();
   }

@@ -289,12 +289,11 @@ public final class RaftMember implements AutoCloseable {
         .toList();
   }
 
-  /** Returns this member's replica. */
   public Replica replica() {
     return replica;
   }
 
-  /** Returns the way to the other members' services. */
+  /** Returns the connections to the other members' services. */
   public PeerNetwork network() {
     return channels;
   }

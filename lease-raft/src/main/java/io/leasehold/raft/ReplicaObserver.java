@@ -2,7 +2,10 @@ package io.leasehold.raft;
 
 import io.leasehold.core.lessor.LessorObserver;
 
-/** Observes a replica and its lessors, for metrics. Any thread; must not block. */
+/**
+ * Observes log application, promotion and lessor activity on this member, for metrics. Any thread;
+ * must not block.
+ */
 public interface ReplicaObserver extends LessorObserver {
   /** Entries were applied and written to the store; it took the apply thread {@code nanos}. */
   void applied(long nanos);

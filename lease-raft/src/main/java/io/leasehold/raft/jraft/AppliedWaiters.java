@@ -49,7 +49,7 @@ final class AppliedWaiters {
       try {
         waiter.run();
       } catch (RuntimeException e) {
-        // Its own affair: the state is applied.
+        // A failing callback does not stop the member: the entry is already applied.
         LOG.error("a callback waiting for index {} failed", index, e);
       }
     }

@@ -46,7 +46,7 @@ final class ClusterVersionRaiser {
     this.check = new PeriodicCheck(workers, this::isDue, this::look);
   }
 
-  /** Notes what knows the versions of the followers. */
+  /** Sets the replicators, which report the followers' versions. */
   void askBy(Replicators by) {
     replicators = by;
   }

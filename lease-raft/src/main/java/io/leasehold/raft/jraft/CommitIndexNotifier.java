@@ -66,7 +66,7 @@ final class CommitIndexNotifier implements AppendListener {
     this.proposals = proposals;
   }
 
-  /** Notes what sends to followers. */
+  /** Sets the replicators that send to followers. */
   void sendBy(Replicators by) {
     replicators = by;
   }
@@ -150,7 +150,7 @@ final class CommitIndexNotifier implements AppendListener {
     }
   }
 
-  /** What one follower knows. */
+  /** Tracks the index that one follower has stored, and the commit index sent to it. */
   private final class Follower {
     private final PeerId peer;
 

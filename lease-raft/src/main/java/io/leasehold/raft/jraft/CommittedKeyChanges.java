@@ -39,7 +39,7 @@ final class CommittedKeyChanges implements KeyListener {
     held.add(() -> listener.skippedTo(revision));
   }
 
-  /** What was held is committed. */
+  /** Delivers the postponed notifications, since their changes are now committed. */
   void committed() {
     held.forEach(Runnable::run);
     held.clear();

@@ -55,8 +55,7 @@ final class ConfigurationChanges implements VoterChanges {
   }
 
   /**
-   * Finds out whether a change that a former leader began is complete. JRaft completes it by
-   * itself.
+   * Checks whether a change that a former leader began is complete. JRaft completes it by itself.
    */
   void settle(Consumer<@Nullable String> done) {
     change(configuration -> true, done);

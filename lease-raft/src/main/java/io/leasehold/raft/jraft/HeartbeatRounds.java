@@ -77,7 +77,7 @@ final class HeartbeatRounds {
     this.timeoutMillis = timeoutMillis;
   }
 
-  /** Notes what sends to followers. */
+  /** Sets the replicators that send to followers. */
   void sendBy(Replicators by) {
     replicators = by;
   }
@@ -182,14 +182,14 @@ final class HeartbeatRounds {
     }
   }
 
-  /** The answers of one round. */
+  /** Counts the responses to one round. */
   private static final class Count {
     private final long term;
     private final Consumer<Boolean> done;
     private final List<Electorate> electorates;
     private final boolean isOwnIncluded;
 
-    /** How many have answered of each electorate. */
+    /** The number of responses from each electorate. */
     private final int[] heard;
 
     private int outstanding;

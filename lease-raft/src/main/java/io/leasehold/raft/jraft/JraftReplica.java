@@ -468,7 +468,7 @@ public final class JraftReplica implements Replica {
     return Math.max(node.logIndexAtStart(), appliedIndex());
   }
 
-  /** Tells whether the log has been opened. */
+  /** Returns whether the log has been opened. */
   public boolean isStarted() {
     return node.get() != null;
   }

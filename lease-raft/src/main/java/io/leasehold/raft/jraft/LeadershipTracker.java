@@ -88,7 +88,7 @@ final class LeadershipTracker {
     listeners.add(listener);
   }
 
-  /** This member leads, and begins to prove it. */
+  /** Records that this member leads, and starts renewing the leader lease. */
   void leads(Lessor promoted) {
     long term = promoted.term();
     Leadership own = new Leadership(term, ownName, true);
@@ -103,7 +103,7 @@ final class LeadershipTracker {
   }
 
   /**
-   * This member does not lead.
+   * Records that this member does not lead.
    *
    * @param leader null when none is known
    */

@@ -60,7 +60,7 @@ final class LeadershipTransfer {
     this.appliedIndex = appliedIndex;
   }
 
-  /** Notes what sends heartbeats to followers. */
+  /** Sets the replicators that send heartbeats to followers. */
   void sendBy(Replicators by) {
     replicators = by;
   }
@@ -136,7 +136,7 @@ final class LeadershipTransfer {
     }
   }
 
-  /** The answers of the candidates. */
+  /** Collects the candidates' responses and picks the successor. */
   private final class Search {
     private static final long DOWN = -1;
 

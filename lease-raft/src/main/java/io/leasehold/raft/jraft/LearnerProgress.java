@@ -31,7 +31,7 @@ final class LearnerProgress {
     this.appliedIndex = appliedIndex;
   }
 
-  /** Forgets everything: another member may have led meanwhile. */
+  /** Discards all progress, since another member may have led meanwhile. */
   void startOver() {
     level.clear();
     formerIndex = Long.MAX_VALUE;

@@ -122,7 +122,7 @@ final class LessorLifecycle implements LeaseChangeListener {
     leadership.follows(0, null);
   }
 
-  /** No lessor is promoted any more. Any thread. */
+  /** Prevents any further promotion. Any thread. */
   void stop() {
     isStopped = true;
   }

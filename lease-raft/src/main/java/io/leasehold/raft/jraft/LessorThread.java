@@ -27,7 +27,7 @@ final class LessorThread {
     started.start();
   }
 
-  /** Makes the lessor be ticked soon. Any thread. */
+  /** Makes the thread tick the lessor soon. Any thread. */
   void wakeUp() {
     LockSupport.unpark(thread);
   }

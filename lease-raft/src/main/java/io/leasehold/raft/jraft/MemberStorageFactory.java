@@ -14,7 +14,7 @@ import io.leasehold.raft.storage.RocksStateStore;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the storages of one member's Raft node. */
+/** Creates the log, vote and snapshot storage of this member's JRaft node. */
 final class MemberStorageFactory extends DefaultJRaftServiceFactory {
   private final TermTracker terms;
   private final DataDirectory directory;

@@ -88,7 +88,7 @@ final class MembershipReconciler {
     this.check = new PeriodicCheck(workers, this::isDue, this::look);
   }
 
-  /** Notes what sends heartbeats to learners. */
+  /** Sets the replicators that send heartbeats to learners. */
   void askBy(Replicators by) {
     replicators = by;
   }

@@ -28,12 +28,12 @@ record MembershipSteps(
     Collection<PeerId> level,
     PeerId own) {
 
-  /** One thing to do. */
+  /** One step of a membership change. */
   sealed interface Step {
     /** Adds a member as a learner. */
     record AddLearner(Membership member, PeerId peer) implements Step {}
 
-    /** Stop sending the log to a learner. */
+    /** Removes a learner, which stops receiving the log. */
     record RemoveLearner(Membership member, PeerId peer) implements Step {}
 
     /**
@@ -43,13 +43,13 @@ record MembershipSteps(
      */
     record Promote(Membership member, PeerId peer, @Nullable PeerId replaced) implements Step {}
 
-    /** Take a vote away. */
+    /** Removes a voter. */
     record RemoveVoter(Membership member, PeerId peer) implements Step {}
 
     /** Transfers leadership, because this member is about to lose its vote. */
     record HandOver(Membership member) implements Step {}
 
-    /** Put on record what Raft's configuration has become. */
+    /** Records in the replicated state that Raft's configuration has changed. */
     record Propose(MemberChange change) implements Step {}
   }
 

@@ -112,7 +112,7 @@ final class RaftMembership {
     versionRaiser.stop();
   }
 
-  /** Notes what sends to followers. */
+  /** Sets the replicators that send to followers. */
   void sendBy(Replicators by) {
     replicators = by;
     reconciler.askBy(by);
@@ -137,7 +137,7 @@ final class RaftMembership {
     reconciler.lookSoon();
   }
 
-  /** Notes the configuration that was applied. Apply thread. */
+  /** Records the configuration that was applied. Apply thread. */
   void configured(Collection<PeerAddress> addresses) {
     voters.are(addresses);
     passOnVoters();

@@ -9,7 +9,7 @@ import io.leasehold.raft.RaftMemberConfig;
 import io.leasehold.raft.jraft.rpc.MemberNodeOptions;
 import io.leasehold.raft.member.DataDirectory;
 
-/** Sets JRaft's options, and gives the reason for each that is not the default. */
+/** Configures JRaft's node options, and gives the reason for each that is not the default. */
 final class RaftSettings {
   /** One group holds all leases; the name is on the wire, so more groups can be added. */
   static final String GROUP = "leasehold";

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notifies the parts of a replica when this member's Raft role changes, and when entries are
- * committed or applied. Apply thread.
+ * Notifies the lessor, leadership tracking and membership when this member's Raft role changes, and
+ * when entries are committed or applied. Apply thread.
  */
 final class RoleChanges implements LeaseStateMachineAdapter.Roles {
   private static final Logger LOG = LoggerFactory.getLogger(RoleChanges.class);

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves and loads snapshots of the state, which are RocksDB checkpoints with a checksum for each
- * file.
+ * Saves and loads Raft snapshots, which are RocksDB checkpoints of the state with a checksum for
+ * each file.
  *
  * <p>Saving runs on the executor while entries are being applied, so a snapshot may be ahead of its
  * nominal index. The state carries its own applied index, so the entries in between are skipped on

@@ -45,7 +45,7 @@ final class SpaceGuard {
     this.check = new PeriodicCheck(executor, () -> true, this::look);
   }
 
-  /** Notes what knows of the followers' disks. */
+  /** Sets the replicators, which report the followers' disk space. */
   void askBy(Replicators by) {
     replicators = by;
   }

@@ -7,10 +7,7 @@ import io.leasehold.raft.member.LogReset;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Measures how long the disk takes to confirm a write of the Raft log, for which every change
- * waits.
- */
+/** Measures the latency of Raft log writes to disk, for which every change waits. */
 final class TimedLogStorage extends RaftLogStorage {
   /** The weight of the newest write in the moving average. */
   private static final double WEIGHT = 1.0 / 16;

@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the voters: those of the last applied configuration and, during a change, those of the
- * next.
+ * Tracks Raft's voting members: those of the last applied configuration and, during a change, those
+ * of the next.
  *
  * <p>JRaft reports a configuration when the joint-consensus entry is applied. From before that
  * entry until the change ends, {@link #electorates} returns both voter sets. Any thread.
@@ -96,17 +96,17 @@ final class Voters {
         .toList();
   }
 
-  /** Returns the names of all, in order. */
+  /** Returns the names of all voters, in order. */
   List<String> names() {
     return applied.stream().map(roster::nameOf).sorted().toList();
   }
 
-  /** Returns all but this member. */
+  /** Returns all voters except this member. */
   List<PeerId> others() {
     return others(applied);
   }
 
-  /** Tells whether this member votes. */
+  /** Returns whether this member votes. */
   boolean isOwnIncluded() {
     return applied.contains(roster.own().raftAddress());
   }

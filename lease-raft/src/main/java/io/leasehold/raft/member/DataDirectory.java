@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * names the directory, says what is wrong and what to do; none of them destroys anything.
  */
 public final class DataDirectory implements AutoCloseable {
-  /** There once the cluster has confirmed this directory. */
+  /** Exists once the cluster has confirmed this directory. */
   private static final String STARTED_FILE = "started";
 
   /** Exists while the member is replacing its previous identity and does not vote yet. */
@@ -157,12 +157,10 @@ public final class DataDirectory implements AutoCloseable {
     return fresh;
   }
 
-  /** Returns the name of the member. */
   public String memberName() {
     return identity.name();
   }
 
-  /** Returns the identity of this directory. */
   public String identity() {
     return identity.identity();
   }
@@ -199,7 +197,7 @@ public final class DataDirectory implements AutoCloseable {
 
   /**
    * Persists the identity, and binds this directory to its cluster. Does nothing when both are
-   * there already. To be called before the Raft library first opens its folders.
+   * there already. Call before the Raft library first opens its folders.
    */
   public void establish() throws DataDirectoryException {
     if (established) {
@@ -270,7 +268,7 @@ public final class DataDirectory implements AutoCloseable {
     mark(RECORDED_FILE, true);
   }
 
-  /** Notes that the member votes. */
+  /** Records that the member has become a voter. */
   public void markJoined() throws DataDirectoryException {
     mark(JOINING_FILE, false);
   }

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * at a time; any thread reads.
  */
 public final class DiskSpace {
-  /** What is known of a disk. */
+  /** Reports the size and free space of a disk. */
   interface Disk {
     long usableBytes() throws IOException;
 

@@ -9,7 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records that the Raft log is being emptied because a snapshot has replaced it.
+ * Persists a marker while the Raft log is emptied after a snapshot install, so that a crash is not
+ * mistaken for data loss.
  *
  * <p>The Raft library deletes the log before it makes the next one. Without this record a member
  * that was killed in between could not be distinguished from one that lost its log, which must not
@@ -36,7 +37,7 @@ public final class LogReset {
     IdentityFile.replace(record, nextIndex + "\n");
   }
 
-  /** Deletes the record durably. To be called before anything is appended to the next log. */
+  /** Deletes the record durably. Call before anything is appended to the next log. */
   public void end() throws IOException {
     if (Files.deleteIfExists(record)) {
       IdentityFile.syncDirectory(folders.root());
@@ -57,7 +58,7 @@ public final class LogReset {
     return lastSnapshotIndex() >= nextIndex - 1;
   }
 
-  /** Empties the log if a reset was interrupted. To be called before the log is opened. */
+  /** Empties the log if a reset was interrupted. Call before the log is opened. */
   public void resume() throws IOException {
     if (!isCutOff()) {
       return;

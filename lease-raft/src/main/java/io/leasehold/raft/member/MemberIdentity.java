@@ -5,7 +5,8 @@ import io.leasehold.raft.PeerAddress;
 import java.util.List;
 
 /**
- * Identifies a member within its cluster. Fixed at its first start.
+ * Identifies this member within its cluster, by name, ID and Raft address. Fixed at its first
+ * start.
  *
  * @param addedId the ID that the cluster gave the member when it was added; 0 for a founding
  *     member, whose ID follows from the cluster's identity

@@ -26,8 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports the members to other members, and registers new ones while this member leads. It also
- * serves unregistered members, so it does not require a known identity. Any thread; never blocks.
+ * Serves the peer calls with which a starting member learns the membership and, on the leader,
+ * registers. Callers may be unregistered, so it does not require a known identity. Any thread;
+ * never blocks.
  */
 public final class MembershipService extends MembershipGrpc.MembershipImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipService.class);

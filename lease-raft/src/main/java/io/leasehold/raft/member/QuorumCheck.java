@@ -28,7 +28,7 @@ record QuorumCheck(List<Membership> members, Collection<String> answering) {
     if (change instanceof MemberChange.Add add && !add.isLearner()) {
       return add.replacedId() == 0 ? ofAdding(voters) : ofReplacing(voters, add.replacedId());
     } else if (change instanceof MemberChange.Promote) {
-      // The learner answers: it is level.
+      // The learner counts as responsive, since it has caught up.
       return objection("one more vote", voters.size() + 1, answering(voters) + 1, voters);
     } else if (change instanceof MemberChange.Remove remove && voters.remove(name(remove.id()))) {
       return objection("without " + name(remove.id()), voters.size(), answering(voters), voters);

@@ -37,14 +37,14 @@ record RaftFolders(Path root) {
     return contents(log());
   }
 
-  /** Tells whether the library has kept anything here. */
+  /** Returns whether JRaft has stored anything here. */
   boolean holdAnything() throws IOException {
     return !contents(log()).isEmpty()
         || !contents(meta()).isEmpty()
         || !contents(snapshot()).isEmpty();
   }
 
-  /** Makes the folders, with their markers, for good. */
+  /** Creates the folders and their markers durably. */
   void mark(String identity) throws IOException {
     for (Path folder : List.of(log(), meta())) {
       Files.createDirectories(folder);
@@ -53,7 +53,10 @@ record RaftFolders(Path root) {
     IdentityFile.syncDirectory(root);
   }
 
-  /** Says in a few words what is missing from the folders of a member that ran here; or null. */
+  /**
+   * Describes briefly what is missing from the folders of a member that ran here; null if nothing
+   * is.
+   */
   @Nullable String objection(String identity) throws IOException {
     for (Path folder : List.of(log(), meta())) {
       Path marker = folder.resolve(MARKER);

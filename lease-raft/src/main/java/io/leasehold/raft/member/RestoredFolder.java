@@ -9,7 +9,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Replaces a member's data by restored data, and keeps the former data in a folder beside it.
+ * Replaces a member's data with restored data during a recovery, and keeps the former data in a
+ * folder beside it.
  *
  * <p>The identity file is moved out first and moved in last. Without it no member starts in the
  * directory, and the next attempt can detect that this one was interrupted. Stateless; used by the

@@ -10,13 +10,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds members by name, by ID and by Raft address.
+ * Looks up cluster members by name, ID or Raft address.
  *
  * <p>The member list comes from the applied state or, until that has one, from this member's
  * identity. Any thread; never blocks.
  */
 public final class Roster {
-  /** The members of one moment. */
+  /** The lookup tables for one member list. */
   private record Index(
       List<Membership> all,
       List<Membership> present,

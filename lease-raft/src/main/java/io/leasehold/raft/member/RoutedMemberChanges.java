@@ -110,7 +110,7 @@ public final class RoutedMemberChanges implements ClusterMembers {
     new Attempt(change, client, request, clock.nanoTime() + DEADLINE_NANOS, done).ask();
   }
 
-  /** One change, until it is answered. */
+  /** Sends one change to the leader, and retries until it is answered. */
   private final class Attempt implements StreamObserver<MemberChangeReply> {
     private final MemberChange change;
     private final ClientIdentity client;

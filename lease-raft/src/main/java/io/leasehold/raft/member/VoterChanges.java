@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
  * block; the callback receives null on success, otherwise the reason.
  */
 public interface VoterChanges {
-  /** Takes a member out of the voters. */
+  /** Removes a voter. */
   void removeVoter(String name, Consumer<@Nullable String> done);
 
-  /** Lets a member catch up and then vote. */
+  /** Adds a voter, once it has caught up. */
   void addVoter(String name, Consumer<@Nullable String> done);
 }

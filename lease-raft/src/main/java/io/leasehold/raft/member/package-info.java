@@ -1,4 +1,7 @@
-/** Manages a member's data directory: its lock, identity and folders. Used at startup. */
+/**
+ * Manages a member's data directory and identity, its joining of the cluster, and membership
+ * changes.
+ */
 @NullMarked
 package io.leasehold.raft.member;
 

@@ -14,7 +14,7 @@ public interface EntryLog {
    */
   void append(ByteBuffer entry, long term, Callback done);
 
-  /** Receives what became of one entry. */
+  /** Receives the outcome of one entry. */
   interface Callback {
     /** Committed and applied here; one outcome for each command, in order. */
     void applied(long index, List<Outcome> outcomes);

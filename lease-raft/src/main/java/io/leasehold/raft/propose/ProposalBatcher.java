@@ -132,7 +132,7 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
     return queued.get();
   }
 
-  /** Returns how many entries are under way. */
+  /** Returns how many entries are in flight. */
   public int inFlight() {
     return inFlight.get();
   }

@@ -4,8 +4,8 @@ import io.leasehold.core.key.KeyEvent;
 import java.io.IOException;
 
 /**
- * Reads the whole replicated state as of one moment. Each method may be called again and returns
- * the same data. Used by one thread.
+ * Reads the whole replicated state as of one point in time, for a backup or a restore. Each method
+ * may be called again and returns the same data. Used by one thread.
  */
 public interface StateSource {
 
@@ -33,13 +33,13 @@ public interface StateSource {
    */
   void forEachChange(ChangeVisitor visitor) throws IOException;
 
-  /** Takes a record. */
+  /** Receives a state record. */
   @FunctionalInterface
   interface RecordVisitor {
     void record(byte[] key, byte[] value) throws IOException;
   }
 
-  /** Takes a change. */
+  /** Receives a key change. */
   @FunctionalInterface
   interface ChangeVisitor {
     void change(KeyEvent event) throws IOException;

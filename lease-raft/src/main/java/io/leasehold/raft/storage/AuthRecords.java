@@ -14,7 +14,7 @@ import java.io.IOException;
 public final class AuthRecords {
   private AuthRecords() {}
 
-  /** Returns what the records of a state say. */
+  /** Reads the users, roles and limits from the records of a state. */
   public static AuthState read(StateSource state) throws IOException {
     AuthRows rows = new AuthRows();
     try {
@@ -30,7 +30,7 @@ public final class AuthRecords {
     return rows.state();
   }
 
-  /** Gives the records in order. */
+  /** Passes the records to the visitor, in order. */
   public static void write(AuthState auth, RecordVisitor visitor) throws IOException {
     AuthRows.forEachRow(auth, visitor);
   }

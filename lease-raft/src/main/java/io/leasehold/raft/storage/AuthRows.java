@@ -24,8 +24,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes the rows of users, roles and limits. A row's value is the version of its layout
- * and then a message of {@code auth.proto}.
+ * Reads and writes the RocksDB rows of users, roles and limits. A row's value is the version of its
+ * layout and then a message of {@code auth.proto}.
  */
 final class AuthRows {
   private static final byte[] SETTINGS = {StateCodec.KIND_AUTH};
@@ -143,12 +143,12 @@ final class AuthRows {
     return ByteBuffer.allocate(1 + message.length).put(StateCodec.VERSION).put(message).array();
   }
 
-  /** Tells whether a row is one of these. */
+  /** Returns whether a row belongs to users, roles or limits. */
   static boolean isOne(byte[] key) {
     return key.length > 0 && key[0] >= StateCodec.KIND_AUTH && key[0] <= StateCodec.KIND_LIMIT;
   }
 
-  /** Takes in one of the rows. */
+  /** Decodes one row. */
   void add(byte[] key, byte[] value) {
     if (value.length == 0) {
       throw new DamagedValueException("an empty record of users or roles");
@@ -168,7 +168,7 @@ final class AuthRows {
     }
   }
 
-  /** Returns what the rows say. */
+  /** Returns the state decoded from the rows. */
   AuthState state() {
     Settings known = settings;
     return known == null

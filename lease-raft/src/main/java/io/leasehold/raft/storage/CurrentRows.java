@@ -11,7 +11,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Encodes and reads the current rows of keys, which leave large values to the version rows.
+ * Encodes and reads the RocksDB row that holds each key's latest version; large values stay in the
+ * version rows.
  *
  * <p>A row of layout 1 holds a key's metadata and value. A row of layout 3 holds only the metadata,
  * and the mod revision leads to the version row with the value. {@link HistoryCompactor} never
@@ -63,7 +64,7 @@ final class CurrentRows {
     return row;
   }
 
-  /** Tells whether a row holds the value. */
+  /** Returns whether a row holds the value. */
   static boolean hasValue(byte[] row) {
     return row.length == 0 || row[0] != LAYOUT_WITHOUT_VALUE;
   }

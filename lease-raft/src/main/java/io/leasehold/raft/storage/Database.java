@@ -21,7 +21,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * Owns the state's RocksDB, and the batch that the next commit writes to it.
+ * Owns the RocksDB instance of the replicated state, and the write batch of the next commit.
  *
  * <p>Threads: the apply thread fills and commits the batch and replaces the database; any thread
  * reads, takes snapshots and checkpoints, or closes. Using a closed RocksDB crashes the process, so
@@ -56,7 +56,7 @@ final class Database implements DatabaseView, AutoCloseable {
   /** Held while something is committed, or read and changed between two commits. */
   private final Object commits = new Object();
 
-  /* Guarded by that. */
+  /* Guarded by commits. */
 
   private final RowBatch betweenCommits = new RowBatch();
 
@@ -419,7 +419,7 @@ final class Database implements DatabaseView, AutoCloseable {
     return current;
   }
 
-  /** Returns the failure of something, in one line. */
+  /** Returns a one-line exception for a failed operation. */
   StateStoreException failure(String what, Throwable cause) {
     return failure(dir, what, cause);
   }

@@ -7,7 +7,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.Snapshot;
 
 /**
- * Reads the database as of one moment, until it or the database is closed.
+ * Reads the state database through a RocksDB snapshot, until the snapshot or the database is
+ * closed.
  *
  * <p>Opened, read and closed by any thread, one at a time; only {@link Database} may close it while
  * a reader still holds it.

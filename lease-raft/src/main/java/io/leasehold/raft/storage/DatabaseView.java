@@ -6,7 +6,9 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** Reads from the database as of one moment. */
+/**
+ * Runs short reads on the state database with consistent read options, and keeps it open meanwhile.
+ */
 interface DatabaseView {
   /**
    * Runs a read that returns null if nothing is found. It holds the database open, so it must be
@@ -19,12 +21,12 @@ interface DatabaseView {
     return Objects.requireNonNull(find(reading::of));
   }
 
-  /** What to read. */
+  /** A read operation. */
   interface Reading<T> {
     T of(RocksDB db, ReadOptions moment) throws RocksDBException;
   }
 
-  /** What to look for. */
+  /** A lookup that may find nothing. */
   interface Finding<T> {
     @Nullable T of(RocksDB db, ReadOptions moment) throws RocksDBException;
   }

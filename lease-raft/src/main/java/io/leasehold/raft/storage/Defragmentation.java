@@ -6,7 +6,10 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** Rewrites all tables of the database once, and can be cancelled by another thread. */
+/**
+ * Compacts all RocksDB tables once to reclaim disk space, for etcd's Defragment call. Another
+ * thread can cancel it.
+ */
 final class Defragmentation implements AutoCloseable {
   private final CompactRangeOptions options =
       new CompactRangeOptions()

@@ -5,9 +5,9 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Writes a tombstone for each key of {@link DeletedRanges}, taking the keys from history. Writing a
- * part twice is harmless, so the work starts over after a restart. The range's row is deleted to
- * mark completion. Used between two commits.
+ * Writes the per-key tombstones that a large range deletion ({@link DeletedRanges}) postponed,
+ * taking the keys from history. Writing a part twice is harmless, so the work starts over after a
+ * restart. The range's row is deleted to mark completion. Used between two commits.
  */
 final class DeletionVersions {
   private int generation;

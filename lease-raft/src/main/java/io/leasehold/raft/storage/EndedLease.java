@@ -4,8 +4,8 @@ package io.leasehold.raft.storage;
  * Describes an ended lease whose many keys the {@link RevokedKeyCleaner} has not deleted on disk
  * yet. Until then {@link LiveKeys} hides them.
  *
- * <p>The deletion of a range with many keys is noted in the same way, with the ID 0 that no lease
- * has: see {@link DeletedRanges}.
+ * <p>The deletion of a range with many keys is recorded in the same way, with the ID 0 that no
+ * lease has: see {@link DeletedRanges}.
  *
  * @param revision the one at which its keys were deleted; a key with this lease that was changed
  *     later is attached to a later lease of the same ID

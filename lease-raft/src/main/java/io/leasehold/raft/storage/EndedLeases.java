@@ -64,7 +64,7 @@ final class EndedLeases {
     return hasLeases;
   }
 
-  /** Tells whether a lease ended after a revision. */
+  /** Returns whether a lease ended after a revision. */
   boolean hasLeasesAfter(long revision) {
     return hasLeases
         && inOrder.stream().anyMatch(lease -> !lease.isRange() && lease.revision() > revision);
@@ -74,7 +74,7 @@ final class EndedLeases {
     return inOrder.size();
   }
 
-  /** Returns these and one that ended after them. */
+  /** Returns this list plus a lease that ended later. */
   EndedLeases with(EndedLease last) {
     List<EndedLease> more = new ArrayList<>(inOrder.size() + 1);
     more.addAll(inOrder);

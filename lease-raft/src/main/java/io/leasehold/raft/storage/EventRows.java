@@ -10,8 +10,8 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksIterator;
 
 /**
- * Reads and writes the rows of recorded events. The apply thread also reads what is not committed
- * yet; other threads only read committed rows.
+ * Reads and writes the RocksDB rows of the event history of leases, keys and members. The apply
+ * thread also reads what is not committed yet; other threads only read committed rows.
  */
 final class EventRows {
   /**
@@ -46,7 +46,7 @@ final class EventRows {
     uncommitted.add(new Change(fromIndex, beforeIndex, null));
   }
 
-  /** All writes are committed, or forgotten. */
+  /** Clears the uncommitted writes, which are now committed or discarded. */
   void committed() {
     uncommitted.clear();
   }

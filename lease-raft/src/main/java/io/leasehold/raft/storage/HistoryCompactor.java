@@ -319,7 +319,7 @@ final class HistoryCompactor {
   }
 
   /**
-   * Deletes a batch of superseded versions, in order of keys, which is the order on disk. Doing so
+   * Deletes a batch of superseded versions, in key order, which is the order on disk. Doing so
    * twice is harmless.
    *
    * @return the key to resume from, null when there is none

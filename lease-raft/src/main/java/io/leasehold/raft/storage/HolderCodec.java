@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Encodes a lease holder as length-prefixed strings: user, host and name, then alternating label
- * names and values. The user ID is a separate field of the lease's value. Stateless.
+ * Encodes a lease holder for storage, as length-prefixed strings: user, host and name, then
+ * alternating label names and values. The user ID is a separate field of the lease's value.
+ * Stateless.
  */
 final class HolderCodec {
   /** User, host and name. */

@@ -244,7 +244,7 @@ final class KeyChanges {
         || deletedRanges.stream().anyMatch(deleted -> deleted.range().overlaps(range));
   }
 
-  /** What visits the keys below these changes. */
+  /** Iterates over the committed items that these changes overlay. */
   interface Below<T> {
     void forEach(Visitor<T> visitor);
   }
@@ -394,7 +394,7 @@ final class KeyChanges {
       return !isOver;
     }
 
-    /** Takes it that nothing more is below. */
+    /** Visits the remaining changes, after the last committed item. */
     void end() {
       visitBefore(null);
     }

@@ -14,7 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains in-memory counts of committed keys per interval, in {@link KeyIntervals}.
+ * Maintains in-memory counts of committed keys per interval ({@link KeyIntervals}), so that
+ * counting a range need not scan it.
  *
  * <p>After a start it reads all keys once, in the background and in small batches, each between two
  * commits. From then on it follows the commits.
@@ -176,7 +177,7 @@ final class KeyCounter {
     return piece.isCounted;
   }
 
-  /** One piece of work. Between commits, so that each key is counted once. */
+  /** Counts one batch of keys. Runs between commits, so that each key is counted once. */
   private final class Piece implements Database.Change {
     private final Set<EndedLease> swept;
     private boolean isCounted;

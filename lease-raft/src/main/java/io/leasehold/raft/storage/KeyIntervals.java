@@ -76,7 +76,7 @@ final class KeyIntervals {
     return end;
   }
 
-  /** Tells whether keys of this name are counted. */
+  /** Returns whether a key lies in the counted range. */
   boolean covers(Bytes key) {
     return end == null || key.compareTo(end) < 0;
   }

@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Writes and reads the row of a current or former member. The key is the kind and the member's ID.
- * Stateless.
+ * Reads and writes the RocksDB row of a current or former member. The row's key is the kind and the
+ * member's ID. Stateless.
  */
 final class MembershipRow {
   private static final int KEY_BYTES = 1 + Long.BYTES;

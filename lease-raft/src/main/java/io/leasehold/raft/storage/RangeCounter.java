@@ -12,8 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the keys of a range at a revision, and reads only few of them. The rest is known from the
- * intervals of {@link KeyCounter}, or from the page before.
+ * Counts the keys of a range at a revision, for the count in a range response, while reading only a
+ * few of them. The rest of the count comes from the intervals of {@link KeyCounter}, or from the
+ * previous page.
  *
  * <p>Every method gives the exact count. The intervals are from another revision, usually a
  * slightly older one; the changes in between are read from history. Used by one thread.
@@ -121,7 +122,7 @@ final class RangeCounter {
     return range.isEmpty() ? 0 : view.count(range, revision);
   }
 
-  /** What became of a key between two revisions. */
+  /** Whether a key existed at each of two revisions. */
   private static final class Change {
     private final boolean existedBefore;
     private boolean existsAfter;

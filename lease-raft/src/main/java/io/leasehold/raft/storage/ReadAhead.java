@@ -69,7 +69,7 @@ final class ReadAhead {
    */
   private record Keys(long revision, List<VersionedKeyValue> inOrder, boolean isWhole) {}
 
-  /** The work on one range. */
+  /** The prefetch of one range. */
   private static final class Reading {
     private final KeyRange range;
     private final boolean wantsValues;
@@ -96,7 +96,7 @@ final class ReadAhead {
     }
   }
 
-  /** Gives up what was read. Apply thread. */
+  /** Discards the prefetched keys. Apply thread. */
   void forget() {
     Reading before = current;
     if (before != null) {

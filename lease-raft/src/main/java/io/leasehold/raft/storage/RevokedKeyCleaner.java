@@ -47,10 +47,10 @@ final class RevokedKeyCleaner {
 
   private final AtomicLong sweptKeys = new AtomicLong();
 
-  /** The one that the apply thread waits for. */
+  /** The lease whose cleanup the apply thread waits for. */
   private volatile @Nullable EndedLease urgent;
 
-  /** Where to go on; used between commits only. */
+  /** Where to resume; used between commits only. */
   private @Nullable Progress progress;
 
   /**

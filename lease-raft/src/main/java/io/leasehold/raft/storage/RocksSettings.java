@@ -11,7 +11,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.WriteOptions;
 
 /**
- * Sets the options of the state's database, with bounded memory and strict checks of its files.
+ * Configures RocksDB for the replicated state, with bounded memory and strict checks of its files.
  * Owns native memory; closed after the database that uses it.
  */
 final class RocksSettings implements AutoCloseable {

@@ -9,14 +9,13 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * Collects rows to be written together, in the serialized form of RocksDB's batches. The form is
- * eight bytes for a sequence number, which RocksDB sets, four for the number of records, and the
- * records. Each is a tag, and a key and for some tags a value, with their lengths before them as
- * varints.
+ * Builds a RocksDB write batch in Java, in its serialized form, to avoid a JNI call per row. The
+ * form is eight bytes for a sequence number, which RocksDB sets, four for the number of records,
+ * and the records. Each is a tag, and a key and for some tags a value, with their lengths before
+ * them as varints.
  *
- * <p>Built in Java, because RocksDB's own batch costs a JNI call per row, which dominates revoking
- * a lease with many keys. Very large batches still use RocksDB's, since growing an array takes
- * three times its size. Used by one thread.
+ * <p>Those JNI calls would dominate revoking a lease with many keys. Very large batches still use
+ * RocksDB's, since growing an array takes three times its size. Used by one thread.
  */
 final class RowBatch {
   private static final byte TAG_DELETION = 0x0;
@@ -125,7 +124,7 @@ final class RowBatch {
     }
   }
 
-  /** A row on its way out of here. */
+  /** Adds one row to a native batch. */
   @FunctionalInterface
   private interface Row {
     void addTo(WriteBatch batch) throws RocksDBException;

@@ -9,8 +9,8 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * Iterates over the rows of the database in a half-open key range. Owns native memory; used by one
- * thread, within one {@link DatabaseView#read}.
+ * Iterates over the RocksDB rows in a half-open key range. Owns native memory; used by one thread,
+ * within one {@link DatabaseView#read}.
  */
 final class RowIterator implements AutoCloseable {
   private static final byte[] NO_BYTES = {};

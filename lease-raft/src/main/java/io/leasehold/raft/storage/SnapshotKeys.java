@@ -12,7 +12,10 @@ import io.leasehold.raft.storage.KeyCodec.Numbers;
 import io.leasehold.raft.storage.KeyCounter.Counted;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the committed keys as of one moment. Any thread, one at a time. */
+/**
+ * Reads the committed keys and their history from a RocksDB snapshot, for client reads and watches.
+ * Any thread, one at a time.
+ */
 final class SnapshotKeys implements KeyReading {
   private final DatabaseSnapshot snapshot;
   private final StoredKeys stored;
@@ -116,7 +119,7 @@ final class SnapshotKeys implements KeyReading {
     snapshot.close();
   }
 
-  /** What the rows say. */
+  /** Reads the rows without filtering out the keys of ended leases. */
   private final class RowsAsTheyAre implements KeyView {
     @Override
     public long revision() {

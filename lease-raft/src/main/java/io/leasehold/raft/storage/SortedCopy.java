@@ -21,8 +21,8 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * Copies a point-in-time state into a separate database, which sorts the keys by their last change.
- * A slow reader blocks neither compaction nor the replacement of the state.
+ * Copies the state for a backup into a temporary database, which sorts the keys by their last
+ * change. A slow reader blocks neither compaction nor the replacement of the state.
  *
  * <p>Made and used by one thread. Owns native memory, and the directory.
  */

@@ -19,9 +19,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes and decodes the rows of the state on disk. A key is one byte of kind and then the lease's
- * ID, big-endian, or the member's name, or what {@link KeyCodec} says; a value begins with the
- * version of its layout. Stateless.
+ * Encodes and decodes the RocksDB rows of leases, members, alarms and other non-key state. A row's
+ * key is one byte of kind and then the lease's ID, big-endian, or the member's name, or what {@link
+ * KeyCodec} says; a value begins with the version of its layout. Stateless.
  */
 final class StateCodec {
   static final byte KIND_APPLIED = 0;
@@ -29,7 +29,7 @@ final class StateCodec {
   static final byte KIND_LEASE = 2;
   static final byte KIND_ALARM = 3;
 
-  // What these hold is the business of KeyCodec.
+  // KeyCodec defines the contents of these.
   static final byte KIND_KEYS = 4;
   static final byte KIND_CURRENT = 5;
   static final byte KIND_VERSION = 6;
@@ -40,13 +40,13 @@ final class StateCodec {
   static final byte KIND_CLUSTER_VERSION = 10;
   static final byte KIND_RESTORATION = 15;
 
-  // What these hold is the business of AuthRows.
+  // AuthRows defines the contents of these.
   static final byte KIND_AUTH = 11;
   static final byte KIND_USER = 12;
   static final byte KIND_ROLE = 13;
   static final byte KIND_LIMIT = 14;
 
-  /** What it holds is the business of MembershipRow. */
+  /** MembershipRow defines the contents. */
   static final byte KIND_MEMBERSHIP = 16;
 
   static final byte KIND_EVENTS = 17;
@@ -342,7 +342,7 @@ final class StateCodec {
         .array();
   }
 
-  /** An alarm has nothing but its key. */
+  /** An alarm's row has a key and no data. */
   static byte[] alarm() {
     return new byte[] {VERSION};
   }

@@ -22,7 +22,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Reads keys and their history from the rows that {@link KeyCodec} describes, as of one moment.
+ * Reads keys and their history from the RocksDB rows that {@link KeyCodec} describes, as of one
+ * point in time.
  *
  * <p>A visit reads in chunks, and neither holds the database open nor native memory while it calls
  * the visitor, so the visitor may be slow.
@@ -47,7 +48,7 @@ final class StoredKeys {
     this.reads = reads;
   }
 
-  /** A row as it is. */
+  /** A raw row. */
   static final class Row {
     private final byte[] key;
     private final byte[] value;
@@ -66,7 +67,7 @@ final class StoredKeys {
     }
   }
 
-  /** A part of what is visited. */
+  /** The items of one chunk of a scan. */
   private static final class Chunk<T> {
     private final List<T> items;
 
@@ -322,7 +323,7 @@ final class StoredKeys {
     }
   }
 
-  /** Visits the rows of all versions of all keys: in order of keys, the newest first. */
+  /** Visits the rows of all versions of all keys: in key order, the newest first. */
   void forEachVersion(Visitor<Row> visitor) {
     forEachRow(
         new byte[] {StateCodec.KIND_VERSION}, KeyCodec.afterKind(StateCodec.KIND_VERSION), visitor);

@@ -8,8 +8,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Reads large values from the version rows, where {@link CurrentRows} leaves them, for a visit of
- * many keys. Goes through the version rows in step with the visit, since both are in order of keys.
+ * Fetches large values from the version rows during a range scan, since {@link CurrentRows} does
+ * not hold them. Goes through the version rows in step with the visit, since both are in key order.
  *
  * <p>Owns native memory once it has read a version row; used by one thread, within one {@link
  * DatabaseView#read}.

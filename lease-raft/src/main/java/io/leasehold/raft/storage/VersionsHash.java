@@ -5,10 +5,10 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hashes the versions of keys that a compaction leaves, up to a revision. It leaves out what was
- * compacted and is not deleted yet, so that members agree whatever each has deleted. Likewise it
- * adds the deletions that {@link RevokedKeyCleaner} has not written yet. Used by one thread, which
- * adds all rows in order.
+ * Computes the hash for etcd's HashKV call, over the uncompacted key versions up to a revision. It
+ * leaves out what was compacted and is not deleted yet, so that members agree regardless of their
+ * cleanup progress. Likewise it adds the deletions that {@link RevokedKeyCleaner} has not written
+ * yet. Used by one thread, which adds all rows in order.
  */
 final class VersionsHash {
   private final long compactedRevision;

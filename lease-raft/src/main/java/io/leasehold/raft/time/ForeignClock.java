@@ -59,7 +59,7 @@ final class ForeignClock implements NanoClock {
     }
   }
 
-  /** Makes the handle. */
+  /** Creates the method handle by reflection. */
   private static final class Linking {
     private final Class<?> segment = type("MemorySegment");
     private final Class<?> layout = type("MemoryLayout");

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Confined to the connection's event loop.
  */
 final class HandshakeCompletionHandler extends ChannelInboundHandlerAdapter {
-  /** What becomes of a handshake. */
+  /** Receives the result of a handshake. */
   interface Outcome {
     void succeeded(ChannelHandlerContext ctx);
 

@@ -8,7 +8,9 @@ import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts successful and failed handshakes of a port, and logs those that failed. Any thread. */
+/**
+ * Counts the successful and failed TLS handshakes of a port, and logs the failed ones. Any thread.
+ */
 final class HandshakeLog {
   private static final Logger LOG = LoggerFactory.getLogger(HandshakeLog.class);
 

@@ -32,7 +32,7 @@ public final class PeerTls implements AutoCloseable {
   private final @Nullable TlsPort port;
   private final boolean dialsTls;
 
-  /** What has worked at each address. */
+  /** The mode, TLS or plain text, that has worked at each address. */
   private final Map<PeerAddress, PeerTlsChoice> diallings = new ConcurrentHashMap<>();
 
   /**
@@ -45,7 +45,7 @@ public final class PeerTls implements AutoCloseable {
     this.dialsTls = dialsTls;
   }
 
-  /** Returns what leaves members to speak plain text. */
+  /** Returns the instance for members that use plain text. */
   public static PeerTls plainText() {
     return PLAIN_TEXT;
   }
@@ -100,7 +100,7 @@ public final class PeerTls implements AutoCloseable {
     }
   }
 
-  /** Puts a handler in front of those that speak gRPC. */
+  /** Inserts a handler before gRPC's handlers. */
   private record Negotiator(
       InternalProtocolNegotiator.ProtocolNegotiator ordinary,
       Function<ChannelHandler, ChannelHandler> before)

@@ -83,7 +83,7 @@ final class ReloadingTlsContexts {
     try {
       look();
     } catch (RuntimeException e) {
-      // The next look must come.
+      // An exception must not cancel later polls.
       LOG.error("{}: the TLS files could not be looked at", port, e);
     }
   }
@@ -96,7 +96,7 @@ final class ReloadingTlsContexts {
       LOG.error("{}: {}", port, e.getMessage());
     }
     FileContents now = FileContents.read(settings.files().all());
-    // What still changes is being written.
+    // Files that still change are being written.
     if (now.equals(seen) && !now.equals(judged)) {
       judged = now;
       replace(now);

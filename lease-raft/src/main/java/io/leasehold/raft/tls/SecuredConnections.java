@@ -10,7 +10,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Closes open connections whose certificate has been revoked since. Any thread. */
+/**
+ * Tracks open TLS connections, and closes those whose certificate a new revocation list revokes.
+ * Any thread.
+ */
 final class SecuredConnections {
   private static final Logger LOG = LoggerFactory.getLogger(SecuredConnections.class);
 
@@ -26,7 +29,7 @@ final class SecuredConnections {
     this.revocations = revocations;
   }
 
-  /** Watches over a connection until it is closed. */
+  /** Tracks a connection until it is closed. */
   void add(Channel connection, List<X509Certificate> chain) {
     List<CertificateId> ids = chain.stream().map(CertificateId::of).toList();
     open.put(connection, ids);

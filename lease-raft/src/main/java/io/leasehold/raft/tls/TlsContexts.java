@@ -145,7 +145,7 @@ record TlsContexts(SslContext server, SslContext client, TlsMaterial material) {
     return String.join(", ", OpenSsl.availableJavaCipherSuites().stream().sorted().toList());
   }
 
-  /** Says whose they are. */
+  /** Names the certificate's owner. */
   @Override
   public String toString() {
     return material.own().toString();

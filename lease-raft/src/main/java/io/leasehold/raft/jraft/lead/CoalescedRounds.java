@@ -8,7 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Combines concurrent calls into one round, which begins after the last of them.
+ * Coalesces concurrent requests for a heartbeat round or read index into one round, which begins
+ * after the last of them.
  *
  * <p>Any thread; callbacks run on the thread that completes the round.
  *

@@ -70,7 +70,7 @@ public final class LeaderLease {
     provenNanos = clock.nanoTime();
   }
 
-  /** Notes that this member leads no more. */
+  /** Records that this member no longer leads. */
   public synchronized void drop() {
     held = false;
     ledTerm = NONE;

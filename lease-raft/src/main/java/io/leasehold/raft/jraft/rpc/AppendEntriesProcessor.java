@@ -9,7 +9,8 @@ import com.google.protobuf.Message;
 import java.util.concurrent.Executor;
 
 /**
- * Passes entries and heartbeats to the node, and sends each response as soon as it is ready.
+ * Passes incoming AppendEntries requests and heartbeats to the Raft node, and sends each response
+ * as soon as it is ready.
  *
  * <p>JRaft's own processor orders responses by sequence numbers kept per pair of members. A
  * response still pending when the stream breaks then blocks those on the next stream. JRaft's

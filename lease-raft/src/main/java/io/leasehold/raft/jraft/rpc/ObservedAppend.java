@@ -8,7 +8,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports a request with entries or a heartbeat, and its response, to an {@link AppendListener}.
+ * Wraps the callback of one AppendEntries request, to report the request and its response to an
+ * {@link AppendListener}.
  */
 final class ObservedAppend implements InvokeCallback {
   private final Endpoint follower;

@@ -65,7 +65,7 @@ final class PeerLink {
 
   private @Nullable ManagedChannel channel;
 
-  /** Where the channel leads. */
+  /** The address that the channel connects to. */
   private @Nullable PeerAddress dialled;
 
   /** Whether the last stream was refused: another member may have the address now. */
@@ -342,7 +342,7 @@ final class PeerLink {
     }
   }
 
-  /** One stream of the link. State is guarded by the link. */
+  /** One gRPC stream of the link, with its outstanding calls. State is guarded by the link. */
   private final class Stream implements StreamObserver<RaftFrame> {
     private final Map<Long, Call> calls = new LinkedHashMap<>();
     private final CountDownLatch accepted = new CountDownLatch(1);

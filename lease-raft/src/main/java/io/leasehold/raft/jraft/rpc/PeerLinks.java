@@ -109,7 +109,7 @@ final class PeerLinks {
         && (append.getEntriesCount() > 0 || append.hasData());
   }
 
-  /** Looks after both, as {@link PeerLink#lookAfter}. */
+  /** Checks both links, as {@link PeerLink#lookAfter}. */
   void lookAfter() {
     long intervalNanos = transport.silenceNanos() / PROBES_PER_SILENCE;
     long now = transport.clock().nanoTime();

@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * that. Everything else is handled on executors.
  */
 public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase implements RpcServer {
-  /** Call ID of the frame that tells the caller that it was accepted. */
+  /** Call ID of the frame that confirms to the caller that its stream was accepted. */
   static final long ACCEPTED = 0;
 
   /** The call ID used when no response is wanted. */
@@ -79,7 +79,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
     registerProcessors();
   }
 
-  /** Registers what Raft itself needs; JRaft's remote administration is not among it. */
+  /** Registers the processors that Raft itself needs, without JRaft's remote administration. */
   private void registerProcessors() {
     registerProcessor(new AppendEntriesProcessor(executor));
     registerProcessor(new RequestVoteRequestProcessor(executor));
@@ -131,7 +131,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
     lacksSpace = isLacking;
   }
 
-  /** Returns what handles messages that need no order. */
+  /** Returns the executor for messages that need no order. */
   public Executor executor() {
     return executor;
   }
@@ -288,7 +288,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
       }
     }
 
-    /** Tells whether the caller has no other stream. */
+    /** Removes a stream, and returns whether its caller has no other stream. */
     private boolean forget() {
       synchronized (inbounds) {
         inbounds.remove(this);
@@ -324,7 +324,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
     }
   }
 
-  /** Where the answer to one request goes. */
+  /** Sends the response to one request back on its stream. */
   private record Answer(Inbound inbound, long callId, boolean lacksSpace) implements RpcContext {
     @Override
     public void sendResponse(Object response) {

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Aborts one thread's wait when another thread calls {@link #cancel}. */
+/** Aborts the waits of a snapshot download when another thread calls {@link #cancel}. */
 final class Cancellation {
   private volatile boolean isCancelled;
   private volatile @Nullable CompletableFuture<?> awaited;

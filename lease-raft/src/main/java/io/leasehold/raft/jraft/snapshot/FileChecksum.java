@@ -15,7 +15,6 @@ public final class FileChecksum {
 
   private final CRC32C crc = new CRC32C();
 
-  /** Returns the checksum of a file. */
   public static String of(Path file) throws IOException {
     FileChecksum checksum = new FileChecksum();
     checksum.add(file);

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>Throughput is therefore not limited by the round-trip time. One thread.
  */
 final class SnapshotSource {
-  /** Takes a file piece by piece. */
+  /** Receives a file chunk by chunk. */
   interface Sink {
     void accept(ByteString piece) throws IOException;
   }
@@ -26,7 +26,7 @@ final class SnapshotSource {
   static final int PIECE_BYTES = 512 << 10;
   static final int PIECES_IN_FLIGHT_MAX = 8;
 
-  /** Failures in a row without a new piece. */
+  /** Maximum consecutive failures without a new chunk. */
   private static final int ATTEMPTS_MAX = 5;
 
   private static final long RETRY_MILLIS = 500;
@@ -159,7 +159,7 @@ final class SnapshotSource {
     return leader.toString();
   }
 
-  /** A piece did not arrive. */
+  /** Reports that a chunk did not arrive. */
   private static final class PieceException extends IOException {
     private static final long serialVersionUID = 1;
 
