@@ -58,7 +58,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Assembles the services that clients call, and the parts that they share.
+ * Assembles the gRPC services that clients call, and the components that they share.
  *
  * <p>Created, started and closed on one thread.
  */

@@ -5,7 +5,8 @@ import io.leasehold.core.key.KeyListener;
 import java.util.List;
 
 /**
- * Forwards key changes to several listeners.
+ * Fans out the key changes that this member applies to the watch hub, the metrics and other
+ * listeners.
  *
  * @param afterReset runs when a snapshot has replaced the state
  */

@@ -27,7 +27,7 @@ final class LeadershipNotifier {
     this.parts = List.copyOf(parts);
   }
 
-  /** Passes on what has changed. */
+  /** Notifies the components of the current leadership. */
   synchronized void changed() {
     Leadership now = leadership.get();
     parts.forEach(part -> part.accept(now));
@@ -35,7 +35,7 @@ final class LeadershipNotifier {
   }
 
   /**
-   * Notes that the ports are open.
+   * Records that the ports are open.
    *
    * @param whenReady receives the leader's name, once, as soon as there is one
    */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a member until it is told to stop.
+ * Runs a member as a process, until a signal stops it.
  *
  * <p>Exit codes: 0 after a graceful stop, 1 when the member could not start or had to stop, 2 when
  * the settings are wrong, 4 when the member was removed from its cluster. Each error is reported as

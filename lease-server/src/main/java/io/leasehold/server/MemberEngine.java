@@ -13,7 +13,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the server access to the replica and to the other members. */
+/**
+ * Gives the server access to this member's Raft engine: the replica, the membership and the
+ * channels to other members.
+ */
 public interface MemberEngine {
   Replica replica();
 
@@ -36,7 +39,6 @@ public interface MemberEngine {
   /** Transfers leadership, if held, within the timeout, then stops. Blocks. */
   void close(Duration handOver);
 
-  /** Starts an engine. */
   interface Starter {
     /**
      * Starts an engine. Blocks.

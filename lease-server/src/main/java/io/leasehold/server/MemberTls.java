@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Provides TLS for the client and metrics ports. Null means plain text. */
+/** Holds the TLS setup of this member's client and metrics ports. Null means plain text. */
 record MemberTls(@Nullable TlsPort client, @Nullable TlsPort metrics) implements AutoCloseable {
 
   /**

@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Warns in one line of ports that accept unauthenticated clients, and says how to close them. */
+/**
+ * Logs a one-line warning about ports that accept unauthenticated clients, and how to secure them.
+ */
 final class OpenPorts {
   private static final Logger LOG = LoggerFactory.getLogger(OpenPorts.class);
 

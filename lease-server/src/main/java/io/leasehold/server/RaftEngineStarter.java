@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Starts the production Raft engine. */
+/** Starts this member's Raft engine and peer TLS from the server settings. */
 final class RaftEngineStarter implements MemberEngine.Starter {
   private final Environment environment;
 

@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Serves pages about a member over HTTP/1.1, on a port and an event loop of its own. */
+/**
+ * Listens on the metrics port, and serves metrics and health checks over HTTP/1.1 on an event loop
+ * of its own.
+ */
 public final class AdminPort implements AutoCloseable {
   private final HttpService pages;
   private final @Nullable TlsPort tls;

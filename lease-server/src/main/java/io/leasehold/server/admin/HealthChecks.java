@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a member's health checks. Any thread; nothing blocks. */
+/**
+ * Runs the liveness and readiness checks behind {@code /livez}, {@code /readyz} and {@code
+ * /health}. Any thread; nothing blocks.
+ */
 public final class HealthChecks {
   /** Health probes time out after a few seconds, so respond before that. */
   private static final long BARRIER_SECONDS = 2;

@@ -19,7 +19,7 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import java.util.function.ToDoubleFunction;
 
-/** Registers the gauges of the replica, the server and the JVM. */
+/** Registers the Prometheus gauges of the replica, the server and the JVM. */
 public final class MemberGauges implements AutoCloseable {
   private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
 

@@ -28,7 +28,7 @@ public final class StatusPages implements Pages {
   private static final int OK = 200;
   private static final int UNAVAILABLE = 503;
 
-  /** Scrapes that wait for the one under way. */
+  /** Maximum scrapes queued behind the running one. */
   private static final int SCRAPES_MAX = 16;
 
   private final PrometheusMeterRegistry registry;

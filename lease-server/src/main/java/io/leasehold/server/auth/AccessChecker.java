@@ -39,19 +39,19 @@ public final class AccessChecker {
   private final LeaseTable leases;
 
   /**
-   * @param auth gives the rights as applied here
+   * @param auth supplies the users, roles and limits as applied here
    */
   public AccessChecker(Supplier<AuthState> auth, LeaseTable leases) {
     this.auth = auth;
     this.leases = leases;
   }
 
-  /** Returns the rights as applied here. */
+  /** Returns the users, roles and limits as applied here. */
   public AuthState auth() {
     return auth.get();
   }
 
-  /** Tells whether requests without rights are refused now. */
+  /** Returns whether permissions are currently enforced. */
   public boolean isOn() {
     return auth.get().mode() == AuthMode.ON;
   }

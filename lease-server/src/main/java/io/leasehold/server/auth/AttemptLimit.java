@@ -49,7 +49,7 @@ final class AttemptLimit {
     this.clock = clock;
   }
 
-  /** Tells whether another password may be tried. */
+  /** Returns whether another password may be tried. */
   synchronized boolean allows(String user, String address) {
     String host = host(address);
     return wrong(Origin.of(host, user)) < OF_ONE_USER_MAX

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes a line of JSON for each change and each refusal, on a thread of its own. Callers never
- * wait: lines that the disk cannot keep up with are dropped and counted.
+ * Writes the audit log: a line of JSON for each change and each denied request, on a thread of its
+ * own. Callers never wait: lines that the disk cannot keep up with are dropped and counted.
  */
 public final class AuditLog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);

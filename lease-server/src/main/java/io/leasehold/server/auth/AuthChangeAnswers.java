@@ -15,8 +15,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies changes of users, roles and limits, and answers with the result or etcd's error. Any
- * thread.
+ * Proposes changes of users, roles and limits, and answers the client with the result or etcd's
+ * error. Any thread.
  */
 final class AuthChangeAnswers {
   private final Replica replica;

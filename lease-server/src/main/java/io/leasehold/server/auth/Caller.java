@@ -9,7 +9,8 @@ import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the sender of a request by user and address.
+ * Identifies the authenticated sender of a request, by user and address, for permission checks and
+ * the audit log.
  *
  * @param identity goes into the log with the client's changes; its address is never empty
  * @param isAsked whether the client was asked to authenticate; false while login is not required

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the keys of JSON web tokens: the cluster's own, or those of an issuer, whose file may
- * change. Any thread.
+ * Holds the keys that sign and verify JSON web tokens: the cluster's own, or those of an issuer,
+ * whose file may change. Any thread.
  */
 final class JwtKeys {
   private static final Logger LOG = LoggerFactory.getLogger(JwtKeys.class);

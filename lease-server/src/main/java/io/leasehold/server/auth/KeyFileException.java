@@ -2,7 +2,7 @@ package io.leasehold.server.auth;
 
 import java.nio.file.Path;
 
-/** Reports a file that lacks the expected keys, and how to fix it. */
+/** Reports a file that lacks the expected keys for JSON web tokens, and how to fix it. */
 public final class KeyFileException extends Exception {
   private static final long serialVersionUID = 1;
 

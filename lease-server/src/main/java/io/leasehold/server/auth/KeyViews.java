@@ -4,7 +4,10 @@ import io.leasehold.core.key.KeyView;
 import io.leasehold.server.call.EtcdError;
 import java.util.function.Consumer;
 
-/** Provides read views of this member's keys, on threads that may block on the disk. */
+/**
+ * Runs permission checks on a read view of this member's keys, on threads that may block on the
+ * disk.
+ */
 @FunctionalInterface
 public interface KeyViews {
   /**

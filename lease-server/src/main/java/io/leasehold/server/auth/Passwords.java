@@ -28,13 +28,13 @@ final class Passwords {
   private static final int SALT_LONGS = 2;
   private static final int SECRET_LONGS = 4;
 
-  /** What became of an attempt to log in. */
+  /** The result of a login attempt. */
   enum Verdict {
     RIGHT,
     WRONG,
     /** Too many failed attempts came from this address, so the password was not checked. */
     TOO_MANY_WRONG,
-    /** Too many wait to be looked at. */
+    /** Too many password checks are queued. */
     OVERLOADED
   }
 
@@ -73,7 +73,7 @@ final class Passwords {
     return bytes.array();
   }
 
-  /** Tells whether a password is too long to be hashed whole. */
+  /** Returns whether a password is too long to be hashed whole. */
   static boolean isTooLong(String password) {
     return password.getBytes(StandardCharsets.UTF_8).length > BYTES_MAX;
   }

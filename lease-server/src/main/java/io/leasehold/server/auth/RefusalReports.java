@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs and counts the users and addresses whose requests would be refused if permissions were
- * enforced. Any thread.
+ * Logs and counts, in auth dry-run mode, the users and addresses whose requests would be refused if
+ * permissions were enforced. Any thread.
  */
 public final class RefusalReports {
   private static final Logger LOG = LoggerFactory.getLogger(RefusalReports.class);

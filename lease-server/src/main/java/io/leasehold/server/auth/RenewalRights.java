@@ -29,7 +29,7 @@ public final class RenewalRights {
   private static final String REQUEST = "LeaseKeepAlive";
   private static final long[] NONE = {};
 
-  /** What a search found of one lease. */
+  /** The result of the permission check for one lease. */
   private enum Finding {
     ALLOWED,
     REFUSED,
@@ -200,7 +200,7 @@ public final class RenewalRights {
   }
 
   /**
-   * @param isFinal whether the first look counts
+   * @param isFinal whether a denial stands without a recheck after a read barrier
    */
   private void decide(
       Caller caller,
@@ -227,7 +227,7 @@ public final class RenewalRights {
         failed);
   }
 
-  /** Finds out which of some leases a caller may renew. */
+  /** Checks which of the given leases a caller may renew. */
   private final class Search {
     private final Caller caller;
     private final long[] leaseIds;

@@ -24,7 +24,7 @@ final class RenewalVerdicts implements KeyListener {
   /** Refusals expire, since a key may be detached from the lease without notification. */
   private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** A verdict on one lease. A search that is under way has no lease. */
+  /** A verdict on one lease. A search in progress has no lease. */
   static final class Verdict {
     private final @Nullable Lease lease;
     private final String user;

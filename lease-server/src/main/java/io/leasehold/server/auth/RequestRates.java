@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 public final class RequestRates {
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** What one user takes of this member. */
+  /** One user's request and watcher counts on this member. */
   private static final class Use {
     private long secondNanos;
     private long requests;
@@ -69,7 +69,7 @@ public final class RequestRates {
     return use(user).watcher(auth.limitOf(Limit.Kind.USER_WATCHERS, user));
   }
 
-  /** Forgets so many watchers that were counted. */
+  /** Subtracts ended watchers from the user's count. */
   public void watchersEnded(String user, long count) {
     use(user).watchersEnded(count);
   }

@@ -22,7 +22,10 @@ import io.leasehold.server.call.UnaryAnswer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the auth calls that etcd lacks: dry-run reporting and limits. Runs on event loops. */
+/**
+ * Serves the auth calls that etcd lacks: enabling dry-run mode, and setting limits on users and key
+ * prefixes. Runs on event loops.
+ */
 public final class RightsService extends RightsGrpc.RightsImplBase {
   private final Supplier<AuthState> auth;
   private final AuthChangeAnswers changes;

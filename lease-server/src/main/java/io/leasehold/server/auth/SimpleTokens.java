@@ -13,15 +13,15 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signs tokens with the secret in the replicated state: expiry, auth revision and name of the user,
- * and a MAC over them.
+ * Issues and verifies the default auth tokens: expiry, auth revision and user name, signed with a
+ * MAC under the cluster's replicated secret.
  */
 final class SimpleTokens implements Tokens {
   private static final String ALGORITHM = "HmacSHA256";
   private static final int MAC_BYTES = 32;
   private static final int HEAD_BYTES = 2 * Long.BYTES;
 
-  /** Longer ones are not looked at. */
+  /** Longer tokens are rejected unread. */
   private static final int LENGTH_MAX = 4096;
 
   private final long ttlMillis;

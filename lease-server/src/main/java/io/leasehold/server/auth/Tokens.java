@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * of all others, even after restarts.
  */
 public interface Tokens {
-  /** What a genuine token says. */
+  /** The claims of a verified token. */
   record Token(String user, long authRevision, long expiresMillis) {}
 
   /**
@@ -38,6 +38,6 @@ public interface Tokens {
   /** Reloads externally changed files from disk. */
   default void refresh() {}
 
-  /** Returns for how long a token is good. */
+  /** Returns the TTL of a token. */
   long ttlMillis();
 }

@@ -8,7 +8,7 @@ import io.leasehold.server.route.RequestRouter;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/** Creates the services for login and user management. */
+/** Creates the gRPC services for login and for managing users, roles and limits. */
 public final class UserServices {
   private UserServices() {}
 

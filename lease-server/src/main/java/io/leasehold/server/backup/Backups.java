@@ -20,13 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends backups of this member's state to clients, while it serves others. Owns its threads, one
- * for each backup under way. Any thread may call.
+ * Serves etcd's Snapshot call: streams a backup of this member's state to a client, while other
+ * requests continue. Owns its threads, one for each backup in progress. Any thread may call.
  */
 public final class Backups implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
 
-  /** Each copies the state to the disk first. */
+  /** Maximum concurrent backups, since each copies the state to disk first. */
   private static final int AT_ONCE_MAX = 2;
 
   private static final long IDLE_SECONDS = 10;
@@ -55,7 +55,7 @@ public final class Backups implements AutoCloseable {
 
   /**
    * Sends a backup with everything that was acknowledged before this call. Without a leader it
-   * sends this member's local state. To be called before the service method returns.
+   * sends this member's local state. Call before the service method returns.
    */
   public void send(ServerCallStreamObserver<SnapshotResponse> client) {
     BackupStream stream = new BackupStream(client, clock);

@@ -7,12 +7,15 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import java.nio.charset.StandardCharsets;
 
-/** Builds the HTTP/2 headers of responses that bypass gRPC. */
+/**
+ * Builds the HTTP/2 headers and trailers of gRPC responses that are written directly as frames,
+ * bypassing grpc-java.
+ */
 public final class AnswerHeaders {
   private static final AsciiString GRPC_STATUS = AsciiString.of("grpc-status");
   private static final AsciiString GRPC_MESSAGE = AsciiString.of("grpc-message");
 
-  /** What stands before the first answer. */
+  /** The headers sent before the first response. */
   public static final Http2Headers RESPONSE =
       ReadOnlyHttp2Headers.serverHeaders(
           false,

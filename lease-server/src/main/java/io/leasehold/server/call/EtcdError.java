@@ -108,7 +108,7 @@ public enum EtcdError {
   BAD_DOWNGRADE_FORMAT(Code.INVALID_ARGUMENT, "etcdserver: wrong downgrade target version format"),
   BAD_DOWNGRADE_TARGET(Code.INVALID_ARGUMENT, "etcdserver: invalid downgrade target version"),
   NO_DOWNGRADE(Code.FAILED_PRECONDITION, "etcdserver: no inflight downgrade job"),
-  /** What etcd ends with a panic. */
+  /** An internal failure, on which etcd would panic. */
   FAILED(Code.INTERNAL, "leasehold: the member failed to do this; its log says why"),
   STOPPED(Code.UNAVAILABLE, "etcdserver: server stopped");
 

@@ -10,7 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Catches unexpected exceptions of services, logs each once, and answers the client with Internal.
+ * Catches unexpected exceptions of gRPC services, logs each once, and answers the client with the
+ * status INTERNAL.
  */
 public final class FailureBarrier implements ServerInterceptor {
   /** The error sent to the client. */

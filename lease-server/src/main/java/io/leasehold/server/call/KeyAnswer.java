@@ -7,7 +7,10 @@ import io.leasehold.server.metrics.KeyMetrics;
 import io.leasehold.server.metrics.KeyMetrics.Call;
 import io.leasehold.server.metrics.KeyMetrics.Result;
 
-/** Responds once to a KV call, and records its latency. Any thread. */
+/**
+ * Answers one call of etcd's KV service, and records its result and latency in the metrics. Any
+ * thread.
+ */
 public final class KeyAnswer<T> extends UnaryAnswer<T> {
   private final Call call;
   private final KeyMetrics metrics;

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Ends open streams when the member stops, and those that require a leader when it has been lost
- * for long. Any thread.
+ * Tracks clients' open streams, and ends them when the member stops or, if they require a leader,
+ * when it has long had none. Any thread.
  */
 public final class OpenStreams {
   private static final int ELECTION_TIMEOUTS_WITHOUT_LEADER = 3;
@@ -47,7 +47,7 @@ public final class OpenStreams {
     return all.size();
   }
 
-  /** To be called after each change of leadership. */
+  /** Call after each change of leadership. */
   public synchronized void leadershipChanged(Replica.Leadership leadership) {
     boolean hasLeaderNow = leadership.leader() != null;
     if (hasLeaderNow == hasLeader) {

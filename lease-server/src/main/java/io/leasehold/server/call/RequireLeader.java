@@ -10,8 +10,8 @@ import io.leasehold.raft.Replica;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Honours {@code hasleader: true}, by which a client asks to be refused rather than kept waiting by
- * a member that knows no leader.
+ * Implements etcd's {@code hasleader: true} header, by which a client asks to be refused rather
+ * than kept waiting while there is no leader.
  */
 public final class RequireLeader implements ServerInterceptor {
   private static final Metadata.Key<String> HAS_LEADER =

@@ -4,8 +4,9 @@ import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.raft.Replica;
 
 /**
- * Builds the header of every response: cluster, member, revision and term. Caches the latest
- * headers, since renewals need hundreds of thousands of identical ones per second. Any thread.
+ * Builds etcd's {@code ResponseHeader} for every response: cluster ID, member ID, revision and
+ * term. Caches the latest headers, since renewals need hundreds of thousands of identical ones per
+ * second. Any thread.
  */
 public final class ResponseHeaders {
   private final long clusterId;

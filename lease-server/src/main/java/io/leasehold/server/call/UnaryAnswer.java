@@ -8,7 +8,10 @@ import io.leasehold.server.route.Reply;
 import io.leasehold.server.route.RequestFailure;
 import java.util.function.Consumer;
 
-/** Answers a unary call once, from any thread. Create it before the service method returns. */
+/**
+ * Sends the response or error of a unary gRPC call, once, from any thread. Create it before the
+ * service method returns.
+ */
 public class UnaryAnswer<T> {
   private final StreamObserver<T> observer;
 

@@ -7,7 +7,10 @@ import io.leasehold.raft.proto.v1.BeginTransferRequest;
 import io.leasehold.raft.proto.v1.BeginTransferResponse;
 import io.leasehold.raft.proto.v1.LeaderTransferGrpc;
 
-/** Transfers leadership at another member's request. Runs on event loops. */
+/**
+ * Serves the peer call with which another member asks this leader to transfer leadership. Runs on
+ * event loops.
+ */
 public final class LeaderTransferService extends LeaderTransferGrpc.LeaderTransferImplBase {
   private final Replica replica;
 

@@ -16,7 +16,10 @@ import io.leasehold.server.call.UnaryAnswer;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Serves leadership transfer requests on any member. Runs on event loops. */
+/**
+ * Serves clients' leadership transfer requests on any member, and forwards them to the leader. Runs
+ * on event loops.
+ */
 public final class LeadershipService extends LeadershipGrpc.LeadershipImplBase {
   private static final long ANSWER_MILLIS = 1000;
 
@@ -93,7 +96,7 @@ public final class LeadershipService extends LeadershipGrpc.LeadershipImplBase {
                 .begin(question, new Refusal(refused)));
   }
 
-  /** Passes on that the leader did not begin. */
+  /** Runs a callback if the leader does not start the transfer. */
   private record Refusal(Runnable refused) implements StreamObserver<BeginTransferResponse> {
     @Override
     public void onNext(BeginTransferResponse begun) {

@@ -77,7 +77,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
   /**
    * @param defragmentations runs defragmentations, which take long, one after the other
    * @param memberIds ID of the member of that name
-   * @param isLearner tells whether this member has no vote
+   * @param isLearner returns whether this member has no vote
    */
   public MaintenanceService(
       Replica replica,

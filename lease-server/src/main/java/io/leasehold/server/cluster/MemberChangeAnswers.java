@@ -9,7 +9,7 @@ import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.UnaryAnswer;
 import java.util.function.LongConsumer;
 
-/** Applies clients' membership changes, and maps refusals to etcd's errors. Any thread. */
+/** Submits clients' membership changes, and maps refusals to etcd's errors. Any thread. */
 final class MemberChangeAnswers {
   private final ClusterMembers members;
 

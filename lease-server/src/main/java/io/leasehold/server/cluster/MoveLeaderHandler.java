@@ -67,7 +67,6 @@ public final class MoveLeaderHandler {
     }
   }
 
-  /** A transfer under way. */
   private final class Transfer {
     private final String member;
     private final Consumer<Boolean> done;

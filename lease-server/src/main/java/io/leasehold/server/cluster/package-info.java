@@ -1,6 +1,6 @@
 /**
- * Serves etcd's cluster, maintenance and authentication services, and a member's release version.
- * Runs on event loops and never blocks.
+ * Serves etcd's Cluster and Maintenance services, leadership transfer, and a member's release
+ * version. Runs on event loops and never blocks.
  */
 @NullMarked
 package io.leasehold.server.cluster;

@@ -13,7 +13,10 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the settings for authentication. The options on tokens are those of etcd. */
+/**
+ * Parses the command-line options for authentication and the audit log. The options on tokens are
+ * those of etcd.
+ */
 final class AuthReader {
   private static final List<String> METHODS =
       List.of(

@@ -4,7 +4,7 @@ package io.leasehold.server.config;
 public enum CertificateName {
   /** The common name. */
   CN,
-  /** The first alternative name of the kind. */
+  /** The first subject alternative name of this kind, as for the constants below. */
   DNS,
   EMAIL,
   URI

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Parses raw option values into settings, and rejects invalid ones. */
+/** Parses and validates the raw option values into a {@link ServerConfig}. */
 final class ConfigurationReader {
   private static final List<String> LOG_LEVELS = List.of("trace", "debug", "info", "warn", "error");
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
@@ -31,13 +31,13 @@ final class ConfigurationReader {
   private static final int HEARTBEAT_MIN_MILLIS = 5;
   private static final long CHECKPOINT_INTERVAL_MIN_MILLIS = 100;
 
-  /** etcd's: more often would be noise. */
+  /** etcd's minimum progress interval: more frequent notifications would be noise. */
   private static final long WATCH_PROGRESS_MIN_MILLIS = 100;
 
   private static final int REQUEST_BYTES_MIN = 1024;
   private static final int TXN_OPS_MAX = 1 << 20;
 
-  /** What etcd takes a quota of 0 for. */
+  /** etcd's default quota, which applies when the setting is 0. */
   private static final long QUOTA_DEFAULT_BYTES = 2L << 30;
 
   private static final long QUOTA_MAX_BYTES = 1L << 40;

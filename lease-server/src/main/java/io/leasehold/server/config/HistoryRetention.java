@@ -12,7 +12,7 @@ public record HistoryRetention(long millis, long revisions, long intervalMillis)
   private static final long MINUTE_MILLIS = 60_000;
   private static final long HOUR_MILLIS = 60 * MINUTE_MILLIS;
 
-  /** etcd's, for compaction by revisions. */
+  /** etcd's interval for revision-based compaction. */
   private static final long INTERVAL_MILLIS = 5 * MINUTE_MILLIS;
 
   private static final long STANDARD_REVISIONS = 10_000;
@@ -29,7 +29,7 @@ public record HistoryRetention(long millis, long revisions, long intervalMillis)
     return millis == 0 ? OFF : new HistoryRetention(millis, 0, Math.min(millis, HOUR_MILLIS));
   }
 
-  /** Leaves so many revisions. */
+  /** Retains this many revisions. */
   static HistoryRetention ofRevisions(long revisions) {
     return revisions == 0 ? OFF : new HistoryRetention(0, revisions, INTERVAL_MILLIS);
   }

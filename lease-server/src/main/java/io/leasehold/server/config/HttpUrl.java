@@ -7,7 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Holds a URL of the settings: {@code http://host:port}, or {@code https} for TLS.
+ * Holds a listen or advertise URL from the settings: {@code http://host:port}, or {@code https} for
+ * TLS.
  *
  * @param host name or address; without brackets if an IPv6 address
  * @param port 0 for any free port

@@ -283,7 +283,7 @@ public enum Option {
     return purpose;
   }
 
-  /** Tells whether it may be given without a value, which means true. */
+  /** Returns whether it may be given without a value, which means true. */
   boolean isSwitch() {
     return valueName.equals("true|false");
   }

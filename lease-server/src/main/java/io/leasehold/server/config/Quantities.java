@@ -5,7 +5,7 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses human-readable numbers, sizes and durations. */
+/** Parses the numbers, sizes and durations in option values, such as 512MB or 1m30s. */
 final class Quantities {
   private static final Pattern TIME_PART = Pattern.compile("(\\d{1,12})\\s*(ms|s|m|h)\\s*");
   private static final Pattern SIZE = Pattern.compile("(-?\\d{1,18})\\s*(?:([kmgt])i?)?b?");

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the retention of history in etcd's syntax: hours, a duration, or revisions. */
+/** Parses the auto-compaction retention in etcd's syntax: hours, a duration, or revisions. */
 final class RetentionReader {
   private static final Pattern NUMBER = Pattern.compile("\\d{1,12}");
 

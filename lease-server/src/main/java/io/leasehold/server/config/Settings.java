@@ -14,8 +14,9 @@ import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
- * Holds the raw values of the options, with the source of each. Flags win over environment,
- * environment over file; an unknown name in any of them is an error.
+ * Collects the raw option values from flags, environment and configuration file, with the source of
+ * each. Flags win over environment, environment over file; an unknown name in any of them is an
+ * error.
  */
 final class Settings {
   /**

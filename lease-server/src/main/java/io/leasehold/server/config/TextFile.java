@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Reads a text file in any Unicode encoding that editors use. */
+/** Reads a configuration file in any Unicode encoding that editors use. */
 final class TextFile {
   /** What a file may begin with to name its encoding; no part of the text. */
   private static final char BYTE_ORDER_MARK = '\ufeff';

@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the TLS settings of ports as etcd does, and refuses those that would silently leave a port
- * open.
+ * Parses the TLS options of the ports as etcd does, and refuses those that would silently leave a
+ * port open.
  */
 final class TlsReader {
   private static final List<String> VERSIONS = List.of("TLS1.2", "TLS1.3");

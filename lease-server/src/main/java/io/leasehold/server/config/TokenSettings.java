@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the settings for the tokens of users.
+ * Holds the settings for signing and verifying auth tokens.
  *
  * @param signMethod of JSON web tokens, such as RS256; null when tokens are signed with the
  *     cluster's own secret, or with an issuer's keys, which specify their own method
@@ -29,7 +29,7 @@ public record TokenSettings(
     return new TokenSettings(null, null, null, null, "", null, ttlMillis);
   }
 
-  /** Tells whether tokens are signed with the cluster's own secret. */
+  /** Returns whether tokens are signed with the cluster's own secret. */
   public boolean isSimple() {
     return signMethod == null && issuerKeys == null;
   }

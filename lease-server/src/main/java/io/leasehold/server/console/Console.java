@@ -19,8 +19,9 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
- * Serves the files of the console from memory. While permissions are not enforced, any client of
- * the port could use it, so only clients on this machine are served. Any event loop.
+ * Serves the static files of the web console for operators, from memory. While permissions are not
+ * enforced, any client of the port could use it, so only clients on this machine are served. Any
+ * event loop.
  */
 public final class Console implements HttpService {
   private static final String ROOT = "/";
@@ -82,7 +83,7 @@ public final class Console implements HttpService {
     FILES.forEach(file -> add(file, read(file)));
     add("", read("index.html"));
     add("uplot.css", read(UPLOT + "min.css"));
-    // The smallest of its files is a script that sets a variable; here it is a module.
+    // uPlot's minified script sets a variable; the export makes it a module.
     add("uplot.js", read(UPLOT + "iife.min.js") + "\nexport default uPlot;\n");
   }
 

@@ -62,7 +62,7 @@ public final class ClientConnection {
             .addListener(done -> end.conclude(found(ConnectionState.CLOSED)));
   }
 
-  /** Returns what was found out last. */
+  /** Returns the latest probe result. */
   public Finding finding() {
     return finding;
   }

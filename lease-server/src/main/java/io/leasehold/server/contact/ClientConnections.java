@@ -12,7 +12,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the open connection of a client by its address. Any thread. */
+/**
+ * Looks up a client's open connection by its address, so that the client can be probed when its
+ * lease expires. Any thread.
+ */
 public final class ClientConnections {
   private final ConcurrentMap<String, ClientConnection> open = new ConcurrentHashMap<>();
   private final WallClock clock;
@@ -21,7 +24,7 @@ public final class ClientConnections {
     this.clock = clock;
   }
 
-  /** Observes a new connection. To be called before it reads anything. */
+  /** Observes a new connection. Call before it reads anything. */
   public void install(GrpcHttp2ConnectionHandler handler) {
     handler.decoder().frameListener(new Observer(handler, handler.decoder().frameListener()));
   }

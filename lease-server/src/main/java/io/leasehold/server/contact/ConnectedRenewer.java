@@ -4,7 +4,10 @@ import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.lease.Renewer;
 import org.jspecify.annotations.Nullable;
 
-/** Identifies a client that renews leases, together with its connection. */
+/**
+ * Identifies a client that renews leases through this member, with the connection to probe if it
+ * stops renewing.
+ */
 final class ConnectedRenewer extends Renewer {
   private final @Nullable ClientConnection connection;
 

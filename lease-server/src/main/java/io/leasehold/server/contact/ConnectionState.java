@@ -1,6 +1,9 @@
 package io.leasehold.server.contact;
 
-/** Lists the observed states of a client's connection. */
+/**
+ * Lists what a probe can find out about a lease holder's connection, such as closed, silent or
+ * unreachable.
+ */
 public enum ConnectionState {
   /** The state is unknown, or the client has not been probed. */
   UNKNOWN,
@@ -10,6 +13,6 @@ public enum ConnectionState {
   CLOSED,
   /** The client's host acknowledges packets, but its process does not respond. */
   SILENT,
-  /** Nothing confirms what the client is sent. */
+  /** The client's host does not acknowledge packets. */
   UNREACHABLE
 }

@@ -3,7 +3,7 @@ package io.leasehold.server.contact;
 import io.leasehold.core.command.ClientIdentity;
 
 /**
- * Describes the last renewal of a lease through one member.
+ * Describes when and by which client a lease was last renewed through one member, for diagnostics.
  *
  * @param millis when it was, since 1970 by that member's clock
  * @param client who sent it

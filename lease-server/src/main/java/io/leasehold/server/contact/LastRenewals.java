@@ -45,7 +45,7 @@ public final class LastRenewals {
   private int nextEnded;
   private final List<Ended> untold = new ArrayList<>();
 
-  /** The latest last. */
+  /** Other members' reports, oldest first. */
   private final Map<Long, LastRenewal> told = new LinkedHashMap<>();
 
   /**
@@ -127,7 +127,7 @@ public final class LastRenewals {
     }
   }
 
-  /** Tells whether {@link #takeExpired} has something to return, now or soon. */
+  /** Returns whether {@link #takeExpired} has something to return, now or soon. */
   public boolean hasExpired() {
     synchronized (ended) {
       return !untold.isEmpty();

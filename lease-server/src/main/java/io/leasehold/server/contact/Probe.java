@@ -3,8 +3,8 @@ package io.leasehold.server.contact;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Preserves the state of a client's connection at one point in time. A connection that was silent
- * at lease expiry closes later, which says nothing about the lease. Any thread.
+ * Holds the result of pinging a lease holder's connection, as of one point in time. A connection
+ * that was silent at lease expiry closes later, which says nothing about the lease. Any thread.
  */
 final class Probe {
   private volatile ClientConnection.@Nullable Finding finding;
@@ -13,7 +13,7 @@ final class Probe {
     finding = found;
   }
 
-  /** Tells whether something was found out. */
+  /** Returns whether the probe has a result. */
   boolean isDone() {
     return finding != null;
   }

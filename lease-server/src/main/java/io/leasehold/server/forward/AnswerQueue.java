@@ -7,8 +7,8 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches answers to one follower, so that many leases cleared by one log entry take one message.
- * Any thread.
+ * Batches the leader's responses to one follower's forwarded requests, so that many leases cleared
+ * by one log entry take one message. Any thread.
  *
  * <p>Bounded by the follower, which has a limit on in-flight requests.
  */
@@ -32,7 +32,7 @@ final class AnswerQueue<T extends Message> {
     }
   }
 
-  /** Has answers sent soon. */
+  /** Queues answers for the next batch. */
   void add(T answers) {
     synchronized (this) {
       if (isClosed) {

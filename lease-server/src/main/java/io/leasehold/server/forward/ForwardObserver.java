@@ -1,6 +1,9 @@
 package io.leasehold.server.forward;
 
-/** Observes forwarded batches, for metrics. Called from any thread; must not block. */
+/**
+ * Observes the batches of requests that followers forward to the leader, for metrics. Called from
+ * any thread; must not block.
+ */
 public interface ForwardObserver {
   /** A message with {@code requests} requests went to the leader. */
   void batchSent(int requests);

@@ -180,7 +180,7 @@ final class ForwardStream {
     all.forEach(PendingAnswers::lost);
   }
 
-  /** What comes from the leader. */
+  /** Receives the leader's responses. */
   private final class Answers implements ClientResponseObserver<ForwardRequests, ForwardAnswers> {
 
     @Override

@@ -114,7 +114,10 @@ final class ForwardedCommands {
     }
   }
 
-  /** Returns the last way to the sender. */
+  /**
+   * Forgets a request, so that it may be appended again; returns the queue of refusals for its
+   * sender.
+   */
   private synchronized @Nullable AnswerQueue<CommandRefusals> forget(RequestId request) {
     Sender sender = senders.get(new SenderId(request.member(), request.start()));
     if (sender == null) {

@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds in-flight requests by correlation number. Numbers are slots, reused after the response
- * arrives. Not thread-safe.
+ * Holds the requests forwarded to the leader and not yet answered, by correlation number. Numbers
+ * are slots, reused after the response arrives. Not thread-safe.
  */
 final class InFlightRequests<T> {
   private final int sizeMax;

@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lists this member's leases by remaining time, shortest first. Only the leader knows remaining
- * times: a follower asks it for just the order, and sorts by ID if it gets no response.
+ * Lists all leases for etcd's LeaseLeases call, by remaining time, shortest first. Only the leader
+ * knows remaining times: a follower asks it for just the order, and sorts by ID if it gets no
+ * response.
  *
  * <p>Blocks, for a few seconds at worst; one thread at a time.
  */

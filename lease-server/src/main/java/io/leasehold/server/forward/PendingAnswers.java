@@ -10,8 +10,9 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * Tracks outstanding responses to requests that were forwarded together. Guarded by the stream's
- * lock until the stream ends, except for the methods that respond.
+ * Tracks the outstanding responses to renewals or TTL queries that were forwarded to the leader
+ * together. Guarded by the stream's lock until the stream ends, except for the methods that
+ * respond.
  */
 abstract class PendingAnswers {
   /** Returns how many answers it takes. */

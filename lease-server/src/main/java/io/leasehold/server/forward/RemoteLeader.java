@@ -24,8 +24,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends leader-only requests to one other member. Commands have a stream of their own, beside the
- * {@link ForwardStream}, so that no renewal waits behind a large value.
+ * Forwards commands, renewals and TTL queries to the member that is believed to lead. Commands have
+ * a stream of their own, beside the {@link ForwardStream}, so that no renewal waits behind a large
+ * value.
  *
  * <p>All commands that an event loop reads in one iteration go in one message. Their outcomes are
  * in the log; only refusals come back.
@@ -164,7 +165,7 @@ final class RemoteLeader implements LeaderOperations {
     pending.streamEnded(term);
   }
 
-  /** What comes from the leader. */
+  /** Receives the leader's refusals of commands. */
   private final class Refusals implements ClientResponseObserver<CommandBatch, CommandRefusals> {
 
     @Override

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Translates the headers of an HTTP request to those of a gRPC call. */
+/** Translates the headers of a JSON gateway request to gRPC metadata. */
 final class CallMetadata {
   /** The header in which gRPC clients send their login token. */
   private static final Metadata.Key<String> TOKEN =

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Maps message fields to and from their JSON names. Any thread. */
+/** Maps protobuf fields to and from their names in the JSON gateway. Any thread. */
 final class FieldNames {
   /** A field and its name in responses. */
   record Named(FieldDescriptor field, SerializedString name) {}

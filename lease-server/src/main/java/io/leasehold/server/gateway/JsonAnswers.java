@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the responses of one call as JSON, in the order in which the service produces them.
+ * Sends the responses of one gateway call as JSON, in the order in which the service produces them.
  *
  * <p>Any thread may respond; the event loop writes. A stream is paused while {@link
  * #WAITING_BYTES_MAX} are buffered, or the client does not read.
@@ -28,7 +28,7 @@ final class JsonAnswers {
   /** From this size, the sending thread encodes the JSON, to keep the event loop free. */
   static final int LARGE_BYTES = 32 * 1024;
 
-  /** Of messages in gRPC's form. */
+  /** Maximum buffered bytes, measured in the messages' protobuf size. */
   private static final int WAITING_BYTES_MAX = 32 * 1024;
 
   static final String JSON = "application/json";
@@ -198,7 +198,7 @@ final class JsonAnswers {
     var unused = sent.addListener(done -> listener.ended(done.isSuccess()));
   }
 
-  /** Ends the call with a refusal. The result tells whether it has left this member. */
+  /** Ends the call with a refusal. The result reports whether it has left this member. */
   ChannelFuture refuse(HttpResponseStatus http, Status status) {
     isEnded = true;
     StreamForm form = stream;

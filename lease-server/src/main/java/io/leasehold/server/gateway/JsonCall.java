@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries one gRPC call over an HTTP exchange.
+ * Adapts one HTTP request of the JSON gateway to a gRPC server call.
  *
  * <p>The service is called in a later event loop iteration than the one that read the request. By
  * then a closed connection has been detected, so requests abandoned while this member was stalled
@@ -53,7 +53,7 @@ final class JsonCall<Q, A> extends ServerCall<Q, A>
 
   private boolean isHalfClosed;
 
-  /** Guards against calls from within. */
+  /** Guards against reentrant calls. */
   private boolean isDelivering;
 
   private boolean isOver;

@@ -3,7 +3,7 @@ package io.leasehold.server.gateway;
 import java.util.concurrent.Executor;
 
 /**
- * Holds the JSON reader and writer that calls share.
+ * Holds the JSON reader and writer that all gateway calls share.
  *
  * @param longTexts parses requests that would delay an event loop's other connections
  */

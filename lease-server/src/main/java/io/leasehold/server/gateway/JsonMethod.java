@@ -8,7 +8,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 
 /**
- * Describes a gRPC method with the types of its messages.
+ * Describes a gRPC method that the JSON gateway exposes, with the types of its messages.
  *
  * @param request any instance of the request type
  * @param answer any instance of the response type
@@ -32,12 +32,12 @@ record JsonMethod<Q, A>(
     return (Message) ((PrototypeMarshaller<?>) marshaller).getMessagePrototype();
   }
 
-  /** Tells whether a client may send several requests. */
+  /** Returns whether a client may send several requests. */
   boolean takesStream() {
     return !descriptor.getType().clientSendsOneMessage();
   }
 
-  /** Tells whether a client may get several answers. */
+  /** Returns whether a client may get several answers. */
   boolean answersStream() {
     return !descriptor.getType().serverSendsOneMessage();
   }

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Parses the requests of one call from its text. Confined to the event loop, except for {@link
- * #readAll}.
+ * Parses the request messages of one gateway call from its JSON body. Confined to the event loop,
+ * except for {@link #readAll}.
  */
 final class JsonRequests<Q> {
   private static final Logger LOG = LoggerFactory.getLogger(JsonRequests.class);
@@ -46,7 +46,7 @@ final class JsonRequests<Q> {
     return text.add(bytes);
   }
 
-  /** Notes that no more text will come. */
+  /** Records that the body is complete. */
   void complete() {
     isComplete = true;
   }

@@ -16,8 +16,8 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 
 /**
- * Writes answers as etcd's gateway does: numbers of 64 bits as strings, bytes in base64, maps as
- * objects, and no field that has its default. Any thread.
+ * Writes responses as JSON, as etcd's gateway does: 64-bit numbers as strings, bytes in base64,
+ * maps as objects, and no default values. Any thread.
  */
 final class JsonWriter {
   /** Allowance for field names on top of a message's protobuf size. */

@@ -6,7 +6,8 @@ import io.leasehold.server.http.BodyMemory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Buffers a request body within per-request and per-member limits, and splits it into JSON objects.
+ * Buffers the body of a gateway request within per-request and per-member limits, and splits it
+ * into JSON objects.
  *
  * <p>A request keeps its memory reservation until it ends. Confined to the connection's event loop.
  */

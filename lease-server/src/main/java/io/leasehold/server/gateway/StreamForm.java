@@ -6,7 +6,9 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 
-/** Lists the formats in which a client receives streamed messages. */
+/**
+ * Lists the formats in which the JSON gateway streams responses: JSON lines or server-sent events.
+ */
 enum StreamForm {
   /** A line of JSON for each message, as from etcd's gateway. */
   LINES("application/json"),

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * time.
  */
 public final class AccessInterceptor implements ServerInterceptor {
-  /** As etcd's clients and its gateway name it. */
+  /** The token header, as etcd's clients and its gateway name it. */
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -119,7 +119,7 @@ public final class AccessInterceptor implements ServerInterceptor {
     return token == null ? metadata.get(AUTHORIZATION) : token;
   }
 
-  /** Decides about one call. */
+  /** Authenticates and authorizes one call. */
   private final class CallDecisions implements GuardedCall.Decisions {
     private final Rule rule;
     private final ServerCall<?, ?> call;

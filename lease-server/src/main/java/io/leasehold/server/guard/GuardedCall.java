@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
   private static final Logger LOG = LoggerFactory.getLogger(GuardedCall.class);
 
-  /** What is decided about calls. */
+  /** Authenticates the caller and authorizes the requests of a call. */
   interface Decisions {
     /** Returns the caller, or null if the token is invalid. */
     @Nullable Caller caller();
@@ -179,7 +179,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
     over(ServerCall.Listener::onComplete);
   }
 
-  /** What waits is not worth doing any more. */
+  /** Drops the queued events, and passes on the end of the call. */
   private void over(java.util.function.Consumer<ServerCall.Listener<Q>> event) {
     events.execute(
         () -> {

@@ -8,8 +8,8 @@ import io.leasehold.server.call.EtcdError;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks permissions again for calls that were opened before they were enforced. A client can keep
- * a call open for as long as it likes. Confined to the event loop of the call.
+ * Rechecks the permissions of a call that was opened before authentication was enabled. A client
+ * can keep a call open for as long as it likes. Confined to the event loop of the call.
  */
 final class ReauthorizedCall<Q, A> extends SimpleForwardingServerCallListener<Q> {
   private final GuardedCall.Decisions decisions;

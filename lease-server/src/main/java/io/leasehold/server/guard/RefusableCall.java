@@ -6,8 +6,8 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 
 /**
- * Drops what a service sends after its call was closed. A guard may refuse a stream while the
- * service still writes to it from another thread.
+ * Wraps a gRPC call, and drops what its service sends after a permission check has closed it. A
+ * guard may refuse a stream while the service still writes to it from another thread.
  */
 final class RefusableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   /** Guarded by this. */

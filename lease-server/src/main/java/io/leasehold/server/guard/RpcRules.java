@@ -40,11 +40,11 @@ final class RpcRules {
   private static final List<RequiredPermission> ADMIN = List.of(RequiredPermission.Standing.ADMIN);
   private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
 
-  /** What a call does. */
+  /** The effect of a call, which determines how it is authorized and audited. */
   enum Kind {
-    /** It answers and changes nothing. */
+    /** A read-only call. */
     READ,
-    /** It may change something, and is written to the audit log. */
+    /** A call that may change state; it is written to the audit log. */
     CHANGE,
     /** A stream that authorizes each message itself. */
     STREAM,

@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts the bytes that changes of keys take on disk, since this member started.
+ * Estimates the disk bytes that key changes have added since startup, so that {@link
+ * SpaceReclaimer} can choose how much history to keep.
  *
  * <p>The apply thread counts, any thread reads.
  */
@@ -17,7 +18,7 @@ public final class HistoryGrowth implements KeyListener {
   /** A value is stored in the current row and in the version. */
   private static final int ROWS_WITH_VALUE = 2;
 
-  /** Numbers in these rows. */
+  /** The fixed-size fields of these rows. */
   private static final int OVERHEAD_BYTES = 64;
 
   private final AtomicLong bytes = new AtomicLong();

@@ -4,7 +4,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Remembers which revision was the newest one window ago, with time or written bytes as the scale.
+ * Finds the newest revision older than a window of time or written bytes, which auto-compaction may
+ * compact up to.
  *
  * <p>Takes a sample for each tenth of the window, so it may name an older revision, never a newer
  * one. Not thread-safe.

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves the requests of one HTTP/1.1 connection in their order, one at a time.
  *
- * <p>While an answer is under way the connection is still read, since its end cancels the request.
+ * <p>While a response is pending, the connection is still read, since its end cancels the request.
  * Pipelined requests wait in a bounded queue. Confined to the connection's event loop.
  */
 public final class HttpConnection extends ChannelDuplexHandler {
@@ -65,7 +65,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
   private int waitingRequests;
   private @Nullable HttpExchange current;
 
-  /** Guards against calls from within. */
+  /** Guards against reentrant calls. */
   private boolean isServing;
 
   /** The client pipelined too much; further input is dropped. */

@@ -120,7 +120,7 @@ public final class HttpExchange {
     }
   }
 
-  /** Sends a whole answer. The result tells whether it has left this member. */
+  /** Sends a whole answer. The result reports whether it has left this member. */
   public ChannelFuture send(HttpResponseStatus status, CharSequence contentType, ByteBuf body) {
     if (isAnswered) {
       body.release();
@@ -147,7 +147,7 @@ public final class HttpExchange {
             Unpooled.wrappedBuffer(page.body().getBytes(StandardCharsets.UTF_8)));
   }
 
-  /** Tells whether the head of the answer was sent. */
+  /** Returns whether the head of the answer was sent. */
   public boolean isStarted() {
     return isStarted;
   }
@@ -182,7 +182,7 @@ public final class HttpExchange {
     ctx.flush();
   }
 
-  /** Ends a chunked response. The result tells whether all of it has left this member. */
+  /** Ends a chunked response. The result reports whether all of it has left this member. */
   public ChannelFuture end() {
     return isAnswered
         ? ctx.newFailedFuture(new ClosedChannelException())
@@ -196,7 +196,7 @@ public final class HttpExchange {
     var unused = ctx.close();
   }
 
-  /** Tells whether the client reads as fast as it is written to. Any thread. */
+  /** Returns whether the client reads as fast as it is written to. Any thread. */
   public boolean isWritable() {
     return ctx.channel().isWritable();
   }

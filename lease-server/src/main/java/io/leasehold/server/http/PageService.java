@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves pages to GET requests. A body, which some clients send with them, is skipped. */
+/**
+ * Serves {@link Pages}, such as metrics and health checks, to HTTP GET requests. A body, which some
+ * clients send with them, is skipped.
+ */
 public final class PageService implements HttpService {
   private static final Logger LOG = LoggerFactory.getLogger(PageService.class);
 

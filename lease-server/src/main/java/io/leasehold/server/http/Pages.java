@@ -3,7 +3,10 @@ package io.leasehold.server.http;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the page for a request over HTTP/1.1. Called on event loops; must not block. */
+/**
+ * Maps an HTTP path to the status or metrics page served there. Called on event loops; must not
+ * block.
+ */
 public interface Pages {
   /** Returns the page source for a path, or null if there is none. */
   @Nullable Source at(String path);
@@ -11,7 +14,6 @@ public interface Pages {
   /** Returns the response text for an unknown path: one line, with its newline. */
   String nothingHere();
 
-  /** Makes a page. */
   interface Source {
     /**
      * Starts rendering the page.

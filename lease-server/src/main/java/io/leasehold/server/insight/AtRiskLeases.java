@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Finds leases that were not renewed in time. The leader alone knows; another member asks it. Any
- * thread.
+ * Finds leases that have missed renewals and are about to expire, for operators. Only the leader
+ * knows deadlines, so other members query it. Any thread.
  */
 final class AtRiskLeases {
   /** Maximum leases reported at once. */

@@ -42,7 +42,7 @@ record ClusterDiagnosis(
   private static final String CLOSE_PORTS =
       "leasectl cert init, then https:// URLs with certificates; see docs/security.md";
 
-  /** What was looked at. */
+  /** The checks that the diagnosis runs. */
   static final List<String> EXAMINED =
       List.of(
           "members that do not answer",

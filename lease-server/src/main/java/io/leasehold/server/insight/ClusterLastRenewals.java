@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Holds the last renewals collected from all members.
+ * Holds the last renewal of each queried lease, as collected from all members.
  *
  * @param latest the last renewal of each lease
  * @param silentMembers members that did not respond, in order

@@ -7,7 +7,9 @@ import io.leasehold.server.contact.ClientConnection;
 import io.leasehold.server.contact.ConnectionState;
 import io.leasehold.server.contact.LastRenewal;
 
-/** Converts a member's renewal records to messages. Stateless. */
+/**
+ * Converts the last renewal of a lease to and from the message that members exchange. Stateless.
+ */
 final class ContactMessages {
   private ContactMessages() {}
 

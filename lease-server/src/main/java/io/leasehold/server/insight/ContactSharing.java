@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shares the client state of expired leases with the other members, so that "why" queries still
- * work without this member. Confined to one thread.
+ * Sends the last renewal and connection state of expired leases to other members, so that "why"
+ * queries still work without this member. Confined to one thread.
  */
 final class ContactSharing {
   /** Just longer than a client has to answer a probe. */

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Converts recorded events to those that a user may see. Reads keys; any thread. */
+/**
+ * Converts recorded lease, lock and member events to API messages, filtered to what a user may see.
+ * Reads keys; any thread.
+ */
 final class EventFeed {
   private static final ClusterLastRenewals NOTHING_SEEN =
       new ClusterLastRenewals(Map.of(), List.of());
@@ -39,7 +42,7 @@ final class EventFeed {
    */
   record Batch(List<Event> events, EventPosition next, boolean isMissing) {}
 
-  /** Returns the position of now. */
+  /** Returns the position after the latest event. */
   EventPosition end() {
     return new EventPosition(journal.lastIndex(), Integer.MAX_VALUE);
   }

@@ -11,14 +11,14 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Retains recent events as recorded, so that streams can resume after an interruption. The apply
- * thread adds, any thread reads.
+ * Buffers recent lease, lock and member events in memory, so that event streams can resume after an
+ * interruption. The apply thread adds, any thread reads.
  */
 final class EventJournal {
   /** Some 50 000 events. */
   private static final int BYTES_MAX = 4 << 20;
 
-  /** Of the objects around a record. */
+  /** Object overhead per record. */
   private static final int RECORD_BYTES = 96;
 
   /** Guarded by this. */

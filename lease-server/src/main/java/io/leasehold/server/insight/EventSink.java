@@ -2,17 +2,20 @@ package io.leasehold.server.insight;
 
 import io.leasehold.api.v1.EventsResponse;
 
-/** Receives a subscriber's events. Called on one thread; must not block. */
+/**
+ * Receives the lease, lock and member events streamed to one subscriber, such as a client of the
+ * Events call. Called on one thread; must not block.
+ */
 public interface EventSink {
-  /** Tells whether more may be sent without piling up. */
+  /** Returns whether the subscriber can take more events without buffering. */
   boolean isReady();
 
   void send(EventsResponse events);
 
-  /** All that has happened by now was sent. */
+  /** Called once all events so far were sent. */
   default void caughtUp() {}
 
-  /** Nothing more is sent, because of a failure of this member. */
+  /** Called when a failure of this member ends the stream. */
   void failed();
 
   /** Returns whether the subscriber has stopped reading. */

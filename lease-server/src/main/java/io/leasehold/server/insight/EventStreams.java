@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Streams events to subscribers, on one thread that polls several times a second while there are
- * any. A slow subscriber blocks nothing: its pending events stay in the journal.
+ * Streams lease, lock and member events to subscribers, on one thread that polls several times a
+ * second while there are any. A slow subscriber blocks nothing: its pending events stay in the
+ * journal.
  */
 final class EventStreams {
   private static final Logger LOG = LoggerFactory.getLogger(EventStreams.class);
@@ -29,7 +30,7 @@ final class EventStreams {
   /** How often the leader is asked which leases are at risk. */
   private static final int LOOKS_PER_RISK_CHECK = 20;
 
-  /** Followers of one member. */
+  /** Maximum subscribers per member. */
   private static final int STREAMS_MAX = 200;
 
   /** Events in one message. */
@@ -94,7 +95,7 @@ final class EventStreams {
     }
   }
 
-  /** An exception would end all later looks. */
+  /** An exception would cancel all later polls. */
   private void checkRisks() {
     try {
       atRisk.check(found -> streams.forEach(stream -> stream.addAtRisk(found)));
@@ -103,15 +104,15 @@ final class EventStreams {
     }
   }
 
-  /** One follower. Advanced by one thread. */
+  /** One subscriber's stream. Advanced by one thread. */
   private final class Stream {
     private final Visibility visibility;
     private final EventSink sink;
 
-    /** Events that wait until the follower reads. */
+    /** Events buffered until the subscriber reads. */
     private final Deque<Event> waiting = new ArrayDeque<>();
 
-    /** None for all. */
+    /** The requested event types; empty for all. */
     private final Set<Event.Type> types;
 
     private EventPosition position;
@@ -134,7 +135,7 @@ final class EventStreams {
     void addAtRisk(Function<Visibility, List<Event.Builder>> found) {
       synchronized (waiting) {
         if (waiting.size() < MESSAGE_EVENTS_MAX) {
-          // Everything up to this position stands before it.
+          // These events follow all those up to the stream's position.
           found.apply(visibility).stream()
               .filter(event -> isWanted(event.getType()))
               .forEach(

@@ -12,7 +12,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Collects diagnostic data from all members twice, to compare their clock rates. Any thread. */
+/**
+ * Runs a cluster diagnosis: collects diagnostic data from all members twice, to compare their clock
+ * rates. Any thread.
+ */
 final class Examiner {
   /**
    * Measured start to start, so that the examination ends within 3 s even if a member does not

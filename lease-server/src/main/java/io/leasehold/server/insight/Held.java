@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a key that is or was attached to a lease, or a lease without keys.
+ * Describes a hold, the unit of lock diagnostics: a key that is or was attached to a lease, or a
+ * lease without keys.
  *
  * @param key empty for a lease without keys
  */
@@ -33,7 +34,8 @@ record Held(long leaseId, Holder holder, Attachment key) {
    */
   record End(Held held, EndCause cause, ClientIdentity by, long millis) {
     /**
-     * Tells whether the holder itself ended it: over the connection that renewed, or from its host.
+     * Returns whether the holder itself ended it: over the connection that renewed, or from its
+     * host.
      *
      * @param contact the last renewal; null when no member remembers one
      */
@@ -57,7 +59,7 @@ record Held(long leaseId, Holder holder, Attachment key) {
     return key.createRevision();
   }
 
-  /** Returns what people know the holder by. */
+  /** Returns the holder's display name. */
   String name() {
     String name = holder.description().name();
     if (name.isEmpty()) {

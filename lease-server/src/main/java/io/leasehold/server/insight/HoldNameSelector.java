@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Selects the names to list, by holder or by number of waiters. All attached keys must be scanned
- * before the first name is certain. One thread.
+ * Selects the locks, elections and services for one page of a listing, by holder or by number of
+ * waiters. All attached keys must be scanned before the first name is certain. One thread.
  */
 final class HoldNameSelector {
   /** Names that are compared. Further ones are ignored, so that memory is bounded. */
@@ -37,7 +37,7 @@ final class HoldNameSelector {
     this.after = KeyMessages.bytes(request.getAfter());
   }
 
-  /** Tells whether a request needs such a choice. */
+  /** Returns whether a request needs this selection. */
   static boolean isNeeded(HoldsRequest request) {
     return !request.getSearch().isEmpty() || request.getOrder() == Order.BY_WAITERS;
   }

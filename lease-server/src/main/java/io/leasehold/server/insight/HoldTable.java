@@ -22,7 +22,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
- * Lists current holds, the keys attached to leases, a page at a time.
+ * Lists the current holders and waiters of locks, elections and other leased keys, a page at a
+ * time.
  *
  * <p>Reads the record of each attached key, usually once, and keeps only what the page needs. Any
  * thread.
@@ -196,7 +197,7 @@ final class HoldTable {
   }
 
   /**
-   * Makes the answer.
+   * Builds the response.
    *
    * @param names in their order; one more than the limit if there are more
    */

@@ -51,7 +51,7 @@ final class HolderQuery {
     this.clock = clock;
   }
 
-  /** What was found on this member. */
+  /** The current queue and the past holders, as found on this member. */
   private record Found(HoldKind kind, List<Held> queue, List<Held.End> ends) {
     /** Returns the part of the queue that is sent. */
     List<Held> holds() {

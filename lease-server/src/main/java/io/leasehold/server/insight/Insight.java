@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers queries about lock, key and lease holders, and streams events, for this member's
- * services.
+ * Answers operators' diagnostic queries about lock, key and lease holders and cluster health, and
+ * streams events.
  *
  * <p>Any thread; nothing blocks. Responses arrive on threads that may read the disk. Each query
  * names the caller, who sees only what it may read.
@@ -106,7 +106,7 @@ public final class Insight {
     this.recentEnds = new RecentEnds(facts.wallClock());
   }
 
-  /** Begins to take events. */
+  /** Subscribes to the replica's events. */
   public void start() {
     replica.onEvents(this::happened);
     streams.start(thread);

@@ -11,7 +11,10 @@ import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.raft.proto.v1.ContactRecord;
 import io.leasehold.server.keys.KeyMessages;
 
-/** Translates current and past holds into the messages of {@code leasehold.v1}. Any thread. */
+/**
+ * Converts current and past lock and lease holders to the messages of {@code leasehold.v1}. Any
+ * thread.
+ */
 final class InsightMessages {
   private final LeaseTable leases;
 

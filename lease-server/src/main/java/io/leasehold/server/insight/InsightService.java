@@ -29,7 +29,10 @@ import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 
-/** Serves operators' diagnostic queries. Runs on event loops, and delegates to {@link Insight}. */
+/**
+ * Serves the gRPC calls with which operators query lock holders, lease events and cluster health.
+ * Runs on event loops, and delegates to {@link Insight}.
+ */
 public final class InsightService extends InsightGrpc.InsightImplBase {
   private static final Status TOO_MANY =
       Status.RESOURCE_EXHAUSTED.withDescription(

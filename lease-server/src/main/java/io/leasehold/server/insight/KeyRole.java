@@ -7,7 +7,8 @@ import java.util.Arrays;
 import java.util.regex.Pattern;
 
 /**
- * Classifies an attached key by the client recipe, etcd's or ours, that it belongs to.
+ * Classifies a leased key as part of a lock, election or service, by the key layouts of etcd's
+ * clients and ours.
  *
  * @param name of the lock, election or service
  */
@@ -61,7 +62,7 @@ record KeyRole(HoldKind kind, Bytes name) {
     return kind == HoldKind.LOCK || kind == HoldKind.ELECTION;
   }
 
-  /** Tells whether a key of a read-write lock is a writer's. */
+  /** Returns whether a key of a read-write lock is a writer's. */
   static boolean isOfWriter(Bytes key) {
     return endsWith(cut(key, Math.max(0, lastSlash(key))), WRITE);
   }

@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Collects this member's diagnostic data for a cluster examination. Any thread.
+ * Collects this member's report for a cluster diagnosis, such as its clocks and unprotected ports.
+ * Any thread.
  *
  * @param leaseClock measures lease lifetimes
  * @param openPorts gives the URLs at which unauthenticated clients can read and change everything

@@ -27,13 +27,13 @@ public final class MemberInsightService extends MemberInsightGrpc.MemberInsightI
   private volatile @Nullable Sources sources;
 
   /**
-   * @param executor runs what looks at all leases
+   * @param executor runs the queries that scan all leases
    */
   public MemberInsightService(Executor executor) {
     this.executor = executor;
   }
 
-  /** Begins to answer. */
+  /** Starts serving calls. */
   public void start(LastRenewals renewals, MemberFacts facts) {
     sources = new Sources(renewals, facts);
   }

@@ -17,7 +17,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the status of all members into one overview. Any thread. */
+/**
+ * Collects the status of all members into the cluster overview that the console shows. Any thread.
+ */
 final class Overview {
   private final String ownName;
   private final MemberFacts own;

@@ -18,9 +18,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Finds past holders in the cluster's retained events. Reads the disk; any thread. */
+/**
+ * Finds the past holders of a lock, key or lease in the stored event history. Reads the disk; any
+ * thread.
+ */
 final class PastHolds {
-  /** What is read at once. */
+  /** Bytes read per batch. */
   private static final int READ_BYTES = 1 << 20;
 
   private final Replica replica;

@@ -17,7 +17,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Sends one query to all other members, with a one-second timeout. Any thread; nothing blocks. */
+/**
+ * Sends one diagnostic query to all other members, with a one-second timeout. Any thread; nothing
+ * blocks.
+ */
 final class PeerFanOut {
   private static final long ANSWER_MILLIS = 1000;
 

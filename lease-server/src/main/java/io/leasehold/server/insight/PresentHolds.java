@@ -14,9 +14,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Finds the current holds of a name or a lease in a view of the keys. Any thread. */
+/**
+ * Finds the current holders and waiters of a lock, election or service, or the keys of a lease, in
+ * a view of the keys. Any thread.
+ */
 final class PresentHolds {
-  /** Keys that are looked at for one name. */
+  /** Maximum keys scanned for one name. */
   private static final int VISITED_MAX = 10_000;
 
   private static final Comparator<Held> BY_TOKEN = Comparator.comparingLong(Held::token);

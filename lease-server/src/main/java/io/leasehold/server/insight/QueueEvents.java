@@ -14,7 +14,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives lock handovers from a batch of events. One thread.
+ * Derives which client acquired or released a lock from a batch of key attachment events. One
+ * thread.
  *
  * <p>Reads the current queues, undoes the events in reverse order, then replays them while tracking
  * the head of each queue.

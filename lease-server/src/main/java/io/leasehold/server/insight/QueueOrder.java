@@ -4,7 +4,10 @@ import io.leasehold.api.v1.HoldKind;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Separates holders from waiters by the order of their fencing tokens. Stateless. */
+/**
+ * Separates the holders of a lock from its waiters, by the order of their fencing tokens.
+ * Stateless.
+ */
 final class QueueOrder {
   private QueueOrder() {}
 

@@ -8,8 +8,8 @@ import io.leasehold.core.event.EventReader;
 import io.leasehold.raft.time.WallClock;
 
 /**
- * Counts the leases that ended in the last hour, in wall-clock intervals. The apply thread adds,
- * any thread reads.
+ * Counts the leases that expired or were revoked in the last hour, in wall-clock intervals. The
+ * apply thread adds, any thread reads.
  */
 final class RecentEnds {
   static final long INTERVAL_MILLIS = 20_000;

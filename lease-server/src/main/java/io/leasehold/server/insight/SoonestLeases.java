@@ -11,7 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/** Finds the leases that end soonest, in one pass over the table of a leader. Stateless. */
+/** Finds the leases that expire soonest, in one pass over the leader's lease table. Stateless. */
 final class SoonestLeases {
   /** A lease with less than this fraction of its TTL left has missed renewals. */
   private static final int AT_RISK_PART = 3;

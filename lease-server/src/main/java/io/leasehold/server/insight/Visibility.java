@@ -8,7 +8,10 @@ import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.Caller;
 import java.util.List;
 
-/** Restricts what a user sees to the keys that it may read and its own leases. Any thread. */
+/**
+ * Restricts a user's diagnostic queries to the keys that it may read and its own leases. Any
+ * thread.
+ */
 record Visibility(AccessChecker access, Caller caller) {
   boolean isVisible(Held held) {
     if (!access.isOn() || isAdmin()) {
@@ -29,7 +32,7 @@ record Visibility(AccessChecker access, Caller caller) {
     return access.refusal(caller, List.of(RequiredPermission.Standing.ADMIN)) == null;
   }
 
-  /** Tells whether a lease is the caller's own, and not that of a former user of its name. */
+  /** Returns whether a lease is the caller's own, and not that of a former user of its name. */
   boolean isOwn(Holder holder) {
     User user = caller.userIn(access.auth());
     return user != null && holder.userId() != User.NO_ID && holder.userId() == user.id();

@@ -28,9 +28,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Translates between etcd's messages and the key space's types. Requests have passed {@link
- * KeyRequestCheck}. Keys and values are copied once on the way in and not at all on the way out.
- * Stateless; any thread.
+ * Translates between etcd's KV requests and responses and the key space's types. Requests have
+ * passed {@link KeyRequestCheck}. Keys and values are copied once on the way in and not at all on
+ * the way out. Stateless; any thread.
  */
 public final class KeyMessages {
   private KeyMessages() {}
@@ -45,7 +45,7 @@ public final class KeyMessages {
     return KeyValueMessage.field(bytes);
   }
 
-  /** Returns the range that a key and a range end mean. */
+  /** Returns the range that a key and a range end denote. */
   public static KeyRange range(ByteString key, ByteString rangeEnd) {
     return KeyRange.of(bytes(key), bytes(rangeEnd));
   }

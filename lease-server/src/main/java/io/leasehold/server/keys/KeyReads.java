@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs reads of keys on two small thread pools, one for single keys and one for everything else. So
- * no number of large ranges delays the small reads. Renewals wait for neither.
+ * Runs reads of keys on two small thread pools, one for single keys and one for everything else.
+ * Large range reads therefore never delay small reads. Renewals wait for neither.
  *
  * <p>Owns its threads. Any thread may call.
  */

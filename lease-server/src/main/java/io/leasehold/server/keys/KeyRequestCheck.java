@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates requests on keys before they reach the state. Methods return the refusal, or null.
- * Stateless; any thread.
+ * Validates KV requests by etcd's rules before they are proposed or read. Methods return the
+ * refusal, or null. Stateless; any thread.
  */
 final class KeyRequestCheck {
   /**

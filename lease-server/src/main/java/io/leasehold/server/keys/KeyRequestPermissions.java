@@ -12,7 +12,7 @@ import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.Txn;
 import java.util.List;
 
-/** Lists the permissions that requests on keys require. Stateless. */
+/** Lists the permissions that KV, lock and election requests require. Stateless. */
 public final class KeyRequestPermissions {
   private KeyRequestPermissions() {}
 

@@ -6,8 +6,8 @@ import io.leasehold.core.key.Bytes;
 import io.leasehold.core.key.VersionedKeyValue;
 
 /**
- * Converts a key to etcd's message. Keys and values are shared, not copied: they are never
- * modified.
+ * Converts a stored key version to etcd's {@code KeyValue} message. Keys and values are shared, not
+ * copied: they are never modified.
  */
 public final class KeyValueMessage {
   private KeyValueMessage() {}

@@ -12,9 +12,9 @@ import io.leasehold.server.route.RequestRouter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proposes transactions, and makes all members prefetch if one deletes very many keys. Announces
- * the deletion of a wide range first, so that every member reads the keys before it applies the
- * deletion, while all other writes wait.
+ * Proposes transactions, and makes all members prefetch if one deletes very many keys. All other
+ * writes wait while a deletion is applied, so the deletion of a wide range is announced first, and
+ * every member reads the keys beforehand.
  *
  * <p>The announcement is a transaction in the log that changes nothing. Any thread.
  */

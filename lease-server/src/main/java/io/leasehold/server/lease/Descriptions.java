@@ -14,9 +14,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the self-description of a client that requests a lease: {@code leasehold-name}, and {@code
- * leasehold-labels} as {@code host=web-3,process=4711}. Non-ASCII characters, commas and equals
- * signs within it are percent-encoded.
+ * Parses the holder name and labels in the headers of a lease grant: {@code leasehold-name}, and
+ * {@code leasehold-labels} as {@code host=web-3,process=4711}. Non-ASCII characters, commas and
+ * equals signs within them are percent-encoded.
  *
  * <p>A description that is too long is truncated, and never a reason to refuse a lease.
  */

@@ -10,8 +10,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves a renewal stream directly from HTTP/2 frames. Requests that arrive together share one
- * clock read, one leadership check and one response frame.
+ * Serves one LeaseKeepAlive stream directly from HTTP/2 frames. Requests that arrive together share
+ * one clock read, one leadership check and one response frame.
  *
  * <p>Confined to the connection's event loop, except for {@link #answer} and {@link #end}, which
  * switch to it through {@link KeepAliveFrames#later}.
@@ -78,7 +78,7 @@ final class FramedKeepAlive extends KeepAliveStream {
     take(rest == null ? data : rest.writeBytes(data));
   }
 
-  /** Renews what was asked for. */
+  /** Renews the requested leases. */
   void answerAsked() {
     if (askedCount > 0 && !isEnded) {
       // Filled before renewing, so a client that resumes from this revision cannot miss the lease's
@@ -274,7 +274,7 @@ final class FramedKeepAlive extends KeepAliveStream {
     finish(status);
   }
 
-  /* ------------------------------------------------------------ small things */
+  /* ------------------------------------------------------------ helpers */
 
   private void count(int renewed, long startNanos) {
     shared.metrics().renewedNow(renewed);

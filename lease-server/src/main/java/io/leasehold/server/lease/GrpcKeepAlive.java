@@ -11,9 +11,9 @@ import io.leasehold.server.call.SerializedWriter;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Serves a renewal stream through grpc-java, when it has a deadline, compression or anything else
- * that {@link KeepAliveFrames} does not handle. Allows {@link #WINDOW} in-flight requests; {@link
- * SerializedWriter} serializes responses from several threads.
+ * Serves a LeaseKeepAlive stream through grpc-java, when it has a deadline, compression or anything
+ * else that {@link KeepAliveFrames} does not handle. Allows {@link #WINDOW} in-flight requests;
+ * {@link SerializedWriter} serializes responses from several threads.
  */
 final class GrpcKeepAlive extends KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
   private final ServerCallStreamObserver<LeaseKeepAliveResponse> call;

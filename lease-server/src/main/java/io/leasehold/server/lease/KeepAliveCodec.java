@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * objects. Confined to one thread, since it keeps the last header in its encoded form.
  */
 final class KeepAliveCodec {
-  /** What stands before each message. */
+  /** The size of the prefix before each message. */
   static final int PREFIX_BYTES = 5;
 
   /** A wire type of https://protobuf.dev/programming-guides/encoding. */

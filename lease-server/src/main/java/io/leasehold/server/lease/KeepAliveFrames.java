@@ -29,10 +29,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves LeaseKeepAlive streams directly from HTTP/2 frames, which costs less than grpc-java does.
- * HTTP/2 itself, with its flow control and its limits, stays with the connection's handler, and so
- * do all other calls: they are passed on. A renewal stream that asks for anything out of the
- * ordinary is passed on, too, and served by {@link GrpcKeepAlive}.
+ * Intercepts the LeaseKeepAlive streams of one connection and serves them directly from HTTP/2
+ * frames, which costs less than grpc-java does. HTTP/2 itself, with its flow control and its
+ * limits, stays with the connection's handler, and so do all other calls: they are passed on. A
+ * renewal stream that asks for special options is passed on, too, and served by {@link
+ * GrpcKeepAlive}.
  *
  * <p>Renewals are processed together once all available input has been read. Confined to the event
  * loop, except for {@link #later}.
@@ -55,7 +56,7 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
   /** Streams with work to do when the read completes. */
   private final List<FramedKeepAlive> touched = new ArrayList<>();
 
-  /** What other threads have for streams. */
+  /** Tasks that other threads have queued for streams. */
   private final Queue<Late> late = new ConcurrentLinkedQueue<>();
 
   private final AtomicBoolean isLatePlanned = new AtomicBoolean();
@@ -77,7 +78,7 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
   }
 
   /**
-   * Installs renewal handling on a new connection. To be called before it reads anything.
+   * Installs renewal handling on a new connection. Call before it reads anything.
    *
    * @param requestBytesMax the largest message a client may send
    */
@@ -191,7 +192,7 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
 
   /* ------------------------------------------------------------ answers */
 
-  /** Everything that had arrived has been taken in. */
+  /** Called when all available input has been read. */
   private void readEnded() {
     for (int i = 0; i < touched.size(); i++) {
       FramedKeepAlive stream = touched.get(i);
@@ -300,7 +301,7 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
         handler.encoder().writeHeaders(context(), stream.stream().id(), headers, 0, isLast, out);
   }
 
-  /** Lets the client send so many bytes more. */
+  /** Adds this many bytes to the client's flow-control window. */
   void giveCredit(Http2Stream stream, int bytes) {
     try {
       if (connection.local().flowController().consumeBytes(stream, bytes)) {

@@ -6,7 +6,7 @@ import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.server.call.RequireLeader;
 import org.jspecify.annotations.Nullable;
 
-/** Recognises streams of renewals by the headers of their requests. */
+/** Recognises LeaseKeepAlive streams by their HTTP/2 request headers. */
 final class KeepAliveHeaders {
   private static final AsciiString PATH =
       AsciiString.of("/" + LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName());

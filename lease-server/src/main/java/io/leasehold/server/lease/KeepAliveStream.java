@@ -12,7 +12,7 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Serves one client's stream of renewals, independent of the transport. Each request gets one
+ * Serves one client's LeaseKeepAlive stream, independent of the transport. Each request gets one
  * answer; one that must wait does not delay the others.
  *
  * <p>Requests arrive on the event loop, which answers most of them immediately. The others are
@@ -34,7 +34,7 @@ abstract class KeepAliveStream implements OpenStreams.OpenStream {
   final KeepAlives shared;
   private final Caller caller;
 
-  /** What the leases remember of this stream. */
+  /** The client record that renewed leases store. */
   final Renewer renewer;
 
   /** Whether any renewal was allowed; if so, a denied one must not end the stream. */
@@ -60,7 +60,7 @@ abstract class KeepAliveStream implements OpenStreams.OpenStream {
   /** Ends the stream after all that was sent before. Any thread. */
   abstract void end(Status status);
 
-  /** To be called before the first request is taken. */
+  /** Call before the first request is taken. */
   final void opened(boolean requiresLeader) {
     shared.openStreams().add(this, requiresLeader);
   }
@@ -143,7 +143,7 @@ abstract class KeepAliveStream implements OpenStreams.OpenStream {
     shared.router().renew(leaseIds, new WaitingRenewals(header, leaseIds, startNanos));
   }
 
-  /** To be called when the client sends no more. The stream ends after the last answer. */
+  /** Call when the client sends no more. The stream ends after the last answer. */
   final void inputEnded() {
     close(1);
   }

@@ -48,7 +48,7 @@ import java.util.function.LongPredicate;
 public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   private static final long MILLIS_PER_SECOND = 1000;
 
-  /** What a lease takes on disk, roughly. */
+  /** The approximate size of a lease on disk. */
   private static final int GRANT_BYTES = 64;
 
   /** The remaining TTL that etcd reports for a lease that does not exist. */
@@ -117,7 +117,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     }
   }
 
-  /** Counts what is refused or fails. */
+  /** Answers a grant, and counts refusals and failures. */
   private final class GrantAnswer extends UnaryAnswer<LeaseGrantResponse> {
     GrantAnswer(StreamObserver<LeaseGrantResponse> observer) {
       super(observer);

@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * Serves one client's stream of batches of renewals. Each batch gets one answer; one that must wait
- * does not delay the others.
+ * Serves one client's {@code leasehold.v1} renewal stream, in which each message renews a batch of
+ * leases. Each batch gets one answer; one that must wait does not delay the others.
  *
  * <p>Batches arrive on the event loop and most are answered immediately. The others are answered by
  * whatever thread has the answer; {@link SerializedWriter} serializes the writes. At most {@link
@@ -59,7 +59,7 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
   private final Caller caller;
   private final LastRenewals lastRenewals;
 
-  /** What the leases remember of this stream. */
+  /** The client record that renewed leases store. */
   private final Renewer renewer;
 
   private final RenewalRights rights;

@@ -27,7 +27,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Reads and writes keys for the locks of one client, with that client's permissions. Any thread.
+ * Reads, writes and watches keys for one client's Lock and Election calls, with that client's
+ * permissions. Any thread.
  */
 public final class ClientKeyAccess implements KeyAccess {
   private static final long MILLIS_PER_SECOND = 1000;

@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observes an election: each new leader, and each value that a leader publishes. As in etcd, the
- * absence of a leader is not reported.
+ * Implements etcd's Observe call for an election: reports each new leader, and each value that a
+ * leader publishes. As in etcd, the absence of a leader is not reported.
  *
  * <p>Keeps a copy of the queue, so that notifications are exact at each revision. State is guarded
  * by {@code this}; the listener is called under it, one call at a time, and must not block.

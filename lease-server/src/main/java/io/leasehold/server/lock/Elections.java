@@ -5,7 +5,7 @@ import io.leasehold.core.key.VersionedKeyValue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the leader of an election. */
+/** Reads the current leader of a client election (etcd's Election API) from the keys. */
 public final class Elections {
   private Elections() {}
 

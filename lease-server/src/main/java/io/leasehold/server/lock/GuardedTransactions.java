@@ -6,7 +6,10 @@ import io.leasehold.core.key.Txn;
 import io.leasehold.core.key.TxnOp;
 import java.util.List;
 
-/** Builds transactions that change a queue entry only if it is still the same one. */
+/**
+ * Builds transactions that change a key in a lock or election queue only if its revision shows that
+ * it is still the same entry.
+ */
 public final class GuardedTransactions {
   private GuardedTransactions() {}
 

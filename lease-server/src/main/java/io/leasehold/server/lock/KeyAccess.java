@@ -50,7 +50,7 @@ public interface KeyAccess {
     void ended(Status why);
   }
 
-  /** A watch under way. */
+  /** An active watch; closing it cancels the watch. */
   interface Watching extends AutoCloseable {
     @Override
     void close();

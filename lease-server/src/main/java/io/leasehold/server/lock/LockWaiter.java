@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits until a lease's key is first in a lock's queue.
+ * Acquires a lock or leadership for one call: waits until its lease's key is first in the queue.
  *
  * <p>It creates a queue entry, which also returns the predecessor, or finds the lease's existing
  * entry and reads the queue. It reads again when the predecessor's key or its own is deleted. Each
@@ -123,7 +123,7 @@ public final class LockWaiter {
     return keyValues(result).get(0);
   }
 
-  /** What a look at the line found. */
+  /** The result of one read of the queue. */
   private record Sight(
       long revision, boolean isAlive, boolean isLastWriter, @Nullable Bytes predecessor) {}
 
@@ -268,7 +268,7 @@ public final class LockWaiter {
     }
   }
 
-  /** The own key is gone. */
+  /** Fails the wait, because this waiter's key is gone. */
   private void expire() {
     first.completeExceptionally(expired.asRuntimeException());
   }

@@ -3,7 +3,7 @@ package io.leasehold.server.lock;
 import io.leasehold.core.key.Bytes;
 
 /**
- * Describes the first entry of a queue, which holds the lock or leads.
+ * Describes the first entry of a lock or election queue, which holds the lock or leads.
  *
  * @param key the entry's key; deleted when the entry is lost
  * @param createRevision the fencing token: grows with every holder

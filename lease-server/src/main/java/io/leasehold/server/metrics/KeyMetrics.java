@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class KeyMetrics implements KeyListener {
 
-  /** The calls there are. */
+  /** The calls of the KV service. */
   public enum Call {
     RANGE,
     PUT,
@@ -82,7 +82,7 @@ public final class KeyMetrics implements KeyListener {
         .register(registry);
   }
 
-  /** A request was answered. */
+  /** Records the result and latency of a request. */
   public void answered(Call call, Result result, long nanos) {
     Counter counter = requests.getOrDefault(call, Map.of()).get(result);
     if (counter != null) {

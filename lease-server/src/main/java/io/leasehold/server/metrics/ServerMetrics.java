@@ -212,7 +212,7 @@ public final class ServerMetrics implements ReplicaObserver, ForwardObserver {
     revokesRequested.increment();
   }
 
-  /** Counts what became of a proposal. */
+  /** Counts a proposal by its result. */
   public void proposed(ProposalResult result) {
     if (result instanceof ProposalResult.Applied) {
       proposalsApplied.increment();

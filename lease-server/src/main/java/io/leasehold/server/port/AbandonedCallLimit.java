@@ -42,7 +42,7 @@ final class AbandonedCallLimit extends Http2FrameListenerDecorator {
     this.paidNanos = clock.nanoTime();
   }
 
-  /** Limits a new connection. To be called before it reads anything. */
+  /** Limits a new connection. Call before it reads anything. */
   static void install(NanoClock clock, GrpcHttp2ConnectionHandler handler) {
     AbandonedCallLimit limit = new AbandonedCallLimit(clock, handler.decoder().frameListener());
     handler.decoder().frameListener(limit);

@@ -60,7 +60,7 @@ public final class ClientPort implements AutoCloseable {
    */
   private static final long PING_INTERVAL_MIN_SECONDS = 0;
 
-  /** etcd's pings of silent clients. */
+  /** etcd's interval for pinging silent clients. */
   private static final long PING_SECONDS = 2 * 60 * 60;
 
   private static final long PING_TIMEOUT_SECONDS = 20;
@@ -209,7 +209,7 @@ public final class ClientPort implements AutoCloseable {
     close(0, () -> {});
   }
 
-  /** Makes what serves HTTP/1.1 on the port. */
+  /** Creates the service for HTTP/1.1 on the port. */
   public interface Http1 {
     /**
      * Returns the service for requests over HTTP/1.1.

@@ -14,9 +14,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Begins connections with a {@link ProtocolDetector}, and passes the handler of each to a listener
- * before it reads anything. Uses grpc-java APIs that are public but marked internal: a version that
- * changes them does not compile here, or fails {@code KeepAliveTest}.
+ * Hooks into grpc-java's connection setup to install a {@link ProtocolDetector}, and lets a
+ * listener intercept HTTP/2 frames before any are read. Uses grpc-java APIs that are public but
+ * marked internal: a version that changes them does not compile here, or fails {@code
+ * KeepAliveTest}.
  */
 final class FrameInterceptingNegotiator implements ProtocolNegotiator {
   private final ProtocolNegotiator ordinary = InternalProtocolNegotiators.serverPlaintext();

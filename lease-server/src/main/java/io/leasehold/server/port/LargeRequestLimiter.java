@@ -45,7 +45,7 @@ final class LargeRequestLimiter extends Http2FrameListenerDecorator {
     this.key = connection.newKey();
   }
 
-  /** Installs the limit on a new connection. To be called before it reads anything. */
+  /** Installs the limit on a new connection. Call before it reads anything. */
   static void install(
       RequestMemory memory, int messageBytesMax, GrpcHttp2ConnectionHandler handler) {
     LargeRequestLimiter requests =

@@ -7,7 +7,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Limits the total memory of large requests, including those still being read. Any thread. */
+/**
+ * Limits the total memory of large client requests, including those still being read. Any thread.
+ */
 final class RequestMemory implements BodyMemory {
   private static final Logger LOG = LoggerFactory.getLogger(RequestMemory.class);
 

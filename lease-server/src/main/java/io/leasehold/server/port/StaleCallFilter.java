@@ -46,10 +46,10 @@ final class StaleCallFilter extends Http2FrameListenerDecorator {
   /** The stalls after which the client has answered. */
   private long confirmedStalls;
 
-  /** The stalls before the ping under way. */
+  /** The stall count when the pending ping was sent. */
   private long pingedStalls;
 
-  /** Ends the connection; null while no ping is under way. */
+  /** Ends the connection; null while no ping is pending. */
   private @Nullable Future<?> timeout;
 
   private StaleCallFilter(
@@ -61,10 +61,7 @@ final class StaleCallFilter extends Http2FrameListenerDecorator {
     this.confirmedStalls = detector.stalls();
   }
 
-  /**
-   * Installs the filter on a new connection. To be called on its event loop, before it reads
-   * anything.
-   */
+  /** Installs the filter on a new connection. Call on its event loop, before it reads anything. */
   static void install(StallDetector detector, GrpcHttp2ConnectionHandler handler) {
     StaleCallFilter calls =
         new StaleCallFilter(detector, handler, handler.decoder().frameListener());

@@ -5,8 +5,9 @@ import io.leasehold.core.time.NanoClock;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Counts event loop stalls, since input read after a stall may have waited in the sockets for as
- * long. Confined to the loop.
+ * Detects pauses of an event loop, after which {@link StaleCallFilter} must drop the calls that
+ * clients cancelled meanwhile. Input read after a stall may have waited in the sockets for as long.
+ * Confined to the loop.
  */
 final class StallDetector {
   /** Shorter pauses stay below client timeouts. */

@@ -114,7 +114,7 @@ final class NoSpaceAlarm {
         why -> isChanging.set(false));
   }
 
-  /** Notes whether the alarm is raised; once it has ended, forgets who raised it. */
+  /** Records whether the alarm is raised; once it has ended, forgets who raised it. */
   synchronized void observe() {
     boolean isRaised = replica.alarms().contains(alarm);
     if (wasRaised && !isRaised) {

@@ -3,8 +3,9 @@ package io.leasehold.server.route;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds in-flight requests in order of deadline. Nearly all have the same timeout, so a new one
- * belongs at or near the end. Any thread; each call holds the lock for a few writes.
+ * Holds the router's in-flight requests in order of deadline, so that it can time them out. Nearly
+ * all have the same timeout, so a new one belongs at or near the end. Any thread; each call holds
+ * the lock for a few writes.
  */
 final class DeadlineList {
   private final int weightMax;

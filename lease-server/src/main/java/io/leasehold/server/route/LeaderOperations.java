@@ -3,8 +3,8 @@ package io.leasehold.server.route;
 import io.leasehold.core.command.LoggedCommand;
 
 /**
- * Defines the requests that only the leader can serve. This member serves them itself, or sends
- * them to another.
+ * Defines the operations that only the leader can serve: renewals, TTL queries and log appends.
+ * This member serves them itself, or sends them to another.
  *
  * <p>Any thread may call; nothing blocks. Failed requests may be retried on any member.
  */

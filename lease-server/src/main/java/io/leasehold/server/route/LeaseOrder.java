@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.stream.LongStream;
 
-/** Sorts lease IDs by the time that is left, the soonest first. Any thread. */
+/** Sorts lease IDs by remaining TTL, shortest first, for lease listings. Any thread. */
 public final class LeaseOrder {
   private LeaseOrder() {}
 

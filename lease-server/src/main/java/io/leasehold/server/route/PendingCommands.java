@@ -80,7 +80,7 @@ public final class PendingCommands implements EntryListener {
     return numbers.hasNext() ? numbers.next() : lastNumber + 1;
   }
 
-  /** Notes that the leader has not appended a command that was sent to it. */
+  /** Records that the leader has not appended a command that was sent to it. */
   public void refused(long number, Rejection why) {
     Request request;
     boolean isFinal;
@@ -147,7 +147,7 @@ public final class PendingCommands implements EntryListener {
     termReaches(term);
   }
 
-  /** Notes that no entry of an earlier term will be applied: its attempts are over. */
+  /** Records that no entry of an earlier term will be applied: its attempts are over. */
   private void termReaches(long term) {
     if (term <= appliedTerm) {
       return;
@@ -221,7 +221,7 @@ public final class PendingCommands implements EntryListener {
     return attempts >= ATTEMPTS_MAX || weight >= WEIGHT_MAX;
   }
 
-  /** A command on its way into the log. */
+  /** Proposes one command, and tracks its attempts. */
   private final class Request extends RoutedRequest {
     private final ClientIdentity client;
     private final Command command;
@@ -300,7 +300,7 @@ public final class PendingCommands implements EntryListener {
     }
 
     /**
-     * Notes that the command is being sent to the leader of a term, before it can be applied.
+     * Records that the command is being sent to the leader of a term, before it can be applied.
      *
      * @return the command with its request ID; null when it must not be sent now
      */

@@ -3,8 +3,9 @@ package io.leasehold.server.route;
 import java.util.Arrays;
 
 /**
- * Renews leases that the leader cannot answer from memory, and retries those without an answer.
- * Leases are independent: one that waits for the log does not delay the others.
+ * Routes a batch of renewals that cannot be answered at once from memory to the leader, and retries
+ * those without an answer. Leases are independent: one that waits for the log does not delay the
+ * others.
  *
  * <p>Any thread. At most {@link RequestRouter#BATCH_LEASES_MAX} leases.
  */

@@ -3,8 +3,8 @@ package io.leasehold.server.route;
 import java.util.function.Consumer;
 
 /**
- * Receives the answer to a request, or the reason why there is none. Called once, from any thread,
- * possibly before the method that was given it returns; must not block.
+ * Receives the result of a request routed to the leader, or the reason why there is none. Called
+ * once, from any thread, possibly before the method that was given it returns; must not block.
  */
 public interface Reply<T> {
   void answered(T answer);

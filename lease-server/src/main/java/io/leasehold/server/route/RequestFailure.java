@@ -8,7 +8,7 @@ public enum RequestFailure {
   TIMED_OUT,
   /** The deadline passed; the change may have taken, or may yet take, effect. */
   UNKNOWN_OUTCOME,
-  /** Too many requests wait already. */
+  /** Too many requests are already waiting. */
   OVERLOADED,
   /** The member is stopping. */
   STOPPING

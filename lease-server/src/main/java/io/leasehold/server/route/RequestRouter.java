@@ -245,7 +245,7 @@ public final class RequestRouter implements AutoCloseable {
     return underWay.size();
   }
 
-  /** Fails everything that waits, and everything that comes. */
+  /** Fails all waiting requests and all later ones. */
   @Override
   public void close() {
     isClosed = true;
@@ -259,7 +259,7 @@ public final class RequestRouter implements AutoCloseable {
     }
   }
 
-  /* What requests need. */
+  /* Methods that requests call. */
 
   Replica replica() {
     return replica;
@@ -293,7 +293,7 @@ public final class RequestRouter implements AutoCloseable {
     underWay.remove(request);
   }
 
-  /** Has a request tried again soon. */
+  /** Schedules a request for a retry soon. */
   void park(RoutedRequest request) {
     if (request.isSettled()) {
       return;
@@ -309,7 +309,7 @@ public final class RequestRouter implements AutoCloseable {
     planRetry(RETRY_MILLIS);
   }
 
-  /** Has all parked requests tried again at once. */
+  /** Retries all parked requests now. */
   void retryNow() {
     planRetry(0);
   }
@@ -370,7 +370,7 @@ public final class RequestRouter implements AutoCloseable {
     try {
       var unused = scheduler.schedule(this::retryParked, delayMillis, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
-      // The scheduler is shut down last: whatever comes now comes too late to matter.
+      // The scheduler is shut down last: a task that arrives now no longer matters.
       isClosed = true;
     }
   }

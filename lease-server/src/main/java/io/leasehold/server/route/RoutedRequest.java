@@ -60,7 +60,7 @@ abstract class RoutedRequest {
     return true;
   }
 
-  /** Fails, unless it was settled before. */
+  /** Fails the request, unless it was already answered. */
   final void end(RequestFailure why) {
     if (settle()) {
       fail(why);

@@ -1,7 +1,7 @@
 package io.leasehold.server.route;
 
 /**
- * Holds a lease's remaining lifetime without further renewals.
+ * Holds the answer to a LeaseTimeToLive query: a lease's remaining time and its TTL.
  *
  * @param ttlMillis its TTL at the last renewal
  */

@@ -5,7 +5,7 @@ import io.leasehold.core.key.KeyEvent.Put;
 import java.util.List;
 
 /**
- * Holds the changes of one revision.
+ * Holds the key events of one revision, as buffered for watchers.
  *
  * @param bytes approximate size in memory
  */
@@ -21,7 +21,7 @@ record Change(long revision, List<KeyEvent> events, long bytes) {
     return new Change(revision, events, bytes);
   }
 
-  /** Returns what an event takes in memory, about. */
+  /** Returns the approximate memory size of an event. */
   static long bytesOf(KeyEvent event) {
     long bytes = (long) EVENT_OVERHEAD_BYTES + event.key().length();
     if (event instanceof Put put) {

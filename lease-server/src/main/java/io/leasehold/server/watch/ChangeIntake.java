@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds changes to {@link RecentChanges} in order, reading from disk those that are not in memory.
- * Later changes are queued meanwhile.
+ * Feeds applied key changes to the watch buffer, {@link RecentChanges}, in order, reading from disk
+ * those that are not in memory. Later changes are queued meanwhile.
  *
  * <p>The read view is opened immediately, since compaction may discard that history before it is
  * read. The queue has the same bound as the recent changes. Overflow or a failed read leaves a gap,
@@ -32,17 +32,17 @@ final class ChangeIntake {
   private final Executor readers;
   private final Runnable wake;
 
-  /** What comes after {@link #reading}. */
+  /** The revisions queued behind {@link #reading}. */
   private final Queue<Waiting> waiting = new ArrayDeque<>();
 
   private volatile long last;
   private long waitingBytes;
   private int waitingToBeRead;
 
-  /** What is being read, null for nothing. */
+  /** The revision being read; null for none. */
   private @Nullable Unread reading;
 
-  /** A revision whose turn comes later. */
+  /** A queued revision. */
   private sealed interface Waiting permits Known, Unread {}
 
   private record Known(Change change) implements Waiting {}
@@ -64,7 +64,7 @@ final class ChangeIntake {
     this.wake = wake;
   }
 
-  /** The next revision changed this. */
+  /** Adds the changes of the next revision. */
   void add(long revision, List<KeyEvent> events) {
     synchronized (this) {
       last = Math.max(last, revision);

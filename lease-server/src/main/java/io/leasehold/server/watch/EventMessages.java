@@ -7,8 +7,8 @@ import io.leasehold.server.keys.KeyValueMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts changes of keys to etcd's events. Keys and values are shared, not copied: they are never
- * modified.
+ * Converts key changes to etcd's watch events. Keys and values are shared, not copied: they are
+ * never modified.
  */
 final class EventMessages {
   private EventMessages() {}

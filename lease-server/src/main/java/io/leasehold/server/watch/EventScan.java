@@ -9,20 +9,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the events for many watchers in one pass over the changes. A message is made once for each
- * event that any watcher wants, and shared. Used by one thread at a time.
+ * Matches key changes against many watchers in one pass, and collects the events for each. A
+ * message is made once for each event that any watcher wants, and shared. Used by one thread at a
+ * time.
  *
  * <p>A pass ends at the end of the revision that brings it to one of its bounds, so that it costs a
  * bounded time and memory; only a revision that is larger by itself exceeds them.
  */
 final class EventScan {
-  /** Events looked at: some milliseconds' worth. */
+  /** Maximum events scanned: a few milliseconds of work. */
   static final int EVENTS_MAX = 4096;
 
-  /** Events found, counted for each watcher. */
+  /** Maximum matching events, counted for each watcher. */
   private static final int MATCHES_MAX = 20_000;
 
-  /** Messages made. */
+  /** Maximum bytes of the messages built. */
   private static final long BYTES_MAX = 4 << 20;
 
   private final RangeIndex<WatcherEvents> index;

@@ -4,7 +4,10 @@ import io.leasehold.core.key.KeyReading;
 import io.leasehold.core.key.KeyView;
 import java.util.function.Consumer;
 
-/** Reads the committed keys and their history. */
+/**
+ * Opens views of the committed keys and their history, from which watchers that are behind catch
+ * up.
+ */
 @FunctionalInterface
 public interface HistoryReads {
   /**

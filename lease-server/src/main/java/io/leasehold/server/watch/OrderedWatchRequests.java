@@ -8,8 +8,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Passes on the requests of a watch stream in order. One that starts in the past waits until this
- * member has applied every compaction before it, since the client must learn that events are gone.
+ * Passes the create, cancel and progress requests of a watch stream to the hub in order. A watcher
+ * that starts in the past waits until this member has applied every compaction before it, since the
+ * client must learn that events are gone.
  *
  * <p>The stream's request window bounds the queue. Any thread.
  */

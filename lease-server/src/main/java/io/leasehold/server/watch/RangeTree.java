@@ -8,9 +8,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the ranges that contain a key, in an interval tree. The tree is balanced as a treap, and
- * equal ranges share a node. A query costs the logarithm of the number of ranges for each that is
- * found.
+ * Finds the watched ranges that contain a key, in an interval tree. The tree is balanced as a
+ * treap, and equal ranges share a node. A query costs the logarithm of the number of ranges for
+ * each that is found.
  *
  * <p>Watchers choose ranges at will, nested and overlapping; buckets by prefix would fail for
  * ranges that are not prefixes, and a list of segments would copy wide ranges into all of them. Not

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the newest changes in memory, for watchers that are almost up to date. There is no gap
- * between its revisions.
+ * Buffers the newest key changes in memory, for watchers that are almost up to date. There is no
+ * gap between its revisions.
  *
  * <p>Bounded by bytes: new changes evict the oldest, whether the dispatcher has seen them or not;
  * it then finds a gap and makes all watchers replay from disk. The newest one stays whatever its

@@ -1,8 +1,8 @@
 package io.leasehold.server.watch;
 
 /**
- * Holds the state of one watcher of a stream. Confined to the dispatcher thread, except for final
- * fields.
+ * Holds the range, next revision and sync state of one watcher on a watch stream. Confined to the
+ * dispatcher thread, except for final fields.
  */
 final class StreamWatcher {
   /** A watcher's sync state. */

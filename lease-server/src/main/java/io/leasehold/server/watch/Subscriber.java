@@ -6,8 +6,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Holds the watchers of one client's stream. Its methods queue work for the dispatcher and return
- * at once; any thread may call them. The dispatcher's state here is confined to its thread.
+ * Holds the watchers of one client's watch stream, as its handle to the {@link WatchHub}. Its
+ * methods queue work for the dispatcher and return at once; any thread may call them. The
+ * dispatcher's state here is confined to its thread.
  */
 public final class Subscriber {
   private final WatchHub hub;
@@ -65,12 +66,12 @@ public final class Subscriber {
     hub.submit(() -> hub.progressDue(this));
   }
 
-  /** The sink is ready again. */
+  /** Signals that the sink is ready again. */
   public void ready() {
     hub.submit(() -> hub.ready(this));
   }
 
-  /** The stream has ended. */
+  /** Ends all watchers, because the stream has ended. */
   public void close() {
     hub.submit(() -> hub.close(this));
   }

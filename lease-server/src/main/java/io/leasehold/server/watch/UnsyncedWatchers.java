@@ -30,7 +30,7 @@ final class UnsyncedWatchers {
   /** Maximum revision spread in a group: watchers ahead wait for the others. */
   private static final long GROUP_REVISIONS_MAX = 4096;
 
-  /** Watchers looked at to find a group. */
+  /** Maximum watchers scanned to form a group. */
   private static final int SCAN_MAX = 4096;
 
   /** Receives the results for watchers that were served. On the dispatcher thread. */
@@ -38,7 +38,7 @@ final class UnsyncedWatchers {
     /** Everything wanted up to {@code throughRevision} is in the collector. */
     void served(WatcherEvents collector, long throughRevision);
 
-    /** What the watcher wants next is gone. */
+    /** The watcher's next revision was compacted. */
     void compacted(StreamWatcher watcher, long compactedRevision);
 
     /** The storage failed. */

@@ -77,7 +77,7 @@ final class WatchGuard implements WatchSink {
     return subscriber;
   }
 
-  /** Tells whether this member would refuse a request now; it may be behind. */
+  /** Returns whether this member would refuse a request now; it may be behind. */
   boolean wouldRefuse(WatchRequest request) {
     return caller.isAsked()
         && request.hasCreateRequest()

@@ -330,7 +330,7 @@ public final class WatchHub implements KeyListener {
     return Math.max(recent.last(), appliedRevision.getAsLong());
   }
 
-  /* What subscribers ask for. */
+  /* Requests of subscribers. */
 
   void create(Subscriber subscriber, long watchId, WatchSpec spec) {
     if (subscriber.isClosed) {
@@ -414,7 +414,7 @@ public final class WatchHub implements KeyListener {
     progress.due(subscriber, dispatchedRevision);
   }
 
-  /** What becomes of watchers that were behind. */
+  /** Handles the results of scans for unsynced watchers. */
   private final class Served implements UnsyncedWatchers.Outcome {
     @Override
     public void served(WatcherEvents collector, long throughRevision) {

@@ -5,8 +5,8 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Sends progress notifications, on request and to watchers without recent events. Confined to the
- * dispatcher thread.
+ * Sends etcd's watch progress notifications, on request and to watchers without recent events.
+ * Confined to the dispatcher thread.
  */
 final class WatchProgress {
   private final Set<Subscriber> awaiting = new LinkedHashSet<>();

@@ -6,7 +6,7 @@ import io.leasehold.core.key.KeyRange;
 /**
  * Describes what a watcher wants: its keys, its first revision and its options.
  *
- * @param startRevision the first revision wanted; 0 means whatever comes from now on
+ * @param startRevision the first revision wanted; 0 means from now on
  * @param wantsPrevious events include the previous key value
  * @param wantsProgress an idle watcher gets periodic progress notifications
  * @param mayFragment a large message may be split into several
