@@ -1,12 +1,13 @@
 package io.leasehold.raft;
 
+import static io.leasehold.core.Polling.await;
+import static io.leasehold.raft.cluster.LocalCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
-import io.leasehold.raft.cluster.Await;
 import io.leasehold.raft.cluster.LocalCluster;
 import io.leasehold.raft.member.ClusterFile;
 import io.leasehold.raft.member.ClusterIdentity;
@@ -42,8 +43,8 @@ class ClusterJoinTest {
     try (LocalCluster cluster = new LocalCluster(root, 3, 100_000)) {
       CompletableFuture<Void> first = cluster.startInBackground("n1", ClusterState.NEW, false);
       CompletableFuture<Void> second = cluster.startInBackground("n2", ClusterState.NEW, false);
-      LocalCluster.await(first);
-      LocalCluster.await(second);
+      resultOf(first);
+      resultOf(second);
       cluster.grant(1);
       cluster.start("n3");
       cluster.awaitSameState();
@@ -83,8 +84,8 @@ class ClusterJoinTest {
       assertThatThrownBy(() -> first.get(1, java.util.concurrent.TimeUnit.SECONDS))
           .isInstanceOf(java.util.concurrent.TimeoutException.class);
       CompletableFuture<Void> second = cluster.startInBackground("n2", ClusterState.NEW, false);
-      LocalCluster.await(first);
-      LocalCluster.await(second);
+      resultOf(first);
+      resultOf(second);
       cluster.awaitLeader();
     }
   }
@@ -105,12 +106,10 @@ class ClusterJoinTest {
           .hasMessageContaining("--replace-member")
           .satisfies(e -> assertThat(e.getMessage().lines()).hasSize(1));
       assertThatThrownBy(
-              () ->
-                  LocalCluster.await(
-                      cluster.startInBackground(wiped, ClusterState.EXISTING, false)))
+              () -> resultOf(cluster.startInBackground(wiped, ClusterState.EXISTING, false)))
           .hasMessageContaining("may not vote again");
 
-      LocalCluster.await(cluster.startInBackground(wiped, ClusterState.NEW, true));
+      resultOf(cluster.startInBackground(wiped, ClusterState.NEW, true));
       awaitVoters(cluster, cluster.names());
       cluster.awaitSameState();
       assertThat(cluster.replica(wiped).leases().size()).isEqualTo(60);
@@ -160,12 +159,8 @@ class ClusterJoinTest {
       assertThatThrownBy(() -> led.get(3, java.util.concurrent.TimeUnit.SECONDS))
           .isInstanceOf(java.util.concurrent.TimeoutException.class);
       cluster.start(leader);
-      Await.until(
-          "the lease on the stale member",
-          LocalCluster.PATIENCE,
-          () -> survivor.leases().get(1) != null);
-      assertThatThrownBy(() -> LocalCluster.await(start))
-          .hasMessageContaining("may not vote again");
+      await("the lease on the stale member").until(() -> survivor.leases().get(1) != null);
+      assertThatThrownBy(() -> resultOf(start)).hasMessageContaining("may not vote again");
     }
   }
 
@@ -176,19 +171,18 @@ class ClusterJoinTest {
       String follower = cluster.follower();
       MemberRecord before = record(cluster.replica(follower), follower);
       cluster.stop(follower, Duration.ofSeconds(1));
-      LocalCluster.await(cluster.startInBackground(follower, ClusterState.NEW, true));
+      resultOf(cluster.startInBackground(follower, ClusterState.NEW, true));
       cluster.awaitSameState();
       assertThat(record(cluster.replica(follower), follower)).isEqualTo(before);
     }
   }
 
   private static void awaitVoters(LocalCluster cluster, List<String> names) {
-    Await.until(
-        "voters " + names,
-        LocalCluster.PATIENCE,
-        () ->
-            cluster.runningNames().stream()
-                .allMatch(name -> cluster.replica(name).voters().equals(names)));
+    await("voters " + names)
+        .until(
+            () ->
+                cluster.runningNames().stream()
+                    .allMatch(name -> cluster.replica(name).voters().equals(names)));
   }
 
   private static MemberRecord record(Replica replica, String name) {

@@ -1,11 +1,11 @@
 package io.leasehold.raft;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.state.MemberRecord;
-import io.leasehold.raft.cluster.Await;
 import io.leasehold.raft.cluster.LinkProbe;
 import io.leasehold.raft.cluster.LocalCluster;
 import io.leasehold.raft.jraft.rpc.PeerChannel;
@@ -55,10 +55,8 @@ class CopiedMemberTest {
               PeerTls.plainText());
       try {
         // The member itself may not have opened its link yet.
-        Await.until(
-            "the copy refused",
-            LocalCluster.PATIENCE,
-            () -> LinkProbe.open(channel).contains("runs at http://localhost:"));
+        await("the copy refused")
+            .until(() -> LinkProbe.open(channel).contains("runs at http://localhost:"));
         RegisterRequest request =
             RegisterRequest.newBuilder()
                 .setClusterId(clusterId)
@@ -76,16 +74,13 @@ class CopiedMemberTest {
 
         // Then it is a member that has moved.
         cluster.stop(copied);
-        Await.until(
-            "the moved member accepted",
-            LocalCluster.PATIENCE,
-            () -> LinkProbe.open(channel).equals(LinkProbe.ACCEPTED));
-        Await.until(
-            "the moved member on record",
-            LocalCluster.PATIENCE,
-            () ->
-                MembershipGrpc.newBlockingStub(channel).register(request).getResult()
-                    == Result.DONE);
+        await("the moved member accepted")
+            .until(() -> LinkProbe.open(channel).equals(LinkProbe.ACCEPTED));
+        await("the moved member on record")
+            .until(
+                () ->
+                    MembershipGrpc.newBlockingStub(channel).register(request).getResult()
+                        == Result.DONE);
       } finally {
         channel.shutdownNow();
       }

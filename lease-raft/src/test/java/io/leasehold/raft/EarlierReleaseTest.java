@@ -1,18 +1,16 @@
 package io.leasehold.raft;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.state.MemberRecord;
-import io.leasehold.raft.cluster.Await;
 import io.leasehold.raft.cluster.EarlierMember;
 import io.leasehold.raft.cluster.LinkProbe;
 import io.leasehold.raft.cluster.LocalCluster;
 import io.leasehold.raft.proto.v1.RegisterReply;
 import io.leasehold.raft.proto.v1.RegisterReply.Result;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,19 +32,12 @@ class EarlierReleaseTest {
   void dataOfAClusterWithAVersionAreOfAFormatThatItRefuses() {
     try (LocalCluster cluster = LocalCluster.started(root, 1, 100_000)) {
       Path identity = cluster.dataDirectory("n1").resolve("member.properties");
-      Await.until(
-          "the next format of " + identity,
-          LocalCluster.PATIENCE,
-          () -> contentOf(identity).contains("version=" + (1 + ClusterVersion.NEWEST) + "\n"));
+      await("the next format of " + identity)
+          .until(
+              () ->
+                  Files.readString(identity)
+                      .contains("version=" + (1 + ClusterVersion.NEWEST) + "\n"));
       assertThat(cluster.replica("n1").clusterVersion()).isEqualTo(ClusterVersion.NEWEST);
-    }
-  }
-
-  private static String contentOf(Path file) {
-    try {
-      return Files.readString(file);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 
@@ -55,10 +46,8 @@ class EarlierReleaseTest {
     try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);
       for (String name : cluster.names()) {
-        Await.until(
-            "the cluster's version at " + name,
-            LocalCluster.PATIENCE,
-            () -> cluster.replica(name).clusterVersion() == ClusterVersion.NEWEST);
+        await("the cluster's version at " + name)
+            .until(() -> cluster.replica(name).clusterVersion() == ClusterVersion.NEWEST);
       }
       String outdated = cluster.follower();
       List<MemberRecord> records = cluster.replica(outdated).members();

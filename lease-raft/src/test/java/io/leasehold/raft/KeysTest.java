@@ -1,5 +1,7 @@
 package io.leasehold.raft;
 
+import static io.leasehold.core.Polling.await;
+import static io.leasehold.raft.cluster.LocalCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.Command;
@@ -14,7 +16,6 @@ import io.leasehold.core.key.Txn;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.log.ProposalResult;
-import io.leasehold.raft.cluster.Await;
 import io.leasehold.raft.cluster.LocalCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -58,7 +59,7 @@ class KeysTest {
       cluster.apply(new Command.Compact(11));
       cluster.awaitSameState();
       for (Heard listener : heard) {
-        Await.until("all told", LocalCluster.PATIENCE, () -> listener.told.size() == 11);
+        await("all told").until(() -> listener.told.size() == 11);
         assertThat(listener.told)
             .containsExactly(
                 "2: k2",
@@ -78,7 +79,7 @@ class KeysTest {
         Replica replica = cluster.replica(name);
         CompletableFuture<Boolean> scrubbed = new CompletableFuture<>();
         replica.whenScrubbed(11, scrubbed::complete);
-        assertThat(LocalCluster.await(scrubbed)).isTrue();
+        assertThat(resultOf(scrubbed)).isTrue();
         assertThat(replica.revision()).isEqualTo(11);
       }
       assertThat(cluster.fatalLines()).isEmpty();
@@ -98,7 +99,7 @@ class KeysTest {
       proposals.forEach(
           (put, proposal) -> {
             // On a slow disk the members may elect another leader meanwhile.
-            if (!(LocalCluster.await(proposal) instanceof ProposalResult.Applied)) {
+            if (!(resultOf(proposal) instanceof ProposalResult.Applied)) {
               cluster.apply(put);
             }
           });
@@ -128,7 +129,7 @@ class KeysTest {
       cluster.start(follower);
       cluster.awaitLeader();
       Replica replica = cluster.replica(follower);
-      Await.until("a snapshot", LocalCluster.PATIENCE, () -> replica.revision() == 152);
+      await("a snapshot").until(() -> replica.revision() == 152);
       cluster.apply(put("last", 10, 0));
       cluster.awaitSameState();
       try (KeyReading reading = replica.openKeys();

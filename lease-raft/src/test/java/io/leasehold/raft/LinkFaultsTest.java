@@ -1,11 +1,12 @@
 package io.leasehold.raft;
 
+import static io.leasehold.core.Polling.await;
+import static io.leasehold.raft.cluster.LocalCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.log.ProposalResult;
-import io.leasehold.raft.cluster.Await;
 import io.leasehold.raft.cluster.LocalCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,10 +39,7 @@ class LinkFaultsTest {
           .filter(name -> !name.equals(former))
           .forEach(name -> cluster.link(name).stall());
       cluster.link(former).stall();
-      Await.until(
-          "the former leader gives up",
-          LocalCluster.PATIENCE,
-          () -> !replica.leadership().isLeader());
+      await("the former leader gives up").until(() -> !replica.leadership().isLeader());
       assertThat(replica.isCertainlyLeader(term)).isFalse();
       cluster.names().forEach(name -> cluster.link(name).heal());
       cluster.awaitLeader();
@@ -57,8 +55,7 @@ class LinkFaultsTest {
       Replica replica = cluster.replica(cluster.awaitLeader());
       long stalledNanos = System.nanoTime();
       cluster.names().forEach(name -> cluster.link(name).stall());
-      Await.until(
-          "the leader gives up", LocalCluster.PATIENCE, () -> !replica.leadership().isLeader());
+      await("the leader gives up").until(() -> !replica.leadership().isLeader());
       assertThat(Duration.ofNanos(System.nanoTime() - stalledNanos))
           .isGreaterThan(Duration.ofMillis(LocalCluster.ELECTION_TIMEOUT_MILLIS));
     }
@@ -121,7 +118,7 @@ class LinkFaultsTest {
       LocalCluster cluster, List<CompletableFuture<ProposalResult>> grants, long seed) {
     int acknowledged = 0;
     for (CompletableFuture<ProposalResult> grant : grants) {
-      ProposalResult result = LocalCluster.await(grant);
+      ProposalResult result = resultOf(grant);
       if (result instanceof ProposalResult.Applied applied
           && applied.outcome() instanceof Outcome.Granted granted) {
         acknowledged++;
@@ -143,14 +140,13 @@ class LinkFaultsTest {
       cluster.link(follower).refuse();
       // Straight to the leader: the follower will soon not know of any.
       for (int id = 1; id <= 3; id++) {
-        assertThat(LocalCluster.await(cluster.propose(leader, new Command.Grant(id, 600_000))))
+        assertThat(resultOf(cluster.propose(leader, new Command.Grant(id, 600_000))))
             .isInstanceOf(ProposalResult.Applied.class);
       }
       cluster.link(follower).heal();
-      Await.until(
-          "the follower applies again",
-          Duration.ofSeconds(5),
-          () -> cluster.replica(follower).leases().size() == 3);
+      await("the follower applies again")
+          .atMost(Duration.ofSeconds(5))
+          .until(() -> cluster.replica(follower).leases().size() == 3);
     }
   }
 }

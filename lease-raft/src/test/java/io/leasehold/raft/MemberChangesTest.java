@@ -1,5 +1,7 @@
 package io.leasehold.raft;
 
+import static io.leasehold.core.Polling.await;
+import static io.leasehold.raft.cluster.LocalCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,7 +10,6 @@ import io.leasehold.core.member.MemberChange;
 import io.leasehold.raft.ClusterMembers.Answer;
 import io.leasehold.raft.ClusterMembers.ChangeResult;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
-import io.leasehold.raft.cluster.Await;
 import io.leasehold.raft.cluster.LocalCluster;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,12 +24,12 @@ class MemberChangesTest {
   @TempDir Path root;
 
   private static void awaitStopped(LocalCluster cluster, String name) {
-    Await.until(
-        name + " stops since it was removed",
-        LocalCluster.PATIENCE,
-        () ->
-            cluster.fatalLines().stream()
-                .anyMatch(line -> line.startsWith(name + ": ") && line.contains("was removed")));
+    await(name + " stops since it was removed")
+        .until(
+            () ->
+                cluster.fatalLines().stream()
+                    .anyMatch(
+                        line -> line.startsWith(name + ": ") && line.contains("was removed")));
     cluster.stop(name);
   }
 
@@ -71,14 +72,11 @@ class MemberChangesTest {
       for (String name : left) {
         var unused = cluster.startInBackground(name, ClusterState.NEW, false);
       }
-      Await.until("all run", LocalCluster.PATIENCE, () -> cluster.runningNames().equals(left));
+      await("all run").until(() -> cluster.runningNames().equals(left));
       assertThat(cluster.grant(102)).isEqualTo(new Outcome.Granted(102, 600_000));
       int lines = cluster.fatalLines().size();
       cluster.start(other);
-      Await.until(
-          "the removed member stops again",
-          LocalCluster.PATIENCE,
-          () -> cluster.fatalLines().size() > lines);
+      await("the removed member stops again").until(() -> cluster.fatalLines().size() > lines);
       assertThat(cluster.fatalLines()).last().asString().contains("was removed");
     }
   }
@@ -113,27 +111,22 @@ class MemberChangesTest {
       long goneId = cluster.memberId(gone);
       cluster.stop(gone);
       Replica leader = cluster.replica(cluster.awaitLeader());
-      Await.until(
-          "the leader misses " + gone,
-          LocalCluster.PATIENCE,
-          () -> !leader.answeringVoters().contains(gone));
+      await("the leader misses " + gone).until(() -> !leader.answeringVoters().contains(gone));
       // To remove another one would leave two members of which one answers.
       String healthy = cluster.follower();
       ChangeResult refused = cluster.change(new MemberChange.Remove(cluster.memberId(healthy)));
       assertThat(refused.answer()).isEqualTo(Answer.UNHEALTHY);
       assertThat(refused.detail()).contains("without " + healthy).contains(gone + " does not");
       cluster.join("n4", false, gone);
-      Await.until(
-          "the new member votes in its place",
-          LocalCluster.PATIENCE,
-          () ->
-              cluster.replica("n4").voters().contains("n4")
-                  && !cluster.replica("n4").voters().contains(gone));
+      await("the new member votes in its place")
+          .until(
+              () ->
+                  cluster.replica("n4").voters().contains("n4")
+                      && !cluster.replica("n4").voters().contains(gone));
       // Its vote goes first, its record a moment later.
-      Await.until(
-          "the former member is off the record",
-          LocalCluster.PATIENCE,
-          () -> cluster.change(new MemberChange.Remove(goneId)).answer() == Answer.NOT_FOUND);
+      await("the former member is off the record")
+          .until(
+              () -> cluster.change(new MemberChange.Remove(goneId)).answer() == Answer.NOT_FOUND);
       cluster.stop(healthy);
       assertThat(cluster.grant(1)).isEqualTo(new Outcome.Granted(1, 600_000));
     }
@@ -147,16 +140,14 @@ class MemberChangesTest {
       cluster.stop("n3");
       MemberChange promote = new MemberChange.Promote(cluster.memberId("n3"));
       // The leader detects a moment later that it has stopped.
-      Await.until(
-          "the learner is missed",
-          LocalCluster.PATIENCE,
-          () -> cluster.change(promote).answer() == Answer.NOT_LEVEL);
+      await("the learner is missed")
+          .until(() -> cluster.change(promote).answer() == Answer.NOT_LEVEL);
       cluster.start("n3");
-      Await.until(
-          "the learner is promoted",
-          LocalCluster.PATIENCE,
-          () ->
-              Set.of(Answer.DONE, Answer.NOT_A_LEARNER).contains(cluster.change(promote).answer()));
+      await("the learner is promoted")
+          .until(
+              () ->
+                  Set.of(Answer.DONE, Answer.NOT_A_LEARNER)
+                      .contains(cluster.change(promote).answer()));
       cluster.awaitVoters("n1", "n2", "n3");
       assertThat(cluster.change(promote).answer()).isEqualTo(Answer.NOT_A_LEARNER);
 
@@ -186,10 +177,9 @@ class MemberChangesTest {
       cluster.wipe("n4");
       cluster.grant(1);
       assertThatThrownBy(
-              () ->
-                  LocalCluster.await(cluster.startInBackground("n4", ClusterState.EXISTING, false)))
+              () -> resultOf(cluster.startInBackground("n4", ClusterState.EXISTING, false)))
           .hasMessageContaining("may not vote again");
-      LocalCluster.await(cluster.startInBackground("n4", ClusterState.EXISTING, true));
+      resultOf(cluster.startInBackground("n4", ClusterState.EXISTING, true));
       cluster.awaitVoters("n1", "n2", "n3", "n4");
       cluster.awaitSameState();
       assertThat(cluster.member("n4").memberId("n4")).isEqualTo(memberId);
@@ -201,8 +191,7 @@ class MemberChangesTest {
     try (LocalCluster cluster = LocalCluster.started(root, 1, 100_000)) {
       cluster.giveAddress("n2");
       assertThatThrownBy(
-              () ->
-                  LocalCluster.await(cluster.startInBackground("n2", ClusterState.EXISTING, false)))
+              () -> resultOf(cluster.startInBackground("n2", ClusterState.EXISTING, false)))
           .hasMessageContaining("has no member at http://localhost:")
           .hasMessageContaining("etcdctl member add n2 --peer-urls=http://localhost:");
     }

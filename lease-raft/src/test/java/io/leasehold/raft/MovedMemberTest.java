@@ -1,12 +1,13 @@
 package io.leasehold.raft;
 
+import static io.leasehold.core.Polling.await;
+import static io.leasehold.raft.cluster.LocalCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
-import io.leasehold.raft.cluster.Await;
 import io.leasehold.raft.cluster.LocalCluster;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,10 +37,8 @@ class MovedMemberTest {
       assertThat(cluster.member(moved).clusterId()).isEqualTo(clusterId);
       assertThat(cluster.member(moved).memberId(moved)).isEqualTo(memberId);
       for (String name : cluster.names()) {
-        Await.until(
-            "the new address on record at " + name,
-            LocalCluster.PATIENCE,
-            () -> peerUrl(cluster.replica(name), moved).equals(address.url()));
+        await("the new address on record at " + name)
+            .until(() -> peerUrl(cluster.replica(name), moved).equals(address.url()));
       }
 
       // All start again, the others still with the former address in their settings.
@@ -128,14 +127,11 @@ class MovedMemberTest {
           .hasMessageContaining("formed at other addresses")
           .hasMessageContaining("--initial-cluster-state existing");
       assertThatThrownBy(
-              () ->
-                  LocalCluster.await(cluster.startInBackground("n3", ClusterState.EXISTING, false)))
+              () -> resultOf(cluster.startInBackground("n3", ClusterState.EXISTING, false)))
           .hasMessageContaining("may not vote again");
-      LocalCluster.await(cluster.startInBackground("n3", ClusterState.NEW, true));
-      Await.until(
-          "the replaced member votes",
-          LocalCluster.PATIENCE,
-          () -> cluster.replica("n3").voters().equals(cluster.names()));
+      resultOf(cluster.startInBackground("n3", ClusterState.NEW, true));
+      await("the replaced member votes")
+          .until(() -> cluster.replica("n3").voters().equals(cluster.names()));
       cluster.awaitSameState();
       assertThat(cluster.member("n3").clusterId()).isEqualTo(clusterId);
       cluster.stop("n3");

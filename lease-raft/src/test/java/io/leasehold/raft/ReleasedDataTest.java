@@ -1,5 +1,6 @@
 package io.leasehold.raft;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
@@ -17,7 +18,6 @@ import io.leasehold.core.lease.Lease;
 import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.core.state.LeaseChangeListener;
 import io.leasehold.core.state.LeaseStateMachine;
-import io.leasehold.raft.cluster.Await;
 import io.leasehold.raft.cluster.EarlierMember;
 import io.leasehold.raft.cluster.LinkProbe;
 import io.leasehold.raft.cluster.LocalCluster;
@@ -92,10 +92,8 @@ class ReleasedDataTest {
       rememberFirstAddresses();
       cluster.startAll();
       for (String name : NAMES) {
-        Await.until(
-            "the newest cluster version at " + name,
-            LocalCluster.PATIENCE,
-            () -> cluster.replica(name).clusterVersion() == ClusterVersion.NEWEST);
+        await("the newest cluster version at " + name)
+            .until(() -> cluster.replica(name).clusterVersion() == ClusterVersion.NEWEST);
       }
       cluster.awaitSameState();
       NAMES.forEach(name -> assertHoldsWhatItHeld(cluster.replica(name)));

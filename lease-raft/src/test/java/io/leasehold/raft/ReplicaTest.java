@@ -1,5 +1,7 @@
 package io.leasehold.raft;
 
+import static io.leasehold.core.Polling.await;
+import static io.leasehold.raft.cluster.LocalCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.Alarm;
@@ -9,7 +11,6 @@ import io.leasehold.core.command.Outcome;
 import io.leasehold.core.command.RevokeCause;
 import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.state.AlarmRecord;
-import io.leasehold.raft.cluster.Await;
 import io.leasehold.raft.cluster.LocalCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,7 +87,7 @@ class ReplicaTest {
       List<CompletableFuture<ProposalResult>> results = proposals.get(t).get(10, TimeUnit.SECONDS);
       long lastIndex = 0;
       for (int i = 0; i < each; i++) {
-        ProposalResult result = LocalCluster.await(results.get(i));
+        ProposalResult result = resultOf(results.get(i));
         assertThat(result).isInstanceOf(ProposalResult.Applied.class);
         ProposalResult.Applied applied = (ProposalResult.Applied) result;
         assertThat(applied.outcome())
@@ -106,7 +107,7 @@ class ReplicaTest {
     CompletableFuture<ProposalResult> result = new CompletableFuture<>();
     replica.propose(
         new Command.Grant(77, 60_000), replica.leadership().term() + 1, result::complete);
-    assertThat(LocalCluster.await(result))
+    assertThat(resultOf(result))
         .isEqualTo(new ProposalResult.Rejected(ProposalResult.Rejection.NOT_LEADER));
     assertThat(replica.leases().get(77)).isNull();
   }
@@ -116,7 +117,7 @@ class ReplicaTest {
     Replica follower = cluster.replica(cluster.follower());
     CompletableFuture<ProposalResult> result = new CompletableFuture<>();
     follower.propose(new Command.Grant(78, 60_000), follower.leadership().term(), result::complete);
-    assertThat(LocalCluster.await(result))
+    assertThat(resultOf(result))
         .isEqualTo(new ProposalResult.Rejected(ProposalResult.Rejection.NOT_LEADER));
   }
 
@@ -135,10 +136,9 @@ class ReplicaTest {
 
   /** A barrier may fail while the leadership is in motion; then it is asked for again. */
   private static void awaitReadBarrier(Replica replica) {
-    Await.until(
-        "a read barrier",
-        Duration.ofSeconds(20),
-        () -> LocalCluster.await(LocalCluster.readBarrier(replica)));
+    await("a read barrier")
+        .atMost(Duration.ofSeconds(20))
+        .until(() -> resultOf(LocalCluster.readBarrier(replica)));
   }
 
   @Test
@@ -146,15 +146,14 @@ class ReplicaTest {
     String leader = cluster.awaitLeader();
     Replica leading = cluster.replica(leader);
     long term = leading.leadership().term();
-    Await.until("the lease", Duration.ofSeconds(5), () -> leading.isCertainlyLeader(term));
-    assertThat(LocalCluster.await(LocalCluster.leaderBarrier(leading, term))).isTrue();
+    await("the lease").atMost(Duration.ofSeconds(5)).until(() -> leading.isCertainlyLeader(term));
+    assertThat(resultOf(LocalCluster.leaderBarrier(leading, term))).isTrue();
     assertThat(leading.isCertainlyLeader(term - 1)).isFalse();
-    assertThat(LocalCluster.await(LocalCluster.leaderBarrier(leading, term - 1))).isFalse();
+    assertThat(resultOf(LocalCluster.leaderBarrier(leading, term - 1))).isFalse();
     for (String name : cluster.names()) {
       if (!name.equals(leader)) {
         assertThat(cluster.replica(name).isCertainlyLeader(term)).isFalse();
-        assertThat(LocalCluster.await(LocalCluster.leaderBarrier(cluster.replica(name), term)))
-            .isFalse();
+        assertThat(resultOf(LocalCluster.leaderBarrier(cluster.replica(name), term))).isFalse();
       }
     }
   }
@@ -162,13 +161,12 @@ class ReplicaTest {
   @Test
   void waitingForAnIndexEndsWhenItIsApplied() {
     String leader = cluster.awaitLeader();
-    ProposalResult result =
-        LocalCluster.await(cluster.propose(leader, new Command.Grant(79, 60_000)));
+    ProposalResult result = resultOf(cluster.propose(leader, new Command.Grant(79, 60_000)));
     long index = ((ProposalResult.Applied) result).index();
     Replica follower = cluster.replica(cluster.follower());
     CompletableFuture<Boolean> applied = new CompletableFuture<>();
     follower.whenApplied(index, () -> applied.complete(follower.leases().get(79) != null));
-    assertThat(LocalCluster.await(applied)).isTrue();
+    assertThat(resultOf(applied)).isTrue();
   }
 
   @Test
@@ -178,10 +176,9 @@ class ReplicaTest {
       assertThat(outcome).isEqualTo(new Outcome.AlarmSet(true));
       List<AlarmRecord> alarms = isRaised ? List.of(new AlarmRecord(-7, Alarm.CORRUPT)) : List.of();
       for (String name : cluster.names()) {
-        Await.until(
-            "alarms of " + name,
-            Duration.ofSeconds(10),
-            () -> cluster.replica(name).alarms().equals(alarms));
+        await("alarms of " + name)
+            .atMost(Duration.ofSeconds(10))
+            .until(() -> cluster.replica(name).alarms().equals(alarms));
       }
     }
   }
@@ -205,7 +202,7 @@ class ReplicaTest {
     String next = cluster.awaitLeaderOtherThan(former);
     assertThat(replica.isCertainlyLeader(term)).isFalse();
     assertThat(cluster.replica(next).leadership().term()).isGreaterThan(term);
-    assertThat(LocalCluster.await(LocalCluster.leaderBarrier(replica, term))).isFalse();
+    assertThat(resultOf(LocalCluster.leaderBarrier(replica, term))).isFalse();
     assertThat(cluster.grant(4_000)).isEqualTo(new Outcome.Granted(4_000, 600_000));
   }
 }

@@ -1,10 +1,11 @@
 package io.leasehold.raft;
 
+import static io.leasehold.core.Polling.await;
+import static io.leasehold.raft.cluster.LocalCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.event.StoredEvents;
-import io.leasehold.raft.cluster.Await;
 import io.leasehold.raft.cluster.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -114,18 +115,14 @@ class RestartTest {
         while (leading.status().snapshotIndex() == before) {
           cluster.grant(++leases);
         }
-        Await.until(
-            "the snapshot is in place",
-            LocalCluster.PATIENCE,
-            () -> holdsOnlyTheLast(snapshots, leading.status().snapshotIndex()));
+        await("the snapshot is in place")
+            .until(() -> holdsOnlyTheLast(snapshots, leading.status().snapshotIndex()));
       }
       damageTables(snapshots);
       cluster.start(follower);
       long granted = leases;
-      Await.until(
-          "the follower has everything",
-          LocalCluster.PATIENCE,
-          () -> cluster.replica(follower).leases().size() == granted);
+      await("the follower has everything")
+          .until(() -> cluster.replica(follower).leases().size() == granted);
       assertThat(leading.figures().get("snapshot_files_damaged")).isPositive();
       assertThat(cluster.awaitLeader()).isNotEqualTo(leader);
       assertThat(cluster.fatalLines()).isEmpty();
@@ -176,8 +173,8 @@ class RestartTest {
       cluster.grantEach(1, 30);
       Replica replica = cluster.replica("n1");
       long term = replica.leadership().term();
-      assertThat(LocalCluster.await(LocalCluster.readBarrier(replica))).isTrue();
-      assertThat(LocalCluster.await(LocalCluster.leaderBarrier(replica, term))).isTrue();
+      assertThat(resultOf(LocalCluster.readBarrier(replica))).isTrue();
+      assertThat(resultOf(LocalCluster.leaderBarrier(replica, term))).isTrue();
       cluster.stop("n1", Duration.ofSeconds(5));
       cluster.start("n1");
       cluster.awaitLeader();

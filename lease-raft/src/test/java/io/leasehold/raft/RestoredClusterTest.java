@@ -1,5 +1,7 @@
 package io.leasehold.raft;
 
+import static io.leasehold.core.Polling.await;
+import static io.leasehold.raft.cluster.LocalCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,7 +15,6 @@ import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.core.time.RandomSource;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
-import io.leasehold.raft.cluster.Await;
 import io.leasehold.raft.cluster.LocalCluster;
 import io.leasehold.raft.state.StateCopy;
 import java.io.IOException;
@@ -92,7 +93,7 @@ class RestoredClusterTest {
       String wiped = cluster.follower();
       cluster.stop(wiped);
       cluster.wipe(wiped);
-      LocalCluster.await(cluster.startInBackground(wiped, ClusterState.NEW, true));
+      resultOf(cluster.startInBackground(wiped, ClusterState.NEW, true));
       cluster.awaitSameState();
       assertThat(key(cluster.replica(wiped), LOCK).createRevision()).isEqualTo(token);
       cluster.stopAll();
@@ -139,21 +140,18 @@ class RestoredClusterTest {
       // cluster.
       long term = cluster.replica("n1").leadership().term();
       cluster.start("n2");
-      Await.until(
-          "the former member stops",
-          LocalCluster.PATIENCE,
-          () ->
-              cluster.fatalLines().stream().anyMatch(line -> line.contains("belongs to cluster")));
+      await("the former member stops")
+          .until(
+              () ->
+                  cluster.fatalLines().stream()
+                      .anyMatch(line -> line.contains("belongs to cluster")));
       cluster.stop("n2");
       assertThat(cluster.replica("n1").leadership().term()).isEqualTo(term);
 
       for (String name : new String[] {"n2", "n3"}) {
         cluster.wipe(name);
-        LocalCluster.await(cluster.startInBackground(name, ClusterState.NEW, true));
-        Await.until(
-            name + " votes",
-            LocalCluster.PATIENCE,
-            () -> cluster.replica("n1").voters().contains(name));
+        resultOf(cluster.startInBackground(name, ClusterState.NEW, true));
+        await(name + " votes").until(() -> cluster.replica("n1").voters().contains(name));
       }
       cluster.awaitSameState();
       assertThat(key(cluster.replica("n3"), LOCK).createRevision()).isEqualTo(token);

@@ -1,5 +1,6 @@
 package io.leasehold.server;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.LoggerContext;
@@ -11,8 +12,6 @@ import io.leasehold.server.config.ServerConfig;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,7 +46,7 @@ final class LoggingTest {
     ManagedChannel channel =
         NettyChannelBuilder.forAddress("no-such-member.invalid", 2380).usePlaintext().build();
     try {
-      awaitFailure(channel);
+      await().until(() -> channel.getState(true) == ConnectivityState.TRANSIENT_FAILURE);
     } finally {
       channel.shutdownNow();
     }
@@ -56,20 +55,5 @@ final class LoggingTest {
     assertThat(written.toString(StandardCharsets.UTF_8))
         .contains("a line of our own")
         .doesNotContain("no-such-member", "\tat ");
-  }
-
-  private static void awaitFailure(ManagedChannel channel) throws InterruptedException {
-    CountDownLatch failed = new CountDownLatch(1);
-    listen(channel, failed);
-    assertThat(failed.await(30, TimeUnit.SECONDS)).isTrue();
-  }
-
-  private static void listen(ManagedChannel channel, CountDownLatch failed) {
-    ConnectivityState state = channel.getState(true);
-    if (state == ConnectivityState.TRANSIENT_FAILURE) {
-      failed.countDown();
-    } else {
-      channel.notifyWhenStateChanged(state, () -> listen(channel, failed));
-    }
   }
 }

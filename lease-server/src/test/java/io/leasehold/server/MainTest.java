@@ -1,5 +1,6 @@
 package io.leasehold.server;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -13,7 +14,6 @@ import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.etcdserverpb.StatusResponse;
-import io.leasehold.server.fake.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -155,7 +155,7 @@ final class MainTest {
     int clientPort = freePort();
     Process process = run(member(clientPort, freePort()));
     try {
-      Await.until(() -> isReady(process));
+      await().until(() -> isReady(process));
       ManagedChannel channel =
           NettyChannelBuilder.forAddress("127.0.0.1", clientPort).usePlaintext().build();
       assertThat(
@@ -190,7 +190,7 @@ final class MainTest {
     Process process = start(command);
     List<Socket> clients = new ArrayList<>();
     try {
-      Await.until(() -> isReady(process));
+      await().until(() -> isReady(process));
       ManagedChannel channel =
           NettyChannelBuilder.forAddress("127.0.0.1", clientPort).usePlaintext().build();
       KVGrpc.KVBlockingStub keys =
@@ -203,7 +203,7 @@ final class MainTest {
         clients.add(client);
         client.getOutputStream().write(PREFACE);
       }
-      Await.until(() -> hasSaid(process, "the files left are kept for storage"));
+      await().until(() -> hasSaid(process, "the files left are kept for storage"));
       // Opens new tables in both databases.
       for (int i = 0; i < 3; i++) {
         assertThat(keys.put(put).hasHeader()).isTrue();
@@ -224,16 +224,12 @@ final class MainTest {
     }
   }
 
-  private boolean isReady(Process process) {
+  private boolean isReady(Process process) throws IOException {
     return hasSaid(process, " ready name=");
   }
 
-  private boolean hasSaid(Process process, String text) {
-    try {
-      assertThat(process.isAlive()).as(errors()).isTrue();
-      return errors().contains(text);
-    } catch (IOException e) {
-      throw new AssertionError(e);
-    }
+  private boolean hasSaid(Process process, String text) throws IOException {
+    assertThat(process.isAlive()).as(errors()).isTrue();
+    return errors().contains(text);
   }
 }

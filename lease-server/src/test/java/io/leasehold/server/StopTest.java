@@ -1,5 +1,6 @@
 package io.leasehold.server;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.ListenableFuture;
@@ -9,7 +10,6 @@ import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.PutResponse;
 import io.leasehold.server.call.EtcdError;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.TestCluster;
 import io.leasehold.server.route.RequestFailure;
 import java.util.concurrent.ExecutionException;
@@ -26,7 +26,7 @@ final class StopTest {
       ListenableFuture<PutResponse> waiting =
           KVGrpc.newFutureStub(cluster.channel("n1"))
               .put(PutRequest.newBuilder().setKey(key).setValue(key).build());
-      Await.until(() -> cluster.metric("n1", "leasehold_requests_waiting") == 1);
+      await().until(() -> cluster.metric("n1", "leasehold_requests_waiting") == 1);
 
       cluster.server("n1").close();
 

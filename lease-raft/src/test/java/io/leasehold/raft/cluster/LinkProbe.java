@@ -1,5 +1,7 @@
 package io.leasehold.raft.cluster;
 
+import static io.leasehold.raft.cluster.LocalCluster.resultOf;
+
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -36,7 +38,7 @@ public final class LinkProbe {
                     answer.complete("ended");
                   }
                 });
-    String accepted = LocalCluster.await(answer);
+    String accepted = resultOf(answer);
     if (accepted.equals(ACCEPTED)) {
       link.onCompleted();
     }

@@ -1,5 +1,7 @@
 package io.leasehold.raft.cluster;
 
+import static io.leasehold.core.Polling.await;
+
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
@@ -29,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -102,7 +105,7 @@ public final class LocalCluster implements AutoCloseable {
     if (result.answer() != Answer.DONE) {
       throw new AssertionError(name + " is not added: " + result);
     }
-    await(startInBackground(name, ClusterState.EXISTING, false));
+    resultOf(startInBackground(name, ClusterState.EXISTING, false));
   }
 
   /** Returns the ID of a member. */
@@ -117,17 +120,16 @@ public final class LocalCluster implements AutoCloseable {
         runningNames().stream().filter(name -> !name.equals(leader)).findFirst().orElse(leader);
     CompletableFuture<ChangeResult> result = new CompletableFuture<>();
     member(asked).members().change(change, ClientIdentity.MEMBER, false, result::complete);
-    return await(result);
+    return resultOf(result);
   }
 
   /** Waits until all running members report exactly these voters. */
   public void awaitVoters(String... names) {
-    Await.until(
-        "voters " + List.of(names),
-        PATIENCE,
-        () ->
-            runningNames().stream()
-                .allMatch(name -> replica(name).voters().equals(List.of(names))));
+    await("voters " + List.of(names))
+        .until(
+            () ->
+                runningNames().stream()
+                    .allMatch(name -> replica(name).voters().equals(List.of(names))));
   }
 
   /** Starts all members at once and waits for a leader. */
@@ -180,11 +182,11 @@ public final class LocalCluster implements AutoCloseable {
         starts.add(startInBackground(name, ClusterState.NEW, false));
       }
     }
-    starts.forEach(LocalCluster::await);
+    starts.forEach(LocalCluster::resultOf);
   }
 
   public void start(String name) {
-    await(startInBackground(name, ClusterState.NEW, false));
+    resultOf(startInBackground(name, ClusterState.NEW, false));
   }
 
   /** Starts a member on another thread, since a member new to a cluster waits for the others. */
@@ -315,18 +317,19 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Waits until one running member leads with a lessor and the others follow it. */
   public String awaitLeader() {
-    return Await.value("a leader that all running members follow", PATIENCE, this::agreedLeader);
+    return await("a leader that all running members follow")
+        .until(this::agreedLeader, Objects::nonNull);
   }
 
   /** Waits until a running member other than {@code former} leads. */
   public String awaitLeaderOtherThan(String former) {
-    return Await.value(
-        "another leader than " + former,
-        PATIENCE,
-        () -> {
-          String leader = agreedLeader();
-          return former.equals(leader) ? null : leader;
-        });
+    return await("another leader than " + former)
+        .until(
+            () -> {
+              String leader = agreedLeader();
+              return former.equals(leader) ? null : leader;
+            },
+            Objects::nonNull);
   }
 
   private String agreedLeader() {
@@ -363,17 +366,17 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   public Outcome apply(Command command) {
-    return Await.value(
-        "applied: " + command,
-        PATIENCE,
-        () -> {
-          String leader = agreedLeader();
-          if (leader == null) {
-            return null;
-          }
-          ProposalResult result = await(propose(leader, command));
-          return result instanceof ProposalResult.Applied applied ? applied.outcome() : null;
-        });
+    return await("applied: " + command)
+        .until(
+            () -> {
+              String leader = agreedLeader();
+              if (leader == null) {
+                return null;
+              }
+              ProposalResult result = resultOf(propose(leader, command));
+              return result instanceof ProposalResult.Applied applied ? applied.outcome() : null;
+            },
+            Objects::nonNull);
   }
 
   /** Grants leases with these IDs, each in an entry of its own. */
@@ -388,30 +391,26 @@ public final class LocalCluster implements AutoCloseable {
    * entries that change no state.
    */
   public void awaitSameState() {
-    Await.until(
-        "the same state on " + runningNames(),
-        PATIENCE,
-        () ->
-            runningNames().stream().map(name -> replica(name).stateHash()).distinct().count() == 1);
+    await("the same state on " + runningNames())
+        .until(
+            () ->
+                runningNames().stream().map(name -> replica(name).stateHash()).distinct().count()
+                    == 1);
   }
 
   /** Waits until a member sees that all members have registered, which they do after startup. */
   public void awaitMembersOnRecord(String name) {
-    Await.until(
-        "all members on record at " + name,
-        PATIENCE,
-        () -> replica(name).members().size() == names().size());
+    await("all members on record at " + name)
+        .until(() -> replica(name).members().size() == names().size());
   }
 
   /** Waits until a member has the membership list, which the first leader records. */
   public void awaitMembershipsOnRecord(String name) {
-    Await.until(
-        "who the members are, on record at " + name,
-        PATIENCE,
-        () -> ((JraftReplica) replica(name)).memberships().size() == names().size());
+    await("who the members are, on record at " + name)
+        .until(() -> ((JraftReplica) replica(name)).memberships().size() == names().size());
   }
 
-  public static <T> T await(CompletableFuture<T> future) {
+  public static <T> T resultOf(CompletableFuture<T> future) {
     try {
       return future.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException | TimeoutException e) {

@@ -1,5 +1,6 @@
 package io.leasehold.raft.jraft;
 
+import static io.leasehold.core.Polling.await;
 import static io.leasehold.raft.jraft.HeartbeatRounds.UNPROVEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,8 +9,6 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
-import io.leasehold.raft.cluster.Await;
-import io.leasehold.raft.cluster.LocalCluster;
 import io.leasehold.raft.jraft.HeartbeatRounds.Electorate;
 import io.leasehold.raft.jraft.lead.LeaderLease.Round;
 import java.util.ArrayDeque;
@@ -48,7 +47,7 @@ class HeartbeatRoundsTest {
     impatient.votersAre(List.of(new PeerId("127.0.0.1", 1)), true);
     AtomicLong result = new AtomicLong();
     impatient.join(round -> result.set(round.term()));
-    Await.until("the round is over", LocalCluster.PATIENCE, () -> result.get() == UNPROVEN);
+    await("the round is over").until(() -> result.get() == UNPROVEN);
     impatient.join(round -> result.set(round.term()));
     assertThat(group.sent()).hasSize(2);
   }

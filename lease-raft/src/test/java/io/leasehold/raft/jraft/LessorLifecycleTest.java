@@ -1,5 +1,6 @@
 package io.leasehold.raft.jraft;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.ClusterVersion;
@@ -13,7 +14,6 @@ import io.leasehold.core.log.CommandLog;
 import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.log.ProposalResult.Rejection;
 import io.leasehold.raft.CountingObserver;
-import io.leasehold.raft.cluster.Await;
 import io.leasehold.raft.jraft.lead.LeaderLease;
 import io.leasehold.raft.jraft.lead.VoteGate;
 import io.leasehold.raft.jraft.lead.VoteWindow;
@@ -86,7 +86,7 @@ class LessorLifecycleTest {
   void firstEntryOfATermIsProposedUntilTheLogTakesIt() {
     lessors.begin(5);
     proposed.remove().complete(new ProposalResult.Rejected(Rejection.OVERLOADED));
-    Await.until("a second proposal", Duration.ofSeconds(10), () -> !proposed.isEmpty());
+    await("a second proposal").atMost(Duration.ofSeconds(10)).until(() -> !proposed.isEmpty());
     proposed.remove().complete(APPLIED);
     assertThat(proposed).isEmpty();
   }

@@ -1,5 +1,6 @@
 package io.leasehold.raft.jraft;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.Status;
@@ -14,8 +15,6 @@ import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.lessor.Lessor;
 import io.leasehold.core.lessor.LessorConfig;
 import io.leasehold.core.lessor.LessorObserver;
-import io.leasehold.raft.cluster.Await;
-import io.leasehold.raft.cluster.LocalCluster;
 import io.leasehold.raft.jraft.lead.LeaderLease;
 import io.leasehold.raft.jraft.lead.VoteGate;
 import io.leasehold.raft.jraft.lead.VoteWindow;
@@ -108,7 +107,7 @@ class ReadBarrierTest {
     waiters.applied(7);
     observableIndex.reaches(8);
     barrier.pass(passed::add);
-    Await.until("a mark", LocalCluster.PATIENCE, () -> marks.get() > 0);
+    await("a mark").until(() -> marks.get() > 0);
     assertThat(passed).isEmpty();
     waiters.applied(9);
     assertThat(passed).containsExactly(true);

@@ -1,5 +1,6 @@
 package io.leasehold.raft.storage;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.key.Bytes;
@@ -162,9 +163,7 @@ class KeyCounterTest {
       store.keys().deleteAttached(PUT + 2, leaseId);
       store.keys().write(PUT + 3, List.of(new KeyEvent.Put(attachedKey(2, PUT + 3, 0))));
       store.commit(store.appliedIndex() + 1, 1);
-      while (store.figures().get("unswept_leases") > 0) {
-        Thread.onSpinWait();
-      }
+      await().until(() -> store.figures().get("unswept_leases") == 0);
       store.commit(store.appliedIndex() + 1, 1); // from now on the lease is named no longer
       assertThat(store.keys().pending().count(ALL, PUT + 3)).isEqualTo(KEYS + 1);
       try (KeyReading reading = store.openKeys()) {
@@ -180,9 +179,7 @@ class KeyCounterTest {
   }
 
   private static void awaitCounted(RocksStateStore store) {
-    while (store.keysAbout(ALL) < KEYS) {
-      Thread.onSpinWait();
-    }
+    await().until(() -> store.keysAbout(ALL) >= KEYS);
   }
 
   @Test

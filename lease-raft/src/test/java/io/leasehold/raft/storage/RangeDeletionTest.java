@@ -1,5 +1,6 @@
 package io.leasehold.raft.storage;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.key.Bytes;
@@ -296,9 +297,7 @@ class RangeDeletionTest {
   }
 
   private static void awaitWritten(RocksStateStore store) {
-    while (!isWritten(store)) {
-      Thread.onSpinWait();
-    }
+    await().until(() -> isWritten(store));
   }
 
   private static Bytes key(int i) {

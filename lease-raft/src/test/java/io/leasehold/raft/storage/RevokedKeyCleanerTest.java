@@ -1,5 +1,6 @@
 package io.leasehold.raft.storage;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.key.Bytes;
@@ -350,9 +351,7 @@ class RevokedKeyCleanerTest {
   }
 
   private static void awaitSwept(RocksStateStore store) {
-    while (!isSwept(store)) {
-      Thread.onSpinWait();
-    }
+    await().until(() -> isSwept(store));
   }
 
   private static Bytes key(int i) {

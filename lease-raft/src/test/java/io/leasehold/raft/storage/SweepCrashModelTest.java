@@ -1,5 +1,6 @@
 package io.leasehold.raft.storage;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.Command;
@@ -152,9 +153,7 @@ class SweepCrashModelTest {
         compareViews(named.keys().pending(), swept.keys().pending(), false);
       }
       commit();
-      while (swept.figures().get("unswept_leases") != 0) {
-        Thread.onSpinWait();
-      }
+      await().until(() -> swept.figures().get("unswept_leases") == 0);
       swept.commit(swept.appliedIndex(), RandomCommands.TERM);
       long compacted = named.keys().pending().compactedRevision();
       awaitScrubbed(named, compacted);

@@ -1,9 +1,9 @@
 package io.leasehold.raft.tls;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.Outcome;
-import io.leasehold.raft.cluster.Await;
 import io.leasehold.raft.cluster.LocalCluster;
 import io.leasehold.tls.CertificateAuthority;
 import io.leasehold.tls.TlsException;
@@ -145,9 +145,7 @@ final class PeerTlsTest {
   }
 
   private void awaitReloads(int count) {
-    Await.until(
-        "the files read again by all members",
-        LocalCluster.PATIENCE,
-        () -> opened.stream().allMatch(one -> one.port().reloads() >= count));
+    await("the files read again by all members")
+        .until(() -> opened.stream().allMatch(one -> one.port().reloads() >= count));
   }
 }

@@ -1,5 +1,6 @@
 package io.leasehold.raft.tls;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,7 +16,6 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.stub.StreamObserver;
-import io.leasehold.raft.cluster.Await;
 import io.leasehold.raft.proto.v1.HelloReply;
 import io.leasehold.raft.proto.v1.HelloRequest;
 import io.leasehold.raft.proto.v1.MembershipGrpc;
@@ -234,7 +234,7 @@ final class TlsPortTest {
     files.revoke(revoked);
     lookTwice();
     // The last answers on the connection may still have been on their way.
-    Await.until("the revoked client is refused", PATIENCE, () -> isRefused(of));
+    await("the revoked client is refused").until(() -> isRefused(of));
     call(beside);
     assertThat(port.handshakes()).as("the other connection is the same").isEqualTo(2);
     of.shutdownNow();

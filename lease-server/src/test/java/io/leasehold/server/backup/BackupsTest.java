@@ -1,5 +1,6 @@
 package io.leasehold.server.backup;
 
+import static io.leasehold.core.Polling.await;
 import static io.leasehold.server.fake.LeaseCalls.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,7 +15,6 @@ import io.leasehold.backup.BackupReader;
 import io.leasehold.core.key.Bytes;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.raft.storage.LeaseRecord;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.LeaseCalls;
 import io.leasehold.server.fake.RawCall;
 import io.leasehold.server.fake.TestCluster;
@@ -138,7 +138,9 @@ final class BackupsTest {
     assertRefused(() -> backup("n1").next(), Code.UNKNOWN, "etcdserver: too many requests");
     put("k3", ByteString.EMPTY);
     idle.get(0).close();
-    Await.until(this::isBackupSent);
+    await()
+        .ignoreException(StatusRuntimeException.class)
+        .until(() -> keys(backup("n1")).contains("k3"));
     idle.get(1).close();
   }
 
@@ -149,15 +151,5 @@ final class BackupsTest {
     call.halfClose();
     assertThat(SnapshotResponse.parseFrom(call.nextMessage()).getRemainingBytes()).isPositive();
     return call;
-  }
-
-  private boolean isBackupSent() {
-    try {
-      return keys(backup("n1")).contains("k3");
-    } catch (StatusRuntimeException e) {
-      return false;
-    } catch (IOException e) {
-      throw new AssertionError(e);
-    }
   }
 }

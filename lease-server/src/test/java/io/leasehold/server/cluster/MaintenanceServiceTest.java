@@ -3,6 +3,7 @@ package io.leasehold.server.cluster;
 import static io.leasehold.api.etcdserverpb.AlarmRequest.AlarmAction.ACTIVATE;
 import static io.leasehold.api.etcdserverpb.AlarmRequest.AlarmAction.DEACTIVATE;
 import static io.leasehold.api.etcdserverpb.AlarmRequest.AlarmAction.GET;
+import static io.leasehold.core.Polling.await;
 import static io.leasehold.server.fake.LeaseCalls.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -36,7 +37,6 @@ import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.api.v1.LogRequest;
 import io.leasehold.api.v1.LogResponse;
 import io.leasehold.api.v1.MembersGrpc;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.LeaseCalls;
 import io.leasehold.server.fake.TestCluster;
 import java.util.HashSet;
@@ -186,7 +186,7 @@ final class MaintenanceServiceTest {
     CompletableFuture<?> defragmented =
         CompletableFuture.supplyAsync(
             () -> maintenance("n3").defragment(DefragmentRequest.getDefaultInstance()));
-    Await.until(() -> cluster.replica("n3").hasScrubWaiters());
+    await().until(() -> cluster.replica("n3").hasScrubWaiters());
     assertThat(cluster.replica("n3").defragmentations()).isZero();
     cluster.replica("n3").holdScrubbing(false);
     defragmented.join();
@@ -241,10 +241,11 @@ final class MaintenanceServiceTest {
   @Test
   void healthServiceSaysServingOnceThereIsALeader() {
     HealthGrpc.HealthBlockingStub health = HealthGrpc.newBlockingStub(cluster.channel("n2"));
-    Await.until(
-        () ->
-            health.check(HealthCheckRequest.getDefaultInstance()).getStatus()
-                == ServingStatus.SERVING);
+    await()
+        .until(
+            () ->
+                health.check(HealthCheckRequest.getDefaultInstance()).getStatus()
+                    == ServingStatus.SERVING);
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.leasehold.server.fake;
 
+import static io.leasehold.core.Polling.await;
+
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
@@ -76,9 +78,9 @@ public final class RoutedReplicas implements AutoCloseable {
   public void elect(String name) {
     replicas.elect(name);
     for (String member : routers.keySet()) {
-      Await.until(() -> name.equals(replica(member).leadership().leader()));
+      await().until(() -> name.equals(replica(member).leadership().leader()));
     }
-    Await.until(() -> replica(name).lessor() != null);
+    await().until(() -> replica(name).lessor() != null);
   }
 
   /** Decides what happens to proposals. */
@@ -101,7 +103,7 @@ public final class RoutedReplicas implements AutoCloseable {
   /** Fails all requests that wait now, as their deadline does, and waits until that is done. */
   public void passDeadlines() {
     aheadNanos.addAndGet(RequestRouter.DEADLINE_NANOS);
-    Await.until(() -> routers.values().stream().allMatch(router -> router.waiting() == 0));
+    await().until(() -> routers.values().stream().allMatch(router -> router.waiting() == 0));
     // Failures are reported on this thread.
     CompletableFuture.runAsync(() -> {}, scheduler).join();
   }

@@ -1,5 +1,7 @@
 package io.leasehold.server.fake;
 
+import static io.leasehold.core.Polling.await;
+
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.leasehold.api.etcdserverpb.KVGrpc;
@@ -53,9 +55,9 @@ public final class TestCluster implements AutoCloseable {
   private static TestCluster led(TestCluster cluster, String... names) {
     cluster.replicas.elect(names[0]);
     for (String name : names) {
-      Await.until(() -> cluster.replica(name).leadership().leader() != null);
+      await().until(() -> cluster.replica(name).leadership().leader() != null);
     }
-    Await.until(() -> cluster.replica(names[0]).lessor() != null);
+    await().until(() -> cluster.replica(names[0]).lessor() != null);
     return cluster;
   }
 
@@ -150,10 +152,10 @@ public final class TestCluster implements AutoCloseable {
   public void elect(@Nullable String name) {
     replicas.elect(name);
     for (String member : servers.keySet()) {
-      Await.until(() -> java.util.Objects.equals(replica(member).leadership().leader(), name));
+      await().until(() -> java.util.Objects.equals(replica(member).leadership().leader(), name));
     }
     if (name != null) {
-      Await.until(() -> replica(name).lessor() != null);
+      await().until(() -> replica(name).lessor() != null);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.server.forward;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -16,7 +17,6 @@ import io.leasehold.core.log.ProposalResult.Rejection;
 import io.leasehold.raft.codec.EntryCodec;
 import io.leasehold.raft.proto.v1.CommandBatch;
 import io.leasehold.raft.proto.v1.CommandRefusals;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.FakeCall;
 import io.leasehold.server.fake.FakeCluster;
 import io.leasehold.server.fake.FakeCluster.Commits;
@@ -88,16 +88,16 @@ final class CommandsAppliedOnceTest {
     for (int i = 0; i < UNDER_WAY; i++) {
       putNext();
     }
-    Await.until(() -> results.size() >= PUTS / 2);
+    await().until(() -> results.size() >= PUTS / 2);
     chaos.shutdown();
-    Await.until(chaos::isTerminated);
+    await().until(chaos::isTerminated);
     replicas.commits(Commits.AT_ONCE);
     replicas.elect("n2");
-    Await.until(() -> results.size() == PUTS);
+    await().until(() -> results.size() == PUTS);
     deliverDelayed();
     replicas.elect("n3");
     long revision = replicas.replica("n3").revision();
-    Await.until(() -> replicas.replica("n1").revision() >= revision);
+    await().until(() -> replicas.replica("n1").revision() >= revision);
 
     int applied = 0;
     try (KeyReading keys = replicas.replica("n1").openKeys()) {

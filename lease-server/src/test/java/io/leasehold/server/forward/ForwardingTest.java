@@ -1,5 +1,6 @@
 package io.leasehold.server.forward;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -22,7 +23,6 @@ import io.leasehold.api.etcdserverpb.RequestOp;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.TxnResponse;
 import io.leasehold.api.mvccpb.KeyValue;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.FakeCluster.Commits;
 import io.leasehold.server.fake.KeepAliveClient;
 import io.leasehold.server.fake.TestCluster;
@@ -122,7 +122,7 @@ final class ForwardingTest {
     cluster.replica("n3").holdApply(true);
     CompletableFuture<LeaseGrantResponse> granted =
         CompletableFuture.supplyAsync(() -> grant("n3", 5));
-    Await.until(() -> cluster.replica("n1").leases().size() == 1);
+    await().until(() -> cluster.replica("n1").leases().size() == 1);
     assertThat(granted).isNotDone();
     cluster.replica("n3").holdApply(false);
     granted.join();
@@ -159,7 +159,7 @@ final class ForwardingTest {
       for (Commits fate : List.of(Commits.UNKNOWN_APPLIED, Commits.UNKNOWN_LOST)) {
         long leases = cluster.replica("n1").leases().size();
         withoutWordFromTheLeader(fate, () -> grant(member, 0));
-        Await.until(() -> cluster.replica("n1").leases().size() == leases + 1);
+        await().until(() -> cluster.replica("n1").leases().size() == leases + 1);
         cluster.elect("n1");
 
         assertThat(withoutWordFromTheLeader(fate, () -> grant(member, 9)).getID()).isEqualTo(9);
@@ -229,7 +229,7 @@ final class ForwardingTest {
     cluster.replica("n3").holdApply(true);
     CompletableFuture<PutResponse> answered =
         CompletableFuture.supplyAsync(() -> put("n3", "a", "1"));
-    Await.until(() -> cluster.replica("n1").revision() == 2);
+    await().until(() -> cluster.replica("n1").revision() == 2);
     assertThat(answered).isNotDone();
     cluster.replica("n3").holdApply(false);
     answered.join();

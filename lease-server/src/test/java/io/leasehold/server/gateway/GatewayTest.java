@@ -1,10 +1,10 @@
 package io.leasehold.server.gateway;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.leasehold.api.etcdserverpb.PutRequest;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.LeaseCalls;
 import io.leasehold.server.fake.TestCluster;
 import java.io.IOException;
@@ -195,7 +195,7 @@ final class GatewayTest {
                   + "\"value\":\"MQ==\"}}]}}\n");
       assertThat(cluster.metric(member, watchers)).isEqualTo(before + 1);
     }
-    Await.until(() -> cluster.metric(member, watchers) == before);
+    await().until(() -> cluster.metric(member, watchers) == before);
   }
 
   @Test
@@ -247,7 +247,7 @@ final class GatewayTest {
       for (int i = 0; i < count; i++) {
         put("slow/" + i, value);
       }
-      Await.until(() -> cluster.metric("n1", "leasehold_watchers_slow") == 1);
+      await().until(() -> cluster.metric("n1", "leasehold_watchers_slow") == 1);
       StringBuilder keys = new StringBuilder();
       while (keys.indexOf(base64("slow/" + (count - 1))) < 0) {
         keys.append(http.chunk().replaceAll("\"value\":\"[^\"]*\"", ""));
@@ -305,7 +305,7 @@ final class GatewayTest {
         RawHttp http = RawHttp.open(stopping.server("n1").clientPort())) {
       stopping.replica("n1").holdApply(true);
       http.send(RawHttp.post("/v3/kv/put", "{\"key\":\"YQ==\"}"));
-      Await.until(() -> stopping.metric("n1", "leasehold_requests_waiting") == 1);
+      await().until(() -> stopping.metric("n1", "leasehold_requests_waiting") == 1);
       stopping.server("n1").close();
       assertThat(http.isHungUp()).isTrue();
     }

@@ -1,5 +1,7 @@
 package io.leasehold.server.guard;
 
+import static io.leasehold.core.Polling.await;
+import static io.leasehold.core.Polling.holdsSoon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -15,7 +17,6 @@ import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.WatchRequest;
 import io.leasehold.api.etcdserverpb.WatchResponse;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.KeepAliveClient;
 import io.leasehold.server.fake.LeaseCalls;
 import io.leasehold.server.fake.RawCall;
@@ -133,7 +134,7 @@ final class LateRequestsTest {
   private void grant(Channel user, long leaseId) {
     assertThat(LeaseCalls.grant(LeaseGrpc.newBlockingStub(user), leaseId, 60).getID())
         .isEqualTo(leaseId);
-    Await.until(() -> cluster.replica("n2").leases().get(leaseId) != null);
+    await().until(() -> cluster.replica("n2").leases().get(leaseId) != null);
   }
 
   @Test
@@ -155,7 +156,7 @@ final class LateRequestsTest {
     KeepAliveClient renewals = renewals(users.as("ann", "n2"));
     assertThat(renew(renewals, 4711)).as("with keys that ann may write").isEqualTo(60);
     LeaseCalls.revoke(LeaseGrpc.newBlockingStub(bob), 4711);
-    Await.until(() -> cluster.replica("n2").leases().get(4711) == null);
+    await().until(() -> cluster.replica("n2").leases().get(4711) == null);
     grant(bob, 4711);
     assertThat(renew(renewals, 4711)).as("without keys").isZero();
   }
@@ -178,7 +179,7 @@ final class LateRequestsTest {
     cluster.replica("n2").holdApply(true);
     long leaseId = LeaseCalls.grant(LeaseGrpc.newBlockingStub(bob), 0, 60).getID();
     renewals.send(leaseId);
-    assertThat(Await.soon(() -> renewals.answered() > 0)).isFalse();
+    assertThat(holdsSoon(() -> renewals.answered() > 0)).isFalse();
     cluster.replica("n2").holdApply(false);
     assertThat(renewals.next().getTTL()).isZero();
   }

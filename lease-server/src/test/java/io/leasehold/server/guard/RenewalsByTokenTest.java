@@ -1,5 +1,6 @@
 package io.leasehold.server.guard;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -12,7 +13,6 @@ import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.v1.RenewalsGrpc;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.KeepAliveClient;
 import io.leasehold.server.fake.LeaseCalls;
 import io.leasehold.server.fake.RenewBatchClient;
@@ -20,7 +20,6 @@ import io.leasehold.server.fake.TestCluster;
 import io.leasehold.server.fake.Users;
 import io.leasehold.server.fake.WatchClient;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,7 +42,7 @@ final class RenewalsByTokenTest {
       users.enable();
       Channel ann = users.as("ann", "n1");
       long leaseId = LeaseCalls.grant(LeaseGrpc.newBlockingStub(ann), 0, 60).getID();
-      Await.until(() -> isTokenRefused(ann));
+      await().until(() -> isTokenRefused(ann));
 
       KeepAliveClient renewals = KeepAliveClient.open(LeaseGrpc.newStub(ann));
       renewals.send(leaseId);
@@ -140,21 +139,17 @@ final class RenewalsByTokenTest {
     }
   }
 
-  private static void awaitOneLine(Path log, String request, String what) {
-    Await.until(() -> !refusals(log, what).isEmpty());
+  private static void awaitOneLine(Path log, String request, String what) throws IOException {
+    await().until(() -> !refusals(log, what).isEmpty());
     assertThat(refusals(log, what))
         .singleElement()
         .asString()
         .contains("\"user\":\"ann\"", "\"request\":\"" + request + "\"", "PERMISSION_DENIED");
   }
 
-  private static List<String> refusals(Path log, String what) {
-    try {
-      return Files.readAllLines(log).stream()
-          .filter(line -> line.contains("\"" + what + "\"") && line.contains("DENIED"))
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  private static List<String> refusals(Path log, String what) throws IOException {
+    return Files.readAllLines(log).stream()
+        .filter(line -> line.contains("\"" + what + "\"") && line.contains("DENIED"))
+        .toList();
   }
 }

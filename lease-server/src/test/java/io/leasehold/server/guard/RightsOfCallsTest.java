@@ -1,5 +1,6 @@
 package io.leasehold.server.guard;
 
+import static io.leasehold.core.Polling.await;
 import static io.leasehold.server.fake.LeaseCalls.assertRefused;
 import static io.leasehold.server.fake.LeaseCalls.grant;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,7 +31,6 @@ import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.api.v1.RenewalsGrpc;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.KeepAliveClient;
 import io.leasehold.server.fake.RenewBatchClient;
 import io.leasehold.server.fake.TestCluster;
@@ -304,7 +304,7 @@ final class RightsOfCallsTest {
                     .setName("carl")
                     .setPassword("another")
                     .build());
-    Await.until(() -> passwordRevisionAtN2() > before);
+    await().until(() -> passwordRevisionAtN2() > before);
     assertRefused(
         () -> put(users.withToken(token, "n2"), "c/x", 0),
         Code.UNAUTHENTICATED,

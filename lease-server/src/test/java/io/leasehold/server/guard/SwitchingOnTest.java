@@ -1,5 +1,6 @@
 package io.leasehold.server.guard;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -14,7 +15,6 @@ import io.leasehold.api.v1.RenewBatchResponse;
 import io.leasehold.api.v1.RenewalsGrpc;
 import io.leasehold.api.v1.ReportOnlyRequest;
 import io.leasehold.api.v1.RightsGrpc;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.KeepAliveClient;
 import io.leasehold.server.fake.LeaseCalls;
 import io.leasehold.server.fake.RenewBatchClient;
@@ -60,11 +60,13 @@ final class SwitchingOnTest {
     put(ann, "a/x");
     put(ann, "b/x");
     put(cluster.channel("n1"), "b/x");
-    Await.until(
-        () ->
-            cluster.metric(
-                    "n1", "leasehold_auth_would_refuse_total{address=\"127.0.0.1\",user=\"ann\"}")
-                == 1);
+    await()
+        .until(
+            () ->
+                cluster.metric(
+                        "n1",
+                        "leasehold_auth_would_refuse_total{address=\"127.0.0.1\",user=\"ann\"}")
+                    == 1);
     assertThat(
             cluster.metric(
                 "n1", "leasehold_auth_would_refuse_total{address=\"127.0.0.1\",user=\"\"}"))

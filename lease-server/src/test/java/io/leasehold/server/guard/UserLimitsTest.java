@@ -1,5 +1,6 @@
 package io.leasehold.server.guard;
 
+import static io.leasehold.core.Polling.await;
 import static io.leasehold.server.fake.LeaseCalls.assertRefused;
 import static io.leasehold.server.fake.LeaseCalls.grant;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,7 +18,6 @@ import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.api.v1.Limit;
 import io.leasehold.api.v1.RightsGrpc;
 import io.leasehold.api.v1.SetLimitRequest;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.KeepAliveClient;
 import io.leasehold.server.fake.LeaseCalls;
 import io.leasehold.server.fake.TestCluster;
@@ -126,13 +126,13 @@ final class UserLimitsTest {
     limit(Limit.Kind.USER_REQUESTS, "ann", 3);
     KeepAliveClient renewals = KeepAliveClient.open(LeaseGrpc.newStub(ann));
     // How many fit depends on where one second ends and the next begins.
-    Await.until(() -> !isServed(ann));
+    await().until(() -> !isServed(ann));
     for (int i = 0; i < 10; i++) {
       renewals.send(leaseId);
       assertThat(renewals.next().getTTL()).isEqualTo(60);
       assertThat(isServed(bob)).isTrue();
     }
-    Await.until(() -> isServed(ann));
+    await().until(() -> isServed(ann));
   }
 
   private static boolean isServed(Channel user) {

@@ -1,9 +1,9 @@
 package io.leasehold.server.history;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.server.config.HistoryRetention;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.RoutedReplicas;
 import io.leasehold.server.quota.SpaceQuota;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -53,11 +53,12 @@ final class AutoCompactorTest {
   /** Checks until that has led to a compaction, which must be at this revision. */
   private void awaitCompaction(AutoCompactor compactor, long revision) {
     long before = members.compactedRevision("n1");
-    Await.until(
-        () -> {
-          compactor.check();
-          return members.compactedRevision("n1") > before;
-        });
+    await()
+        .until(
+            () -> {
+              compactor.check();
+              return members.compactedRevision("n1") > before;
+            });
     assertThat(members.compactedRevision("n1")).isEqualTo(revision);
   }
 

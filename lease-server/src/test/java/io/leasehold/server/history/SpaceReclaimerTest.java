@@ -1,5 +1,6 @@
 package io.leasehold.server.history;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.Alarm;
@@ -8,7 +9,6 @@ import io.leasehold.core.key.Bytes;
 import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.Txn;
 import io.leasehold.core.key.TxnOp;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.RoutedReplicas;
 import io.leasehold.server.quota.SpaceQuota;
 import java.util.List;
@@ -107,7 +107,7 @@ final class SpaceReclaimerTest {
     members.replica("n1").defragmentedBytes(QUOTA_BYTES / 4);
     takes("n1", member, QUOTA_BYTES / 2);
     checkUntilTurn("n1", member);
-    Await.until(() -> member.quota().usedBytes() == QUOTA_BYTES / 4);
+    await().until(() -> member.quota().usedBytes() == QUOTA_BYTES / 4);
     assertThat(members.compactedRevision("n1"))
         .isBetween(newest - 2 * PUTS_KEPT, newest - PUTS_KEPT + 1);
 
@@ -124,7 +124,7 @@ final class SpaceReclaimerTest {
     members.replica("n2").defragmentedBytes(1000);
     takes("n2", follower, QUOTA_BYTES / 2);
     check("n2", follower);
-    Await.until(() -> members.replica("n2").defragmentations() == 1);
+    await().until(() -> members.replica("n2").defragmentations() == 1);
     assertThat(members.compactedRevision("n2")).isGreaterThan(newest - 2 * PUTS_KEPT);
     assertThat(members.replica("n1").defragmentations()).isZero();
   }
@@ -142,12 +142,12 @@ final class SpaceReclaimerTest {
     takes("n2", follower, QUOTA_BYTES / 2);
     check("n1", leader);
     check("n2", follower);
-    Await.until(() -> members.replica("n2").defragmentations() == 1);
+    await().until(() -> members.replica("n2").defragmentations() == 1);
     check("n1", leader);
     assertThat(members.replica("n1").defragmentations()).isZero();
     nanos.addAndGet(SpaceReclaimer.TURN_NANOS);
     check("n1", leader);
-    Await.until(() -> members.replica("n1").defragmentations() == 1);
+    await().until(() -> members.replica("n1").defragmentations() == 1);
   }
 
   @Test
@@ -159,7 +159,7 @@ final class SpaceReclaimerTest {
     check("n1", leader);
     takes("n1", leader, QUOTA_BYTES / 2 + QUOTA_BYTES / SpaceReclaimer.GROWTH_PART_PER_TURN);
     check("n1", leader);
-    Await.until(() -> members.replica("n1").defragmentations() == 1);
+    await().until(() -> members.replica("n1").defragmentations() == 1);
   }
 
   /** It is then unknown whether discarding more history would help. */
@@ -171,9 +171,9 @@ final class SpaceReclaimerTest {
     members.replica("n1").defragmentedBytes(1000);
     members.replica("n1").diskFull(true);
     takes("n1", member, QUOTA_BYTES + 1);
-    Await.until(() -> members.replica("n1").alarms().size() == 1);
+    await().until(() -> members.replica("n1").alarms().size() == 1);
     check("n1", member);
-    Await.until(() -> members.compactedRevision("n1") > first);
+    await().until(() -> members.compactedRevision("n1") > first);
     for (int i = 0; i < 3; i++) {
       nanos.addAndGet(SpaceReclaimer.REST_NANOS_MIN);
       check("n1", member);
@@ -184,7 +184,7 @@ final class SpaceReclaimerTest {
     members.replica("n1").diskFull(false);
     nanos.addAndGet(TimeUnit.HOURS.toNanos(1));
     check("n1", member);
-    Await.until(() -> members.replica("n1").alarms().isEmpty());
+    await().until(() -> members.replica("n1").alarms().isEmpty());
   }
 
   @Test
@@ -211,7 +211,7 @@ final class SpaceReclaimerTest {
     members.replica("n1").defragmentedBytes(1000);
     takes("n1", restarted, atStart + (QUOTA_BYTES - atStart) / 2);
     checkUntilTurn("n1", restarted);
-    Await.until(() -> members.replica("n1").defragmentations() == 1);
+    await().until(() -> members.replica("n1").defragmentations() == 1);
     assertThat(members.compactedRevision("n1")).isGreaterThan(first);
   }
 
@@ -224,9 +224,9 @@ final class SpaceReclaimerTest {
     check("n1", restarted);
     members.replica("n1").defragmentedBytes(1000);
     takes("n1", restarted, QUOTA_BYTES + 1);
-    Await.until(() -> members.replica("n1").alarms().size() == 1);
+    await().until(() -> members.replica("n1").alarms().size() == 1);
     check("n1", restarted);
-    Await.until(() -> members.replica("n1").defragmentations() == 1);
+    await().until(() -> members.replica("n1").defragmentations() == 1);
     assertThat(members.compactedRevision("n1")).isEqualTo(first + (atStart - first) / 2);
   }
 
@@ -241,7 +241,7 @@ final class SpaceReclaimerTest {
     members.replica("n1").defragmentedBytes(1000);
     var unusedOutcome = members.apply("n1", new Command.SetAlarm(2, Alarm.NO_SPACE, true));
     checkUntilTurn("n1", member);
-    Await.until(() -> member.quota().usedBytes() == 1000);
+    await().until(() -> member.quota().usedBytes() == 1000);
     assertThat(members.replica("n1").alarms()).hasSize(1);
   }
 
@@ -251,12 +251,13 @@ final class SpaceReclaimerTest {
     long unused = write("n1", member);
     members.replica("n1").defragmentedBytes(QUOTA_BYTES + 1);
     takes("n1", member, QUOTA_BYTES + 1);
-    Await.until(() -> members.replica("n1").alarms().size() == 1);
-    Await.until(
-        () -> {
-          check("n1", member);
-          return members.replica("n1").defragmentations() == 2;
-        });
+    await().until(() -> members.replica("n1").alarms().size() == 1);
+    await()
+        .until(
+            () -> {
+              check("n1", member);
+              return members.replica("n1").defragmentations() == 2;
+            });
     int pauses = 360;
     for (int i = 0; i < pauses; i++) {
       nanos.addAndGet(SpaceReclaimer.REST_NANOS_MIN);
@@ -273,7 +274,7 @@ final class SpaceReclaimerTest {
                 Txn.of(new TxnOp.DeleteRange(KeyRange.single(Bytes.utf8("a")), false))));
     nanos.addAndGet(SpaceReclaimer.REST_NANOS_MIN);
     check("n1", member);
-    Await.until(() -> members.replica("n1").defragmentations() == rewritten + 1);
+    await().until(() -> members.replica("n1").defragmentations() == rewritten + 1);
   }
 
   @Test
@@ -282,12 +283,13 @@ final class SpaceReclaimerTest {
     long newest = write("n1", member);
     members.replica("n1").defragmentedBytes(QUOTA_BYTES + 1);
     takes("n1", member, QUOTA_BYTES + 1);
-    Await.until(() -> members.replica("n1").alarms().size() == 1);
-    Await.until(
-        () -> {
-          check("n1", member);
-          return members.replica("n1").defragmentations() == 2;
-        });
+    await().until(() -> members.replica("n1").alarms().size() == 1);
+    await()
+        .until(
+            () -> {
+              check("n1", member);
+              return members.replica("n1").defragmentations() == 2;
+            });
     assertThat(members.compactedRevision("n1")).isEqualTo(newest);
 
     // There is nothing more to give up, so it is not tried again at once, but later.
@@ -297,11 +299,12 @@ final class SpaceReclaimerTest {
     assertThat(members.replica("n1").alarms()).hasSize(1);
     members.replica("n1").defragmentedBytes(QUOTA_BYTES / 4);
     nanos.addAndGet(TimeUnit.HOURS.toNanos(1));
-    Await.until(
-        () -> {
-          check("n1", member);
-          return members.replica("n2").alarms().isEmpty();
-        });
+    await()
+        .until(
+            () -> {
+              check("n1", member);
+              return members.replica("n2").alarms().isEmpty();
+            });
     assertThat(members.put("n1", "a", 1)).isGreaterThan(newest);
   }
 }

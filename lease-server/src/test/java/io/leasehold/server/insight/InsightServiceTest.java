@@ -1,5 +1,6 @@
 package io.leasehold.server.insight;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -38,7 +39,6 @@ import io.leasehold.raft.proto.v1.ConnectionRecord;
 import io.leasehold.raft.proto.v1.ContactRecord;
 import io.leasehold.raft.proto.v1.ContactsRequest;
 import io.leasehold.raft.proto.v1.MemberInsightGrpc;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.FakeMembers;
 import io.leasehold.server.fake.TestCluster;
 import java.util.ArrayList;
@@ -122,12 +122,13 @@ final class InsightServiceTest {
                   public void onCompleted() {}
                 });
     requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(leaseId).build());
-    Await.until(
-        () -> {
-          synchronized (answers) {
-            return !answers.isEmpty();
-          }
-        });
+    await()
+        .until(
+            () -> {
+              synchronized (answers) {
+                return !answers.isEmpty();
+              }
+            });
     requests.onCompleted();
   }
 
@@ -208,10 +209,10 @@ final class InsightServiceTest {
     ContactsRequest both = ContactsRequest.newBuilder().addLeaseIds(0xa).addLeaseIds(0xb).build();
     MemberInsightGrpc.MemberInsightBlockingStub other =
         MemberInsightGrpc.newBlockingStub(cluster.engine("n2").channel("n1"));
-    Await.until(() -> other.contacts(both).getContactsCount() == 2);
+    await().until(() -> other.contacts(both).getContactsCount() == 2);
     // Its process still runs when the lease expires, and ends long afterwards.
     endsLater.shutdownNow();
-    Await.until(endsLater::isTerminated);
+    await().until(endsLater::isTerminated);
     assertThat(other.contacts(both).getContactsList())
         .allMatch(contact -> contact.getMember().equals("n3"))
         .extracting(ContactRecord::getConnection)
@@ -332,7 +333,7 @@ final class InsightServiceTest {
     for (int i = 0; i <= most; i++) {
       answers.add(insight.holds(HoldsRequest.getDefaultInstance()));
     }
-    Await.until(() -> answers.stream().anyMatch(Future::isDone));
+    await().until(() -> answers.stream().anyMatch(Future::isDone));
     cluster.replica("n1").holdReads(false);
     int refused = 0;
     for (Future<HoldsResponse> answer : answers) {
@@ -382,14 +383,15 @@ final class InsightServiceTest {
     grant("n1", 0xa, "web-1");
     grant("n1", 0xb, "web-2");
     revoke("n1", 0xb);
-    Await.until(
-        () -> {
-          ExpiryLoadResponse load =
-              insight("n2").expiryLoad(ExpiryLoadRequest.getDefaultInstance());
-          return load.getRevokedList().stream().mapToInt(Integer::intValue).sum() == 1
-              && load.getDueList().stream().mapToInt(Integer::intValue).sum() <= 1
-              && load.getDueCount() == 60;
-        });
+    await()
+        .until(
+            () -> {
+              ExpiryLoadResponse load =
+                  insight("n2").expiryLoad(ExpiryLoadRequest.getDefaultInstance());
+              return load.getRevokedList().stream().mapToInt(Integer::intValue).sum() == 1
+                  && load.getDueList().stream().mapToInt(Integer::intValue).sum() <= 1
+                  && load.getDueCount() == 60;
+            });
   }
 
   @Test
@@ -436,7 +438,7 @@ final class InsightServiceTest {
     revoke("n1", 0xa);
     EventPosition last = first.get(first.size() - 1).getPosition();
     List<Event> next = new ArrayList<>();
-    Await.until(() -> next.addAll(eventsBehind("n3", last)));
+    await().until(() -> next.addAll(eventsBehind("n3", last)));
     assertThat(next)
         .extracting(Event::getType)
         .containsExactly(Event.Type.LEASE_REVOKED, Event.Type.HANDED_OVER);
@@ -484,7 +486,7 @@ final class InsightServiceTest {
     grant("n1", 0xb, "web-2");
     take("n1", "nightly/a", 0xa);
     take("n1", "nightly/b", 0xb);
-    Await.until(() -> why("n1", "nightly").getEndsCount() == 1);
+    await().until(() -> why("n1", "nightly").getEndsCount() == 1);
     WhyResponse answer = why("n1", "nightly");
     HoldsResponse page =
         insight("n1").holds(HoldsRequest.newBuilder().setWithAcquired(true).build());

@@ -1,5 +1,6 @@
 package io.leasehold.server.keys;
 
+import static io.leasehold.core.Polling.await;
 import static io.leasehold.server.fake.LeaseCalls.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -337,15 +338,16 @@ final class KvServiceTest {
                         .setPhysical(true)
                         .build()));
     // The member is still up, answers, and knows of the compaction.
-    io.leasehold.server.fake.Await.until(
-        () -> {
-          try {
-            keys.range(rangeOf("a").setRevision(revision - 1).build());
-            return false;
-          } catch (io.grpc.StatusRuntimeException e) {
-            return true;
-          }
-        });
+    await()
+        .until(
+            () -> {
+              try {
+                keys.range(rangeOf("a").setRevision(revision - 1).build());
+                return false;
+              } catch (io.grpc.StatusRuntimeException e) {
+                return true;
+              }
+            });
     assertThat(compacted).isNotDone();
     cluster.replica(member).holdScrubbing(false);
     assertThat(compacted.join().getHeader().getRevision()).isEqualTo(revision);

@@ -1,5 +1,6 @@
 package io.leasehold.server.keys;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.ClientIdentity;
@@ -10,7 +11,6 @@ import io.leasehold.core.key.Comparison;
 import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.Txn;
 import io.leasehold.core.key.TxnOp;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.FakeCluster.Commits;
 import io.leasehold.server.fake.FakeReplica;
 import io.leasehold.server.fake.RoutedReplicas;
@@ -93,7 +93,7 @@ final class TransactionProposerTest {
     replica.loseLeader();
     CompletableFuture<Object> later = propose(Txn.of(ONE_KEY));
     replicas.commits(Commits.AT_ONCE);
-    Await.until(() -> !replica.readAhead().isEmpty() && router.waiting() == 2);
+    await().until(() -> !replica.readAhead().isEmpty() && router.waiting() == 2);
     nanos.addAndGet(RequestRouter.DEADLINE_NANOS - RequestRouter.DEADLINE_NANOS / 2);
     assertThat(outcome(deletion)).isEqualTo(RequestFailure.NO_LEADER);
     assertThat(later).as("what came later").isNotDone();

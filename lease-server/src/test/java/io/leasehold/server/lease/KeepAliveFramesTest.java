@@ -1,5 +1,6 @@
 package io.leasehold.server.lease;
 
+import static io.leasehold.core.Polling.await;
 import static io.leasehold.server.fake.LeaseCalls.grant;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +9,6 @@ import com.google.protobuf.UnknownFieldSet;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveResponse;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.KeepAliveClient;
 import io.leasehold.server.fake.RawCall;
 import io.leasehold.server.fake.TestCluster;
@@ -278,7 +278,7 @@ final class KeepAliveFramesTest {
       sendPacked(call, requests(count));
       call.awaitRead();
       String renewals = "leasehold_renewals_total{path=\"memory\",result=\"renewed\"}";
-      Await.until(() -> cluster.metric("n1", renewals) > answersRead - KeepAliveStream.WINDOW);
+      await().until(() -> cluster.metric("n1", renewals) > answersRead - KeepAliveStream.WINDOW);
       assertThat(cluster.metric("n1", renewals))
           .isLessThanOrEqualTo(answersRead + KeepAliveStream.WINDOW);
       call.openWindows(10_000_000);

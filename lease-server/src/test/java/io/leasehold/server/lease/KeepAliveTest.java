@@ -1,5 +1,7 @@
 package io.leasehold.server.lease;
 
+import static io.leasehold.core.Polling.await;
+import static io.leasehold.core.Polling.holdsSoon;
 import static io.leasehold.server.fake.LeaseCalls.assertRefused;
 import static io.leasehold.server.fake.LeaseCalls.grant;
 import static io.leasehold.server.fake.LeaseCalls.revoke;
@@ -12,7 +14,6 @@ import io.grpc.Status.Code;
 import io.grpc.stub.MetadataUtils;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveResponse;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.FakeCluster.Commits;
 import io.leasehold.server.fake.KeepAliveClient;
 import io.leasehold.server.fake.TestCluster;
@@ -180,12 +181,13 @@ final class KeepAliveTest {
         CompletableFuture.runAsync(() -> revoke(cluster.leases("n2"), 1));
     KeepAliveClient probe = KeepAliveClient.open(stub("n1"));
     // The mark is set once renewals of this lease are not answered any more.
-    Await.until(
-        () -> {
-          probe.send(1);
-          probe.send(2);
-          return nextIds(probe, 1).equals(List.of(2L));
-        });
+    await()
+        .until(
+            () -> {
+              probe.send(1);
+              probe.send(2);
+              return nextIds(probe, 1).equals(List.of(2L));
+            });
     assertThat(probe.answered()).isZero();
     cluster.replicas().commits(Commits.AT_ONCE);
     revoked.join();
@@ -260,7 +262,7 @@ final class KeepAliveTest {
   void b37And42LeaseEndsByItselfAndDisappears() {
     grant(cluster.leases("n2"), 1, 1);
     assertThat(timeToLive(cluster.leases("n2"), 1).getTTL()).isBetween(0L, 1L);
-    Await.until(() -> timeToLive(cluster.leases("n2"), 1).getTTL() == -1);
+    await().until(() -> timeToLive(cluster.leases("n2"), 1).getTTL() == -1);
     assertThat(cluster.replica("n1").leases().size()).isZero();
   }
 
@@ -289,10 +291,10 @@ final class KeepAliveTest {
     KeepAliveClient onOld = KeepAliveClient.open(stub("n1"));
     cluster.replica("n2").holdPromotion(true);
     cluster.replicas().elect("n2");
-    Await.until(() -> cluster.replica("n1").leadership().leader() != null);
+    await().until(() -> cluster.replica("n1").leadership().leader() != null);
     onNew.send(1);
     onOld.send(1);
-    Await.until(() -> cluster.replica("n2").leadership().isLeader());
+    await().until(() -> cluster.replica("n2").leadership().isLeader());
     assertThat(onNew.answered()).isZero();
     cluster.replica("n2").holdPromotion(false);
     assertThat(onNew.next().getTTL()).isEqualTo(30);
@@ -305,7 +307,7 @@ final class KeepAliveTest {
     KeepAliveClient lazy = KeepAliveClient.openUnread(stub("n1"));
     int sent = 0;
     int limit = 2_000_000;
-    while (sent < limit && Await.soon(lazy::isReady)) {
+    while (sent < limit && holdsSoon(lazy::isReady)) {
       lazy.send(1);
       sent++;
     }
@@ -315,7 +317,7 @@ final class KeepAliveTest {
     assertThat(other.next().getTTL()).isEqualTo(30);
     int expected = sent;
     lazy.read(expected);
-    Await.until(() -> lazy.answered() == expected);
+    await().until(() -> lazy.answered() == expected);
   }
 
   @Test

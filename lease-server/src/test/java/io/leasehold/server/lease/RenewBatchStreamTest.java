@@ -1,5 +1,6 @@
 package io.leasehold.server.lease;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.api.v1.RenewBatchRequest;
@@ -11,7 +12,6 @@ import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.contact.ClientConnections;
 import io.leasehold.server.contact.LastRenewals;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.FakeCall;
 import io.leasehold.server.fake.FakeCluster;
 import io.leasehold.server.fake.FakeReplica;
@@ -51,7 +51,7 @@ final class RenewBatchStreamTest {
   @BeforeEach
   void open() {
     replicas.elect("n1");
-    Await.until(() -> replica.lessor() != null);
+    await().until(() -> replica.lessor() != null);
     router =
         new RequestRouter(
             "n1",
@@ -138,8 +138,8 @@ final class RenewBatchStreamTest {
     assertThat(call.asked).isEqualTo(RenewBatchStream.WINDOW);
     assertThat(call.answers()).isEmpty();
     replica.barriersPass(true);
-    Await.until(() -> call.answers().size() == RenewBatchStream.WINDOW);
-    Await.until(() -> call.asked() == RenewBatchStream.WINDOW + 1);
+    await().until(() -> call.answers().size() == RenewBatchStream.WINDOW);
+    await().until(() -> call.asked() == RenewBatchStream.WINDOW + 1);
   }
 
   @Test
@@ -160,7 +160,7 @@ final class RenewBatchStreamTest {
     stream.onCompleted();
     assertThat(call.isCompleted).isFalse();
     replica.barriersPass(true);
-    Await.until(() -> call.isCompleted);
+    await().until(() -> call.isCompleted);
     assertThat(call.answers()).hasSize(1);
   }
 
@@ -170,12 +170,12 @@ final class RenewBatchStreamTest {
     for (long id = 1; id <= 3; id++) {
       replica.propose(new Command.Grant(id, 30_000), term, result -> {});
     }
-    Await.until(() -> replica.leases().size() == 3);
+    await().until(() -> replica.leases().size() == 3);
     replicas.commits(FakeCluster.Commits.HELD);
     replica.lessor().revoke(2, result -> {});
-    Await.until(() -> replica.lessor().renew(2, System.nanoTime()) == Lessor.WAITS_FOR_LOG);
+    await().until(() -> replica.lessor().renew(2, System.nanoTime()) == Lessor.WAITS_FOR_LOG);
     send(3);
-    Await.until(() -> call.answers().size() == 1);
+    await().until(() -> call.answers().size() == 1);
     RenewBatchResponse answer = call.answers().get(0);
     assertThat(answer.getTtlMillis()).isEqualTo(30_000);
     assertThat(answer.getUndecidedList()).containsExactly(2L);
@@ -183,9 +183,9 @@ final class RenewBatchStreamTest {
     assertThat(router.waiting()).isZero();
     // The log's result arrives too late and is discarded.
     replicas.commits(FakeCluster.Commits.AT_ONCE);
-    Await.until(() -> replica.leases().get(2) == null);
+    await().until(() -> replica.leases().get(2) == null);
     send(1);
-    Await.until(() -> call.answers().size() == 2);
+    await().until(() -> call.answers().size() == 2);
     assertThat(call.answers().get(1).getNotFoundList()).isEmpty();
   }
 

@@ -1,5 +1,7 @@
 package io.leasehold.server.lease;
 
+import static io.leasehold.core.Polling.await;
+import static io.leasehold.core.Polling.holdsSoon;
 import static io.leasehold.server.fake.LeaseCalls.grant;
 import static io.leasehold.server.fake.LeaseCalls.revoke;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,7 +12,6 @@ import io.leasehold.api.v1.RenewBatchResponse;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LeaseIds;
 import io.leasehold.core.command.Millis;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.FakeCluster.Commits;
 import io.leasehold.server.fake.FakeReplica;
 import io.leasehold.server.fake.RenewBatchClient;
@@ -236,7 +237,7 @@ final class RenewBatchTest {
     for (String member : MEMBERS) {
       RenewBatchClient client = open(member);
       // The mark is set once the lease is not renewed any more.
-      Await.until(() -> isUndecided(client, 2));
+      await().until(() -> isUndecided(client, 2));
     }
     cluster.replicas().commits(Commits.AT_ONCE);
     revoked.join();
@@ -284,7 +285,7 @@ final class RenewBatchTest {
     replica.propose(
         new Command.Checkpoint(LeaseIds.of(leaseId), Millis.of(20_000), 0, term), term, r -> {});
     for (String member : List.of("n1", "n2", "n3")) {
-      Await.until(() -> cluster.replica(member).leases().get(leaseId).endMillis() == 20_000);
+      await().until(() -> cluster.replica(member).leases().get(leaseId).endMillis() == 20_000);
     }
   }
 
@@ -294,7 +295,7 @@ final class RenewBatchTest {
     RenewBatchClient lazy = RenewBatchClient.openUnread(cluster.renewals("n1"));
     int sent = 0;
     int limit = 2_000_000;
-    while (sent < limit && Await.soon(lazy::isReady)) {
+    while (sent < limit && holdsSoon(lazy::isReady)) {
       lazy.send(1);
       sent++;
     }
@@ -302,7 +303,7 @@ final class RenewBatchTest {
     assertRenewed(open("n1").renew(1), 30_000);
     int expected = sent;
     lazy.read(expected);
-    Await.until(() -> lazy.answered() == expected);
+    await().until(() -> lazy.answered() == expected);
   }
 
   @Test

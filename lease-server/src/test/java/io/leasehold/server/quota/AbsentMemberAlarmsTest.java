@@ -1,11 +1,11 @@
 package io.leasehold.server.quota;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.Alarm;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.state.AlarmRecord;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.RoutedReplicas;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -55,7 +55,7 @@ final class AbsentMemberAlarmsTest {
     assertThat(members.replica("n1").alarms()).containsExactly(ALARM_OF_N3);
     nanos.incrementAndGet();
     alarms.check();
-    Await.until(() -> members.replica("n1").alarms().isEmpty());
+    await().until(() -> members.replica("n1").alarms().isEmpty());
   }
 
   @Test

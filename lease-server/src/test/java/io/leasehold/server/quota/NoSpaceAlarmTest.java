@@ -1,11 +1,11 @@
 package io.leasehold.server.quota;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.Alarm;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.state.AlarmRecord;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.RoutedReplicas;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -58,15 +58,16 @@ final class NoSpaceAlarmTest {
   void endsWhenThereIsRoomAgain() {
     SpaceQuota quota = quota(true);
     takes(quota, QUOTA_BYTES + 1);
-    Await.until(this::isRaised);
+    await().until(this::isRaised);
     takes(quota, QUOTA_BYTES - 1);
     awaitApplied();
     assertThat(isRaised()).as("there is hardly any room").isTrue();
-    Await.until(
-        () -> {
-          takes(quota, QUOTA_BYTES / 2);
-          return !isRaised();
-        });
+    await()
+        .until(
+            () -> {
+              takes(quota, QUOTA_BYTES / 2);
+              return !isRaised();
+            });
   }
 
   @Test
@@ -83,7 +84,7 @@ final class NoSpaceAlarmTest {
   void staysWhenAClientRaisedItAfterOneOfTheMembersOwn() {
     SpaceQuota quota = quota(true);
     takes(quota, QUOTA_BYTES + 1);
-    Await.until(this::isRaised);
+    await().until(this::isRaised);
     takes(quota, QUOTA_BYTES);
     set(false);
     takes(quota, QUOTA_BYTES);
@@ -118,14 +119,14 @@ final class NoSpaceAlarmTest {
     assertThat(isRaised()).as("this member may not know yet that it was ended").isTrue();
     restarted.caughtUp();
     takes(restarted, 1000);
-    Await.until(() -> !isRaised());
+    await().until(() -> !isRaised());
   }
 
   @Test
   void staysWhereHistoryIsCompactedByRequestOnly() {
     SpaceQuota quota = quota(false);
     takes(quota, QUOTA_BYTES + 1);
-    Await.until(this::isRaised);
+    await().until(this::isRaised);
     takes(quota, 1000);
     awaitApplied();
     assertThat(isRaised()).isTrue();

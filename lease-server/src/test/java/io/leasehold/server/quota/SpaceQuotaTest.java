@@ -1,5 +1,6 @@
 package io.leasehold.server.quota;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -21,7 +22,6 @@ import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.core.command.Alarm;
 import io.leasehold.core.state.AlarmRecord;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.KeepAliveClient;
 import io.leasehold.server.fake.TestCluster;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -69,7 +69,7 @@ final class SpaceQuotaTest {
     cluster.replica(member).stateBytes(QUOTA_BYTES + 1);
     AlarmRecord alarm = new AlarmRecord(cluster.engine(member).memberId(member), Alarm.NO_SPACE);
     for (String each : new String[] {"n1", "n2", "n3"}) {
-      Await.until(() -> cluster.replica(each).alarms().contains(alarm));
+      await().until(() -> cluster.replica(each).alarms().contains(alarm));
     }
   }
 
@@ -135,45 +135,48 @@ final class SpaceQuotaTest {
   @Test
   void writeOverQuotaIsRefusedUpFrontAndRaisesTheAlarm() {
     cluster.replica("n2").stateBytes(QUOTA_BYTES - 5000);
-    Await.until(
-        () ->
-            MaintenanceGrpc.newBlockingStub(cluster.channel("n2"))
-                    .status(StatusRequest.getDefaultInstance())
-                    .getDbSize()
-                == QUOTA_BYTES - 5000);
-    Await.until(
-        () -> {
-          try {
-            put("n2", "a", 6000);
-            return false;
-          } catch (StatusRuntimeException e) {
-            return e.getStatus().getCode() == Code.RESOURCE_EXHAUSTED;
-          }
-        });
-    Await.until(() -> cluster.replica("n1").alarms().size() == 1);
+    await()
+        .until(
+            () ->
+                MaintenanceGrpc.newBlockingStub(cluster.channel("n2"))
+                        .status(StatusRequest.getDefaultInstance())
+                        .getDbSize()
+                    == QUOTA_BYTES - 5000);
+    await()
+        .until(
+            () -> {
+              try {
+                put("n2", "a", 6000);
+                return false;
+              } catch (StatusRuntimeException e) {
+                return e.getStatus().getCode() == Code.RESOURCE_EXHAUSTED;
+              }
+            });
+    await().until(() -> cluster.replica("n1").alarms().size() == 1);
   }
 
   @Test
   void afterTheAlarmIsDisarmedPutsAreTakenAgain() {
     fill("n3");
     cluster.replica("n3").stateBytes(1000);
-    Await.until(
-        () -> {
-          var unused =
-              MaintenanceGrpc.newBlockingStub(cluster.channel("n1"))
-                  .alarm(
-                      AlarmRequest.newBuilder()
-                          .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
-                          .setMemberID(cluster.engine("n3").memberId("n3"))
-                          .setAlarm(AlarmType.NOSPACE)
-                          .build());
-          try {
-            put("n3", "a", 1);
-            return true;
-          } catch (StatusRuntimeException e) {
-            return false;
-          }
-        });
+    await()
+        .until(
+            () -> {
+              var unused =
+                  MaintenanceGrpc.newBlockingStub(cluster.channel("n1"))
+                      .alarm(
+                          AlarmRequest.newBuilder()
+                              .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+                              .setMemberID(cluster.engine("n3").memberId("n3"))
+                              .setAlarm(AlarmType.NOSPACE)
+                              .build());
+              try {
+                put("n3", "a", 1);
+                return true;
+              } catch (StatusRuntimeException e) {
+                return false;
+              }
+            });
   }
 
   /** Several times: the size may happen to be looked up in time by itself. */

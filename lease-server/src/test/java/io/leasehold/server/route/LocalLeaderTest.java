@@ -1,9 +1,9 @@
 package io.leasehold.server.route;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.Command;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.FakeCluster;
 import io.leasehold.server.fake.FakeReplica;
 import java.util.Arrays;
@@ -25,11 +25,11 @@ final class LocalLeaderTest {
   @BeforeEach
   void start() {
     replicas.elect("n1");
-    Await.until(() -> replica.lessor() != null);
+    await().until(() -> replica.lessor() != null);
     long term = replica.lessor().term();
     replica.propose(new Command.Grant(1, 30_000), term, result -> {});
     replica.propose(new Command.Grant(2, 20_000), term, result -> {});
-    Await.until(() -> replica.leases().size() == 2);
+    await().until(() -> replica.leases().size() == 2);
   }
 
   @AfterEach
@@ -68,7 +68,7 @@ final class LocalLeaderTest {
   @Test
   void memberThatDoesNotLeadRenewsNothing() {
     replicas.elect("n2");
-    Await.until(() -> replica.lessor() == null);
+    await().until(() -> replica.lessor() == null);
     long[] answers = new long[2];
     assertThat(leader.renew(new long[] {1, 2}, 2, answers)).isZero();
     assertThat(Arrays.stream(answers)).allMatch(answer -> answer < 0);

@@ -1,5 +1,6 @@
 package io.leasehold.server.route;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.ClientIdentity;
@@ -9,7 +10,6 @@ import io.leasehold.core.command.Outcome;
 import io.leasehold.core.command.RequestId;
 import io.leasehold.core.key.KeyRefusal;
 import io.leasehold.core.log.ProposalResult.Rejection;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.FakeCluster;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -81,7 +81,7 @@ final class PendingCommandsTest {
 
   private void elect(String name) {
     replicas.elect(name);
-    Await.until(() -> name.equals(replicas.replica("n1").leadership().leader()));
+    await().until(() -> name.equals(replicas.replica("n1").leadership().leader()));
   }
 
   /** Answers with the outcome or the failure. */
@@ -284,10 +284,10 @@ final class PendingCommandsTest {
     }
     CompletableFuture<Object> further = propose();
     Sent first = next();
-    Await.until(() -> sent.size() == PendingCommands.ATTEMPTS_MAX - 1);
+    await().until(() -> sent.size() == PendingCommands.ATTEMPTS_MAX - 1);
     assertThat(router.waiting()).isEqualTo(PendingCommands.ATTEMPTS_MAX + 1);
     apply(first);
-    Await.until(() -> sent.size() == PendingCommands.ATTEMPTS_MAX);
+    await().until(() -> sent.size() == PendingCommands.ATTEMPTS_MAX);
     assertThat(further).isNotDone();
   }
 
@@ -296,7 +296,7 @@ final class PendingCommandsTest {
     for (int i = 0; i < PendingCommands.ATTEMPTS_MAX; i++) {
       var unused = propose();
     }
-    Await.until(() -> sent.size() == PendingCommands.ATTEMPTS_MAX);
+    await().until(() -> sent.size() == PendingCommands.ATTEMPTS_MAX);
     Command waiting = new Command.Grant(2, 30_000);
     Command later = new Command.Grant(3, 30_000);
     router.propose(ClientIdentity.NONE, waiting, Reply.of(outcome -> {}, why -> {}));

@@ -1,9 +1,9 @@
 package io.leasehold.server.route;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.LoggedCommand;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.FakeCluster;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -71,7 +71,7 @@ final class RenewalRequestTest {
   @BeforeEach
   void start() {
     replicas.elect("n2");
-    Await.until(() -> replicas.replica("n1").leadership().leader() != null);
+    await().until(() -> replicas.replica("n1").leadership().leader() != null);
     router =
         new RequestRouter(
             "n1",
@@ -156,7 +156,7 @@ final class RenewalRequestTest {
     Asked attempt = nextAttempt();
     attempt.renewed(30_000, 1);
     aheadNanos.set(RequestRouter.DEADLINE_NANOS);
-    Await.until(() -> told.answers.size() == 3);
+    await().until(() -> told.answers.size() == 3);
     assertThat(told.answers).containsExactly("1: 30000", "0: TIMED_OUT", "2: TIMED_OUT");
     // Arrives too late and is discarded.
     attempt.renewed(30_000, 0, 2);

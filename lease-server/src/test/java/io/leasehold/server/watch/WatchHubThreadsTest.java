@@ -1,12 +1,12 @@
 package io.leasehold.server.watch;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.api.mvccpb.Event;
 import io.leasehold.core.key.Bytes;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyRange;
-import io.leasehold.server.fake.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -117,12 +117,12 @@ final class WatchHubThreadsTest {
                 .map(event -> RecordingSink.text(EventMessages.of(event, null)))
                 .toList();
         SlowSink sink = watching.sink();
-        Await.until(() -> sink.count >= expected.size());
+        await().until(() -> sink.count >= expected.size());
         assertThat(sink.events.stream().map(RecordingSink::text))
             .containsExactlyElementsOf(expected);
         assertThat(sink.isBroken).isFalse();
       }
-      Await.until(() -> hub.slowWatchers() == 0);
+      await().until(() -> hub.slowWatchers() == 0);
       assertThat(all).hasSizeGreaterThan(1000);
     } finally {
       dispatcher.shutdownNow();

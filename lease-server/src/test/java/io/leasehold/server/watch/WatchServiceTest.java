@@ -1,5 +1,7 @@
 package io.leasehold.server.watch;
 
+import static io.leasehold.core.Polling.await;
+import static io.leasehold.core.Polling.holdsSoon;
 import static io.leasehold.server.fake.WatchClient.folder;
 import static io.leasehold.server.fake.WatchClient.key;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,7 +19,6 @@ import io.leasehold.api.etcdserverpb.WatchCreateRequest.FilterType;
 import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.api.mvccpb.Event;
 import io.leasehold.api.mvccpb.Event.EventType;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.TestCluster;
 import io.leasehold.server.fake.WatchClient;
 import java.util.ArrayList;
@@ -83,7 +84,7 @@ final class WatchServiceTest {
   @ValueSource(strings = {"n1", "n2"})
   void c86And87_watcherIsCreatedThenHearsOfWhatComes(String member) throws Exception {
     long before = put("c86", "0");
-    Await.until(() -> cluster.replica(member).revision() >= before);
+    await().until(() -> cluster.replica(member).revision() >= before);
     WatchClient client = WatchClient.open(cluster.channel(member));
     WatchResponse created = client.created(key("c86", 0));
     assertThat(created.getCreated()).isTrue();
@@ -105,7 +106,7 @@ final class WatchServiceTest {
     long first = put("c87/a", "1");
     long second = delete("c87/a");
     WatchClient client = WatchClient.open(cluster.channel("n2"));
-    Await.until(() -> cluster.replica("n2").revision() >= second);
+    await().until(() -> cluster.replica("n2").revision() >= second);
     client.created(folder("c87/", first));
     assertThat(texts(client.next())).containsExactly("PUT c87/a 1", "DELETE c87/a ");
     client.created(folder("c87/", first + 1));
@@ -342,7 +343,7 @@ final class WatchServiceTest {
     WatchClient client = WatchClient.openUnread(cluster.channel("n1"));
     int sent = 0;
     int limit = 2_000_000;
-    while (sent < limit && Await.soon(client::isReady)) {
+    while (sent < limit && holdsSoon(client::isReady)) {
       // All but the first are refused, with an answer each.
       client.create(key("k", 0).setWatchId(1));
       sent++;
