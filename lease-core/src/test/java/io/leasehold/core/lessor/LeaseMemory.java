@@ -14,6 +14,7 @@ import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.StateStore;
 import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -31,7 +32,7 @@ public final class LeaseMemory {
   /** Prints one line of figures. */
   public static void main(String[] args) {
     int count = args.length > 0 ? Integer.parseInt(args[0]) : 1_000_000;
-    System.out.println(measure(count));
+    System.out.println(measure(ClusterVersion.EVENTS, count).get(0));
   }
 
   /** Holds the measured bytes per lease: in total, and in the ID table. */
@@ -52,16 +53,12 @@ public final class LeaseMemory {
     }
   }
 
-  static Figures measure(int count) {
-    return measure(count, ClusterVersion.EVENTS);
-  }
-
   /**
-   * Measures so many leases.
+   * Grants leases, and measures whenever their number reaches the next of the ascending counts.
    *
    * @param clusterVersion {@link ClusterVersion#NONE} for leases that do not know their holders
    */
-  static Figures measure(int count, int clusterVersion) {
+  static List<Figures> measure(int clusterVersion, int... counts) {
     long before = usedHeap();
     LessorHolder holder = new LessorHolder();
     LeaseStateMachine machine =
@@ -80,19 +77,25 @@ public final class LeaseMemory {
     if (clusterVersion != ClusterVersion.NONE) {
       machine.apply(1, new Command.SetClusterVersion(clusterVersion));
     }
-    for (int i = 1; i <= count; i++) {
-      machine.apply(1, new Command.Grant(i * 0x9e3779b97f4a7c15L, 30_000));
-      if (i % 1000 == 0) {
-        lessor.tick(clock.nanoTime());
+    List<Figures> figures = new ArrayList<>();
+    int granted = 0;
+    for (int count : counts) {
+      while (granted < count) {
+        granted++;
+        machine.apply(1, new Command.Grant(granted * 0x9e3779b97f4a7c15L, 30_000));
+        if (granted % 1000 == 0) {
+          lessor.tick(clock.nanoTime());
+        }
       }
+      lessor.tick(clock.nanoTime());
+      double bytes = (double) (usedHeap() - before) / count;
+      double table = (double) machine.leases().capacity() * 4 / count;
+      if (lessor.watched() != count) {
+        throw new IllegalStateException("the schedule holds " + lessor.watched());
+      }
+      figures.add(new Figures(count, bytes, table));
     }
-    lessor.tick(clock.nanoTime());
-    double bytes = (double) (usedHeap() - before) / count;
-    double table = (double) machine.leases().capacity() * 4 / count;
-    if (lessor.watched() != count) {
-      throw new IllegalStateException("the schedule holds " + lessor.watched());
-    }
-    return new Figures(count, bytes, table);
+    return figures;
   }
 
   private static long usedHeap() {

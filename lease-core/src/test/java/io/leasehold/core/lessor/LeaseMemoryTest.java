@@ -3,20 +3,21 @@ package io.leasehold.core.lessor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.ClusterVersion;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LeaseMemoryTest {
   /** 8 of these bytes are for the holder and the last renewer. */
   @Test
   void liveLeaseCostsAtMost72Bytes() {
-    LeaseMemory.measure(50_000); // class loading and growth of the heap are not what is measured
+    // Class loading and growth of the heap are not what is measured.
+    LeaseMemory.measure(ClusterVersion.EVENTS, 50_000);
     // How well the table of IDs fits depends on when it grew last.
-    for (int leases = 800_000; leases <= 1_200_000; leases += 80_000) {
-      LeaseMemory.Figures figures = LeaseMemory.measure(leases);
-      System.out.println(figures);
-      assertThat(figures.bytesPerLease()).isLessThanOrEqualTo(72);
-      assertThat(LeaseMemory.measure(leases, ClusterVersion.NONE).bytesPerLease())
-          .isLessThanOrEqualTo(64);
-    }
+    int[] counts = {800_000, 880_000, 960_000, 1_040_000, 1_120_000, 1_200_000};
+    List<LeaseMemory.Figures> withHolders = LeaseMemory.measure(ClusterVersion.EVENTS, counts);
+    withHolders.forEach(System.out::println);
+    assertThat(withHolders).allMatch(figures -> figures.bytesPerLease() <= 72);
+    assertThat(LeaseMemory.measure(ClusterVersion.NONE, counts))
+        .allMatch(figures -> figures.bytesPerLease() <= 64);
   }
 }

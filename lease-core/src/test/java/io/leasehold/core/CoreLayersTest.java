@@ -7,12 +7,9 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the dependency rules inside this module. Rules between modules are checked where all are on
- * the class path.
- */
-final class LayersTest {
-  private final JavaClasses core =
+/** Tests the dependencies between the packages of lease-core. */
+final class CoreLayersTest {
+  private static final JavaClasses CORE =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.leasehold.core");
@@ -31,7 +28,7 @@ final class LayersTest {
         .dependOnClassesThat()
         .resideInAPackage("io.leasehold.core.lessor..")
         .because("followers and recovery apply without a lessor")
-        .check(core);
+        .check(CORE);
   }
 
   @Test
@@ -47,6 +44,6 @@ final class LayersTest {
             "io.leasehold.core.lease..",
             "io.leasehold.core.log..")
         .because("whoever serves reads uses them without the state machine")
-        .check(core);
+        .check(CORE);
   }
 }
