@@ -5,7 +5,6 @@ import static io.leasehold.raft.cluster.LocalCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.core.command.Outcome;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
 import io.leasehold.raft.cluster.LocalCluster;
@@ -18,18 +17,23 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests the admission of members, and the handling of a member that lost its data. */
 @Timeout(90)
+@Execution(ExecutionMode.CONCURRENT)
 class ClusterJoinTest {
   @TempDir Path root;
 
   @Test
   void allMembersAreOnRecordSoonAfterTheStart() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       for (String name : cluster.names()) {
         cluster.awaitMembersOnRecord(name);
         assertThat(cluster.replica(name).members().get(0).clientUrls())
@@ -70,7 +74,7 @@ class ClusterJoinTest {
         opened.establish();
       }
       cluster.startAll();
-      assertThat(cluster.grant(1)).isEqualTo(new Outcome.Granted(1, 600_000));
+      cluster.assertGrants(1);
       cluster.awaitSameState();
       assertThat(cluster.member("n1").clusterId()).isNotEqualTo(wrong.id());
       assertThat(cluster.fatalLines()).isEmpty();
@@ -81,8 +85,7 @@ class ClusterJoinTest {
   void oneMemberAloneDoesNotFoundAClusterOfThree() {
     try (LocalCluster cluster = new LocalCluster(root, 3, 100_000)) {
       CompletableFuture<Void> first = cluster.startInBackground("n1", ClusterState.NEW, false);
-      assertThatThrownBy(() -> first.get(1, java.util.concurrent.TimeUnit.SECONDS))
-          .isInstanceOf(java.util.concurrent.TimeoutException.class);
+      assertThatThrownBy(() -> first.get(1, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
       CompletableFuture<Void> second = cluster.startInBackground("n2", ClusterState.NEW, false);
       resultOf(first);
       resultOf(second);
@@ -93,7 +96,7 @@ class ClusterJoinTest {
   @Test
   void aWipedMemberIsRefusedInOneLineAndComesBackWhenReplaced() {
     try (LocalCluster cluster = LocalCluster.started(root, 3, 20)) {
-      cluster.names().forEach(name -> cluster.awaitMembersOnRecord(name));
+      cluster.names().forEach(cluster::awaitMembersOnRecord);
       cluster.grantEach(1, 60);
       String wiped = cluster.follower();
       cluster.stop(wiped);
@@ -105,12 +108,11 @@ class ClusterJoinTest {
           .hasMessageContaining("may not vote again")
           .hasMessageContaining("--replace-member")
           .satisfies(e -> assertThat(e.getMessage().lines()).hasSize(1));
-      assertThatThrownBy(
-              () -> resultOf(cluster.startInBackground(wiped, ClusterState.EXISTING, false)))
+      assertThatThrownBy(() -> cluster.start(wiped, ClusterState.EXISTING, false))
           .hasMessageContaining("may not vote again");
 
-      resultOf(cluster.startInBackground(wiped, ClusterState.NEW, true));
-      awaitVoters(cluster, cluster.names());
+      cluster.start(wiped, ClusterState.NEW, true);
+      cluster.awaitVoters("n1", "n2", "n3");
       cluster.awaitSameState();
       assertThat(cluster.replica(wiped).leases().size()).isEqualTo(60);
       assertThat(cluster.fatalLines()).isEmpty();
@@ -122,7 +124,7 @@ class ClusterJoinTest {
               .findFirst()
               .orElseThrow();
       cluster.stop(other);
-      assertThat(cluster.grant(100)).isEqualTo(new Outcome.Granted(100, 600_000));
+      cluster.assertGrants(100);
 
       // And it restarts like any member.
       cluster.start(other);
@@ -134,8 +136,8 @@ class ClusterJoinTest {
 
   @Test
   void aWipedMemberDoesNotHelpToElectALeader() throws Exception {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
-      cluster.names().forEach(name -> cluster.awaitMembersOnRecord(name));
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
+      cluster.names().forEach(cluster::awaitMembersOnRecord);
       String leader = cluster.awaitLeader();
       List<String> others = cluster.names().stream().filter(name -> !name.equals(leader)).toList();
       String stale = others.get(0);
@@ -156,8 +158,7 @@ class ClusterJoinTest {
               led.complete(null);
             }
           });
-      assertThatThrownBy(() -> led.get(3, java.util.concurrent.TimeUnit.SECONDS))
-          .isInstanceOf(java.util.concurrent.TimeoutException.class);
+      assertThatThrownBy(() -> led.get(3, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
       cluster.start(leader);
       await("the lease on the stale member").until(() -> survivor.leases().get(1) != null);
       assertThatThrownBy(() -> resultOf(start)).hasMessageContaining("may not vote again");
@@ -166,29 +167,14 @@ class ClusterJoinTest {
 
   @Test
   void aReplaceOfAMemberThatHasItsDataIsAnOrdinaryStart() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
-      cluster.names().forEach(name -> cluster.awaitMembersOnRecord(name));
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
+      cluster.names().forEach(cluster::awaitMembersOnRecord);
       String follower = cluster.follower();
-      MemberRecord before = record(cluster.replica(follower), follower);
+      MemberRecord before = cluster.recordOf(follower, follower);
       cluster.stop(follower, Duration.ofSeconds(1));
-      resultOf(cluster.startInBackground(follower, ClusterState.NEW, true));
+      cluster.start(follower, ClusterState.NEW, true);
       cluster.awaitSameState();
-      assertThat(record(cluster.replica(follower), follower)).isEqualTo(before);
+      assertThat(cluster.recordOf(follower, follower)).isEqualTo(before);
     }
-  }
-
-  private static void awaitVoters(LocalCluster cluster, List<String> names) {
-    await("voters " + names)
-        .until(
-            () ->
-                cluster.runningNames().stream()
-                    .allMatch(name -> cluster.replica(name).voters().equals(names)));
-  }
-
-  private static MemberRecord record(Replica replica, String name) {
-    return replica.members().stream()
-        .filter(member -> member.name().equals(name))
-        .findFirst()
-        .orElseThrow();
   }
 }

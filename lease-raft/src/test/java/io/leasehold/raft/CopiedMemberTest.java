@@ -32,13 +32,12 @@ class CopiedMemberTest {
   void aCopyOfARunningMemberIsRefusedUntilTheMemberHasStopped() throws IOException {
     // Once the copy is accepted as the member, other members connect to its announced address.
     try (ServerSocket elsewhere = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+        LocalCluster cluster = LocalCluster.started(root, 3)) {
       PeerAddress copy = new PeerAddress("localhost", elsewhere.getLocalPort());
       cluster.names().forEach(cluster::awaitMembersOnRecord);
       String leader = cluster.awaitLeader();
-      String copied =
-          cluster.names().stream().filter(name -> !name.equals(leader)).findFirst().orElseThrow();
-      MemberRecord record = record(cluster.replica(leader), copied);
+      String copied = cluster.follower();
+      MemberRecord record = cluster.recordOf(copied, leader);
       long clusterId = cluster.member(leader).clusterId();
       PeerIdentity identity =
           new PeerIdentity(
@@ -70,7 +69,7 @@ class CopiedMemberTest {
         RegisterReply refusal = MembershipGrpc.newBlockingStub(channel).register(request);
         assertThat(refusal.getResult()).isEqualTo(Result.TRY_AGAIN);
         assertThat(refusal.getDetail()).contains("a copy of its data directory");
-        assertThat(record(cluster.replica(leader), copied)).isEqualTo(record);
+        assertThat(cluster.recordOf(copied, leader)).isEqualTo(record);
 
         // Then it is a member that has moved.
         cluster.stop(copied);
@@ -85,12 +84,5 @@ class CopiedMemberTest {
         channel.shutdownNow();
       }
     }
-  }
-
-  private static MemberRecord record(Replica replica, String name) {
-    return replica.members().stream()
-        .filter(member -> member.name().equals(name))
-        .findFirst()
-        .orElseThrow();
   }
 }

@@ -30,7 +30,7 @@ class EarlierReleaseTest {
 
   @Test
   void dataOfAClusterWithAVersionAreOfAFormatThatItRefuses() {
-    try (LocalCluster cluster = LocalCluster.started(root, 1, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 1)) {
       Path identity = cluster.dataDirectory("n1").resolve("member.properties");
       await("the next format of " + identity)
           .until(
@@ -43,7 +43,7 @@ class EarlierReleaseTest {
 
   @Test
   void everyMemberRefusesItByNameAndKeepsItsRecord() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);
       for (String name : cluster.names()) {
         await("the cluster's version at " + name)
@@ -51,12 +51,7 @@ class EarlierReleaseTest {
       }
       String outdated = cluster.follower();
       List<MemberRecord> records = cluster.replica(outdated).members();
-      String identity =
-          records.stream()
-              .filter(record -> record.name().equals(outdated))
-              .map(MemberRecord::identity)
-              .findFirst()
-              .orElseThrow();
+      String identity = cluster.recordOf(outdated, outdated).identity();
       EarlierMember member =
           new EarlierMember(cluster.member(outdated).clusterId(), outdated, identity);
       cluster.stop(outdated);

@@ -42,12 +42,12 @@ class KeysTest {
 
   @Test
   void membersHoldTheSameKeysAndTellOfEachChangeOnceItCanBeRead() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
-      List<Heard> heard = new ArrayList<>();
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
+      List<RecordingListener> listeners = new ArrayList<>();
       for (String name : cluster.names()) {
-        Heard listener = new Heard(cluster.replica(name));
+        RecordingListener listener = new RecordingListener(cluster.replica(name));
         cluster.replica(name).onKeyChange(listener);
-        heard.add(listener);
+        listeners.add(listener);
       }
       cluster.grant(1);
       for (int i = 2; i <= 10; i++) {
@@ -58,9 +58,9 @@ class KeysTest {
       assertThat(revoked).isEqualTo(new Outcome.Revoked(1, 11));
       cluster.apply(new Command.Compact(11));
       cluster.awaitSameState();
-      for (Heard listener : heard) {
-        await("all told").until(() -> listener.told.size() == 11);
-        assertThat(listener.told)
+      for (RecordingListener listener : listeners) {
+        await("all notifications").until(() -> listener.notified.size() == 11);
+        assertThat(listener.notified)
             .containsExactly(
                 "2: k2",
                 "3: k3",
@@ -88,7 +88,7 @@ class KeysTest {
 
   @Test
   void theLongestValuesPassSeveralAtOnce() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       String leader = cluster.awaitLeader();
       Map<Command, CompletableFuture<ProposalResult>> proposals = new LinkedHashMap<>();
       for (int i = 0; i < LONGEST_VALUES; i++) {
@@ -148,18 +148,18 @@ class KeysTest {
   }
 
   /** Records notifications, and whether any arrived before its change was readable. */
-  private static final class Heard implements KeyListener {
+  private static final class RecordingListener implements KeyListener {
     private final Replica replica;
-    private final ConcurrentLinkedQueue<String> told = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<String> notified = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<String> unread = new ConcurrentLinkedQueue<>();
 
-    Heard(Replica replica) {
+    RecordingListener(Replica replica) {
       this.replica = replica;
     }
 
     @Override
     public void changed(long revision, List<KeyEvent> events) {
-      told.add(
+      notified.add(
           revision
               + ": "
               + String.join(" ", events.stream().map(event -> event.key().toString()).toList()));
@@ -172,12 +172,12 @@ class KeysTest {
 
     @Override
     public void deletedAttached(long revision, long leaseId) {
-      told.add(revision + ": all of " + leaseId);
+      notified.add(revision + ": all of " + leaseId);
     }
 
     @Override
     public void compacted(long revision) {
-      told.add("compacted " + revision);
+      notified.add("compacted " + revision);
     }
   }
 }

@@ -18,9 +18,12 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests peer links that break, stall and recover. */
 @Timeout(120)
+@Execution(ExecutionMode.CONCURRENT)
 class LinkFaultsTest {
   private static final int FAULTS = 24;
   private static final long FAULT_NANOS_MAX = 900_000_000;
@@ -29,7 +32,7 @@ class LinkFaultsTest {
 
   @Test
   void unreachableLeaderIsReplacedAndFollowsOnceHealed() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       String former = cluster.awaitLeader();
       Replica replica = cluster.replica(former);
       long term = replica.leadership().term();
@@ -43,7 +46,7 @@ class LinkFaultsTest {
       assertThat(replica.isCertainlyLeader(term)).isFalse();
       cluster.names().forEach(name -> cluster.link(name).heal());
       cluster.awaitLeader();
-      assertThat(cluster.grant(1)).isEqualTo(new Outcome.Granted(1, 600_000));
+      cluster.assertGrants(1);
       cluster.awaitSameState();
       assertThat(cluster.fatalLines()).isEmpty();
     }
@@ -51,7 +54,7 @@ class LinkFaultsTest {
 
   @Test
   void leaderKeepsLeadingAfterOneElectionTimeoutOfSilence() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       Replica replica = cluster.replica(cluster.awaitLeader());
       long stalledNanos = System.nanoTime();
       cluster.names().forEach(name -> cluster.link(name).stall());
@@ -80,9 +83,7 @@ class LinkFaultsTest {
         while (System.nanoTime() - until < 0) {
           for (String name : cluster.runningNames()) {
             if (cluster.replica(name).leadership().isLeader()) {
-              grants.add(
-                  cluster.propose(
-                      name, new io.leasehold.core.command.Command.Grant(nextLease++, 600_000)));
+              grants.add(cluster.propose(name, new Command.Grant(nextLease++, 600_000)));
             }
           }
           LockSupport.parkNanos(2_000_000);
@@ -134,7 +135,7 @@ class LinkFaultsTest {
 
   @Test
   void aHealedFollowerIsBackWithinAFewElectionTimeouts() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       String follower = cluster.follower();
       String leader = cluster.awaitLeader();
       cluster.link(follower).refuse();

@@ -1,11 +1,9 @@
 package io.leasehold.raft;
 
 import static io.leasehold.core.Polling.await;
-import static io.leasehold.raft.cluster.LocalCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.core.command.Outcome;
 import io.leasehold.core.member.MemberChange;
 import io.leasehold.raft.ClusterMembers.Answer;
 import io.leasehold.raft.ClusterMembers.ChangeResult;
@@ -17,9 +15,12 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests adding, removing and replacing members in a running cluster. */
 @Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
 class MemberChangesTest {
   @TempDir Path root;
 
@@ -50,7 +51,7 @@ class MemberChangesTest {
       // Five members go on without any two.
       cluster.stop("n2");
       cluster.stop("n3");
-      assertThat(cluster.grant(100)).isEqualTo(new Outcome.Granted(100, 600_000));
+      cluster.assertGrants(100);
       cluster.start("n2");
       cluster.start("n3");
       cluster.awaitSameState();
@@ -73,7 +74,7 @@ class MemberChangesTest {
         var unused = cluster.startInBackground(name, ClusterState.NEW, false);
       }
       await("all run").until(() -> cluster.runningNames().equals(left));
-      assertThat(cluster.grant(102)).isEqualTo(new Outcome.Granted(102, 600_000));
+      cluster.assertGrants(102);
       int lines = cluster.fatalLines().size();
       cluster.start(other);
       await("the removed member stops again").until(() -> cluster.fatalLines().size() > lines);
@@ -83,7 +84,7 @@ class MemberChangesTest {
 
   @Test
   void eachMemberIsReplacedByAnother() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       long clusterId = cluster.member("n1").clusterId();
       for (int i = 1; i <= 3; i++) {
         String former = "n" + i;
@@ -98,14 +99,14 @@ class MemberChangesTest {
       for (String name : List.of("n4", "n5", "n6")) {
         var unused = cluster.startInBackground(name, ClusterState.NEW, false);
       }
-      assertThat(cluster.grant(7)).isEqualTo(new Outcome.Granted(7, 600_000));
+      cluster.assertGrants(7);
       assertThat(cluster.member(cluster.awaitLeader()).clusterId()).isEqualTo(clusterId);
     }
   }
 
   @Test
   void memberThatIsGoneForGoodIsReplaced() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);
       String gone = cluster.follower();
       long goneId = cluster.memberId(gone);
@@ -128,14 +129,14 @@ class MemberChangesTest {
           .until(
               () -> cluster.change(new MemberChange.Remove(goneId)).answer() == Answer.NOT_FOUND);
       cluster.stop(healthy);
-      assertThat(cluster.grant(1)).isEqualTo(new Outcome.Granted(1, 600_000));
+      cluster.assertGrants(1);
     }
   }
 
   /** JRaft starts no election timer in a learner: without one no member would lead here. */
   @Test
   void learnerThatRestartedStandsForElectionOnceItVotes() {
-    try (LocalCluster cluster = LocalCluster.started(root, 2, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 2)) {
       cluster.join("n3", true, null);
       cluster.stop("n3");
       MemberChange promote = new MemberChange.Promote(cluster.memberId("n3"));
@@ -163,23 +164,22 @@ class MemberChangesTest {
       cluster.stop(leader);
       cluster.start(stale);
       assertThat(cluster.awaitLeader()).isEqualTo("n3");
-      assertThat(cluster.grant(2)).isEqualTo(new Outcome.Granted(2, 600_000));
+      cluster.assertGrants(2);
     }
   }
 
   @Test
   void addedMemberThatLostItsDataIsReplacedLikeAnyOther() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.join("n4", false, null);
       cluster.awaitVoters("n1", "n2", "n3", "n4");
       long memberId = cluster.memberId("n4");
       cluster.stop("n4");
       cluster.wipe("n4");
       cluster.grant(1);
-      assertThatThrownBy(
-              () -> resultOf(cluster.startInBackground("n4", ClusterState.EXISTING, false)))
+      assertThatThrownBy(() -> cluster.start("n4", ClusterState.EXISTING, false))
           .hasMessageContaining("may not vote again");
-      resultOf(cluster.startInBackground("n4", ClusterState.EXISTING, true));
+      cluster.start("n4", ClusterState.EXISTING, true);
       cluster.awaitVoters("n1", "n2", "n3", "n4");
       cluster.awaitSameState();
       assertThat(cluster.member("n4").memberId("n4")).isEqualTo(memberId);
@@ -188,10 +188,9 @@ class MemberChangesTest {
 
   @Test
   void memberThatWasNotAddedGetsInstructions() {
-    try (LocalCluster cluster = LocalCluster.started(root, 1, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 1)) {
       cluster.giveAddress("n2");
-      assertThatThrownBy(
-              () -> resultOf(cluster.startInBackground("n2", ClusterState.EXISTING, false)))
+      assertThatThrownBy(() -> cluster.start("n2", ClusterState.EXISTING, false))
           .hasMessageContaining("has no member at http://localhost:")
           .hasMessageContaining("etcdctl member add n2 --peer-urls=http://localhost:");
     }

@@ -1,12 +1,9 @@
 package io.leasehold.raft;
 
 import static io.leasehold.core.Polling.await;
-import static io.leasehold.raft.cluster.LocalCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.core.command.Outcome;
-import io.leasehold.core.state.MemberRecord;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
 import io.leasehold.raft.cluster.LocalCluster;
 import java.nio.file.Path;
@@ -14,15 +11,18 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests members that restart at another address with their data. */
 @Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
 class MovedMemberTest {
   @TempDir Path root;
 
   @Test
   void movedMemberIsRecordedAndFoundByMembersWithOldSettings() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);
       long clusterId = cluster.member("n1").clusterId();
       String moved = cluster.follower();
@@ -38,13 +38,13 @@ class MovedMemberTest {
       assertThat(cluster.member(moved).memberId(moved)).isEqualTo(memberId);
       for (String name : cluster.names()) {
         await("the new address on record at " + name)
-            .until(() -> peerUrl(cluster.replica(name), moved).equals(address.url()));
+            .until(() -> cluster.recordOf(moved, name).peerUrl().equals(address.url()));
       }
 
       // All start again, the others still with the former address in their settings.
       cluster.stopAll();
       cluster.startAll();
-      assertThat(cluster.grant(100)).isEqualTo(new Outcome.Granted(100, 600_000));
+      cluster.assertGrants(100);
       cluster.awaitSameState();
       assertThat(cluster.fatalLines()).isEmpty();
     }
@@ -52,7 +52,7 @@ class MovedMemberTest {
 
   @Test
   void aMemberThatHasMoreOfTheLogFindsTheMovedOneWithoutALeader() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);
       String leader = cluster.awaitLeader();
       List<String> others = cluster.names().stream().filter(name -> !name.equals(leader)).toList();
@@ -73,7 +73,7 @@ class MovedMemberTest {
 
   @Test
   void membersThatMoveTogetherFindEachOtherThroughTheOneThatStayed() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);
       cluster.stop("n3");
       // So the one that stayed can only vote, and one of the moved members leads.
@@ -85,7 +85,7 @@ class MovedMemberTest {
       }
       cluster.startAll();
       assertThat(cluster.awaitLeader()).isIn("n1", "n2");
-      assertThat(cluster.grant(100)).isEqualTo(new Outcome.Granted(100, 600_000));
+      cluster.assertGrants(100);
       cluster.awaitSameState();
       assertThat(cluster.replica("n3").leases().size()).isEqualTo(11);
       assertThat(cluster.fatalLines()).isEmpty();
@@ -94,7 +94,7 @@ class MovedMemberTest {
 
   @Test
   void allMembersMayMoveAtOnceWhenAllAreReconfigured() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);
       cluster.grant(1);
       cluster.stopAll();
@@ -103,7 +103,7 @@ class MovedMemberTest {
         cluster.names().forEach(name -> cluster.tell(name, moved, address));
       }
       cluster.startAll();
-      assertThat(cluster.grant(2)).isEqualTo(new Outcome.Granted(2, 600_000));
+      cluster.assertGrants(2);
       cluster.awaitSameState();
       assertThat(cluster.replica("n1").leases().get(1)).isNotNull();
     }
@@ -111,7 +111,7 @@ class MovedMemberTest {
 
   @Test
   void aMemberWithoutDataIsReplacedInAClusterWhoseMembersMoved() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);
       long clusterId = cluster.member("n1").clusterId();
       cluster.stop("n1");
@@ -126,10 +126,9 @@ class MovedMemberTest {
       assertThatThrownBy(() -> cluster.start("n3"))
           .hasMessageContaining("formed at other addresses")
           .hasMessageContaining("--initial-cluster-state existing");
-      assertThatThrownBy(
-              () -> resultOf(cluster.startInBackground("n3", ClusterState.EXISTING, false)))
+      assertThatThrownBy(() -> cluster.start("n3", ClusterState.EXISTING, false))
           .hasMessageContaining("may not vote again");
-      resultOf(cluster.startInBackground("n3", ClusterState.NEW, true));
+      cluster.start("n3", ClusterState.NEW, true);
       await("the replaced member votes")
           .until(() -> cluster.replica("n3").voters().equals(cluster.names()));
       cluster.awaitSameState();
@@ -140,13 +139,5 @@ class MovedMemberTest {
       assertThat(cluster.replica("n3").leases().size()).isEqualTo(10);
       assertThat(cluster.fatalLines()).isEmpty();
     }
-  }
-
-  private static String peerUrl(Replica replica, String member) {
-    return replica.members().stream()
-        .filter(record -> record.name().equals(member))
-        .map(MemberRecord::peerUrl)
-        .findFirst()
-        .orElseThrow();
   }
 }

@@ -99,7 +99,7 @@ class ReleasedDataTest {
       NAMES.forEach(name -> assertHoldsWhatItHeld(cluster.replica(name)));
 
       cluster.apply(new Command.SetAlarm(7, Alarm.NO_SPACE, false));
-      assertThat(cluster.grant(6)).isEqualTo(new Outcome.Granted(6, 600_000));
+      cluster.assertGrants(6);
       Command revoke =
           new Command.Revoke(LeaseIds.of(1), RevokeCause.REQUESTED, Command.NOT_FENCED);
       assertThat(cluster.apply(revoke)).isEqualTo(new Outcome.Revoked(1, revision() + 1));

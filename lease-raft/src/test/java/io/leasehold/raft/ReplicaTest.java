@@ -36,7 +36,7 @@ class ReplicaTest {
 
   @BeforeAll
   void start(@TempDir Path root) {
-    cluster = LocalCluster.started(root, 3, 100_000);
+    cluster = LocalCluster.started(root, 3);
   }
 
   @AfterAll
@@ -203,6 +203,6 @@ class ReplicaTest {
     assertThat(replica.isCertainlyLeader(term)).isFalse();
     assertThat(cluster.replica(next).leadership().term()).isGreaterThan(term);
     assertThat(resultOf(LocalCluster.leaderBarrier(replica, term))).isFalse();
-    assertThat(cluster.grant(4_000)).isEqualTo(new Outcome.Granted(4_000, 600_000));
+    cluster.assertGrants(4_000);
   }
 }

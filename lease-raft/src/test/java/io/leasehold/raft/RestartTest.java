@@ -16,22 +16,25 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests members that stop, restart, fall behind and move. */
 @Timeout(90)
+@Execution(ExecutionMode.CONCURRENT)
 class RestartTest {
   @TempDir Path root;
 
   @Test
   void aClosingLeaderHandsOverFirst() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       String former = cluster.awaitLeader();
       long begun = System.nanoTime();
       cluster.stop(former, Duration.ofSeconds(10));
       assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(10));
       String next = cluster.awaitLeader();
       assertThat(next).isNotEqualTo(former);
-      assertThat(cluster.grant(1)).isEqualTo(new Outcome.Granted(1, 600_000));
+      cluster.assertGrants(1);
       assertThat(cluster.fatalLines()).isEmpty();
     }
   }
@@ -70,7 +73,7 @@ class RestartTest {
 
   @Test
   void memberKnowsItsTermBeforeItKnowsALeader() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.grant(1);
       cluster.awaitSameState();
       long term = cluster.replica("n1").status().term();
@@ -155,7 +158,7 @@ class RestartTest {
 
   @Test
   void aMemberThatMovedIsFoundAgain() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       String follower = cluster.follower();
       cluster.stop(follower);
       cluster.move(follower);

@@ -1,7 +1,6 @@
 package io.leasehold.raft;
 
 import static io.leasehold.core.Polling.await;
-import static io.leasehold.raft.cluster.LocalCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,9 +25,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests clusters restored from the state of another cluster. */
 @Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
 class RestoredClusterTest {
   private static final RandomSource RANDOM = new Random(7)::nextLong;
   private static final long LEASE = 7;
@@ -57,7 +59,7 @@ class RestoredClusterTest {
 
   @Test
   void wholeClusterIsRestoredAndNeverGoesBack() throws RaftStartException {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.grant(LEASE);
       long token = put(cluster, LOCK, LEASE);
       long clusterId = cluster.member("n1").clusterId();
@@ -93,19 +95,19 @@ class RestoredClusterTest {
       String wiped = cluster.follower();
       cluster.stop(wiped);
       cluster.wipe(wiped);
-      resultOf(cluster.startInBackground(wiped, ClusterState.NEW, true));
+      cluster.start(wiped, ClusterState.NEW, true);
       cluster.awaitSameState();
       assertThat(key(cluster.replica(wiped), LOCK).createRevision()).isEqualTo(token);
       cluster.stopAll();
       cluster.startAll();
-      assertThat(cluster.grant(100)).isEqualTo(new Outcome.Granted(100, 600_000));
+      cluster.assertGrants(100);
       assertThat(cluster.fatalLines()).isEmpty();
     }
   }
 
   @Test
   void survivorStartsANewClusterWithItsWholeLogAndOtherMembersJoinEmpty() throws Exception {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);
       cluster.grant(LEASE);
       long token = put(cluster, LOCK, LEASE);
@@ -150,13 +152,13 @@ class RestoredClusterTest {
 
       for (String name : new String[] {"n2", "n3"}) {
         cluster.wipe(name);
-        resultOf(cluster.startInBackground(name, ClusterState.NEW, true));
+        cluster.start(name, ClusterState.NEW, true);
         await(name + " votes").until(() -> cluster.replica("n1").voters().contains(name));
       }
       cluster.awaitSameState();
       assertThat(key(cluster.replica("n3"), LOCK).createRevision()).isEqualTo(token);
       cluster.stop("n1");
-      assertThat(cluster.grant(100)).isEqualTo(new Outcome.Granted(100, 600_000));
+      cluster.assertGrants(100);
     }
   }
 
@@ -164,7 +166,7 @@ class RestoredClusterTest {
   void directoryThatIsInUseIsLeftAlone() throws Exception {
     Path directory = root.resolve("n1");
     Files.createDirectories(directory.resolve("something"));
-    try (LocalCluster cluster = LocalCluster.started(root.resolve("cluster"), 1, 100_000);
+    try (LocalCluster cluster = LocalCluster.started(root.resolve("cluster"), 1);
         StateCopy copy = cluster.replica("n1").copyState()) {
       RestoredMember member =
           new RestoredMember(directory, "n1", cluster.addresses(), "t", "5f0c", Set.of("n1"));

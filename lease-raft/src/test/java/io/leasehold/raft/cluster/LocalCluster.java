@@ -1,12 +1,14 @@
 package io.leasehold.raft.cluster;
 
 import static io.leasehold.core.Polling.await;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.member.MemberChange;
+import io.leasehold.core.state.MemberRecord;
 import io.leasehold.raft.ClusterMembers;
 import io.leasehold.raft.ClusterMembers.Answer;
 import io.leasehold.raft.ClusterMembers.ChangeResult;
@@ -22,6 +24,7 @@ import io.leasehold.raft.jraft.JraftReplica;
 import io.leasehold.raft.tls.PeerTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -38,8 +41,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +59,8 @@ public final class LocalCluster implements AutoCloseable {
   private static final int HEARTBEAT_MILLIS = 50;
   public static final int ELECTION_TIMEOUT_MILLIS = 500;
   private static final long CHECKPOINT_INTERVAL_MILLIS = 60_000;
+  private static final AtomicInteger NEXT_PORT =
+      new AtomicInteger(ThreadLocalRandom.current().nextInt(12_000, 31_000));
 
   private final Path root;
   private final int snapshotEntries;
@@ -105,7 +112,7 @@ public final class LocalCluster implements AutoCloseable {
     if (result.answer() != Answer.DONE) {
       throw new AssertionError(name + " is not added: " + result);
     }
-    resultOf(startInBackground(name, ClusterState.EXISTING, false));
+    start(name, ClusterState.EXISTING, false);
   }
 
   /** Returns the ID of a member. */
@@ -130,6 +137,11 @@ public final class LocalCluster implements AutoCloseable {
             () ->
                 runningNames().stream()
                     .allMatch(name -> replica(name).voters().equals(List.of(names))));
+  }
+
+  /** Starts members that take no snapshot during a test, and waits for a leader. */
+  public static LocalCluster started(Path root, int members) {
+    return started(root, members, 100_000);
   }
 
   /** Starts all members at once and waits for a leader. */
@@ -186,7 +198,11 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   public void start(String name) {
-    resultOf(startInBackground(name, ClusterState.NEW, false));
+    start(name, ClusterState.NEW, false);
+  }
+
+  public void start(String name, ClusterState state, boolean replace) {
+    resultOf(startInBackground(name, state, replace));
   }
 
   /** Starts a member on another thread, since a member new to a cluster waits for the others. */
@@ -348,8 +364,21 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   public String follower() {
+    return followers().get(0);
+  }
+
+  /** Waits for a leader, and returns the other running members. */
+  public List<String> followers() {
     String leader = awaitLeader();
-    return runningNames().stream().filter(name -> !name.equals(leader)).findFirst().orElseThrow();
+    return runningNames().stream().filter(name -> !name.equals(leader)).toList();
+  }
+
+  /** Returns what one member has on record of another. */
+  public MemberRecord recordOf(String name, String at) {
+    return replica(at).members().stream()
+        .filter(member -> member.name().equals(name))
+        .findFirst()
+        .orElseThrow();
   }
 
   /** Proposes through the given member for the term it leads now; completes with what came back. */
@@ -363,6 +392,11 @@ public final class LocalCluster implements AutoCloseable {
   /** Grants a lease through the current leader, retrying while there is none. */
   public Outcome grant(long leaseId) {
     return apply(new Command.Grant(leaseId, 600_000));
+  }
+
+  /** Grants a lease as {@link #grant} does, and checks that it is new. */
+  public void assertGrants(long leaseId) {
+    assertThat(grant(leaseId)).isEqualTo(new Outcome.Granted(leaseId, 600_000));
   }
 
   public Outcome apply(Command command) {
@@ -439,9 +473,16 @@ public final class LocalCluster implements AutoCloseable {
     links.values().forEach(FaultyLink::close);
   }
 
+  /**
+   * Returns a port below the range for outgoing connections, so that it stays free for restarts.
+   */
   private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
+    for (int port = NEXT_PORT.getAndIncrement(); ; port = NEXT_PORT.getAndIncrement()) {
+      try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+        return socket.getLocalPort();
+      } catch (BindException taken) {
+        // The next one may be free.
+      }
     }
   }
 }

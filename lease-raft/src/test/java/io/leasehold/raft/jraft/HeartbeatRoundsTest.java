@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class HeartbeatRoundsTest {
@@ -25,7 +25,9 @@ class HeartbeatRoundsTest {
 
   private static final int LONG_MILLIS = 3_600_000;
 
+  @AutoClose("shutdownNow")
   private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
+
   private final FakeReplicatorGroup group = new FakeReplicatorGroup();
   private final List<Long> results = new ArrayList<>();
   private final ArrayDeque<Runnable> held = new ArrayDeque<>();
@@ -34,11 +36,6 @@ class HeartbeatRoundsTest {
   private long begunNanos;
   private final HeartbeatRounds rounds =
       new HeartbeatRounds(this::beginning, this::execute, timer, LONG_MILLIS);
-
-  @AfterEach
-  void stop() {
-    timer.shutdownNow();
-  }
 
   @Test
   void answerThatNeverComesDoesNotKeepTheNextRoundFromBeginning() {

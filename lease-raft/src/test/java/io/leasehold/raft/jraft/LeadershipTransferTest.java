@@ -9,7 +9,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import java.util.List;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class LeadershipTransferTest {
@@ -18,14 +18,11 @@ class LeadershipTransferTest {
   private static final PeerId FIRST = new PeerId("127.0.0.1", 1);
   private static final PeerId SECOND = new PeerId("127.0.0.1", 2);
 
+  @AutoClose("shutdownNow")
   private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
+
   private final FakeReplicatorGroup group = new FakeReplicatorGroup();
   private final FakeNode fake = new FakeNode();
-
-  @AfterEach
-  void stop() {
-    timer.shutdownNow();
-  }
 
   @Test
   void followerThatIsDownIsNotChosen() {

@@ -35,7 +35,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,7 +48,7 @@ class LeaseStateMachineAdapterTest {
   private final CountingObserver observer = new CountingObserver();
   private final ObservableCommitIndex observableIndex = new ObservableCommitIndex();
   private final CommittedKeyChanges keyChanges = new CommittedKeyChanges();
-  private RocksStateStore store;
+  @AutoClose private RocksStateStore store;
   private LeaseStateMachine machine;
   private LeaseStateMachineAdapter log;
 
@@ -69,11 +69,6 @@ class LeaseStateMachineAdapterTest {
             observer,
             fatalLines::add,
             new StorageFault(root));
-  }
-
-  @AfterEach
-  void close() {
-    store.close();
   }
 
   @Test

@@ -27,7 +27,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class ReadBarrierTest {
@@ -35,7 +35,9 @@ class ReadBarrierTest {
   private static final int ELECTION_MILLIS = 1000;
   private static final PeerId OTHER = new PeerId("127.0.0.1", 2);
 
+  @AutoClose("shutdownNow")
   private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
+
   private final AtomicInteger marks = new AtomicInteger();
   private final FakeReplicatorGroup group = new FakeReplicatorGroup();
   private final ObservableCommitIndex observableIndex = new ObservableCommitIndex();
@@ -74,11 +76,6 @@ class ReadBarrierTest {
         Runnable task, long initialDelay, long period, TimeUnit unit) {
       return schedule(task, 1, TimeUnit.DAYS);
     }
-  }
-
-  @AfterEach
-  void stop() {
-    timer.shutdownNow();
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.leasehold.raft.storage;
 
+import static io.leasehold.raft.storage.Stores.ALL;
+import static io.leasehold.raft.storage.Stores.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -33,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests current rows with and without inline values. */
 @Timeout(120)
 class CurrentRowsTest {
-  private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
   private static final int LARGE = 1_000;
 
   @TempDir Path temp;
@@ -230,10 +231,6 @@ class CurrentRowsTest {
             0);
     store.keys().write(revision, List.of(new KeyEvent.Put(now)));
     return now;
-  }
-
-  private static void commit(RocksStateStore store) {
-    store.commit(store.appliedIndex() + 1, 1);
   }
 
   private static HistoryHash hash(RocksStateStore store) {

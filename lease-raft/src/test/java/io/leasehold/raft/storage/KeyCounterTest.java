@@ -1,6 +1,9 @@
 package io.leasehold.raft.storage;
 
 import static io.leasehold.core.Polling.await;
+import static io.leasehold.raft.storage.Stores.ALL;
+import static io.leasehold.raft.storage.Stores.awaitCleanedUp;
+import static io.leasehold.raft.storage.Stores.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.key.Bytes;
@@ -22,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 class KeyCounterTest {
-  private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
   private static final int INTERVAL_KEYS = 8;
   private static final int KEYS = 100;
 
@@ -139,7 +141,7 @@ class KeyCounterTest {
           new VersionedKeyValue(twice, Bytes.EMPTY, revision, revision, 2, 0);
       store.keys().write(revision, List.of(new KeyEvent.Put(second)));
       assertThat(store.keys().pending().count(ALL, revision)).isEqualTo(KEYS + 1);
-      store.commit(store.appliedIndex() + 1, 1);
+      commit(store);
       assertThat(store.keys().pending().count(ALL, revision)).isEqualTo(KEYS + 1);
       try (KeyReading reading = store.openKeys()) {
         assertThat(reading.count(ALL, revision)).isEqualTo(KEYS + 1);
@@ -159,12 +161,12 @@ class KeyCounterTest {
       }
       store.keys().write(PUT + 1, attached);
       attached.forEach(event -> store.keys().attach(leaseId, event.key()));
-      store.commit(store.appliedIndex() + 1, 1);
+      commit(store);
       store.keys().deleteAttached(PUT + 2, leaseId);
       store.keys().write(PUT + 3, List.of(new KeyEvent.Put(attachedKey(2, PUT + 3, 0))));
-      store.commit(store.appliedIndex() + 1, 1);
-      await().until(() -> store.figures().get("unswept_leases") == 0);
-      store.commit(store.appliedIndex() + 1, 1); // from now on the lease is named no longer
+      commit(store);
+      awaitCleanedUp(store);
+      commit(store); // from now on the lease is named no longer
       assertThat(store.keys().pending().count(ALL, PUT + 3)).isEqualTo(KEYS + 1);
       try (KeyReading reading = store.openKeys()) {
         assertThat(reading.count(ALL, PUT + 3)).isEqualTo(KEYS + 1);
@@ -216,7 +218,7 @@ class KeyCounterTest {
         long revision = store.keys().pending().revision() + 1;
         store.keys().write(revision, List.of(new KeyEvent.Deleted(key(i), revision)));
         assertThat(store.keys().pending().count(ALL, revision)).isEqualTo(KEYS - i - 1);
-        store.commit(store.appliedIndex() + 1, 1);
+        commit(store);
         try (KeyReading reading = store.openKeys()) {
           assertThat(reading.count(ALL, revision)).isEqualTo(KEYS - i - 1);
           assertThat(reading.count(ALL, PUT)).isEqualTo(KEYS);

@@ -1,5 +1,6 @@
 package io.leasehold.raft.storage;
 
+import static io.leasehold.raft.storage.Stores.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.key.Bytes;
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class RangeCounterTest {
-  private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
   private static final int INTERVAL_KEYS = 8;
   private static final long SEEDS = 20;
 

@@ -1,6 +1,9 @@
 package io.leasehold.raft.storage;
 
-import static io.leasehold.core.Polling.await;
+import static io.leasehold.raft.storage.Stores.ALL;
+import static io.leasehold.raft.storage.Stores.awaitCleanedUp;
+import static io.leasehold.raft.storage.Stores.commit;
+import static io.leasehold.raft.storage.Stores.isCleanedUp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.key.Bytes;
@@ -22,7 +25,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests deleting a range with many keys, in each row layout. */
 @Timeout(120)
 class RangeDeletionTest {
-  private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
   private static final KeyRange DELETED = KeyRange.prefix(Bytes.utf8("l/"));
 
   /** Some rows of history, the last not whole. */
@@ -47,7 +49,7 @@ class RangeDeletionTest {
       int moments = 0;
       boolean wasWritten = false;
       while (!wasWritten) {
-        wasWritten = isWritten(store);
+        wasWritten = isCleanedUp(store);
         try (KeyReading reading = store.openKeys()) {
           check(reading);
           HistoryHash now = reading.hash(DELETION);
@@ -74,7 +76,7 @@ class RangeDeletionTest {
       putKeys(store);
       deleteRange(store);
       commit(store);
-      awaitWritten(store);
+      awaitCleanedUp(store);
     }
     Path oneByOne = temp.resolve("one-by-one");
     try (RocksStateStore store = RocksStateStore.open(oneByOne)) {
@@ -101,7 +103,7 @@ class RangeDeletionTest {
       }
     }
     try (RocksStateStore store = open(dir, repeatedBytesMax)) {
-      awaitWritten(store);
+      awaitCleanedUp(store);
       commit(store);
     }
     try (Database database = Database.open(dir)) {
@@ -204,7 +206,7 @@ class RangeDeletionTest {
         assertThat(view.count(ALL, DELETION + 2)).isEqualTo(2);
         commit(store);
       }
-      awaitWritten(store);
+      awaitCleanedUp(store);
       try (KeyReading reading = store.openKeys()) {
         assertThat(names(reading, ALL, DELETION + 2)).containsExactly(key(1), Bytes.utf8("z"));
         assertThat(reading.count(ALL, DELETION + 1)).isEqualTo(1);
@@ -285,19 +287,6 @@ class RangeDeletionTest {
   private static KeyEvent event(long revision, Bytes key) {
     return new KeyEvent.Put(
         new VersionedKeyValue(key, Bytes.utf8("v" + revision), revision, revision, 1, 0));
-  }
-
-  private static void commit(RocksStateStore store) {
-    store.commit(store.appliedIndex() + 1, 1);
-  }
-
-  /** Ranges count as leases that wait to be swept. */
-  private static boolean isWritten(RocksStateStore store) {
-    return store.figures().get("unswept_leases") == 0;
-  }
-
-  private static void awaitWritten(RocksStateStore store) {
-    await().until(() -> isWritten(store));
   }
 
   private static Bytes key(int i) {

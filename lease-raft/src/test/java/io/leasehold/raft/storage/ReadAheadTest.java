@@ -1,5 +1,6 @@
 package io.leasehold.raft.storage;
 
+import static io.leasehold.raft.storage.Stores.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.key.Bytes;
@@ -14,7 +15,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,7 +30,7 @@ class ReadAheadTest {
   private static final long PUT = 2;
 
   @TempDir Path temp;
-  private RocksStateStore store;
+  @AutoClose private RocksStateStore store;
   private ReadAhead ahead;
 
   @BeforeEach
@@ -42,12 +43,7 @@ class ReadAheadTest {
     }
     events.add(put(Bytes.utf8("z"), PUT));
     store.keys().write(PUT, events);
-    commit();
-  }
-
-  @AfterEach
-  void close() {
-    store.close();
+    commit(store);
   }
 
   @Test
@@ -55,7 +51,7 @@ class ReadAheadTest {
     ahead.begin(RANGE, false);
     awaitRead();
     store.keys().write(PUT + 1, List.of(new KeyEvent.Deleted(key(3), PUT + 1)));
-    commit();
+    commit(store);
     Bytes fresh = Bytes.utf8("r/fresh");
     store.keys().write(PUT + 2, List.of(put(fresh, PUT + 2), put(Bytes.utf8("a"), PUT + 2)));
     List<Bytes> visited = new ArrayList<>();
@@ -144,10 +140,6 @@ class ReadAheadTest {
     CompletableFuture<Void> read = new CompletableFuture<>();
     ahead.whenRead(RANGE, () -> read.complete(null));
     read.get(30, TimeUnit.SECONDS);
-  }
-
-  private void commit() {
-    store.commit(store.appliedIndex() + 1, 1);
   }
 
   private static KeyEvent put(Bytes key, long revision) {

@@ -1,5 +1,7 @@
 package io.leasehold.raft.storage;
 
+import static io.leasehold.raft.storage.Stores.ALL;
+import static io.leasehold.raft.storage.Stores.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.auth.AuthChange;
@@ -54,7 +56,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
 class RestoredStateWriterTest {
-  private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
   private static final RestoreMarker RESTORATION = new RestoreMarker(1_700_000_000_000L, 0);
 
   private static final long CLUSTER_ID = 5;
@@ -82,10 +83,6 @@ class RestoredStateWriterTest {
             store, store.keys(), nobody, KeyListener.NONE, DELETED_ONE_BY_ONE_MAX);
     machine.reload();
     return machine;
-  }
-
-  private static void commit(RocksStateStore store) {
-    store.commit(store.appliedIndex() + 1, 1);
   }
 
   private static List<VersionedKeyValue> keys(RocksStateStore store) {

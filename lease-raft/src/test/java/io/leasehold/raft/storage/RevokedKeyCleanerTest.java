@@ -1,12 +1,15 @@
 package io.leasehold.raft.storage;
 
-import static io.leasehold.core.Polling.await;
+import static io.leasehold.raft.storage.Stores.ALL;
+import static io.leasehold.raft.storage.Stores.awaitCleanedUp;
+import static io.leasehold.raft.storage.Stores.commit;
+import static io.leasehold.raft.storage.Stores.events;
+import static io.leasehold.raft.storage.Stores.isCleanedUp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.key.Bytes;
 import io.leasehold.core.key.HistoryHash;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyReading;
 import io.leasehold.core.key.KeyStore;
 import io.leasehold.core.key.KeyView;
@@ -22,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the deferred deletion of keys whose lease was revoked without listing them. */
 @Timeout(120)
 class RevokedKeyCleanerTest {
-  private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
   private static final long LEASE = 77;
   private static final long OTHER_LEASE = 78;
 
@@ -43,7 +45,7 @@ class RevokedKeyCleanerTest {
       int moments = 0;
       HistoryHash hash = null;
       while (true) {
-        boolean wasSwept = isSwept(store);
+        boolean wasSwept = isCleanedUp(store);
         try (KeyReading reading = store.openKeys()) {
           checkEnded(reading);
           HistoryHash now = reading.hash(ENDED);
@@ -70,7 +72,7 @@ class RevokedKeyCleanerTest {
     HistoryHash swept;
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("swept"))) {
       endLease(store);
-      awaitSwept(store);
+      awaitCleanedUp(store);
       commit(store);
       try (KeyReading reading = store.openKeys()) {
         swept = reading.hash(ENDED);
@@ -99,13 +101,13 @@ class RevokedKeyCleanerTest {
       endLease(store);
     }
     int restarts = 0;
-    boolean isSwept = false;
-    while (!isSwept) {
+    boolean isCleanedUp = false;
+    while (!isCleanedUp) {
       try (RocksStateStore store = RocksStateStore.open(dir);
           KeyReading reading = store.openKeys()) {
         checkEnded(reading);
         commit(store);
-        isSwept = isSwept(store);
+        isCleanedUp = isCleanedUp(store);
       }
       restarts++;
     }
@@ -135,7 +137,7 @@ class RevokedKeyCleanerTest {
       try (KeyReading reading = store.openKeys()) {
         checkEnded(reading);
       }
-      awaitSwept(store);
+      awaitCleanedUp(store);
       commit(store);
       try (KeyReading reading = store.openKeys()) {
         checkEnded(reading);
@@ -154,7 +156,7 @@ class RevokedKeyCleanerTest {
         put(store, revision, key(i), OTHER_LEASE);
         commit(store);
       }
-      awaitSwept(store);
+      awaitCleanedUp(store);
       commit(store);
       try (KeyReading reading = store.openKeys()) {
         assertThat(reading.count(ALL, revision)).isEqualTo(1 + revision - ENDED);
@@ -219,7 +221,7 @@ class RevokedKeyCleanerTest {
         checkEndedOneByOne(reading, leases);
         hash = reading.hash(lastRevision);
       }
-      awaitSwept(store);
+      awaitCleanedUp(store);
       commit(store);
       try (KeyReading reading = store.openKeys()) {
         checkEndedOneByOne(reading, leases);
@@ -250,7 +252,7 @@ class RevokedKeyCleanerTest {
       store.keys().compact(ENDED + 1);
       commit(store);
       assertThat(RocksKeyStoreTest.scrubbed(store, ENDED + 1)).isTrue();
-      assertThat(isSwept(store)).isTrue();
+      assertThat(isCleanedUp(store)).isTrue();
     }
     try (Database database = Database.open(dir)) {
       List<Bytes> left = new ArrayList<>();
@@ -294,12 +296,6 @@ class RevokedKeyCleanerTest {
     assertThat(first).isEqualTo(events.subList(0, 2));
   }
 
-  private static List<KeyEvent> events(KeyView view, long revision) {
-    List<KeyEvent> events = new ArrayList<>();
-    view.forEachEvent(revision, revision, events::add);
-    return events;
-  }
-
   private static List<Bytes> attached(KeyView view) {
     List<Bytes> attached = new ArrayList<>();
     view.forEachAttached(LEASE, attached::add);
@@ -340,18 +336,6 @@ class RevokedKeyCleanerTest {
   private static KeyEvent event(Bytes key, long revision, long leaseId) {
     return new KeyEvent.Put(
         new VersionedKeyValue(key, Bytes.utf8("v" + revision), revision, revision, 1, leaseId));
-  }
-
-  private static void commit(RocksStateStore store) {
-    store.commit(store.appliedIndex() + 1, 1);
-  }
-
-  private static boolean isSwept(RocksStateStore store) {
-    return store.figures().get("unswept_leases") == 0;
-  }
-
-  private static void awaitSwept(RocksStateStore store) {
-    await().until(() -> isSwept(store));
   }
 
   private static Bytes key(int i) {

@@ -1,5 +1,7 @@
 package io.leasehold.raft.storage;
 
+import static io.leasehold.raft.storage.Stores.ALL;
+import static io.leasehold.raft.storage.Stores.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -30,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
 class RocksKeyStoreTest {
-  private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
   private static final long LEASE = -7;
 
   @TempDir Path temp;
@@ -141,7 +142,7 @@ class RocksKeyStoreTest {
           assertThat(attached(store.keys().pending(), lease)).isEmpty();
           store.keys().attach(lease, key(2));
           assertThat(attached(store.keys().pending(), lease)).containsExactly(key(2));
-          store.commit(store.appliedIndex() + 1, 1);
+          commit(store);
           assertThat(attached(store.keys().pending(), lease)).containsExactly(key(2));
         }
         store.keys().detachAll(1);
@@ -468,10 +469,10 @@ class RocksKeyStoreTest {
       KeyView view = store.keys().pending();
       for (int i = 0; i < 50; i++) {
         put(store, view.revision() + 1, key(i));
-        store.commit(store.appliedIndex() + 1, 1);
+        commit(store);
       }
       store.keys().compact(view.revision());
-      store.commit(store.appliedIndex() + 1, 1);
+      commit(store);
     }
     store.close();
     isOver.set(true);

@@ -1,5 +1,6 @@
 package io.leasehold.raft.storage;
 
+import static io.leasehold.raft.storage.Stores.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -228,7 +229,7 @@ class RocksStateStoreTest {
       for (int round = 0; round < 5; round++) {
         Path target = temp.resolve("snapshot-" + round);
         store.putLease(-1 - round, 2_000, 0);
-        store.commit(store.appliedIndex() + 1, 1);
+        commit(store);
         long before = store.appliedIndex();
         Thread taker =
             new Thread(

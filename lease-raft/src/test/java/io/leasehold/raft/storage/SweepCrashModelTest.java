@@ -1,6 +1,7 @@
 package io.leasehold.raft.storage;
 
-import static io.leasehold.core.Polling.await;
+import static io.leasehold.raft.storage.Stores.ALL;
+import static io.leasehold.raft.storage.Stores.awaitCleanedUp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.Command;
@@ -45,8 +46,6 @@ class SweepCrashModelTest {
 
   private static final List<Integer> REPEATED_BYTES_MAX =
       List.of(0, 1, CurrentRows.REPEATED_BYTES_MAX);
-
-  private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
 
   @TempDir Path root;
 
@@ -153,7 +152,7 @@ class SweepCrashModelTest {
         compareViews(named.keys().pending(), swept.keys().pending(), false);
       }
       commit();
-      await().until(() -> swept.figures().get("unswept_leases") == 0);
+      awaitCleanedUp(swept);
       swept.commit(swept.appliedIndex(), RandomCommands.TERM);
       long compacted = named.keys().pending().compactedRevision();
       awaitScrubbed(named, compacted);

@@ -3,7 +3,6 @@ package io.leasehold.raft.tls;
 import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.core.command.Outcome;
 import io.leasehold.raft.cluster.LocalCluster;
 import io.leasehold.tls.CertificateAuthority;
 import io.leasehold.tls.TlsException;
@@ -19,9 +18,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests TLS between members, and switching a running cluster to TLS. */
 @Timeout(300)
+@Execution(ExecutionMode.CONCURRENT)
 final class PeerTlsTest {
   /** A member's peer TLS mode. */
   private enum Phase {
@@ -70,7 +72,7 @@ final class PeerTlsTest {
 
   private void assertServes(LocalCluster cluster) {
     lastLease++;
-    assertThat(cluster.grant(lastLease)).isEqualTo(new Outcome.Granted(lastLease, 600_000));
+    cluster.assertGrants(lastLease);
   }
 
   private void restart(LocalCluster cluster, String name, Phase phase) throws TlsException {
@@ -85,7 +87,7 @@ final class PeerTlsTest {
 
   @Test
   void aClusterChangesFromPlainTextToTlsMemberByMember() throws Exception {
-    try (LocalCluster cluster = LocalCluster.started(home.resolve("data"), 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(home.resolve("data"), 3)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);
       for (Phase phase : Phase.values()) {
         for (String name : cluster.names()) {
@@ -100,7 +102,7 @@ final class PeerTlsTest {
 
   @Test
   void aMemberThatLeftAStepOutIsReachedAllTheSame() throws Exception {
-    try (LocalCluster cluster = LocalCluster.started(home.resolve("data"), 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(home.resolve("data"), 3)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);
       for (String name : cluster.names()) {
         restart(cluster, name, Phase.TAKES_BOTH);

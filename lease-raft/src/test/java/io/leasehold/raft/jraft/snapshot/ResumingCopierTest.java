@@ -34,7 +34,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -50,7 +50,10 @@ class ResumingCopierTest {
   private static final int LARGE_BYTES = 10 * SnapshotSource.PIECE_BYTES + 17;
 
   @TempDir Path root;
+
+  @AutoClose("shutdownNow")
   private final ExecutorService executor = Executors.newCachedThreadPool();
+
   private final List<GetFileRequest> requests = new ArrayList<>();
   private MemberSnapshotStorage leader;
   private MemberSnapshotStorage follower;
@@ -74,11 +77,6 @@ class ResumingCopierTest {
     byte[] large = new byte[LARGE_BYTES];
     new Random(7).nextBytes(large);
     save(leader, INDEX, large);
-  }
-
-  @AfterEach
-  void stop() {
-    executor.shutdownNow();
   }
 
   @Test

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
  * Tests the layering rules inside this module. Rules between modules are checked where all are on
  * the class path.
  */
-final class LayersTest {
-  private final JavaClasses classes =
+final class RaftLayersTest {
+  private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.leasehold.raft");
@@ -30,6 +30,6 @@ final class LayersTest {
         .resideInAnyPackage(
             "io.leasehold.raft", "io.leasehold.raft.jraft..", "io.leasehold.raft.member..")
         .because("they are tested, and understood, without an engine")
-        .check(classes);
+        .check(CLASSES);
   }
 }
