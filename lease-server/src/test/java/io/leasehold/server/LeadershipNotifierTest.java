@@ -8,43 +8,43 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LeadershipNotifierTest {
-  private static final Leadership NOBODY = new Leadership(1, null, false);
+  private static final Leadership NO_LEADER = new Leadership(1, null, false);
   private static final Leadership OTHER = new Leadership(2, "n2", false);
 
-  private final List<Leadership> told = new ArrayList<>();
+  private final List<Leadership> notified = new ArrayList<>();
   private final List<String> ready = new ArrayList<>();
-  private Leadership leadership = NOBODY;
-  private final LeadershipNotifier news =
-      new LeadershipNotifier(() -> leadership, List.of(told::add));
+  private Leadership leadership = NO_LEADER;
+  private final LeadershipNotifier notifier =
+      new LeadershipNotifier(() -> leadership, List.of(notified::add));
 
   @Test
   void leaderThatIsFoundBeforeThePortsAreOpenMakesReadyOnlyOnceTheyAre() {
     leadership = OTHER;
-    news.changed();
-    assertThat(told).containsExactly(OTHER);
+    notifier.changed();
+    assertThat(notified).containsExactly(OTHER);
     assertThat(ready).isEmpty();
-    news.portsAreOpen(ready::add);
+    notifier.portsAreOpen(ready::add);
     assertThat(ready).containsExactly("n2");
   }
 
   @Test
   void leaderThatIsFoundAfterThePortsAreOpenMakesReadyOnce() {
-    news.portsAreOpen(ready::add);
+    notifier.portsAreOpen(ready::add);
     assertThat(ready).isEmpty();
     leadership = OTHER;
-    news.changed();
-    leadership = NOBODY;
-    news.changed();
+    notifier.changed();
+    leadership = NO_LEADER;
+    notifier.changed();
     leadership = OTHER;
-    news.changed();
+    notifier.changed();
     assertThat(ready).containsExactly("n2");
   }
 
   @Test
-  void lateBringerOfOldNewsTellsWhatIsTrueNow() {
+  void lateNotificationCarriesTheCurrentLeadership() {
     leadership = OTHER;
-    news.changed();
-    news.changed();
-    assertThat(told).containsExactly(OTHER, OTHER);
+    notifier.changed();
+    notifier.changed();
+    assertThat(notified).containsExactly(OTHER, OTHER);
   }
 }

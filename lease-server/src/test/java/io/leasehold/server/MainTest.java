@@ -1,6 +1,7 @@
 package io.leasehold.server;
 
 import static io.leasehold.core.Polling.await;
+import static io.leasehold.server.fake.KeyCalls.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -195,7 +196,7 @@ final class MainTest {
           NettyChannelBuilder.forAddress("127.0.0.1", clientPort).usePlaintext().build();
       KVGrpc.KVBlockingStub keys =
           KVGrpc.newBlockingStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS);
-      ByteString name = ByteString.copyFromUtf8("a");
+      ByteString name = bytes("a");
       PutRequest put = PutRequest.newBuilder().setKey(name).setValue(name).build();
       assertThat(keys.put(put).hasHeader()).isTrue();
       for (int i = 0; i < 1_100; i++) {

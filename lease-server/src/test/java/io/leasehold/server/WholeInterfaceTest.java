@@ -30,7 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,18 +49,12 @@ final class WholeInterfaceTest {
           LockGrpc.getServiceDescriptor(),
           ElectionGrpc.getServiceDescriptor());
 
-  private TestCluster cluster;
+  @AutoClose private final TestCluster cluster = TestCluster.start("n1");
   private ManagedChannel channel;
 
   @BeforeEach
   void start() throws Exception {
-    cluster = TestCluster.start("n1");
     channel = cluster.channel("n1");
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
   }
 
   @Test

@@ -60,8 +60,7 @@ final class AdminPortTest {
   void anAlarmShowsInHealthInEtcdsWordsAndSendsNoClientAway() throws Exception {
     try (TestCluster cluster = TestCluster.start("n1")) {
       long memberId = cluster.engine("n1").memberId("n1");
-      MaintenanceGrpc.MaintenanceBlockingStub maintenance =
-          MaintenanceGrpc.newBlockingStub(cluster.channel("n1"));
+      MaintenanceGrpc.MaintenanceBlockingStub maintenance = cluster.maintenance("n1");
       AlarmRequest.Builder alarm =
           AlarmRequest.newBuilder().setMemberID(memberId).setAlarm(AlarmType.NOSPACE);
       AlarmResponse raised =

@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
-import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
-import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.SnapshotRequest;
 import io.leasehold.api.etcdserverpb.SnapshotResponse;
 import io.leasehold.backup.BackupReader;
@@ -25,8 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,32 +34,10 @@ final class BackupsTest {
   private static final int LARGE_BYTES = 1 << 20;
 
   @TempDir private Path temp;
-  private TestCluster cluster;
-
-  @BeforeEach
-  void start() throws Exception {
-    cluster = TestCluster.start("n1", "n2");
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
-
-  private void put(String key, ByteString value) {
-    var unused =
-        cluster
-            .keys("n1")
-            .put(
-                PutRequest.newBuilder()
-                    .setKey(ByteString.copyFromUtf8(key))
-                    .setValue(value)
-                    .build());
-  }
+  @AutoClose private final TestCluster cluster = TestCluster.start("n1", "n2");
 
   private Iterator<SnapshotResponse> backup(String member) {
-    return MaintenanceGrpc.newBlockingStub(cluster.channel(member))
-        .snapshot(SnapshotRequest.getDefaultInstance());
+    return cluster.maintenance(member).snapshot(SnapshotRequest.getDefaultInstance());
   }
 
   /** Returns the keys in a backup, and checks all that a client looks at. */
@@ -104,7 +79,7 @@ final class BackupsTest {
   void backupOfAnyMemberHasEverythingThatWasAcknowledged() throws Exception {
     LeaseCalls.grant(cluster.leases("n1"), 0, 60);
     for (int i = 0; i < 5; i++) {
-      put("k" + i, ByteString.copyFrom(new byte[LARGE_BYTES / 10]));
+      cluster.put("n1", "k" + i, "v".repeat(LARGE_BYTES / 10));
       assertThat(keys(backup(i % 2 == 0 ? "n2" : "n1")))
           .hasSize(i + 2)
           .startsWith("k0")
@@ -115,7 +90,7 @@ final class BackupsTest {
 
   @Test
   void memberWithoutALeaderSendsWhatItHas() throws Exception {
-    put("a", ByteString.EMPTY);
+    cluster.put("n1", "a", "");
     cluster.elect(null);
     assertThat(keys(backup("n2"))).containsExactly("a");
   }
@@ -132,11 +107,11 @@ final class BackupsTest {
   @Test
   void clientsThatReadNothingHoldUpOnlyFurtherBackups() throws Exception {
     for (int i = 0; i < 3; i++) {
-      put("k" + i, ByteString.copyFrom(new byte[LARGE_BYTES]));
+      cluster.put("n1", "k" + i, "v".repeat(LARGE_BYTES));
     }
     List<RawCall> idle = List.of(idleClient(), idleClient());
     assertRefused(() -> backup("n1").next(), Code.UNKNOWN, "etcdserver: too many requests");
-    put("k3", ByteString.EMPTY);
+    cluster.put("n1", "k3", "");
     idle.get(0).close();
     await()
         .ignoreException(StatusRuntimeException.class)

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
 import io.grpc.Status;
-import io.grpc.stub.ServerCallStreamObserver;
+import io.leasehold.server.fake.FakeCall;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,7 +132,7 @@ final class EventLoopWriterTest {
   }
 
   /** Takes as many messages as the test says, and all when it says nothing. */
-  private static final class Call extends ServerCallStreamObserver<BytesValue> {
+  private static final class Call extends FakeCall<BytesValue> {
     private final List<BytesValue> written = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();
     private @Nullable RuntimeException refusal;
@@ -166,31 +166,5 @@ final class EventLoopWriterTest {
     public void onError(Throwable failure) {
       failures.add(failure);
     }
-
-    @Override
-    public void onCompleted() {}
-
-    @Override
-    public boolean isCancelled() {
-      return false;
-    }
-
-    @Override
-    public void setOnCancelHandler(Runnable handler) {}
-
-    @Override
-    public void setCompression(String compression) {}
-
-    @Override
-    public void setOnReadyHandler(Runnable handler) {}
-
-    @Override
-    public void request(int count) {}
-
-    @Override
-    public void setMessageCompression(boolean enable) {}
-
-    @Override
-    public void disableAutoInboundFlowControl() {}
   }
 }

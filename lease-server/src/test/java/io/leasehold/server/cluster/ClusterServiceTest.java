@@ -21,28 +21,22 @@ import io.leasehold.raft.ClusterMembers.Answer;
 import io.leasehold.server.fake.FakeMembers;
 import io.leasehold.server.fake.TestCluster;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ClusterServiceTest {
-  private TestCluster cluster;
+  @AutoClose private final TestCluster cluster = TestCluster.start("n1", "n2");
   private FakeMembers members;
   private ClusterGrpc.ClusterBlockingStub service;
   private MembersGrpc.MembersBlockingStub own;
 
   @BeforeEach
   void start() throws Exception {
-    cluster = TestCluster.start("n1", "n2");
     members = cluster.engine("n1").members();
     ManagedChannel channel = cluster.channel("n1");
     service = ClusterGrpc.newBlockingStub(channel);
     own = MembersGrpc.newBlockingStub(channel);
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
   }
 
   private List<Member> list() {
@@ -121,7 +115,7 @@ class ClusterServiceTest {
             "FAILED_PRECONDITION: etcdserver: can only promote a learner member which is in sync"
                 + " with leader");
     // Another command makes the change all the same.
-    var unused = own.forceRemove(ForceRemoveRequest.newBuilder().setMemberId(id("n2")).build());
+    own.forceRemove(ForceRemoveRequest.newBuilder().setMemberId(id("n2")).build());
     assertThat(members.forced()).containsExactly(new MemberChange.Remove(id("n2")));
     assertThat(list()).hasSize(1);
   }

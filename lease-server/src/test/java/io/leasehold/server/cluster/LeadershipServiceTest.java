@@ -12,8 +12,7 @@ import io.leasehold.api.v1.TransferLeadershipResponse;
 import io.leasehold.server.fake.TestCluster;
 import io.leasehold.server.fake.Users;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,17 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(60)
 final class LeadershipServiceTest {
-  private TestCluster cluster;
-
-  @BeforeEach
-  void start() throws Exception {
-    cluster = TestCluster.start("n1", "n2", "n3");
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
+  @AutoClose private final TestCluster cluster = TestCluster.start("n1", "n2", "n3");
 
   private static TransferLeadershipResponse transfer(Channel channel, String to, long term) {
     return LeadershipGrpc.newBlockingStub(channel)

@@ -4,10 +4,10 @@ import static io.leasehold.api.etcdserverpb.AlarmRequest.AlarmAction.ACTIVATE;
 import static io.leasehold.api.etcdserverpb.AlarmRequest.AlarmAction.DEACTIVATE;
 import static io.leasehold.api.etcdserverpb.AlarmRequest.AlarmAction.GET;
 import static io.leasehold.core.Polling.await;
+import static io.leasehold.server.fake.KeyCalls.rangeRequest;
 import static io.leasehold.server.fake.LeaseCalls.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Status.Code;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -15,7 +15,6 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
-import io.grpc.stub.StreamObserver;
 import io.leasehold.api.etcdserverpb.AlarmMember;
 import io.leasehold.api.etcdserverpb.AlarmRequest;
 import io.leasehold.api.etcdserverpb.AlarmResponse;
@@ -25,51 +24,34 @@ import io.leasehold.api.etcdserverpb.DefragmentRequest;
 import io.leasehold.api.etcdserverpb.HashKVRequest;
 import io.leasehold.api.etcdserverpb.HashKVResponse;
 import io.leasehold.api.etcdserverpb.HashRequest;
-import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.etcdserverpb.Member;
 import io.leasehold.api.etcdserverpb.MemberListRequest;
 import io.leasehold.api.etcdserverpb.MemberListResponse;
 import io.leasehold.api.etcdserverpb.MoveLeaderRequest;
-import io.leasehold.api.etcdserverpb.PutRequest;
-import io.leasehold.api.etcdserverpb.RangeRequest;
 import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.api.v1.LogRequest;
 import io.leasehold.api.v1.LogResponse;
 import io.leasehold.api.v1.MembersGrpc;
+import io.leasehold.server.fake.ClientStream;
 import io.leasehold.server.fake.LeaseCalls;
 import io.leasehold.server.fake.TestCluster;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the Maintenance service: behaviour 106 of the wire contract. */
 @Timeout(60)
 final class MaintenanceServiceTest {
-  private static TestCluster cluster;
-
-  @BeforeAll
-  static void start() throws Exception {
-    cluster = TestCluster.start("n1", "n2", "n3");
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
-
-  private static MaintenanceGrpc.MaintenanceBlockingStub maintenance(String member) {
-    return MaintenanceGrpc.newBlockingStub(cluster.channel(member));
-  }
+  @AutoClose private static final TestCluster cluster = TestCluster.start("n1", "n2", "n3");
 
   @Test
   void b106StatusNamesTheLeaderAndTheIndexes() {
     LeaseCalls.grant(cluster.leases("n1"), 0, 60);
-    StatusResponse status = maintenance("n2").status(StatusRequest.getDefaultInstance());
+    StatusResponse status = cluster.maintenance("n2").status(StatusRequest.getDefaultInstance());
     assertThat(status.getVersion()).matches("3\\.\\d+\\.\\d+");
     assertThat(status.getLeader()).isEqualTo(cluster.engine("n1").memberId("n1"));
     assertThat(status.getRaftIndex()).isPositive();
@@ -79,57 +61,50 @@ final class MaintenanceServiceTest {
 
   @Test
   void c106_hashKvIsEqualOnAllMembersAndTellsOfEveryKey() {
-    long before = put("n2", "hashed", "1");
+    long before = cluster.put("n2", "hashed", "1");
     Set<Integer> hashes = new HashSet<>();
     for (String member : new String[] {"n1", "n2", "n3"}) {
-      HashKVResponse answer = maintenance(member).hashKV(HashKVRequest.getDefaultInstance());
+      HashKVResponse answer =
+          cluster.maintenance(member).hashKV(HashKVRequest.getDefaultInstance());
       assertThat(answer.getHashRevision()).isEqualTo(before);
       hashes.add(answer.getHash());
     }
     assertThat(hashes).hasSize(1);
-    put("n1", "hashed", "2");
+    cluster.put("n1", "hashed", "2");
     for (String member : new String[] {"n1", "n2", "n3"}) {
-      hashes.add(maintenance(member).hashKV(HashKVRequest.getDefaultInstance()).getHash());
+      hashes.add(cluster.maintenance(member).hashKV(HashKVRequest.getDefaultInstance()).getHash());
     }
     assertThat(hashes).hasSize(2);
     assertThat(
-            maintenance("n3")
+            cluster
+                .maintenance("n3")
                 .hashKV(HashKVRequest.newBuilder().setRevision(before).build())
                 .getHash())
         .isIn(hashes);
     assertRefused(
         () ->
-            maintenance("n3").hashKV(HashKVRequest.newBuilder().setRevision(before + 100).build()),
+            cluster
+                .maintenance("n3")
+                .hashKV(HashKVRequest.newBuilder().setRevision(before + 100).build()),
         Code.OUT_OF_RANGE,
         "etcdserver: mvcc: required revision is a future revision");
   }
 
   @Test
   void c106_hashOfTheStateIsEqualOnAllMembers() {
-    put("n1", "hashed", "3");
+    cluster.put("n1", "hashed", "3");
     Set<Integer> hashes = new HashSet<>();
     for (String member : new String[] {"n1", "n2", "n3"}) {
-      maintenance(member).hashKV(HashKVRequest.getDefaultInstance());
-      hashes.add(maintenance(member).hash(HashRequest.getDefaultInstance()).getHash());
+      cluster.maintenance(member).hashKV(HashKVRequest.getDefaultInstance());
+      hashes.add(cluster.maintenance(member).hash(HashRequest.getDefaultInstance()).getHash());
     }
     assertThat(hashes).hasSize(1);
   }
 
-  private static long put(String member, String key, String value) {
-    return cluster
-        .keys(member)
-        .put(
-            PutRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8(key))
-                .setValue(ByteString.copyFromUtf8(value))
-                .build())
-        .getHeader()
-        .getRevision();
-  }
-
   private static AlarmResponse alarm(
       String member, AlarmRequest.AlarmAction action, long memberId, AlarmType type) {
-    return maintenance(member)
+    return cluster
+        .maintenance(member)
         .alarm(
             AlarmRequest.newBuilder()
                 .setAction(action)
@@ -146,23 +121,16 @@ final class MaintenanceServiceTest {
     assertThat(alarm("n1", GET, 0, AlarmType.NONE).getAlarmsList())
         .extracting(AlarmMember::getMemberID)
         .containsExactly(5L, 6L);
-    assertThat(maintenance("n1").status(StatusRequest.getDefaultInstance()).getErrorsList())
+    assertThat(cluster.maintenance("n1").status(StatusRequest.getDefaultInstance()).getErrorsList())
         .containsExactly("memberID:5 alarm:CORRUPT ", "memberID:6 alarm:CORRUPT ");
-    assertRefused(() -> put("n2", "a", "1"), Code.DATA_LOSS, "etcdserver: corrupt cluster");
+    assertRefused(() -> cluster.put("n2", "a", "1"), Code.DATA_LOSS, "etcdserver: corrupt cluster");
     assertRefused(
         () -> LeaseCalls.grant(cluster.leases("n2"), 0, 60),
         Code.DATA_LOSS,
         "etcdserver: corrupt cluster");
     for (boolean isSerializable : new boolean[] {false, true}) {
       assertRefused(
-          () ->
-              cluster
-                  .keys("n2")
-                  .range(
-                      RangeRequest.newBuilder()
-                          .setKey(ByteString.copyFromUtf8("a"))
-                          .setSerializable(isSerializable)
-                          .build()),
+          () -> cluster.keys("n2").range(rangeRequest("a").setSerializable(isSerializable).build()),
           Code.DATA_LOSS,
           "etcdserver: corrupt cluster");
     }
@@ -170,12 +138,12 @@ final class MaintenanceServiceTest {
     assertThat(alarm("n2", DEACTIVATE, 5, AlarmType.CORRUPT).getAlarmsList()).isEmpty();
     assertThat(alarm("n2", DEACTIVATE, 6, AlarmType.CORRUPT).getAlarmsList()).hasSize(1);
     assertThat(alarm("n3", GET, 0, AlarmType.NONE).getAlarmsList()).isEmpty();
-    put("n2", "a", "1");
+    cluster.put("n2", "a", "1");
   }
 
   @Test
   void c106_defragmentConcernsTheMemberThatIsAsked() {
-    maintenance("n2").defragment(DefragmentRequest.getDefaultInstance());
+    cluster.maintenance("n2").defragment(DefragmentRequest.getDefaultInstance());
     assertThat(cluster.replica("n2").defragmentations()).isEqualTo(1);
     assertThat(cluster.replica("n1").defragmentations()).isZero();
   }
@@ -185,7 +153,7 @@ final class MaintenanceServiceTest {
     cluster.replica("n3").holdScrubbing(true);
     CompletableFuture<?> defragmented =
         CompletableFuture.supplyAsync(
-            () -> maintenance("n3").defragment(DefragmentRequest.getDefaultInstance()));
+            () -> cluster.maintenance("n3").defragment(DefragmentRequest.getDefaultInstance()));
     await().until(() -> cluster.replica("n3").hasScrubWaiters());
     assertThat(cluster.replica("n3").defragmentations()).isZero();
     cluster.replica("n3").holdScrubbing(false);
@@ -198,15 +166,21 @@ final class MaintenanceServiceTest {
     long target = cluster.engine("n1").memberId("n3");
     assertRefused(
         () ->
-            maintenance("n2")
+            cluster
+                .maintenance("n2")
                 .moveLeader(MoveLeaderRequest.newBuilder().setTargetID(target).build()),
         Code.FAILED_PRECONDITION,
         "etcdserver: not leader");
     assertRefused(
-        () -> maintenance("n1").moveLeader(MoveLeaderRequest.newBuilder().setTargetID(1).build()),
+        () ->
+            cluster
+                .maintenance("n1")
+                .moveLeader(MoveLeaderRequest.newBuilder().setTargetID(1).build()),
         Code.FAILED_PRECONDITION,
         "etcdserver: bad leader transferee");
-    maintenance("n1").moveLeader(MoveLeaderRequest.newBuilder().setTargetID(target).build());
+    cluster
+        .maintenance("n1")
+        .moveLeader(MoveLeaderRequest.newBuilder().setTargetID(target).build());
     assertThat(cluster.replica("n1").leadership().leader()).isEqualTo("n3");
     cluster.elect("n1");
   }
@@ -227,7 +201,7 @@ final class MaintenanceServiceTest {
 
   @Test
   void everyMemberTellsHowMuchOfTheLogItHolds() {
-    put("n1", "logged", "1");
+    cluster.put("n1", "logged", "1");
     for (String member : new String[] {"n1", "n2", "n3"}) {
       LogResponse log =
           MembersGrpc.newBlockingStub(cluster.channel(member)).log(LogRequest.getDefaultInstance());
@@ -250,27 +224,12 @@ final class MaintenanceServiceTest {
 
   @Test
   void reflectionListsTheServices() {
-    CompletableFuture<ServerReflectionResponse> answer = new CompletableFuture<>();
-    StreamObserver<ServerReflectionRequest> requests =
-        ServerReflectionGrpc.newStub(cluster.channel("n1"))
-            .serverReflectionInfo(
-                new StreamObserver<>() {
-                  @Override
-                  public void onNext(ServerReflectionResponse response) {
-                    answer.complete(response);
-                  }
-
-                  @Override
-                  public void onError(Throwable cause) {
-                    answer.completeExceptionally(cause);
-                  }
-
-                  @Override
-                  public void onCompleted() {}
-                });
-    requests.onNext(
-        ServerReflectionRequest.newBuilder().setFileContainingSymbol("etcdserverpb.Lease").build());
-    assertThat(answer.join().hasFileDescriptorResponse()).isTrue();
-    requests.onCompleted();
+    ServerReflectionResponse answer =
+        ClientStream.askOnce(
+            ServerReflectionGrpc.newStub(cluster.channel("n1"))::serverReflectionInfo,
+            ServerReflectionRequest.newBuilder()
+                .setFileContainingSymbol("etcdserverpb.Lease")
+                .build());
+    assertThat(answer.hasFileDescriptorResponse()).isTrue();
   }
 }

@@ -3,6 +3,7 @@ package io.leasehold.server.fake;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
@@ -20,6 +21,10 @@ public final class LeaseCalls {
 
   public static LeaseGrantResponse grant(LeaseGrpc.LeaseBlockingStub stub, long leaseId, long ttl) {
     return stub.leaseGrant(LeaseGrantRequest.newBuilder().setID(leaseId).setTTL(ttl).build());
+  }
+
+  public static LeaseGrantResponse grant(Channel channel, long leaseId, long ttl) {
+    return grant(LeaseGrpc.newBlockingStub(channel), leaseId, ttl);
   }
 
   public static void revoke(LeaseGrpc.LeaseBlockingStub stub, long leaseId) {

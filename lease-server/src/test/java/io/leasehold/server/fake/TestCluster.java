@@ -6,10 +6,13 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
+import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.v1.RenewalsGrpc;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.Environment;
 import io.leasehold.server.LeaseholdServer;
+import io.leasehold.server.StartException;
+import io.leasehold.server.config.ConfigurationException;
 import io.leasehold.server.config.ServerConfig;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,6 +25,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -48,28 +52,24 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** Starts members with these names and lets the first lead. */
-  public static TestCluster start(String... names) throws Exception {
+  public static TestCluster start(String... names) {
     return led(startWithoutLeader(names), names);
   }
 
   private static TestCluster led(TestCluster cluster, String... names) {
-    cluster.replicas.elect(names[0]);
-    for (String name : names) {
-      await().until(() -> cluster.replica(name).leadership().leader() != null);
-    }
-    await().until(() -> cluster.replica(names[0]).lessor() != null);
+    cluster.elect(names[0]);
     return cluster;
   }
 
   /** As {@link #start(String...)}, with further settings of the members. */
-  public static TestCluster startWith(List<String> flags, String... names) throws Exception {
+  public static TestCluster startWith(List<String> flags, String... names) {
     List<String> all = new ArrayList<>(IN_PLAIN_TEXT);
     all.addAll(flags);
     return led(startWithoutLeader(Environment.ofProcess(), all, names), names);
   }
 
   /** Starts members with these names. */
-  public static TestCluster startWithoutLeader(String... names) throws Exception {
+  public static TestCluster startWithoutLeader(String... names) {
     return startWithoutLeader(Environment.ofProcess(), IN_PLAIN_TEXT, names);
   }
 
@@ -78,12 +78,12 @@ public final class TestCluster implements AutoCloseable {
    *
    * @param listening the settings that say where it listens and how
    */
-  public static TestCluster startListening(List<String> listening) throws Exception {
+  public static TestCluster startListening(List<String> listening) {
     return led(startWithoutLeader(Environment.ofProcess(), listening, "n1"), "n1");
   }
 
   /** As {@link #start(String...)}, with time as the test sees it. */
-  public static TestCluster startAt(NanoClock clock, String... names) throws Exception {
+  public static TestCluster startAt(NanoClock clock, String... names) {
     Environment process = Environment.ofProcess();
     return led(
         startWithoutLeader(
@@ -94,7 +94,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private static TestCluster startWithoutLeader(
-      Environment environment, List<String> listening, String... names) throws Exception {
+      Environment environment, List<String> listening, String... names) {
     FakeCluster replicas =
         new FakeCluster(
             System::nanoTime, TimeUnit.MILLISECONDS.toNanos(ELECTION_TIMEOUT_MILLIS), names);
@@ -118,16 +118,20 @@ public final class TestCluster implements AutoCloseable {
               "50",
               "--election-timeout",
               String.valueOf(ELECTION_TIMEOUT_MILLIS)));
-      ServerConfig config = ServerConfig.of(settings, Map.of());
-      cluster.servers.put(
-          name,
-          LeaseholdServer.start(
-              config,
-              FakeEngine.starter(replicas, peerPorts),
-              environment,
-              why -> {
-                throw new AssertionError(why);
-              }));
+      try {
+        ServerConfig config = ServerConfig.of(settings, Map.of());
+        cluster.servers.put(
+            name,
+            LeaseholdServer.start(
+                config,
+                FakeEngine.starter(replicas, peerPorts),
+                environment,
+                why -> {
+                  throw new AssertionError(why);
+                }));
+      } catch (ConfigurationException | StartException e) {
+        throw new AssertionError(name + " does not start", e);
+      }
     }
     return cluster;
   }
@@ -152,7 +156,7 @@ public final class TestCluster implements AutoCloseable {
   public void elect(@Nullable String name) {
     replicas.elect(name);
     for (String member : servers.keySet()) {
-      await().until(() -> java.util.Objects.equals(replica(member).leadership().leader(), name));
+      await().until(() -> Objects.equals(replica(member).leadership().leader(), name));
     }
     if (name != null) {
       await().until(() -> replica(name).lessor() != null);
@@ -200,6 +204,15 @@ public final class TestCluster implements AutoCloseable {
 
   public KVGrpc.KVBlockingStub keys(String name) {
     return KVGrpc.newBlockingStub(channel(name)).withDeadlineAfter(20, TimeUnit.SECONDS);
+  }
+
+  public MaintenanceGrpc.MaintenanceBlockingStub maintenance(String name) {
+    return MaintenanceGrpc.newBlockingStub(channel(name));
+  }
+
+  /** Writes a key through a member, and returns the revision. */
+  public long put(String name, String key, String value) {
+    return keys(name).put(KeyCalls.putRequest(key, value).build()).getHeader().getRevision();
   }
 
   @Override

@@ -1,10 +1,10 @@
 package io.leasehold.server.fake;
 
+import static io.leasehold.server.fake.KeyCalls.bytes;
+
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
-import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
 import io.leasehold.api.authpb.Permission;
 import io.leasehold.api.etcdserverpb.AuthEnableRequest;
 import io.leasehold.api.etcdserverpb.AuthGrpc;
@@ -18,8 +18,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Manages the users of a test cluster and their authenticated connections. */
 public final class Users {
-  public static final Metadata.Key<String> TOKEN =
-      Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
   public static final String ROOT = "root";
 
@@ -48,53 +46,47 @@ public final class Users {
   /** Adds a user with a role of the same name that may do something with keys below a prefix. */
   public void add(String name, Permission.Type kind, String prefix) {
     addUser(name);
-    var unusedRole = admin().roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build());
+    admin().roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build());
     permit(name, kind, prefix);
     grant(name, name);
   }
 
   /** Adds a user without roles. */
   public void addUser(String name) {
-    var unused =
-        admin()
-            .userAdd(AuthUserAddRequest.newBuilder().setName(name).setPassword(PASSWORD).build());
+    admin().userAdd(AuthUserAddRequest.newBuilder().setName(name).setPassword(PASSWORD).build());
   }
 
   public void grant(String user, String role) {
-    var unused =
-        admin()
-            .userGrantRole(
-                AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(role).build());
+    admin()
+        .userGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(role).build());
   }
 
   public void permit(String role, Permission.Type kind, String prefix) {
-    var unused =
-        admin()
-            .roleGrantPermission(
-                AuthRoleGrantPermissionRequest.newBuilder()
-                    .setName(role)
-                    .setPerm(
-                        Permission.newBuilder()
-                            .setPermType(kind)
-                            .setKey(ByteString.copyFromUtf8(prefix))
-                            .setRangeEnd(end(prefix)))
-                    .build());
+    admin()
+        .roleGrantPermission(
+            AuthRoleGrantPermissionRequest.newBuilder()
+                .setName(role)
+                .setPerm(
+                    Permission.newBuilder()
+                        .setPermType(kind)
+                        .setKey(bytes(prefix))
+                        .setRangeEnd(end(prefix)))
+                .build());
   }
 
   public void forbid(String role, String prefix) {
-    var unused =
-        admin()
-            .roleRevokePermission(
-                AuthRoleRevokePermissionRequest.newBuilder()
-                    .setRole(role)
-                    .setKey(ByteString.copyFromUtf8(prefix))
-                    .setRangeEnd(end(prefix))
-                    .build());
+    admin()
+        .roleRevokePermission(
+            AuthRoleRevokePermissionRequest.newBuilder()
+                .setRole(role)
+                .setKey(bytes(prefix))
+                .setRangeEnd(end(prefix))
+                .build());
   }
 
   /** Returns the end of the range of a prefix that ends in a slash. */
   public static ByteString end(String prefix) {
-    return ByteString.copyFromUtf8(prefix.substring(0, prefix.length() - 1) + "0");
+    return bytes(prefix.substring(0, prefix.length() - 1) + "0");
   }
 
   /** Adds an administrator. */
@@ -106,7 +98,7 @@ public final class Users {
   /** Adds an administrator, and has rights checked from now on. */
   public void enable() {
     addRoot();
-    var unused = admin().authEnable(AuthEnableRequest.getDefaultInstance());
+    admin().authEnable(AuthEnableRequest.getDefaultInstance());
     admin = as(ROOT, "n1");
   }
 
@@ -125,9 +117,8 @@ public final class Users {
 
   /** Returns a connection to a member whose calls carry a token. */
   public Channel withToken(String token, String member) {
-    Metadata metadata = new Metadata();
-    metadata.put(TOKEN, token);
+
     return ClientInterceptors.intercept(
-        cluster.channel(member), MetadataUtils.newAttachHeadersInterceptor(metadata));
+        cluster.channel(member), ClientStream.header("token", token));
   }
 }

@@ -1,59 +1,47 @@
 package io.leasehold.server.forward;
 
 import static io.leasehold.core.Polling.await;
+import static io.leasehold.server.fake.KeyCalls.bytes;
+import static io.leasehold.server.fake.KeyCalls.op;
+import static io.leasehold.server.fake.KeyCalls.putRequest;
+import static io.leasehold.server.fake.KeyCalls.rangeRequest;
+import static io.leasehold.server.fake.LeaseCalls.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Status.Code;
-import io.grpc.StatusRuntimeException;
 import io.leasehold.api.etcdserverpb.CompactionRequest;
 import io.leasehold.api.etcdserverpb.CompactionResponse;
 import io.leasehold.api.etcdserverpb.KVGrpc;
-import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.api.etcdserverpb.LeaseGrantResponse;
-import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
 import io.leasehold.api.etcdserverpb.LeaseRevokeResponse;
 import io.leasehold.api.etcdserverpb.LeaseTimeToLiveRequest;
-import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.PutResponse;
-import io.leasehold.api.etcdserverpb.RangeRequest;
-import io.leasehold.api.etcdserverpb.RequestOp;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.TxnResponse;
 import io.leasehold.api.mvccpb.KeyValue;
 import io.leasehold.server.fake.FakeCluster.Commits;
 import io.leasehold.server.fake.KeepAliveClient;
+import io.leasehold.server.fake.LeaseCalls;
 import io.leasehold.server.fake.TestCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests requests through followers during leader changes and connection failures. */
 @Timeout(60)
 final class ForwardingTest {
-  private TestCluster cluster;
-
-  @BeforeEach
-  void start() throws Exception {
-    cluster = TestCluster.start("n1", "n2", "n3");
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
+  @AutoClose private final TestCluster cluster = TestCluster.start("n1", "n2", "n3");
 
   private LeaseGrantResponse grant(String member, long leaseId) {
-    return cluster
-        .leases(member)
-        .leaseGrant(LeaseGrantRequest.newBuilder().setID(leaseId).setTTL(30).build());
+    return LeaseCalls.grant(cluster.leases(member), leaseId, 30);
   }
 
   private LeaseRevokeResponse revoke(String member, long leaseId) {
@@ -68,7 +56,7 @@ final class ForwardingTest {
     // Leadership cannot be proven: everything that comes waits.
     cluster.replica("n1").certain(false);
     cluster.replica("n1").barriersPass(false);
-    KeepAliveClient client = KeepAliveClient.open(LeaseGrpc.newStub(cluster.channel("n3")));
+    KeepAliveClient client = KeepAliveClient.open(cluster.channel("n3"));
     for (int i = 0; i < 500; i++) {
       client.send(1);
     }
@@ -81,7 +69,7 @@ final class ForwardingTest {
   @Test
   void renewalsGoOnWhenConnectionsAreCut() throws Exception {
     grant("n1", 1);
-    KeepAliveClient client = KeepAliveClient.open(LeaseGrpc.newStub(cluster.channel("n2")));
+    KeepAliveClient client = KeepAliveClient.open(cluster.channel("n2"));
     for (int round = 0; round < 10; round++) {
       for (int i = 0; i < 200; i++) {
         client.send(1);
@@ -130,13 +118,13 @@ final class ForwardingTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT) // waits for the deadline of a request
   void grantOfUnknownFateIsReportedAsUnknownWhenNoNewTermBegins() {
     cluster.replicas().commits(Commits.UNKNOWN_LOST);
-    StatusRuntimeException refused =
-        catchThrowableOfType(StatusRuntimeException.class, () -> grant("n1", 0));
-    assertThat(refused.getStatus().getCode()).isEqualTo(Code.UNAVAILABLE);
-    assertThat(refused.getStatus().getDescription())
-        .isEqualTo("etcdserver: request timed out, possibly due to previous leader failure");
+    assertRefused(
+        () -> grant("n1", 0),
+        Code.UNAVAILABLE,
+        "etcdserver: request timed out, possibly due to previous leader failure");
   }
 
   /** Makes a request whose leader never learns what became of it; the next leader is n2. */
@@ -198,21 +186,11 @@ final class ForwardingTest {
   }
 
   private PutResponse put(String member, String key, String value) {
-    return cluster
-        .keys(member)
-        .put(
-            PutRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8(key))
-                .setValue(ByteString.copyFromUtf8(value))
-                .setPrevKv(true)
-                .build());
+    return cluster.keys(member).put(putRequest(key, value).setPrevKv(true).build());
   }
 
   private KeyValue get(String member, String key) {
-    return cluster
-        .keys(member)
-        .range(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build())
-        .getKvs(0);
+    return cluster.keys(member).range(rangeRequest(key).build()).getKvs(0);
   }
 
   @Test
@@ -250,28 +228,12 @@ final class ForwardingTest {
 
   @Test
   void manyPutsThroughAFollowerAreAllAnsweredWithTheirOwnRevisions() {
-    List<CompletableFuture<Long>> revisions = new ArrayList<>();
     KVGrpc.KVFutureStub keys = KVGrpc.newFutureStub(cluster.channel("n3"));
+    List<Future<PutResponse>> puts = new ArrayList<>();
     for (int i = 0; i < 2000; i++) {
-      CompletableFuture<Long> revision = new CompletableFuture<>();
-      com.google.common.util.concurrent.ListenableFuture<PutResponse> put =
-          keys.put(
-              PutRequest.newBuilder()
-                  .setKey(ByteString.copyFromUtf8("many" + i % 10))
-                  .setValue(ByteString.copyFromUtf8("x".repeat(i)))
-                  .build());
-      put.addListener(
-          () -> {
-            try {
-              revision.complete(put.get().getHeader().getRevision());
-            } catch (Exception e) {
-              revision.completeExceptionally(e);
-            }
-          },
-          Runnable::run);
-      revisions.add(revision);
+      puts.add(keys.put(putRequest("many" + i % 10, "x".repeat(i)).build()));
     }
-    assertThat(revisions.stream().map(CompletableFuture::join)).doesNotHaveDuplicates();
+    assertThat(puts).extracting(put -> put.get().getHeader().getRevision()).doesNotHaveDuplicates();
   }
 
   /**
@@ -287,24 +249,16 @@ final class ForwardingTest {
       put("n1", "large/" + i, value);
     }
     large
-        .addSuccess(
-            RequestOp.newBuilder()
-                .setRequestRange(
-                    RangeRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8("large/"))
-                        .setRangeEnd(ByteString.copyFromUtf8("large0"))))
-        .addSuccess(
-            RequestOp.newBuilder()
-                .setRequestPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("small"))));
+        .addSuccess(op(rangeRequest("large/").setRangeEnd(bytes("large0"))))
+        .addSuccess(op(putRequest("small")));
     KVGrpc.KVBlockingStub keys = cluster.keys("n3").withMaxInboundMessageSize(64 << 20);
-    KeepAliveClient client = KeepAliveClient.open(LeaseGrpc.newStub(cluster.channel("n3")));
+    KeepAliveClient client = KeepAliveClient.open(cluster.channel("n3"));
     int renewals = 0;
     for (int round = 0; round < 5; round++) {
       CompletableFuture<TxnResponse> answer =
           CompletableFuture.supplyAsync(() -> keys.txn(large.build()));
       while (!answer.isDone()) {
-        client.send(1);
-        assertThat(client.next().getTTL()).isEqualTo(30);
+        assertThat(client.renew(1)).isEqualTo(30);
         renewals++;
       }
       assertThat(answer.join().getResponses(0).getResponseRange().getKvsCount()).isEqualTo(16);
@@ -320,7 +274,7 @@ final class ForwardingTest {
     }
     List<KeepAliveClient> clients = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
-      clients.add(KeepAliveClient.open(LeaseGrpc.newStub(cluster.channel("n2"))));
+      clients.add(KeepAliveClient.open(cluster.channel("n2")));
     }
     int rounds = 200;
     for (int round = 0; round < rounds; round++) {
@@ -339,14 +293,9 @@ final class ForwardingTest {
 
   /* The attempt was made, and nothing may be said about it in the same term. */
   private void assertStaysOpen(CompletableFuture<?> call) {
-    KeepAliveClient probe = KeepAliveClient.open(LeaseGrpc.newStub(cluster.channel("n3")));
+    KeepAliveClient probe = KeepAliveClient.open(cluster.channel("n3"));
     for (int i = 0; i < 5; i++) {
-      probe.send(404);
-      try {
-        assertThat(probe.next().getTTL()).isZero();
-      } catch (InterruptedException e) {
-        throw new AssertionError(e);
-      }
+      assertThat(probe.renew(404)).isZero();
     }
     assertThat(call).isNotDone();
   }

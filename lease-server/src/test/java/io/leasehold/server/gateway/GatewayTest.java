@@ -3,15 +3,12 @@ package io.leasehold.server.gateway;
 import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.server.fake.LeaseCalls;
 import io.leasehold.server.fake.TestCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,17 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests etcd's API as JSON, through the leader (n1) and through a follower. */
 @Timeout(60)
 final class GatewayTest {
-  private static TestCluster cluster;
-
-  @BeforeAll
-  static void start() throws Exception {
-    cluster = TestCluster.start("n1", "n2");
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
+  @AutoClose private static final TestCluster cluster = TestCluster.start("n1", "n2");
 
   private static RawHttp open(String member) throws IOException {
     return RawHttp.open(cluster.server(member).clientPort());
@@ -57,15 +44,6 @@ final class GatewayTest {
 
   private static String base64(String text) {
     return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
-  }
-
-  private static void put(String key, String value) {
-    PutRequest request =
-        PutRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8(key))
-            .setValue(ByteString.copyFromUtf8(value))
-            .build();
-    assertThat(cluster.keys("n1").put(request).hasHeader()).isTrue();
   }
 
   @ParameterizedTest
@@ -186,7 +164,7 @@ final class GatewayTest {
           RawHttp.post("/v3/watch", "{\"create_request\":{\"key\":\"" + base64(key) + "\"}}"));
       assertThat(http.head()).startsWith("HTTP/1.1 200 OK\r\n").contains("chunked");
       assertThat(plain(http.chunk())).isEqualTo("{\"result\":{\"header\":H,\"created\":true}}\n");
-      put(key, "1");
+      cluster.put("n1", key, "1");
       assertThat(plain(http.chunk()))
           .isEqualTo(
               "{\"result\":{\"header\":H,\"events\":[{\"kv\":{\"key\":\""
@@ -245,7 +223,7 @@ final class GatewayTest {
       assertThat(http.head()).startsWith("HTTP/1.1 200 OK\r\n");
       assertThat(http.chunk()).contains("\"created\":true");
       for (int i = 0; i < count; i++) {
-        put("slow/" + i, value);
+        cluster.put("n1", "slow/" + i, value);
       }
       await().until(() -> cluster.metric("n1", "leasehold_watchers_slow") == 1);
       StringBuilder keys = new StringBuilder();

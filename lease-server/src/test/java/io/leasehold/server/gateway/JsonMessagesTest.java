@@ -1,10 +1,12 @@
 package io.leasehold.server.gateway;
 
+import static io.leasehold.server.fake.KeyCalls.bytes;
+import static io.leasehold.server.fake.KeyCalls.putRequest;
+import static io.leasehold.server.fake.KeyCalls.rangeRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
@@ -17,7 +19,6 @@ import io.leasehold.api.etcdserverpb.Compare.CompareTarget;
 import io.leasehold.api.etcdserverpb.HashResponse;
 import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveResponse;
-import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.RangeRequest;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.api.etcdserverpb.TxnRequest;
@@ -62,10 +63,6 @@ final class JsonMessagesTest {
 
   private Message read(Message type, String json) throws IOException {
     return reader.read(type, new ByteArrayInputStream(json.getBytes(StandardCharsets.UTF_8)));
-  }
-
-  private static ByteString bytes(String text) {
-    return ByteString.copyFromUtf8(text);
   }
 
   @Test
@@ -144,8 +141,7 @@ final class JsonMessagesTest {
                 .setKey(bytes("a"))
                 .build());
     assertThat(request.getSuccess(0).getRequestPut())
-        .isEqualTo(
-            PutRequest.newBuilder().setKey(bytes("a")).setValue(bytes("1")).setLease(123).build());
+        .isEqualTo(putRequest("a", "1").setLease(123).build());
     json =
         "{\"create_request\": {\"key\": \"YQ==\", \"start_revision\": \"223\", \"filters\": []}}";
     assertThat(((WatchRequest) read(WatchRequest.getDefaultInstance(), json)).getCreateRequest())
@@ -170,8 +166,7 @@ final class JsonMessagesTest {
   @Test
   void fieldsBytesAndEnumsAreTakenInEachForm() throws Exception {
     RangeRequest expected =
-        RangeRequest.newBuilder()
-            .setKey(bytes("~?>"))
+        rangeRequest("~?>")
             .setRangeEnd(bytes("a"))
             .setSortTarget(RangeRequest.SortTarget.MOD)
             .build();

@@ -2,9 +2,10 @@ package io.leasehold.server.guard;
 
 import static io.leasehold.core.Polling.await;
 import static io.leasehold.core.Polling.holdsSoon;
+import static io.leasehold.server.fake.KeyCalls.bytes;
+import static io.leasehold.server.fake.KeyCalls.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.Status.Code;
 import io.leasehold.api.authpb.Permission;
@@ -12,9 +13,7 @@ import io.leasehold.api.etcdserverpb.AuthEnableRequest;
 import io.leasehold.api.etcdserverpb.AuthUserChangePasswordRequest;
 import io.leasehold.api.etcdserverpb.AuthUserDeleteRequest;
 import io.leasehold.api.etcdserverpb.AuthUserRevokeRoleRequest;
-import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
-import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.WatchRequest;
 import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.server.fake.KeepAliveClient;
@@ -23,7 +22,7 @@ import io.leasehold.server.fake.RawCall;
 import io.leasehold.server.fake.TestCluster;
 import io.leasehold.server.fake.Users;
 import io.leasehold.server.fake.WatchClient;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,20 +33,14 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(60)
 final class LateRequestsTest {
-  private TestCluster cluster;
+  @AutoClose private final TestCluster cluster = TestCluster.start("n1", "n2");
   private Users users;
 
   @BeforeEach
   void start() throws Exception {
-    cluster = TestCluster.start("n1", "n2");
     users = new Users(cluster);
     users.add("ann", Permission.Type.READWRITE, "a/");
     users.add("bob", Permission.Type.READWRITE, "b/");
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
   }
 
   private RawCall open(String path, String... headers) throws Exception {
@@ -68,7 +61,7 @@ final class LateRequestsTest {
         RawCall served = open("/etcdserverpb.Auth/UserList")) {
       assertEnd(served, Code.OK);
       users.addRoot();
-      var unused = users.admin().authEnable(AuthEnableRequest.getDefaultInstance());
+      users.admin().authEnable(AuthEnableRequest.getDefaultInstance());
       assertEnd(early, Code.UNAVAILABLE);
     }
   }
@@ -82,14 +75,10 @@ final class LateRequestsTest {
     try (RawCall early = open("/etcdserverpb.Auth/UserList", "token", token);
         RawCall served = open("/etcdserverpb.Auth/UserList", "token", token)) {
       assertEnd(served, Code.OK);
-      var unused =
-          users
-              .admin()
-              .userRevokeRole(
-                  AuthUserRevokeRoleRequest.newBuilder()
-                      .setName("eve")
-                      .setRole(Users.ROOT)
-                      .build());
+      users
+          .admin()
+          .userRevokeRole(
+              AuthUserRevokeRoleRequest.newBuilder().setName("eve").setRole(Users.ROOT).build());
       assertEnd(early, Code.PERMISSION_DENIED);
     }
   }
@@ -102,38 +91,30 @@ final class LateRequestsTest {
     String token = users.token("eve", "n1");
     try (RawCall early = open("/etcdserverpb.Auth/UserList", "token", token);
         RawCall watches = open("/etcdserverpb.Watch/Watch", "token", token)) {
-      var unused =
-          users
-              .admin()
-              .userChangePassword(
-                  AuthUserChangePasswordRequest.newBuilder()
-                      .setName("eve")
-                      .setPassword("another")
-                      .build());
+      users
+          .admin()
+          .userChangePassword(
+              AuthUserChangePasswordRequest.newBuilder()
+                  .setName("eve")
+                  .setPassword("another")
+                  .build());
       assertEnd(early, Code.UNAUTHENTICATED);
       WatchRequest.Builder watch = WatchRequest.newBuilder();
-      watch.getCreateRequestBuilder().setKey(ByteString.copyFromUtf8("a/1"));
+      watch.getCreateRequestBuilder().setKey(bytes("a/1"));
       watches.data(RawCall.message(watch.build().toByteArray()));
       assertEnd(watches, Code.UNAUTHENTICATED);
     }
   }
 
   /** Returns a stream that renews a lease of its own, so that a refusal is a TTL of 0. */
-  private KeepAliveClient renewals(Channel user) throws Exception {
-    KeepAliveClient renewals = KeepAliveClient.open(LeaseGrpc.newStub(user));
-    assertThat(renew(renewals, LeaseCalls.grant(LeaseGrpc.newBlockingStub(user), 0, 60).getID()))
-        .isEqualTo(60);
+  private KeepAliveClient renewals(Channel user) {
+    KeepAliveClient renewals = KeepAliveClient.open(user);
+    assertThat(renewals.renew(LeaseCalls.grant(user, 0, 60).getID())).isEqualTo(60);
     return renewals;
   }
 
-  private static long renew(KeepAliveClient renewals, long leaseId) throws Exception {
-    renewals.send(leaseId);
-    return renewals.next().getTTL();
-  }
-
   private void grant(Channel user, long leaseId) {
-    assertThat(LeaseCalls.grant(LeaseGrpc.newBlockingStub(user), leaseId, 60).getID())
-        .isEqualTo(leaseId);
+    assertThat(LeaseCalls.grant(user, leaseId, 60).getID()).isEqualTo(leaseId);
     await().until(() -> cluster.replica("n2").leases().get(leaseId) != null);
   }
 
@@ -141,9 +122,9 @@ final class LateRequestsTest {
   void toAskForALeaseBeforeItExistsGivesNoRightToIt() throws Exception {
     users.enable();
     KeepAliveClient renewals = renewals(users.as("ann", "n2"));
-    assertThat(renew(renewals, 4711)).isZero();
+    assertThat(renewals.renew(4711)).isZero();
     grant(users.as("bob", "n1"), 4711);
-    assertThat(renew(renewals, 4711)).isZero();
+    assertThat(renewals.renew(4711)).isZero();
   }
 
   @Test
@@ -154,21 +135,11 @@ final class LateRequestsTest {
     grant(bob, 4711);
     put(bob, "b/x", 4711);
     KeepAliveClient renewals = renewals(users.as("ann", "n2"));
-    assertThat(renew(renewals, 4711)).as("with keys that ann may write").isEqualTo(60);
+    assertThat(renewals.renew(4711)).as("with keys that ann may write").isEqualTo(60);
     LeaseCalls.revoke(LeaseGrpc.newBlockingStub(bob), 4711);
     await().until(() -> cluster.replica("n2").leases().get(4711) == null);
     grant(bob, 4711);
-    assertThat(renew(renewals, 4711)).as("without keys").isZero();
-  }
-
-  private static void put(Channel channel, String key, long leaseId) {
-    var unused =
-        KVGrpc.newBlockingStub(channel)
-            .put(
-                PutRequest.newBuilder()
-                    .setKey(ByteString.copyFromUtf8(key))
-                    .setLease(leaseId)
-                    .build());
+    assertThat(renewals.renew(4711)).as("without keys").isZero();
   }
 
   @Test
@@ -177,7 +148,7 @@ final class LateRequestsTest {
     Channel bob = users.as("bob", "n1");
     KeepAliveClient renewals = renewals(users.as("ann", "n2"));
     cluster.replica("n2").holdApply(true);
-    long leaseId = LeaseCalls.grant(LeaseGrpc.newBlockingStub(bob), 0, 60).getID();
+    long leaseId = LeaseCalls.grant(bob, 0, 60).getID();
     renewals.send(leaseId);
     assertThat(holdsSoon(() -> renewals.answered() > 0)).isFalse();
     cluster.replica("n2").holdApply(false);
@@ -190,12 +161,11 @@ final class LateRequestsTest {
     Channel former = users.as("ann", "n1");
     WatchClient watch = WatchClient.open(former);
     assertThat(watch.created(WatchClient.folder("a/", 0)).getCanceled()).isFalse();
-    KeepAliveClient renewals = KeepAliveClient.open(LeaseGrpc.newStub(former));
+    KeepAliveClient renewals = KeepAliveClient.open(former);
     grant(former, 4711);
-    assertThat(renew(renewals, 4711)).isEqualTo(60);
+    assertThat(renewals.renew(4711)).isEqualTo(60);
 
-    var unused =
-        users.admin().userDelete(AuthUserDeleteRequest.newBuilder().setName("ann").build());
+    users.admin().userDelete(AuthUserDeleteRequest.newBuilder().setName("ann").build());
     users.addUser("ann");
     users.grant("ann", "ann");
     Channel next = users.as("ann", "n1");
@@ -203,8 +173,8 @@ final class LateRequestsTest {
     WatchResponse told = watch.next();
     assertThat(told.getCanceled()).isTrue();
     assertThat(told.getEventsCount()).isZero();
-    assertThat(renew(renewals, 4711)).isZero();
-    KeepAliveClient others = KeepAliveClient.open(LeaseGrpc.newStub(next));
+    assertThat(renewals.renew(4711)).isZero();
+    KeepAliveClient others = KeepAliveClient.open(next);
     others.send(4711);
     assertThat(others.end().getCode()).isEqualTo(Code.PERMISSION_DENIED);
   }

@@ -1,17 +1,16 @@
 package io.leasehold.server.guard;
 
 import static io.leasehold.core.Polling.await;
+import static io.leasehold.server.fake.KeyCalls.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.leasehold.api.authpb.Permission;
 import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
-import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.v1.RenewalsGrpc;
 import io.leasehold.server.fake.KeepAliveClient;
 import io.leasehold.server.fake.LeaseCalls;
@@ -41,22 +40,19 @@ final class RenewalsByTokenTest {
       users.add("ann", Permission.Type.READWRITE, "a/");
       users.enable();
       Channel ann = users.as("ann", "n1");
-      long leaseId = LeaseCalls.grant(LeaseGrpc.newBlockingStub(ann), 0, 60).getID();
+      long leaseId = LeaseCalls.grant(ann, 0, 60).getID();
       await().until(() -> isTokenRefused(ann));
 
-      KeepAliveClient renewals = KeepAliveClient.open(LeaseGrpc.newStub(ann));
-      renewals.send(leaseId);
-      assertThat(renewals.next().getTTL()).isEqualTo(60);
+      KeepAliveClient renewals = KeepAliveClient.open(ann);
+      assertThat(renewals.renew(leaseId)).isEqualTo(60);
       // One with a deadline takes another way through the member.
       KeepAliveClient limited =
           KeepAliveClient.open(LeaseGrpc.newStub(ann).withDeadlineAfter(30, TimeUnit.SECONDS));
-      limited.send(leaseId);
-      assertThat(limited.next().getTTL()).isEqualTo(60);
+      assertThat(limited.renew(leaseId)).isEqualTo(60);
       RenewBatchClient batches = RenewBatchClient.open(RenewalsGrpc.newStub(ann));
       assertThat(batches.renew(leaseId).getTtlMillis()).isEqualTo(60_000);
       // A forged one opens nothing.
-      KeepAliveClient forged =
-          KeepAliveClient.open(LeaseGrpc.newStub(users.withToken("forged", "n1")));
+      KeepAliveClient forged = KeepAliveClient.open(users.withToken("forged", "n1"));
       forged.send(leaseId);
       assertThat(forged.end().getCode()).isEqualTo(Code.UNAUTHENTICATED);
     }
@@ -91,12 +87,12 @@ final class RenewalsByTokenTest {
       users.enable();
       Channel ann = users.as("ann", "n1");
       Channel bob = users.as("bob", "n1");
-      long own = LeaseCalls.grant(LeaseGrpc.newBlockingStub(ann), 0, 60).getID();
+      long own = LeaseCalls.grant(ann, 0, 60).getID();
       for (long leaseId = 0xb0; leaseId < 0xb4; leaseId++) {
-        LeaseCalls.grant(LeaseGrpc.newBlockingStub(bob), leaseId, 60);
+        LeaseCalls.grant(bob, leaseId, 60);
       }
 
-      KeepAliveClient first = KeepAliveClient.open(LeaseGrpc.newStub(ann));
+      KeepAliveClient first = KeepAliveClient.open(ann);
       first.send(0xb0);
       assertThat(first.end().getCode()).isEqualTo(Code.PERMISSION_DENIED);
       awaitOneLine(log, "LeaseKeepAlive", "ID=b0");
@@ -105,11 +101,9 @@ final class RenewalsByTokenTest {
       limited.send(0xb1);
       assertThat(limited.end().getCode()).isEqualTo(Code.PERMISSION_DENIED);
       awaitOneLine(log, "LeaseKeepAlive", "ID=b1");
-      KeepAliveClient used = KeepAliveClient.open(LeaseGrpc.newStub(ann));
-      used.send(own);
-      assertThat(used.next().getTTL()).isEqualTo(60);
-      used.send(0xb2);
-      assertThat(used.next().getTTL()).isZero();
+      KeepAliveClient used = KeepAliveClient.open(ann);
+      assertThat(used.renew(own)).isEqualTo(60);
+      assertThat(used.renew(0xb2)).isZero();
       awaitOneLine(log, "LeaseKeepAlive", "ID=b2");
       RenewBatchClient batches = RenewBatchClient.open(RenewalsGrpc.newStub(ann));
       assertThat(batches.renew(own, 0xb3).getNotFoundList()).containsExactly(0xb3L);
@@ -131,9 +125,7 @@ final class RenewalsByTokenTest {
       awaitOneLine(log, "Watch", "key=b\\\\x20c/ range_end=b\\\\x20c0");
       assertThat(watch.created(WatchClient.folder("a/", 0)).getCanceled()).isFalse();
       users.forbid("ann", "a/");
-      var unused =
-          KVGrpc.newBlockingStub(users.adminChannel())
-              .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a/x")).build());
+      KVGrpc.newBlockingStub(users.adminChannel()).put(putRequest("a/x").build());
       assertThat(watch.next().getCanceled()).isTrue();
       awaitOneLine(log, "Watch", "key=a/ range_end=a0");
     }

@@ -1,6 +1,13 @@
 package io.leasehold.server.guard;
 
 import static io.leasehold.core.Polling.await;
+import static io.leasehold.server.fake.KeyCalls.bytes;
+import static io.leasehold.server.fake.KeyCalls.deleteRequest;
+import static io.leasehold.server.fake.KeyCalls.op;
+import static io.leasehold.server.fake.KeyCalls.put;
+import static io.leasehold.server.fake.KeyCalls.putRequest;
+import static io.leasehold.server.fake.KeyCalls.rangeRequest;
+import static io.leasehold.server.fake.KeyCalls.txnRequest;
 import static io.leasehold.server.fake.LeaseCalls.assertRefused;
 import static io.leasehold.server.fake.LeaseCalls.grant;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,7 +20,6 @@ import io.leasehold.api.etcdserverpb.AuthGrpc;
 import io.leasehold.api.etcdserverpb.AuthUserChangePasswordRequest;
 import io.leasehold.api.etcdserverpb.AuthUserListRequest;
 import io.leasehold.api.etcdserverpb.Compare;
-import io.leasehold.api.etcdserverpb.DeleteRangeRequest;
 import io.leasehold.api.etcdserverpb.HashKVRequest;
 import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.KVGrpc.KVBlockingStub;
@@ -23,7 +29,6 @@ import io.leasehold.api.etcdserverpb.LeaseLeasesRequest;
 import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
 import io.leasehold.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
-import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.RangeRequest;
 import io.leasehold.api.etcdserverpb.RequestOp;
 import io.leasehold.api.etcdserverpb.SnapshotRequest;
@@ -37,7 +42,7 @@ import io.leasehold.server.fake.TestCluster;
 import io.leasehold.server.fake.Users;
 import io.leasehold.server.fake.WatchClient;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -53,14 +58,13 @@ final class RightsOfCallsTest {
   private static final String DENIED = "etcdserver: permission denied";
   private static final ByteString ZERO_BYTE = ByteString.copyFrom(new byte[1]);
 
-  private static TestCluster cluster;
+  @AutoClose private static final TestCluster cluster = TestCluster.start("n1", "n2");
   private static Users users;
   private static Channel ann;
   private static Channel bob;
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = TestCluster.start("n1", "n2");
     users = new Users(cluster);
     users.add("ann", Permission.Type.READWRITE, "a/");
     users.add("bob", Permission.Type.READWRITE, "b/");
@@ -72,29 +76,12 @@ final class RightsOfCallsTest {
     put(bob, "b/secret", 0);
   }
 
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
-
   private static KVBlockingStub keys(Channel channel) {
     return KVGrpc.newBlockingStub(channel);
   }
 
   private static LeaseBlockingStub leases(Channel channel) {
     return LeaseGrpc.newBlockingStub(channel);
-  }
-
-  private static PutRequest.Builder putOf(String key) {
-    return PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key));
-  }
-
-  private static void put(Channel channel, String key, long leaseId) {
-    var unused = keys(channel).put(putOf(key).setLease(leaseId).build());
-  }
-
-  private static RangeRequest.Builder rangeOf(String key) {
-    return RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key));
   }
 
   private static void assertDenied(ThrowingCallable call) {
@@ -104,9 +91,9 @@ final class RightsOfCallsTest {
   @Test
   void unauthenticatedClientMayDoNothing() {
     Channel nobody = cluster.channel("n1");
-    ThrowingCallable read = () -> keys(nobody).range(rangeOf("a/x").build());
-    ThrowingCallable write = () -> keys(nobody).put(putOf("a/x").build());
-    ThrowingCallable lease = () -> grant(leases(nobody), 0, 60);
+    ThrowingCallable read = () -> keys(nobody).range(rangeRequest("a/x").build());
+    ThrowingCallable write = () -> keys(nobody).put(putRequest("a/x").build());
+    ThrowingCallable lease = () -> grant(nobody, 0, 60);
     ThrowingCallable status =
         () -> MaintenanceGrpc.newBlockingStub(nobody).status(StatusRequest.getDefaultInstance());
     ThrowingCallable nothing = () -> keys(nobody).txn(TxnRequest.getDefaultInstance());
@@ -115,7 +102,7 @@ final class RightsOfCallsTest {
     }
     Channel forger = users.withToken("forged", "n1");
     assertRefused(
-        () -> keys(forger).range(rangeOf("a/x").build()),
+        () -> keys(forger).range(rangeRequest("a/x").build()),
         Code.UNAUTHENTICATED,
         "etcdserver: invalid auth token");
   }
@@ -123,56 +110,38 @@ final class RightsOfCallsTest {
   @Test
   void everyUserHasItsOwnKeysAlone() {
     put(ann, "a/x", 0);
-    assertThat(keys(ann).range(rangeOf("a/x").build()).getKvsCount()).isEqualTo(1);
-    assertDenied(() -> keys(ann).range(rangeOf("b/secret").build()));
-    assertDenied(() -> keys(ann).range(rangeOf("b/secret").setSerializable(true).build()));
-    assertDenied(() -> keys(ann).put(putOf("b/x").build()));
-    assertDenied(
-        () ->
-            keys(ann)
-                .deleteRange(
-                    DeleteRangeRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8("b/secret"))
-                        .build()));
+    assertThat(keys(ann).range(rangeRequest("a/x").build()).getKvsCount()).isEqualTo(1);
+    assertDenied(() -> keys(ann).range(rangeRequest("b/secret").build()));
+    assertDenied(() -> keys(ann).range(rangeRequest("b/secret").setSerializable(true).build()));
+    assertDenied(() -> keys(ann).put(putRequest("b/x").build()));
+    assertDenied(() -> keys(ann).deleteRange(deleteRequest("b/secret").build()));
   }
 
   @Test
   void anEndThatStandsForAllKeysIsNoWayAround() {
-    assertDenied(() -> keys(ann).range(rangeOf("a/").setRangeEnd(ZERO_BYTE).build()));
+    assertDenied(() -> keys(ann).range(rangeRequest("a/").setRangeEnd(ZERO_BYTE).build()));
     assertDenied(
         () ->
             keys(ann)
                 .range(RangeRequest.newBuilder().setKey(ZERO_BYTE).setRangeEnd(ZERO_BYTE).build()));
-    assertDenied(
-        () ->
-            keys(ann)
-                .deleteRange(
-                    DeleteRangeRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8("a/"))
-                        .setRangeEnd(ZERO_BYTE)
-                        .build()));
-    assertDenied(
-        () -> keys(ann).range(rangeOf("a/").setRangeEnd(ByteString.copyFromUtf8("b0")).build()));
+    assertDenied(() -> keys(ann).deleteRange(deleteRequest("a/").setRangeEnd(ZERO_BYTE).build()));
+    assertDenied(() -> keys(ann).range(rangeRequest("a/").setRangeEnd(bytes("b0")).build()));
   }
 
   @Test
   void transactionsNeedTheRightsOfAllTheyMayDo() {
-    RequestOp read = RequestOp.newBuilder().setRequestRange(rangeOf("b/secret")).build();
-    RequestOp write = RequestOp.newBuilder().setRequestPut(putOf("b/x")).build();
+    RequestOp read = op(rangeRequest("b/secret"));
+    RequestOp write = op(putRequest("b/x"));
     for (RequestOp operation : new RequestOp[] {read, write}) {
       TxnRequest.Builder inner = TxnRequest.newBuilder().addFailure(operation);
-      TxnRequest outer =
-          TxnRequest.newBuilder()
-              .addSuccess(RequestOp.newBuilder().setRequestTxn(inner))
-              .addSuccess(RequestOp.newBuilder().setRequestPut(putOf("a/x")))
-              .build();
+      TxnRequest outer = txnRequest(op(inner), op(putRequest("a/x"))).build();
       assertDenied(() -> keys(ann).txn(outer));
     }
     TxnRequest comparing =
         TxnRequest.newBuilder()
             .addCompare(
                 Compare.newBuilder()
-                    .setKey(ByteString.copyFromUtf8("b/secret"))
+                    .setKey(bytes("b/secret"))
                     .setTarget(Compare.CompareTarget.VALUE))
             .build();
     assertDenied(() -> keys(ann).txn(comparing));
@@ -182,26 +151,19 @@ final class RightsOfCallsTest {
   void writeOnlyUserCannotSeePreviousValues() {
     Channel will = users.as("will", "n1");
     put(will, "b/w", 0);
-    assertDenied(() -> keys(will).range(rangeOf("b/w").build()));
-    assertDenied(() -> keys(will).put(putOf("b/secret").setPrevKv(true).build()));
-    assertDenied(
-        () ->
-            keys(will)
-                .deleteRange(
-                    DeleteRangeRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8("b/secret"))
-                        .setPrevKv(true)
-                        .build()));
+    assertDenied(() -> keys(will).range(rangeRequest("b/w").build()));
+    assertDenied(() -> keys(will).put(putRequest("b/secret").setPrevKv(true).build()));
+    assertDenied(() -> keys(will).deleteRange(deleteRequest("b/secret").setPrevKv(true).build()));
     Channel rita = users.as("rita", "n1");
-    assertThat(keys(rita).range(rangeOf("b/secret").build()).getKvsCount()).isEqualTo(1);
-    assertDenied(() -> keys(rita).put(putOf("b/secret").build()));
+    assertThat(keys(rita).range(rangeRequest("b/secret").build()).getKvsCount()).isEqualTo(1);
+    assertDenied(() -> keys(rita).put(putRequest("b/secret").build()));
   }
 
   @Test
   void leaseOfAnotherUserIsProtected() throws Exception {
-    long leaseId = grant(leases(bob), 0, 60).getID();
+    long leaseId = grant(bob, 0, 60).getID();
     put(bob, "b/leased", leaseId);
-    assertDenied(() -> keys(ann).put(putOf("a/x").setLease(leaseId).build()));
+    assertDenied(() -> keys(ann).put(putRequest("a/x").setLease(leaseId).build()));
     assertDenied(
         () -> leases(ann).leaseRevoke(LeaseRevokeRequest.newBuilder().setID(leaseId).build()));
     assertDenied(
@@ -214,25 +176,21 @@ final class RightsOfCallsTest {
     assertThat(leases(bob).leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesList())
         .anyMatch(lease -> lease.getID() == leaseId);
     // A user who may write all keys of a lease has its owner's permissions on it.
-    KeepAliveClient will = KeepAliveClient.open(LeaseGrpc.newStub(users.as("will", "n1")));
-    will.send(leaseId);
-    assertThat(will.next().getTTL()).isEqualTo(60);
+    KeepAliveClient will = KeepAliveClient.open(users.as("will", "n1"));
+    assertThat(will.renew(leaseId)).isEqualTo(60);
   }
 
   @Test
   void aRefusedRenewalEndsTheStreamOnlyIfItRenewsNothingElse() throws Exception {
-    long others = grant(leases(bob), 0, 60).getID();
-    long own = grant(leases(ann), 0, 60).getID();
-    KeepAliveClient refused = KeepAliveClient.open(LeaseGrpc.newStub(ann));
+    long others = grant(bob, 0, 60).getID();
+    long own = grant(ann, 0, 60).getID();
+    KeepAliveClient refused = KeepAliveClient.open(ann);
     refused.send(others);
     assertThat(refused.end().getCode()).isEqualTo(Code.PERMISSION_DENIED);
-    KeepAliveClient used = KeepAliveClient.open(LeaseGrpc.newStub(ann));
-    used.send(own);
-    assertThat(used.next().getTTL()).isEqualTo(60);
-    used.send(others);
-    assertThat(used.next().getTTL()).isZero();
-    used.send(own);
-    assertThat(used.next().getTTL()).isEqualTo(60);
+    KeepAliveClient used = KeepAliveClient.open(ann);
+    assertThat(used.renew(own)).isEqualTo(60);
+    assertThat(used.renew(others)).isZero();
+    assertThat(used.renew(own)).isEqualTo(60);
     RenewBatchClient batches = RenewBatchClient.open(RenewalsGrpc.newStub(ann));
     assertThat(batches.renew(own, others).getNotFoundList()).containsExactly(others);
   }
@@ -296,14 +254,13 @@ final class RightsOfCallsTest {
     String token = users.token("carl", "n1");
     long before = passwordRevisionAtN2();
     put(users.withToken(token, "n2"), "c/x", 0);
-    var unused =
-        users
-            .admin()
-            .userChangePassword(
-                AuthUserChangePasswordRequest.newBuilder()
-                    .setName("carl")
-                    .setPassword("another")
-                    .build());
+    users
+        .admin()
+        .userChangePassword(
+            AuthUserChangePasswordRequest.newBuilder()
+                .setName("carl")
+                .setPassword("another")
+                .build());
     await().until(() -> passwordRevisionAtN2() > before);
     assertRefused(
         () -> put(users.withToken(token, "n2"), "c/x", 0),

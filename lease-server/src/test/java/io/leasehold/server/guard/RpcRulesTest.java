@@ -10,12 +10,10 @@ import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.reflection.v1.ServiceResponse;
-import io.grpc.stub.StreamObserver;
+import io.leasehold.server.fake.ClientStream;
 import io.leasehold.server.fake.TestCluster;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -30,7 +28,9 @@ final class RpcRulesTest {
           ServerReflectionGrpc.newStub(cluster.channel("n1"));
       List<String> calls = new ArrayList<>();
       ServerReflectionResponse services =
-          ask(reflection, ServerReflectionRequest.newBuilder().setListServices("").build());
+          ClientStream.askOnce(
+              reflection::serverReflectionInfo,
+              ServerReflectionRequest.newBuilder().setListServices("").build());
       for (ServiceResponse service : services.getListServicesResponse().getServiceList()) {
         calls.addAll(calls(reflection, service.getName()));
       }
@@ -42,8 +42,8 @@ final class RpcRulesTest {
   private static List<String> calls(
       ServerReflectionGrpc.ServerReflectionStub reflection, String service) throws Exception {
     ServerReflectionResponse files =
-        ask(
-            reflection,
+        ClientStream.askOnce(
+            reflection::serverReflectionInfo,
             ServerReflectionRequest.newBuilder().setFileContainingSymbol(service).build());
     List<String> calls = new ArrayList<>();
     for (ByteString encoded : files.getFileDescriptorResponse().getFileDescriptorProtoList()) {
@@ -58,33 +58,5 @@ final class RpcRulesTest {
     }
     assertThat(calls).as(service).isNotEmpty();
     return calls;
-  }
-
-  private static ServerReflectionResponse ask(
-      ServerReflectionGrpc.ServerReflectionStub reflection, ServerReflectionRequest request)
-      throws Exception {
-    CompletableFuture<ServerReflectionResponse> answer = new CompletableFuture<>();
-    StreamObserver<ServerReflectionRequest> requests =
-        reflection.serverReflectionInfo(
-            new StreamObserver<>() {
-              @Override
-              public void onNext(ServerReflectionResponse response) {
-                answer.complete(response);
-              }
-
-              @Override
-              public void onError(Throwable cause) {
-                answer.completeExceptionally(cause);
-              }
-
-              @Override
-              public void onCompleted() {
-                // The answer has come.
-              }
-            });
-    requests.onNext(request);
-    ServerReflectionResponse response = answer.get(20, TimeUnit.SECONDS);
-    requests.onCompleted();
-    return response;
   }
 }

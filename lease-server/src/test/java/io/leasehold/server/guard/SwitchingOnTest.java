@@ -1,16 +1,13 @@
 package io.leasehold.server.guard;
 
 import static io.leasehold.core.Polling.await;
+import static io.leasehold.server.fake.KeyCalls.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.Status.Code;
 import io.leasehold.api.authpb.Permission;
 import io.leasehold.api.etcdserverpb.AuthEnableRequest;
-import io.leasehold.api.etcdserverpb.KVGrpc;
-import io.leasehold.api.etcdserverpb.LeaseGrpc;
-import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.v1.RenewBatchResponse;
 import io.leasehold.api.v1.RenewalsGrpc;
 import io.leasehold.api.v1.ReportOnlyRequest;
@@ -21,7 +18,7 @@ import io.leasehold.server.fake.RenewBatchClient;
 import io.leasehold.server.fake.TestCluster;
 import io.leasehold.server.fake.Users;
 import io.leasehold.server.fake.WatchClient;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,33 +26,20 @@ import org.junit.jupiter.api.Timeout;
 /** Tests enabling permission checks on a cluster in use. */
 @Timeout(60)
 final class SwitchingOnTest {
-  private TestCluster cluster;
+  @AutoClose private final TestCluster cluster = TestCluster.start("n1");
   private Users users;
 
   @BeforeEach
   void start() throws Exception {
-    cluster = TestCluster.start("n1");
     users = new Users(cluster);
     users.add("ann", Permission.Type.READWRITE, "a/");
     users.addRoot();
   }
 
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
-
-  private static void put(Channel channel, String key) {
-    var unused =
-        KVGrpc.newBlockingStub(channel)
-            .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
-  }
-
   @Test
   void dryRunRefusesNothingAndReportsAffectedCallers() {
-    var unused =
-        RightsGrpc.newBlockingStub(cluster.channel("n1"))
-            .reportOnly(ReportOnlyRequest.getDefaultInstance());
+    RightsGrpc.newBlockingStub(cluster.channel("n1"))
+        .reportOnly(ReportOnlyRequest.getDefaultInstance());
     Channel ann = users.as("ann", "n1");
     put(ann, "a/x");
     put(ann, "b/x");
@@ -76,13 +60,12 @@ final class SwitchingOnTest {
   /** Results are matched by a lease's index in its batch. */
   @Test
   void reportingDoesNotMixUpTheLeasesOfABatch() throws Exception {
-    var unused =
-        RightsGrpc.newBlockingStub(cluster.channel("n1"))
-            .reportOnly(ReportOnlyRequest.getDefaultInstance());
+    RightsGrpc.newBlockingStub(cluster.channel("n1"))
+        .reportOnly(ReportOnlyRequest.getDefaultInstance());
     Channel ann = users.as("ann", "n1");
     Channel root = users.as(Users.ROOT, "n1");
-    long ofRoot = LeaseCalls.grant(LeaseGrpc.newBlockingStub(root), 0, 60).getID();
-    long ofAnn = LeaseCalls.grant(LeaseGrpc.newBlockingStub(ann), 0, 60).getID();
+    long ofRoot = LeaseCalls.grant(root, 0, 60).getID();
+    long ofAnn = LeaseCalls.grant(ann, 0, 60).getID();
     RenewBatchResponse answer =
         RenewBatchClient.open(RenewalsGrpc.newStub(ann)).renew(ofRoot, 0, ofAnn);
     assertThat(answer.getNotFoundList()).containsExactly(0L);
@@ -93,21 +76,19 @@ final class SwitchingOnTest {
   void existingStreamsAreReopenedWithAUser() throws Exception {
     Channel early = cluster.channel("n1");
     long leaseId = LeaseCalls.grant(cluster.leases("n1"), 0, 60).getID();
-    KeepAliveClient renewals = KeepAliveClient.open(LeaseGrpc.newStub(early));
-    renewals.send(leaseId);
-    assertThat(renewals.next().getTTL()).isEqualTo(60);
+    KeepAliveClient renewals = KeepAliveClient.open(early);
+    assertThat(renewals.renew(leaseId)).isEqualTo(60);
     WatchClient watch = WatchClient.open(early);
     assertThat(watch.created(WatchClient.folder("a/", 0)).getCreated()).isTrue();
-    var unused = users.admin().authEnable(AuthEnableRequest.getDefaultInstance());
+    users.admin().authEnable(AuthEnableRequest.getDefaultInstance());
     renewals.send(leaseId);
     assertThat(renewals.end().getCode()).isEqualTo(Code.UNAVAILABLE);
     Channel ann = users.as("ann", "n1");
     put(ann, "a/x");
     assertThat(watch.end().getCode()).isEqualTo(Code.UNAVAILABLE);
-    assertThat(watch.waiting()).isZero();
+    assertThat(watch.answered()).isZero();
     // An earlier lease has no owner: any user who may write its keys can renew it.
-    KeepAliveClient again = KeepAliveClient.open(LeaseGrpc.newStub(ann));
-    again.send(leaseId);
-    assertThat(again.next().getTTL()).isEqualTo(60);
+    KeepAliveClient again = KeepAliveClient.open(ann);
+    assertThat(again.renew(leaseId)).isEqualTo(60);
   }
 }

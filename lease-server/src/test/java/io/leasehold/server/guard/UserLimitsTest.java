@@ -1,19 +1,18 @@
 package io.leasehold.server.guard;
 
 import static io.leasehold.core.Polling.await;
+import static io.leasehold.server.fake.KeyCalls.bytes;
+import static io.leasehold.server.fake.KeyCalls.put;
 import static io.leasehold.server.fake.LeaseCalls.assertRefused;
 import static io.leasehold.server.fake.LeaseCalls.grant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.leasehold.api.authpb.Permission;
-import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
-import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.api.v1.Limit;
 import io.leasehold.api.v1.RightsGrpc;
@@ -23,7 +22,7 @@ import io.leasehold.server.fake.LeaseCalls;
 import io.leasehold.server.fake.TestCluster;
 import io.leasehold.server.fake.Users;
 import io.leasehold.server.fake.WatchClient;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,14 +30,13 @@ import org.junit.jupiter.api.Timeout;
 /** Tests that per-user limits bound one user's usage without affecting other users. */
 @Timeout(60)
 final class UserLimitsTest {
-  private TestCluster cluster;
+  @AutoClose private final TestCluster cluster = TestCluster.start("n1");
   private Users users;
   private Channel ann;
   private Channel bob;
 
   @BeforeEach
   void start() throws Exception {
-    cluster = TestCluster.start("n1");
     users = new Users(cluster);
     users.add("ann", Permission.Type.READWRITE, "a/");
     users.add("bob", Permission.Type.READWRITE, "b/");
@@ -47,44 +45,28 @@ final class UserLimitsTest {
     bob = users.as("bob", "n1");
   }
 
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
-
   private void limit(Limit.Kind kind, String subject, long most) {
-    var unused =
-        RightsGrpc.newBlockingStub(users.adminChannel())
-            .setLimit(
-                SetLimitRequest.newBuilder()
-                    .setLimit(
-                        Limit.newBuilder()
-                            .setKind(kind)
-                            .setSubject(ByteString.copyFromUtf8(subject))
-                            .setMost(most))
-                    .build());
-  }
-
-  private static void put(Channel channel, String key) {
-    var unused =
-        KVGrpc.newBlockingStub(channel)
-            .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
+    RightsGrpc.newBlockingStub(users.adminChannel())
+        .setLimit(
+            SetLimitRequest.newBuilder()
+                .setLimit(Limit.newBuilder().setKind(kind).setSubject(bytes(subject)).setMost(most))
+                .build());
   }
 
   @Test
   void leasesOfAUser() {
     limit(Limit.Kind.USER_LEASES, "ann", 2);
-    long first = grant(LeaseGrpc.newBlockingStub(ann), 0, 60).getID();
-    grant(LeaseGrpc.newBlockingStub(ann), 0, 60);
+    long first = grant(ann, 0, 60).getID();
+    grant(ann, 0, 60);
     assertRefused(
-        () -> grant(LeaseGrpc.newBlockingStub(ann), 0, 60),
+        () -> grant(ann, 0, 60),
         Code.RESOURCE_EXHAUSTED,
         "leasehold: the user has as many leases as the limit user-leases allows");
     for (int i = 0; i < 3; i++) {
-      grant(LeaseGrpc.newBlockingStub(bob), 0, 60);
+      grant(bob, 0, 60);
     }
     LeaseCalls.revoke(LeaseGrpc.newBlockingStub(ann), first);
-    grant(LeaseGrpc.newBlockingStub(ann), 0, 60);
+    grant(ann, 0, 60);
   }
 
   @Test
@@ -122,14 +104,13 @@ final class UserLimitsTest {
   /** Renewals do not count: a noisy client keeps its leases, and others theirs. */
   @Test
   void requestsOfAUserInASecond() throws Exception {
-    long leaseId = grant(LeaseGrpc.newBlockingStub(ann), 0, 60).getID();
+    long leaseId = grant(ann, 0, 60).getID();
     limit(Limit.Kind.USER_REQUESTS, "ann", 3);
-    KeepAliveClient renewals = KeepAliveClient.open(LeaseGrpc.newStub(ann));
+    KeepAliveClient renewals = KeepAliveClient.open(ann);
     // How many fit depends on where one second ends and the next begins.
     await().until(() -> !isServed(ann));
     for (int i = 0; i < 10; i++) {
-      renewals.send(leaseId);
-      assertThat(renewals.next().getTTL()).isEqualTo(60);
+      assertThat(renewals.renew(leaseId)).isEqualTo(60);
       assertThat(isServed(bob)).isTrue();
     }
     await().until(() -> isServed(ann));

@@ -9,7 +9,7 @@ import io.leasehold.server.quota.SpaceQuota;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -18,13 +18,8 @@ import org.junit.jupiter.api.Timeout;
 final class AutoCompactorTest {
   private static final HistoryRetention TEN_SECONDS = new HistoryRetention(10_000, 0, 10_000);
 
-  private final RoutedReplicas members = new RoutedReplicas("n1", "n2");
+  @AutoClose private final RoutedReplicas members = new RoutedReplicas("n1", "n2");
   private final AtomicLong nanos = new AtomicLong();
-
-  @AfterEach
-  void stop() {
-    members.close();
-  }
 
   private AutoCompactor compactor(String name, HistoryRetention retention) {
     SpaceQuota quota =

@@ -14,7 +14,7 @@ import io.leasehold.server.quota.SpaceQuota;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -28,13 +28,8 @@ final class SpaceReclaimerTest {
   /** An eighth of the quota, where each value is written twice. */
   private static final long PUTS_KEPT = QUOTA_BYTES / 8 / (2 * VALUE_BYTES);
 
-  private final RoutedReplicas members = new RoutedReplicas("n1", "n2");
+  @AutoClose private final RoutedReplicas members = new RoutedReplicas("n1", "n2");
   private final AtomicLong nanos = new AtomicLong();
-
-  @AfterEach
-  void stop() {
-    members.close();
-  }
 
   /** What a member has of its own. */
   private record Member(SpaceQuota quota, SpaceReclaimer reclaimer) {}
@@ -133,7 +128,7 @@ final class SpaceReclaimerTest {
   void membersTakeTurnsAndTheLeaderIsLast() {
     Member leader = member("n1", 1);
     Member follower = member("n2", 2);
-    long unused = write("n1", leader);
+    write("n1", leader);
     check("n2", follower);
     for (String name : List.of("n1", "n2")) {
       members.replica(name).defragmentedBytes(1000);
@@ -153,7 +148,7 @@ final class SpaceReclaimerTest {
   @Test
   void aMemberThatFillsUpFastDoesNotWaitForItsTurn() {
     Member leader = member("n1", 1);
-    long unused = write("n1", leader);
+    write("n1", leader);
     members.replica("n1").defragmentedBytes(1000);
     takes("n1", leader, QUOTA_BYTES / 2);
     check("n1", leader);
@@ -178,7 +173,7 @@ final class SpaceReclaimerTest {
       nanos.addAndGet(SpaceReclaimer.REST_NANOS_MIN);
       check("n1", member);
       // Had there been another compaction, it would stand before this in the log.
-      var unused = members.apply("n1", new Command.SetAlarm(100, Alarm.NO_SPACE, false));
+      members.apply("n1", new Command.SetAlarm(100, Alarm.NO_SPACE, false));
     }
     assertThat(members.compactedRevision("n1")).isLessThan(newest);
     members.replica("n1").diskFull(false);
@@ -190,14 +185,14 @@ final class SpaceReclaimerTest {
   @Test
   void restartsAboveHalfOfTheQuotaCostNoHistory() {
     long first = members.compactedRevision("n1");
-    long unused = write("n1", member("n1", 1));
+    write("n1", member("n1", 1));
     long atStart = QUOTA_BYTES / 8 * 5;
     for (int restarts = 0; restarts < 3; restarts++) {
       Member crashing = member("n1", 1);
       takes("n1", crashing, atStart);
       check("n1", crashing);
       // Had there been a compaction, it would stand before this put in the log.
-      unused = members.put("n1", "a", 1);
+      members.put("n1", "a", 1);
       check("n1", crashing);
     }
     Member restarted = member("n1", 1);
@@ -207,7 +202,7 @@ final class SpaceReclaimerTest {
     assertThat(members.replica("n1").defragmentations()).isZero();
 
     // Once half of what was free is used, it is time.
-    unused = write("n1", restarted);
+    write("n1", restarted);
     members.replica("n1").defragmentedBytes(1000);
     takes("n1", restarted, atStart + (QUOTA_BYTES - atStart) / 2);
     checkUntilTurn("n1", restarted);
@@ -233,13 +228,13 @@ final class SpaceReclaimerTest {
   /** Or the next write would be refused again as soon as the alarm has ended. */
   @Test
   void underTheAlarmOfAnotherMemberAMemberWithoutRoomFreesSpaceToo() {
-    long unused = write("n1", member("n1", 1));
+    write("n1", member("n1", 1));
     Member member = member("n1", 1);
     takes("n1", member, QUOTA_BYTES / 16 * 15);
     check("n1", member);
     assertThat(members.replica("n1").defragmentations()).isZero();
     members.replica("n1").defragmentedBytes(1000);
-    var unusedOutcome = members.apply("n1", new Command.SetAlarm(2, Alarm.NO_SPACE, true));
+    members.apply("n1", new Command.SetAlarm(2, Alarm.NO_SPACE, true));
     checkUntilTurn("n1", member);
     await().until(() -> member.quota().usedBytes() == 1000);
     assertThat(members.replica("n1").alarms()).hasSize(1);
@@ -248,7 +243,7 @@ final class SpaceReclaimerTest {
   @Test
   void aFullMemberWhoseKeysDoNotChangeRewritesItsStateLessAndLessOften() {
     Member member = member("n1", 1);
-    long unused = write("n1", member);
+    write("n1", member);
     members.replica("n1").defragmentedBytes(QUOTA_BYTES + 1);
     takes("n1", member, QUOTA_BYTES + 1);
     await().until(() -> members.replica("n1").alarms().size() == 1);
@@ -267,11 +262,10 @@ final class SpaceReclaimerTest {
     assertThat(rewritten).isBetween(3, 12);
 
     // A change may have made room, so it is not slept through.
-    var unusedOutcome =
-        members.apply(
-            "n1",
-            new Command.Transact(
-                Txn.of(new TxnOp.DeleteRange(KeyRange.single(Bytes.utf8("a")), false))));
+    members.apply(
+        "n1",
+        new Command.Transact(
+            Txn.of(new TxnOp.DeleteRange(KeyRange.single(Bytes.utf8("a")), false))));
     nanos.addAndGet(SpaceReclaimer.REST_NANOS_MIN);
     check("n1", member);
     await().until(() -> members.replica("n1").defragmentations() == rewritten + 1);

@@ -8,28 +8,17 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests which requests are allowed from web pages in a local browser. */
 @Timeout(60)
 final class BrowserGuardTest {
-  private static TestCluster cluster;
-
-  @BeforeAll
-  static void start() throws Exception {
-    cluster =
-        TestCluster.startWith(
-            List.of("--cors", "https://console.example", "--host-whitelist", "lease.example"),
-            "n1");
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
+  @AutoClose
+  private static final TestCluster cluster =
+      TestCluster.startWith(
+          List.of("--cors", "https://console.example", "--host-whitelist", "lease.example"), "n1");
 
   /** Puts a key as a page would, and returns the answer. */
   private static String put(String host, String... headers) throws IOException {

@@ -1,22 +1,16 @@
 package io.leasehold.server.insight;
 
 import static io.leasehold.core.Polling.await;
+import static io.leasehold.server.fake.ClientStream.header;
+import static io.leasehold.server.fake.KeyCalls.bytes;
+import static io.leasehold.server.fake.KeyCalls.op;
+import static io.leasehold.server.fake.KeyCalls.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.Status;
-import io.grpc.stub.MetadataUtils;
-import io.grpc.stub.StreamObserver;
-import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
-import io.leasehold.api.etcdserverpb.LeaseGrpc;
-import io.leasehold.api.etcdserverpb.LeaseKeepAliveRequest;
-import io.leasehold.api.etcdserverpb.LeaseKeepAliveResponse;
 import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
-import io.leasehold.api.etcdserverpb.PutRequest;
-import io.leasehold.api.etcdserverpb.RequestOp;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.v1.EndCause;
 import io.leasehold.api.v1.Event;
@@ -40,31 +34,22 @@ import io.leasehold.raft.proto.v1.ContactRecord;
 import io.leasehold.raft.proto.v1.ContactsRequest;
 import io.leasehold.raft.proto.v1.MemberInsightGrpc;
 import io.leasehold.server.fake.FakeMembers;
+import io.leasehold.server.fake.KeepAliveClient;
+import io.leasehold.server.fake.LeaseCalls;
 import io.leasehold.server.fake.TestCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests holder queries through any member, with real servers over fake replicas. */
 @Timeout(60)
 final class InsightServiceTest {
-  private TestCluster cluster;
-
-  @BeforeEach
-  void start() throws Exception {
-    cluster = TestCluster.start("n1", "n2", "n3");
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
+  @AutoClose private final TestCluster cluster = TestCluster.start("n1", "n2", "n3");
 
   private InsightGrpc.InsightBlockingStub insight(String member) {
     return InsightGrpc.newBlockingStub(cluster.channel(member))
@@ -76,65 +61,27 @@ final class InsightServiceTest {
   }
 
   private void grant(String member, long leaseId, String name, long ttlSeconds) {
-    Metadata headers = new Metadata();
-    headers.put(Metadata.Key.of("leasehold-name", Metadata.ASCII_STRING_MARSHALLER), name);
-    headers.put(
-        Metadata.Key.of("leasehold-labels", Metadata.ASCII_STRING_MARSHALLER), "host=h%2C1");
-    var unused =
+    LeaseCalls.grant(
         cluster
             .leases(member)
-            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
-            .leaseGrant(LeaseGrantRequest.newBuilder().setID(leaseId).setTTL(ttlSeconds).build());
+            .withInterceptors(
+                header("leasehold-name", name), header("leasehold-labels", "host=h%2C1")),
+        leaseId,
+        ttlSeconds);
   }
 
   private void take(String member, String key, long leaseId) {
-    var unused =
-        cluster
-            .keys(member)
-            .put(
-                PutRequest.newBuilder()
-                    .setKey(ByteString.copyFromUtf8(key))
-                    .setLease(leaseId)
-                    .build());
-  }
-
-  private void renew(String member, long leaseId) {
-    renew(cluster.channel(member), leaseId);
+    cluster.keys(member).put(putRequest(key).setLease(leaseId).build());
   }
 
   private static void renew(Channel channel, long leaseId) {
-    List<LeaseKeepAliveResponse> answers = new ArrayList<>();
-    StreamObserver<LeaseKeepAliveRequest> requests =
-        LeaseGrpc.newStub(channel)
-            .leaseKeepAlive(
-                new StreamObserver<>() {
-                  @Override
-                  public void onNext(LeaseKeepAliveResponse answer) {
-                    synchronized (answers) {
-                      answers.add(answer);
-                    }
-                  }
-
-                  @Override
-                  public void onError(Throwable cause) {}
-
-                  @Override
-                  public void onCompleted() {}
-                });
-    requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(leaseId).build());
-    await()
-        .until(
-            () -> {
-              synchronized (answers) {
-                return !answers.isEmpty();
-              }
-            });
-    requests.onCompleted();
+    KeepAliveClient client = KeepAliveClient.open(channel);
+    client.renew(leaseId);
+    client.halfClose();
   }
 
   private void revoke(String member, long leaseId) {
-    var unused =
-        cluster.leases(member).leaseRevoke(LeaseRevokeRequest.newBuilder().setID(leaseId).build());
+    cluster.leases(member).leaseRevoke(LeaseRevokeRequest.newBuilder().setID(leaseId).build());
   }
 
   private WhyResponse why(String member, String subject) {
@@ -147,7 +94,7 @@ final class InsightServiceTest {
     grant("n2", 0xb, "web-2");
     take("n1", "nightly/a", 0xa);
     take("n2", "nightly/b", 0xb);
-    renew("n3", 0xa);
+    renew(cluster.channel("n3"), 0xa);
 
     WhyResponse before = why("n2", "nightly");
     assertThat(before.getKind()).isEqualTo(HoldKind.LOCK);
@@ -282,11 +229,7 @@ final class InsightServiceTest {
     assertThat(names(HoldsRequest.newBuilder().setSearch("reports"))).containsExactly("Reports");
     assertThat(names(HoldsRequest.newBuilder().setSearch("H,1")))
         .containsExactly("Reports", "nightly");
-    assertThat(
-            names(
-                HoldsRequest.newBuilder()
-                    .setSearch("web")
-                    .setAfter(ByteString.copyFromUtf8("Reports"))))
+    assertThat(names(HoldsRequest.newBuilder().setSearch("web").setAfter(bytes("Reports"))))
         .containsExactly("nightly");
     // The whole queue is reported, not just the matching entries.
     HoldsResponse found = insight("n2").holds(HoldsRequest.newBuilder().setSearch("batch").build());
@@ -303,13 +246,9 @@ final class InsightServiceTest {
     for (int part = 0; part < 100; part++) {
       TxnRequest.Builder many = TxnRequest.newBuilder();
       for (int i = 0; i < 101; i++) {
-        many.addSuccess(
-            RequestOp.newBuilder()
-                .setRequestPut(
-                    PutRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8("jobs/a/" + part + "-" + i))));
+        many.addSuccess(op(putRequest("jobs/a/" + part + "-" + i)));
       }
-      var unused = cluster.keys("n1").txn(many.build());
+      cluster.keys("n1").txn(many.build());
     }
     take("n1", "jobs/a", 0xa);
     take("n1", "jobs/b", 0xb);

@@ -1,11 +1,15 @@
 package io.leasehold.server.keys;
 
+import static io.leasehold.server.fake.KeyCalls.bytes;
+import static io.leasehold.server.fake.KeyCalls.deleteRequest;
+import static io.leasehold.server.fake.KeyCalls.op;
+import static io.leasehold.server.fake.KeyCalls.putRequest;
+import static io.leasehold.server.fake.KeyCalls.rangeRequest;
+import static io.leasehold.server.fake.KeyCalls.txnRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.leasehold.api.etcdserverpb.Compare;
-import io.leasehold.api.etcdserverpb.DeleteRangeRequest;
-import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.RangeRequest;
 import io.leasehold.api.etcdserverpb.RequestOp;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
@@ -27,16 +31,11 @@ final class KeyMessagesTest {
   private static final VersionedKeyValue KEY_VALUE =
       new VersionedKeyValue(Bytes.utf8("k"), Bytes.utf8("v"), 2, 5, 3, -7);
 
-  private static ByteString bytes(String text) {
-    return ByteString.copyFromUtf8(text);
-  }
-
   @Test
   void everyFieldOfARangeRequestArrives() {
     RangeQuery query =
         KeyMessages.query(
-            RangeRequest.newBuilder()
-                .setKey(bytes("a"))
+            rangeRequest("a")
                 .setRangeEnd(bytes("b"))
                 .setLimit(3)
                 .setRevision(4)
@@ -82,26 +81,9 @@ final class KeyMessagesTest {
                     .setTarget(Compare.CompareTarget.VALUE)
                     .setResult(Compare.CompareResult.GREATER)
                     .setValue(bytes("x")))
-            .addSuccess(
-                RequestOp.newBuilder()
-                    .setRequestPut(
-                        PutRequest.newBuilder()
-                            .setKey(bytes("k"))
-                            .setValue(bytes("v"))
-                            .setLease(-3)
-                            .setPrevKv(true)
-                            .setIgnoreLease(true)))
+            .addSuccess(op(putRequest("k", "v").setLease(-3).setPrevKv(true).setIgnoreLease(true)))
             .addFailure(
-                RequestOp.newBuilder()
-                    .setRequestTxn(
-                        TxnRequest.newBuilder()
-                            .addSuccess(
-                                RequestOp.newBuilder()
-                                    .setRequestDeleteRange(
-                                        DeleteRangeRequest.newBuilder()
-                                            .setKey(bytes("\0"))
-                                            .setRangeEnd(bytes("\0"))
-                                            .setPrevKv(true)))))
+                op(txnRequest(op(deleteRequest("\0").setRangeEnd(bytes("\0")).setPrevKv(true)))))
             .build();
     assertThat(KeyMessages.txn(request))
         .isEqualTo(
@@ -203,24 +185,12 @@ final class KeyMessagesTest {
 
   @Test
   void c74_aTransactionIsSerializableWhenAllItsRangesAre() {
-    RequestOp stale =
-        RequestOp.newBuilder()
-            .setRequestRange(RangeRequest.newBuilder().setKey(bytes("a")).setSerializable(true))
-            .build();
-    RequestOp fresh =
-        RequestOp.newBuilder()
-            .setRequestRange(RangeRequest.newBuilder().setKey(bytes("a")))
-            .build();
-    TxnRequest.Builder txn = TxnRequest.newBuilder().addSuccess(stale);
+    RequestOp stale = op(rangeRequest("a").setSerializable(true));
+    RequestOp fresh = op(rangeRequest("a"));
+    TxnRequest.Builder txn = txnRequest(stale);
     assertThat(KeyMessages.isSerializable(txn.build())).isTrue();
     assertThat(KeyMessages.isSerializable(txn.clone().addFailure(fresh).build())).isFalse();
-    assertThat(
-            KeyMessages.isSerializable(
-                txn.clone()
-                    .addFailure(
-                        RequestOp.newBuilder()
-                            .setRequestTxn(TxnRequest.newBuilder().addSuccess(fresh)))
-                    .build()))
+    assertThat(KeyMessages.isSerializable(txn.clone().addFailure(op(txnRequest(fresh))).build()))
         .isFalse();
   }
 }

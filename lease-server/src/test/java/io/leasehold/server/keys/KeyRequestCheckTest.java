@@ -1,5 +1,10 @@
 package io.leasehold.server.keys;
 
+import static io.leasehold.server.fake.KeyCalls.bytes;
+import static io.leasehold.server.fake.KeyCalls.deleteRequest;
+import static io.leasehold.server.fake.KeyCalls.op;
+import static io.leasehold.server.fake.KeyCalls.putRequest;
+import static io.leasehold.server.fake.KeyCalls.rangeRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -21,29 +26,20 @@ final class KeyRequestCheckTest {
 
   private final KeyRequestCheck check = new KeyRequestCheck(128, BYTES_MAX);
 
-  private static ByteString bytes(String text) {
-    return ByteString.copyFromUtf8(text);
-  }
-
   private static RequestOp put(String key) {
-    return RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(bytes(key))).build();
+    return op(putRequest(key));
   }
 
   private static RequestOp delete(String key, String end) {
-    return RequestOp.newBuilder()
-        .setRequestDeleteRange(
-            DeleteRangeRequest.newBuilder().setKey(bytes(key)).setRangeEnd(bytes(end)))
-        .build();
+    return op(deleteRequest(key).setRangeEnd(bytes(end)));
   }
 
   private static RequestOp range(String key) {
-    return RequestOp.newBuilder()
-        .setRequestRange(RangeRequest.newBuilder().setKey(bytes(key)))
-        .build();
+    return op(rangeRequest(key));
   }
 
   private static RequestOp nested(TxnRequest txn) {
-    return RequestOp.newBuilder().setRequestTxn(txn).build();
+    return op(txn.toBuilder());
   }
 
   private static TxnRequest then(RequestOp... operations) {
@@ -74,7 +70,7 @@ final class KeyRequestCheckTest {
 
   @Test
   void sortOrderAndTargetMustExist() {
-    RangeRequest.Builder range = RangeRequest.newBuilder().setKey(bytes("a"));
+    RangeRequest.Builder range = rangeRequest("a");
     assertThat(check.range(range.build())).isNull();
     assertThat(check.range(range.clone().setSortOrderValue(3).build()))
         .isEqualTo(EtcdError.INVALID_SORT);
@@ -98,7 +94,7 @@ final class KeyRequestCheckTest {
 
   @Test
   void c58_whatIsToBeKeptMustNotBeGiven() {
-    PutRequest.Builder put = PutRequest.newBuilder().setKey(bytes("a"));
+    PutRequest.Builder put = putRequest("a");
     assertThat(check.put(put.clone().setIgnoreLease(true).setLease(1).build()))
         .isEqualTo(EtcdError.LEASE_PROVIDED);
     assertThat(check.put(put.clone().setIgnoreValue(true).setValue(bytes("v")).build()))
@@ -201,7 +197,7 @@ final class KeyRequestCheckTest {
   @Test
   void requestsThatWriteAreBoundedInSize() {
     ByteString large = ByteString.copyFrom(new byte[BYTES_MAX]);
-    assertThat(check.put(PutRequest.newBuilder().setKey(bytes("a")).setValue(large).build()))
+    assertThat(check.put(putRequest("a").setValue(large).build()))
         .isEqualTo(EtcdError.REQUEST_TOO_LARGE);
     assertThat(check.deleteRange(DeleteRangeRequest.newBuilder().setKey(large).build()))
         .isEqualTo(EtcdError.REQUEST_TOO_LARGE);
@@ -211,7 +207,7 @@ final class KeyRequestCheckTest {
                     .addCompare(Compare.newBuilder().setKey(bytes("a")).setValue(large))
                     .build()))
         .isEqualTo(EtcdError.REQUEST_TOO_LARGE);
-    PutRequest.Builder fits = PutRequest.newBuilder().setKey(bytes("a"));
+    PutRequest.Builder fits = putRequest("a");
     int overhead = fits.clone().setValue(large).build().getSerializedSize() - BYTES_MAX;
     assertThat(check.put(fits.setValue(large.substring(overhead)).build())).isNull();
   }

@@ -1,20 +1,23 @@
 package io.leasehold.server.keys;
 
 import static io.leasehold.core.Polling.await;
+import static io.leasehold.server.fake.ClientStream.requiringLeader;
+import static io.leasehold.server.fake.KeyCalls.bytes;
+import static io.leasehold.server.fake.KeyCalls.op;
+import static io.leasehold.server.fake.KeyCalls.txnRequest;
 import static io.leasehold.server.fake.LeaseCalls.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Metadata;
 import io.grpc.Status.Code;
-import io.grpc.stub.MetadataUtils;
+import io.grpc.StatusRuntimeException;
 import io.leasehold.api.etcdserverpb.CompactionRequest;
 import io.leasehold.api.etcdserverpb.CompactionResponse;
 import io.leasehold.api.etcdserverpb.Compare;
 import io.leasehold.api.etcdserverpb.DeleteRangeRequest;
 import io.leasehold.api.etcdserverpb.DeleteRangeResponse;
 import io.leasehold.api.etcdserverpb.KVGrpc.KVBlockingStub;
-import io.leasehold.api.etcdserverpb.LeaseKeepAliveResponse;
 import io.leasehold.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.PutResponse;
@@ -32,8 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,27 +47,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 final class KvServiceTest {
   private static final AtomicInteger used = new AtomicInteger();
-  private static TestCluster cluster;
+  @AutoClose private static final TestCluster cluster = TestCluster.start("n1", "n2", "n3");
 
   /** A prefix that no other test uses. */
   private final String prefix = "test" + used.incrementAndGet() + "/";
 
-  @BeforeAll
-  static void start() throws Exception {
-    cluster = TestCluster.start("n1", "n2", "n3");
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
-
   private ByteString key(String name) {
-    return ByteString.copyFromUtf8(prefix + name);
-  }
-
-  private static ByteString bytes(String text) {
-    return ByteString.copyFromUtf8(text);
+    return bytes(prefix + name);
   }
 
   private PutRequest.Builder putOf(String name, String value) {
@@ -81,7 +69,7 @@ final class KvServiceTest {
   }
 
   private RequestOp rangeOp(String name) {
-    return RequestOp.newBuilder().setRequestRange(rangeOf(name)).build();
+    return op(rangeOf(name));
   }
 
   private static long revision() {
@@ -172,7 +160,7 @@ final class KvServiceTest {
                         .setKey(key("lock/1"))
                         .setTarget(Compare.CompareTarget.CREATE)
                         .setCreateRevision(0))
-                .addSuccess(RequestOp.newBuilder().setRequestPut(putOf("lock/1", "")))
+                .addSuccess(op(putOf("lock/1", "")))
                 .addSuccess(rangeOp("lock/1"))
                 .addFailure(rangeOp("lock/1"))
                 .build());
@@ -189,7 +177,7 @@ final class KvServiceTest {
   void c71_tooManyOperationsAreRefused(String member) {
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     for (int i = 0; i < 128; i++) {
-      txn.addSuccess(RequestOp.newBuilder().setRequestPut(putOf("k" + i, "")));
+      txn.addSuccess(op(putOf("k" + i, "")));
     }
     assertThat(cluster.keys(member).txn(txn.build()).getResponsesCount()).isEqualTo(128);
     txn.addSuccess(rangeOp("a"));
@@ -202,12 +190,9 @@ final class KvServiceTest {
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n2"})
   void c72_aKeyPutTwiceIsRefused(String member) {
-    RequestOp put = RequestOp.newBuilder().setRequestPut(putOf("a", "")).build();
+    RequestOp put = op(putOf("a", ""));
     assertRefused(
-        () ->
-            cluster
-                .keys(member)
-                .txn(TxnRequest.newBuilder().addSuccess(put).addSuccess(put).build()),
+        () -> cluster.keys(member).txn(txnRequest(put, put).build()),
         Code.INVALID_ARGUMENT,
         "etcdserver: duplicate key given in txn request");
   }
@@ -226,23 +211,18 @@ final class KvServiceTest {
                     .setTarget(Compare.CompareTarget.VALUE)
                     .setValue(bytes("1")))
             .addSuccess(rangeOp("a"))
-            .addFailure(RequestOp.newBuilder().setRequestTxn(TxnRequest.newBuilder()));
+            .addFailure(op(TxnRequest.newBuilder()));
     TxnResponse response = keys.txn(txn.build());
     assertThat(response.getSucceeded()).isTrue();
     assertThat(response.getResponses(0).getResponseRange().getKvs(0).getValue())
         .isEqualTo(bytes("1"));
     assertThat(cluster.replica("n1").status().committedIndex()).isEqualTo(committed);
     assertRefused(
-        () ->
-            keys.txn(
-                TxnRequest.newBuilder()
-                    .addSuccess(
-                        RequestOp.newBuilder().setRequestRange(rangeOf("a").setRevision(1_000_000)))
-                    .build()),
+        () -> keys.txn(txnRequest(op(rangeOf("a").setRevision(1_000_000))).build()),
         Code.OUT_OF_RANGE,
         "etcdserver: mvcc: required revision is a future revision");
     assertRefused(
-        () -> keys.txn(TxnRequest.newBuilder().addSuccess(RequestOp.getDefaultInstance()).build()),
+        () -> keys.txn(txnRequest(RequestOp.getDefaultInstance()).build()),
         Code.INVALID_ARGUMENT,
         "etcdserver: key not found");
   }
@@ -272,7 +252,7 @@ final class KvServiceTest {
     while (count < TransactionProposer.KEYS_MIN) {
       TxnRequest.Builder puts = TxnRequest.newBuilder();
       for (int i = 0; i < 128; i++) {
-        puts.addSuccess(RequestOp.newBuilder().setRequestPut(putOf("wide/" + count, "v")));
+        puts.addSuccess(op(putOf("wide/" + count, "v")));
         count++;
       }
       assertThat(keys.txn(puts.build()).getSucceeded()).isTrue();
@@ -339,15 +319,10 @@ final class KvServiceTest {
                         .build()));
     // The member is still up, answers, and knows of the compaction.
     await()
-        .until(
-            () -> {
-              try {
-                keys.range(rangeOf("a").setRevision(revision - 1).build());
-                return false;
-              } catch (io.grpc.StatusRuntimeException e) {
-                return true;
-              }
-            });
+        .untilAsserted(
+            () ->
+                assertThatThrownBy(() -> keys.range(rangeOf("a").setRevision(revision - 1).build()))
+                    .isInstanceOf(StatusRuntimeException.class));
     assertThat(compacted).isNotDone();
     cluster.replica(member).holdScrubbing(false);
     assertThat(compacted.join().getHeader().getRevision()).isEqualTo(revision);
@@ -418,16 +393,13 @@ final class KvServiceTest {
     ByteString end = key("big0");
     TxnResponse response =
         keys.txn(
-            TxnRequest.newBuilder()
-                .addSuccess(
-                    RequestOp.newBuilder().setRequestRange(rangeOf("big/").setRangeEnd(end)))
-                .addSuccess(
-                    RequestOp.newBuilder()
-                        .setRequestDeleteRange(
-                            DeleteRangeRequest.newBuilder()
-                                .setKey(key("big/"))
-                                .setRangeEnd(end)
-                                .setPrevKv(true)))
+            txnRequest(
+                    op(rangeOf("big/").setRangeEnd(end)),
+                    op(
+                        DeleteRangeRequest.newBuilder()
+                            .setKey(key("big/"))
+                            .setRangeEnd(end)
+                            .setPrevKv(true)))
                 .build());
     assertThat(response.getResponses(0).getResponseRange().getKvsCount()).isEqualTo(8);
     for (int i = 0; i < 8; i++) {
@@ -448,12 +420,8 @@ final class KvServiceTest {
       for (int i = 0; i < 100; i++) {
         reads.add(CompletableFuture.supplyAsync(() -> keys.range(rangeOf("a").build())));
       }
-      KeepAliveClient client =
-          KeepAliveClient.open(
-              io.leasehold.api.etcdserverpb.LeaseGrpc.newStub(cluster.channel(member)));
-      client.send(leaseId);
-      LeaseKeepAliveResponse renewed = client.next();
-      assertThat(renewed.getTTL()).isEqualTo(60);
+      KeepAliveClient client = KeepAliveClient.open(cluster.channel(member));
+      assertThat(client.renew(leaseId)).isEqualTo(60);
     } finally {
       cluster.replica(member).holdReads(false);
     }
@@ -467,12 +435,9 @@ final class KvServiceTest {
     put(keys, "a", "1");
     cluster.replica(member).loseLeader();
     try {
-      Metadata hasLeader = new Metadata();
-      hasLeader.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
+
       assertRefused(
-          () ->
-              keys.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(hasLeader))
-                  .put(putOf("a", "2").build()),
+          () -> requiringLeader(keys).put(putOf("a", "2").build()),
           Code.UNAVAILABLE,
           "etcdserver: no leader");
       assertThat(keys.range(rangeOf("a").setSerializable(true).build()).getKvs(0).getValue())

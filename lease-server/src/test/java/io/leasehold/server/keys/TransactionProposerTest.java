@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,7 +38,7 @@ final class TransactionProposerTest {
       new TxnOp.DeleteRange(KeyRange.single(Bytes.utf8("wide/1")), false);
 
   private final AtomicLong nanos = new AtomicLong();
-  private final RoutedReplicas replicas = new RoutedReplicas(nanos::get, MEMBER);
+  @AutoClose private final RoutedReplicas replicas = new RoutedReplicas(nanos::get, MEMBER);
   private final FakeReplica replica = replicas.replica(MEMBER);
   private final RequestRouter router = replicas.router(MEMBER);
   private final TransactionProposer deletions = new TransactionProposer(replica, router);
@@ -51,11 +51,6 @@ final class TransactionProposerTest {
     }
     replicas.apply(MEMBER, new Command.Transact(new Txn(List.of(), puts, List.of())));
     assertThat(replica.keysAbout(WIDE)).isEqualTo(TransactionProposer.KEYS_MIN);
-  }
-
-  @AfterEach
-  void stop() {
-    replicas.close();
   }
 
   @Test

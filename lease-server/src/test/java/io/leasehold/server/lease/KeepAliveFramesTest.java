@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
-import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveResponse;
 import io.leasehold.server.fake.KeepAliveClient;
@@ -17,7 +16,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,19 +26,13 @@ import org.junit.jupiter.api.Timeout;
 final class KeepAliveFramesTest {
   private static final String PATH = "/etcdserverpb.Lease/LeaseKeepAlive";
 
-  private TestCluster cluster;
+  @AutoClose private final TestCluster cluster = TestCluster.start("n1", "n2");
 
   @BeforeEach
   void start() throws Exception {
-    cluster = TestCluster.start("n1", "n2");
     grant(cluster.leases("n1"), 1, 30);
     grant(cluster.leases("n1"), Long.MAX_VALUE, 40);
     grant(cluster.leases("n1"), -1, 50);
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
   }
 
   private RawCall open(String member, String... headers) throws Exception {
@@ -172,9 +165,7 @@ final class KeepAliveFramesTest {
             .toByteArray();
     byte[] bytes = RawCall.message(large);
     try (RawCall call = open("n1")) {
-      for (int at = 0; at < bytes.length; at += 16_384) {
-        call.data(Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + 16_384)));
-      }
+      sendPacked(call, bytes);
       assertAnswer(call, 1, 30);
     }
   }
@@ -189,9 +180,8 @@ final class KeepAliveFramesTest {
       call.awaitRead();
       cluster.replica("n1").certain(true);
       cluster.replica("n1").barriersPass(true);
-      KeepAliveClient other = KeepAliveClient.open(LeaseGrpc.newStub(cluster.channel("n1")));
-      other.send(1);
-      assertThat(other.next().getTTL()).isEqualTo(30);
+      KeepAliveClient other = KeepAliveClient.open(cluster.channel("n1"));
+      assertThat(other.renew(1)).isEqualTo(30);
       assertThat(call.receivedBytes()).isZero();
     }
   }
@@ -219,17 +209,10 @@ final class KeepAliveFramesTest {
   @Test
   void manyRequestsAtOnceGetOneAnswerEach() throws Exception {
     int count = 5_000;
-    ByteArrayOutputStream all = new ByteArrayOutputStream();
-    for (int i = 0; i < count; i++) {
-      all.write(request(1));
-    }
     try (RawCall call = open("n1")) {
       // More answers than the windows hold at first.
       call.openWindows(10_000_000);
-      byte[] bytes = all.toByteArray();
-      for (int at = 0; at < bytes.length; at += 16_384) {
-        call.data(Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + 16_384)));
-      }
+      sendPacked(call, requests(count));
       for (int i = 0; i < count; i++) {
         assertAnswer(call, 1, 30);
       }

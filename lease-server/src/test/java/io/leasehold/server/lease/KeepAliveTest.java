@@ -2,6 +2,7 @@ package io.leasehold.server.lease;
 
 import static io.leasehold.core.Polling.await;
 import static io.leasehold.core.Polling.holdsSoon;
+import static io.leasehold.server.fake.ClientStream.requiringLeader;
 import static io.leasehold.server.fake.LeaseCalls.assertRefused;
 import static io.leasehold.server.fake.LeaseCalls.grant;
 import static io.leasehold.server.fake.LeaseCalls.revoke;
@@ -9,7 +10,6 @@ import static io.leasehold.server.fake.LeaseCalls.timeToLive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Metadata;
-import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.stub.MetadataUtils;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
@@ -22,10 +22,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -36,6 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(60)
 @ParameterizedClass
 @EnumSource
+@Execution(ExecutionMode.CONCURRENT)
 final class KeepAliveTest {
   enum Carrier {
     FRAMES,
@@ -46,22 +49,8 @@ final class KeepAliveTest {
   private static final Metadata.Key<String> SAID_BY_GRPC =
       Metadata.Key.of("grpc-accept-encoding", Metadata.ASCII_STRING_MARSHALLER);
 
-  private final Carrier carrier;
-  private TestCluster cluster;
-
-  KeepAliveTest(Carrier carrier) {
-    this.carrier = carrier;
-  }
-
-  @BeforeEach
-  void start() throws Exception {
-    cluster = TestCluster.start("n1", "n2");
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
+  @Parameter Carrier carrier;
+  @AutoClose private final TestCluster cluster = TestCluster.start("n1", "n2");
 
   private LeaseGrpc.LeaseStub stub(String member) {
     LeaseGrpc.LeaseStub stub = LeaseGrpc.newStub(cluster.channel(member));
@@ -77,8 +66,7 @@ final class KeepAliveTest {
             stub("n1")
                 .withInterceptors(
                     MetadataUtils.newCaptureMetadataInterceptor(headers, new AtomicReference<>())));
-    client.send(1);
-    assertThat(client.next().getTTL()).isEqualTo(30);
+    assertThat(client.renew(1)).isEqualTo(30);
     assertThat(headers.get().containsKey(SAID_BY_GRPC)).isEqualTo(carrier == Carrier.GRPC);
   }
 
@@ -103,11 +91,9 @@ final class KeepAliveTest {
     KeepAliveClient onFollower = KeepAliveClient.open(stub("n2"));
     for (int id = 1; id <= 20; id++) {
       grant(cluster.leases("n2"), id, 30);
-      onLeader.send(id);
-      assertThat(onLeader.next().getTTL()).isEqualTo(30);
+      assertThat(onLeader.renew(id)).isEqualTo(30);
       grant(cluster.leases("n1"), -id, 30);
-      onFollower.send(-id);
-      assertThat(onFollower.next().getTTL()).isEqualTo(30);
+      assertThat(onFollower.renew(-id)).isEqualTo(30);
     }
   }
 
@@ -120,8 +106,7 @@ final class KeepAliveTest {
       LeaseKeepAliveResponse answer = client.next();
       assertThat(answer.getID()).isEqualTo(404);
       assertThat(answer.getTTL()).isZero();
-      client.send(1);
-      assertThat(client.next().getTTL()).isEqualTo(30);
+      assertThat(client.renew(1)).isEqualTo(30);
     }
   }
 
@@ -168,7 +153,7 @@ final class KeepAliveTest {
   @Test
   void b27CancelIsCancelled() throws Exception {
     KeepAliveClient client = KeepAliveClient.open(stub("n1"));
-    client.cancel();
+    client.abandon();
     assertThat(client.end().getCode()).isEqualTo(Code.CANCELLED);
   }
 
@@ -186,7 +171,7 @@ final class KeepAliveTest {
             () -> {
               probe.send(1);
               probe.send(2);
-              return nextIds(probe, 1).equals(List.of(2L));
+              return nextIds(probe).equals(List.of(2L));
             });
     assertThat(probe.answered()).isZero();
     cluster.replicas().commits(Commits.AT_ONCE);
@@ -195,15 +180,11 @@ final class KeepAliveTest {
   }
 
   /* Reads answers until one is of lease 2, which is never held up. */
-  private static List<Long> nextIds(KeepAliveClient client, int unused) {
+  private static List<Long> nextIds(KeepAliveClient client) {
     List<Long> ids = new ArrayList<>();
-    try {
-      do {
-        ids.add(client.next().getID());
-      } while (ids.get(ids.size() - 1) != 2);
-    } catch (InterruptedException e) {
-      throw new AssertionError(e);
-    }
+    do {
+      ids.add(client.next().getID());
+    } while (ids.get(ids.size() - 1) != 2);
     return ids;
   }
 
@@ -212,39 +193,31 @@ final class KeepAliveTest {
     cluster.elect(null);
     KeepAliveClient client = KeepAliveClient.open(stub("n2"));
     client.send(1);
-    Status end = client.end();
-    assertThat(end.getCode()).isEqualTo(Code.UNAVAILABLE);
-    assertThat(end.getDescription()).isEqualTo("etcdserver: no leader");
+    client.assertEnds(Code.UNAVAILABLE, "etcdserver: no leader");
   }
 
   @Test
   void b32MemberWithoutLeaderRefusesWhoRequiresOne() throws Exception {
     cluster.elect(null);
-    KeepAliveClient client = KeepAliveClient.open(KeepAliveClient.requiringLeader(stub("n2")));
+    KeepAliveClient client = KeepAliveClient.open(requiringLeader(stub("n2")));
     assertThat(client.end().getDescription()).isEqualTo("etcdserver: no leader");
-    Metadata metadata = new Metadata();
-    metadata.put(KeepAliveClient.HAS_LEADER, "true");
-    LeaseGrpc.LeaseBlockingStub unary =
-        cluster.leases("n2").withInterceptors(MetadataUtils.newAttachHeadersInterceptor(metadata));
+    LeaseGrpc.LeaseBlockingStub unary = requiringLeader(cluster.leases("n2"));
     assertRefused(() -> grant(unary, 0, 5), Code.UNAVAILABLE, "etcdserver: no leader");
   }
 
   @Test
   void b32StreamThatRequiresALeaderIsCutSomeTimeAfterItIsLost() throws Exception {
     grant(cluster.leases("n1"), 1, 30);
-    KeepAliveClient requiring = KeepAliveClient.open(KeepAliveClient.requiringLeader(stub("n2")));
+    KeepAliveClient requiring = KeepAliveClient.open(requiringLeader(stub("n2")));
     KeepAliveClient patient = KeepAliveClient.open(stub("n2"));
     requiring.send(1);
     patient.send(1);
     assertThat(requiring.next().getTTL()).isEqualTo(30);
     assertThat(patient.next().getTTL()).isEqualTo(30);
     cluster.elect(null);
-    Status end = requiring.end();
-    assertThat(end.getCode()).isEqualTo(Code.UNAVAILABLE);
-    assertThat(end.getDescription()).isEqualTo("etcdserver: no leader");
+    requiring.assertEnds(Code.UNAVAILABLE, "etcdserver: no leader");
     cluster.elect("n1");
-    patient.send(1);
-    assertThat(patient.next().getTTL()).isEqualTo(30);
+    assertThat(patient.renew(1)).isEqualTo(30);
   }
 
   @Test
@@ -253,8 +226,7 @@ final class KeepAliveTest {
     revoke(cluster.leases("n2"), 1);
     for (String member : List.of("n1", "n2")) {
       KeepAliveClient client = KeepAliveClient.open(stub(member));
-      client.send(1);
-      assertThat(client.next().getTTL()).isZero();
+      assertThat(client.renew(1)).isZero();
     }
   }
 
@@ -313,8 +285,7 @@ final class KeepAliveTest {
     }
     assertThat(sent).isLessThan(limit);
     KeepAliveClient other = KeepAliveClient.open(stub("n1"));
-    other.send(1);
-    assertThat(other.next().getTTL()).isEqualTo(30);
+    assertThat(other.renew(1)).isEqualTo(30);
     int expected = sent;
     lazy.read(expected);
     await().until(() -> lazy.answered() == expected);
@@ -324,12 +295,9 @@ final class KeepAliveTest {
   void stoppingMemberTellsItsStreamsSo() throws Exception {
     grant(cluster.leases("n1"), 1, 30);
     KeepAliveClient client = KeepAliveClient.open(stub("n1"));
-    client.send(1);
-    assertThat(client.next().getTTL()).isEqualTo(30);
+    assertThat(client.renew(1)).isEqualTo(30);
     cluster.server("n1").close();
-    Status end = client.end();
-    assertThat(end.getCode()).isEqualTo(Code.UNAVAILABLE);
-    assertThat(end.getDescription()).isEqualTo("etcdserver: server stopped");
+    client.assertEnds(Code.UNAVAILABLE, "etcdserver: server stopped");
     assertThat(cluster.replica("n2").leadership().isLeader()).isTrue();
   }
 }

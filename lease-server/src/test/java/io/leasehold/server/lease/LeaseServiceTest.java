@@ -5,7 +5,10 @@ import static io.leasehold.server.fake.LeaseCalls.grant;
 import static io.leasehold.server.fake.LeaseCalls.revoke;
 import static io.leasehold.server.fake.LeaseCalls.timeToLive;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
@@ -17,7 +20,7 @@ import io.leasehold.api.etcdserverpb.LeaseStatus;
 import io.leasehold.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.leasehold.server.fake.TestCluster;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,20 +28,14 @@ import org.junit.jupiter.api.Timeout;
 /** Tests unary lease calls against three members; the numbers are those of the wire contract. */
 @Timeout(60)
 final class LeaseServiceTest {
-  private static TestCluster cluster;
+  @AutoClose private static final TestCluster cluster = TestCluster.start("n1", "n2", "n3");
   private static LeaseGrpc.LeaseBlockingStub leader;
   private static LeaseGrpc.LeaseBlockingStub follower;
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = TestCluster.start("n1", "n2", "n3");
     leader = cluster.leases("n1");
     follower = cluster.leases("n2");
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   @Test
@@ -188,20 +185,19 @@ final class LeaseServiceTest {
   void messageAboveTheLimitIsRefusedAndTheConnectionGoesOn() {
     // Unknown fields count toward the size: they are read before they can be recognised.
     byte[] large = new byte[2 * 1024 * 1024 + 1];
-    com.google.protobuf.UnknownFieldSet unknown =
-        com.google.protobuf.UnknownFieldSet.newBuilder()
+    UnknownFieldSet unknown =
+        UnknownFieldSet.newBuilder()
             .addField(
                 99,
-                com.google.protobuf.UnknownFieldSet.Field.newBuilder()
-                    .addLengthDelimited(com.google.protobuf.ByteString.copyFrom(large))
+                UnknownFieldSet.Field.newBuilder()
+                    .addLengthDelimited(ByteString.copyFrom(large))
                     .build())
             .build();
     LeaseGrpc.LeaseBlockingStub stub = cluster.leases("n1");
     LeaseGrantRequest request =
         LeaseGrantRequest.newBuilder().setTTL(5).setUnknownFields(unknown).build();
     StatusRuntimeException refused =
-        org.assertj.core.api.Assertions.catchThrowableOfType(
-            StatusRuntimeException.class, () -> stub.leaseGrant(request));
+        catchThrowableOfType(StatusRuntimeException.class, () -> stub.leaseGrant(request));
     assertThat(refused.getStatus().getCode())
         .isIn(Code.RESOURCE_EXHAUSTED, Code.CANCELLED, Code.INTERNAL);
     assertThat(grant(stub, 0, 5).getTTL()).isEqualTo(5);

@@ -6,12 +6,12 @@ import static io.leasehold.server.fake.LeaseCalls.grant;
 import static io.leasehold.server.fake.LeaseCalls.revoke;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.leasehold.api.v1.RenewBatchResponse;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LeaseIds;
 import io.leasehold.core.command.Millis;
+import io.leasehold.core.lease.Lease;
 import io.leasehold.server.fake.FakeCluster.Commits;
 import io.leasehold.server.fake.FakeReplica;
 import io.leasehold.server.fake.RenewBatchClient;
@@ -22,27 +22,19 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests batch renewals through the leader (n1) and through a follower (n2). */
 @Timeout(60)
+@Execution(ExecutionMode.CONCURRENT)
 final class RenewBatchTest {
   private static final List<String> MEMBERS = List.of("n1", "n2");
 
-  private TestCluster cluster;
-
-  @BeforeEach
-  void start() throws Exception {
-    cluster = TestCluster.start("n1", "n2", "n3");
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
+  @AutoClose private final TestCluster cluster = TestCluster.start("n1", "n2", "n3");
 
   private RenewBatchClient open(String member) {
     return RenewBatchClient.open(cluster.renewals(member));
@@ -61,8 +53,7 @@ final class RenewBatchTest {
   }
 
   private long deadlineNanos(long leaseId) {
-    return io.leasehold.core.lease.Lease.deadlineNanos(
-        cluster.replica("n1").leases().get(leaseId).word());
+    return Lease.deadlineNanos(cluster.replica("n1").leases().get(leaseId).word());
   }
 
   @Test
@@ -129,10 +120,8 @@ final class RenewBatchTest {
       assertThat(answer.getSequence()).isEqualTo(full);
       assertThat(answer.getNotFoundCount()).isEqualTo(RequestRouter.BATCH_LEASES_MAX - 1);
       client.sendRange(1, RequestRouter.BATCH_LEASES_MAX + 1);
-      Status end = client.end();
-      assertThat(end.getCode()).isEqualTo(Code.INVALID_ARGUMENT);
-      assertThat(end.getDescription())
-          .isEqualTo("leasehold: a message may hold 4096 lease IDs at the most");
+      client.assertEnds(
+          Code.INVALID_ARGUMENT, "leasehold: a message may hold 4096 lease IDs at the most");
     }
   }
 
@@ -223,9 +212,7 @@ final class RenewBatchTest {
     assertRenewed(client.next(), 30_000);
     cluster.elect(null);
     client.send(1, 2);
-    Status end = client.end();
-    assertThat(end.getCode()).isEqualTo(Code.UNAVAILABLE);
-    assertThat(end.getDescription()).isEqualTo("etcdserver: no leader");
+    client.assertEnds(Code.UNAVAILABLE, "etcdserver: no leader");
   }
 
   @Test
@@ -247,14 +234,10 @@ final class RenewBatchTest {
   }
 
   private static boolean isUndecided(RenewBatchClient client, long leaseId) {
-    try {
-      RenewBatchResponse answer = client.renew(1, leaseId, 3);
-      assertThat(answer.getTtlMillis()).isEqualTo(30_000);
-      assertThat(answer.getNotFoundList()).isEmpty();
-      return answer.getUndecidedList().equals(List.of(leaseId));
-    } catch (InterruptedException e) {
-      throw new AssertionError(e);
-    }
+    RenewBatchResponse answer = client.renew(1, leaseId, 3);
+    assertThat(answer.getTtlMillis()).isEqualTo(30_000);
+    assertThat(answer.getNotFoundList()).isEmpty();
+    return answer.getUndecidedList().equals(List.of(leaseId));
   }
 
   @Test

@@ -3,18 +3,18 @@ package io.leasehold.server.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.leasehold.api.v3electionpb.CampaignRequest;
 import io.leasehold.api.v3lockpb.LockRequest;
 import io.leasehold.core.key.Bytes;
 import io.leasehold.core.key.KeyRange;
 import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.call.ResponseHeaders;
+import io.leasehold.server.fake.FakeCall;
 import io.leasehold.server.fake.FakeCluster;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,7 +23,9 @@ class CancelledQueueEntryTest {
   private static final long LEASE = 7;
   private static final ByteString NAME = ByteString.copyFromUtf8("name");
 
+  @AutoClose("shutdownNow")
   private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
+
   private final FakeKeys keys = new FakeKeys();
   private final LockService locks;
   private final ElectionService elections;
@@ -36,11 +38,6 @@ class CancelledQueueEntryTest {
     locks = new LockService(caller -> keys, headers, streams);
     elections = new ElectionService(caller -> keys, headers, streams);
     keys.lease(LEASE);
-  }
-
-  @AfterEach
-  void end() {
-    scheduler.shutdownNow();
   }
 
   @ParameterizedTest
@@ -114,7 +111,7 @@ class CancelledQueueEntryTest {
   }
 
   /** A client's call: what it sent, and what it receives. */
-  private static final class Call<T> extends ServerCallStreamObserver<T> {
+  private static final class Call<T> extends FakeCall<T> {
     private @Nullable Runnable cancelHandler;
     private boolean cancelled;
     boolean answered;
@@ -139,9 +136,6 @@ class CancelledQueueEntryTest {
     public void onError(Throwable failure) {}
 
     @Override
-    public void onCompleted() {}
-
-    @Override
     public boolean isCancelled() {
       return cancelled;
     }
@@ -150,25 +144,5 @@ class CancelledQueueEntryTest {
     public void setOnCancelHandler(Runnable handler) {
       cancelHandler = handler;
     }
-
-    @Override
-    public boolean isReady() {
-      return true;
-    }
-
-    @Override
-    public void setOnReadyHandler(Runnable handler) {}
-
-    @Override
-    public void setCompression(String compression) {}
-
-    @Override
-    public void setMessageCompression(boolean enable) {}
-
-    @Override
-    public void disableAutoInboundFlowControl() {}
-
-    @Override
-    public void request(int count) {}
   }
 }

@@ -1,23 +1,18 @@
 package io.leasehold.server.port;
 
+import static io.leasehold.server.fake.KeyCalls.rangeRequest;
 import static io.leasehold.server.fake.LeaseCalls.grant;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import io.grpc.Context;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.DefaultHttp2HeadersEncoder;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
-import io.grpc.stub.MetadataUtils;
-import io.grpc.stub.StreamObserver;
 import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
-import io.leasehold.api.etcdserverpb.RangeRequest;
-import io.leasehold.api.etcdserverpb.RangeResponse;
+import io.leasehold.server.fake.ClientStream;
 import io.leasehold.server.fake.KeepAliveClient;
 import io.leasehold.server.fake.RawCall;
 import io.leasehold.server.fake.TestCluster;
@@ -26,6 +21,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -35,49 +31,38 @@ final class ConnectionLimitsTest {
   /** More than two seconds of what a busy client resets. */
   private static final int CALLS = 2_500;
 
+  @AutoClose private final TestCluster cluster = TestCluster.start("n1");
+
   @Test
   void aClientThatResetsEachSingleRenewalKeepsItsWatch() throws Exception {
-    try (TestCluster cluster = TestCluster.start("n1")) {
-      grant(cluster.leases("n1"), 1, 60);
-      ManagedChannel channel = cluster.channel("n1");
-      WatchClient watch = WatchClient.open(channel);
-      assertThat(watch.created(WatchClient.key("a", 0)).getCreated()).isTrue();
-      for (int i = 0; i < CALLS; i++) {
-        KeepAliveClient renewal = KeepAliveClient.open(LeaseGrpc.newStub(channel));
-        renewal.send(1);
-        assertThat(renewal.next().getTTL()).isEqualTo(60);
-        renewal.cancel();
-      }
-      assertIsAlive(watch);
+    grant(cluster.leases("n1"), 1, 60);
+    ManagedChannel channel = cluster.channel("n1");
+    WatchClient watch = WatchClient.open(channel);
+    assertThat(watch.created(WatchClient.key("a", 0)).getCreated()).isTrue();
+    for (int i = 0; i < CALLS; i++) {
+      KeepAliveClient renewal = KeepAliveClient.open(channel);
+      assertThat(renewal.renew(1)).isEqualTo(60);
+      renewal.abandon();
     }
+    assertIsAlive(watch);
   }
 
   @Test
   void aClientWhoseCallsTimeOutKeepsItsWatch() throws Exception {
-    try (TestCluster cluster = TestCluster.start("n1")) {
-      ManagedChannel channel = cluster.channel("n1");
-      WatchClient watch = WatchClient.open(channel);
-      assertThat(watch.created(WatchClient.key("a", 0)).getCreated()).isTrue();
-      cluster.elect(null);
-      for (int i = 0; i < CALLS; i++) {
-        Context.CancellableContext call = Context.current().withCancellation();
-        call.run(
-            () ->
-                KVGrpc.newStub(channel)
-                    .range(
-                        RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build(),
-                        ignored()));
-        call.cancel(null);
-      }
-      assertIsAlive(watch);
+    ManagedChannel channel = cluster.channel("n1");
+    WatchClient watch = WatchClient.open(channel);
+    assertThat(watch.created(WatchClient.key("a", 0)).getCreated()).isTrue();
+    cluster.elect(null);
+    for (int i = 0; i < CALLS; i++) {
+      KVGrpc.newFutureStub(channel).range(rangeRequest("a").build()).cancel(true);
     }
+    assertIsAlive(watch);
   }
 
   @Test
   void aClientMayPingAsOftenAsItLikes() throws Exception {
-    try (TestCluster cluster = TestCluster.start("n1");
-        RawCall call =
-            RawCall.open(cluster.server("n1").clientPort(), "/etcdserverpb.Watch/Watch")) {
+    try (RawCall call =
+        RawCall.open(cluster.server("n1").clientPort(), "/etcdserverpb.Watch/Watch")) {
       for (int i = 0; i < 100; i++) {
         call.awaitRead();
       }
@@ -87,30 +72,25 @@ final class ConnectionLimitsTest {
 
   @Test
   void longHeadersAreReadAndTooLongOnesHarmNoOtherCall() throws Exception {
-    try (TestCluster cluster = TestCluster.start("n1")) {
-      ManagedChannel channel = cluster.channel("n1");
-      WatchClient watch = WatchClient.open(channel);
-      assertThat(watch.created(WatchClient.key("a", 0)).getCreated()).isTrue();
-      for (int length : new int[] {30_000, 100_000, 1_000_000}) {
-        Metadata headers = new Metadata();
-        headers.put(
-            Metadata.Key.of("baggage", Metadata.ASCII_STRING_MARSHALLER), "x".repeat(length));
-        KeepAliveClient renewal =
-            KeepAliveClient.open(
-                LeaseGrpc.newStub(channel)
-                    .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers)));
-        renewal.halfClose();
-        assertThat(renewal.end().isOk()).isEqualTo(length < 128 * 1024);
-        assertIsAlive(watch);
-      }
+    ManagedChannel channel = cluster.channel("n1");
+    WatchClient watch = WatchClient.open(channel);
+    assertThat(watch.created(WatchClient.key("a", 0)).getCreated()).isTrue();
+    for (int length : new int[] {30_000, 100_000, 1_000_000}) {
+
+      KeepAliveClient renewal =
+          KeepAliveClient.open(
+              LeaseGrpc.newStub(channel)
+                  .withInterceptors(ClientStream.header("baggage", "x".repeat(length))));
+      renewal.halfClose();
+      assertThat(renewal.end().isOk()).isEqualTo(length < 128 * 1024);
+      assertIsAlive(watch);
     }
   }
 
   @Test
   void aFloodOfResetsEndsTheConnection() throws Exception {
-    try (TestCluster cluster = TestCluster.start("n1");
-        Socket socket =
-            new Socket(InetAddress.getLoopbackAddress(), cluster.server("n1").clientPort())) {
+    try (Socket socket =
+        new Socket(InetAddress.getLoopbackAddress(), cluster.server("n1").clientPort())) {
       socket
           .getOutputStream()
           .write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -151,21 +131,8 @@ final class ConnectionLimitsTest {
     return Integer.MAX_VALUE;
   }
 
-  private static void assertIsAlive(WatchClient watch) throws InterruptedException {
+  private static void assertIsAlive(WatchClient watch) {
     watch.requestProgress();
     assertThat(watch.next().getWatchId()).isEqualTo(-1);
-  }
-
-  private static StreamObserver<RangeResponse> ignored() {
-    return new StreamObserver<>() {
-      @Override
-      public void onNext(RangeResponse answer) {}
-
-      @Override
-      public void onError(Throwable cause) {}
-
-      @Override
-      public void onCompleted() {}
-    };
   }
 }

@@ -1,9 +1,9 @@
 package io.leasehold.server.port;
 
+import static io.leasehold.server.fake.KeyCalls.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.PutResponse;
 import io.leasehold.server.fake.RawCall;
 import io.leasehold.server.fake.TestCluster;
@@ -29,8 +29,7 @@ final class LargeRequestLimiterTest {
     cluster = TestCluster.start("n1");
     put =
         RawCall.message(
-            PutRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8("a"))
+            putRequest("a")
                 .setValue(ByteString.copyFrom(new byte[1_500_000]))
                 .build()
                 .toByteArray());
@@ -63,7 +62,7 @@ final class LargeRequestLimiterTest {
         .containsEntry("grpc-status", "2")
         .containsEntry("grpc-message", "etcdserver: too many requests");
     // Renewals, reads and short writes go on.
-    cluster.keys("n1").put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("b")).build());
+    cluster.keys("n1").put(putRequest("b").build());
     // A cancelled call releases its memory.
     RawCall first = calls.remove();
     first.reset();

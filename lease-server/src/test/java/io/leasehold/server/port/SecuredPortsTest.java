@@ -8,15 +8,13 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
-import io.grpc.stub.StreamObserver;
 import io.leasehold.api.etcdserverpb.AuthEnableRequest;
 import io.leasehold.api.etcdserverpb.AuthGrpc;
 import io.leasehold.api.etcdserverpb.AuthUserAddRequest;
 import io.leasehold.api.etcdserverpb.AuthUserGrantRoleRequest;
 import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
-import io.leasehold.api.etcdserverpb.LeaseKeepAliveRequest;
-import io.leasehold.api.etcdserverpb.LeaseKeepAliveResponse;
+import io.leasehold.server.fake.KeepAliveClient;
 import io.leasehold.server.fake.TestCluster;
 import io.leasehold.tls.CertificateAuthority;
 import io.leasehold.tls.CertificateOrder;
@@ -36,7 +34,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -113,31 +110,6 @@ final class SecuredPortsTest {
         .getID();
   }
 
-  private static long renew(ManagedChannel channel, long lease) throws Exception {
-    CompletableFuture<Long> ttl = new CompletableFuture<>();
-    StreamObserver<LeaseKeepAliveRequest> requests =
-        LeaseGrpc.newStub(channel)
-            .leaseKeepAlive(
-                new StreamObserver<>() {
-                  @Override
-                  public void onNext(LeaseKeepAliveResponse answer) {
-                    ttl.complete(answer.getTTL());
-                  }
-
-                  @Override
-                  public void onError(Throwable failure) {
-                    ttl.completeExceptionally(failure);
-                  }
-
-                  @Override
-                  public void onCompleted() {}
-                });
-    requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
-    long answered = ttl.get(SECONDS, TimeUnit.SECONDS);
-    requests.onCompleted();
-    return answered;
-  }
-
   private HttpResponse<String> get(int port, String path, SSLContext tls) throws Exception {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + path)).build();
@@ -151,7 +123,7 @@ final class SecuredPortsTest {
   void leasesAreRenewedOverTlsByWhoHasACertificate() throws Exception {
     try (TestCluster cluster = start()) {
       ManagedChannel web = connect(cluster, "web");
-      assertThat(renew(web, grant(web))).isEqualTo(30);
+      assertThat(KeepAliveClient.open(web).renew(grant(web))).isEqualTo(30);
       web.shutdownNow();
       ManagedChannel stranger = connect(cluster, null);
       assertThatThrownBy(() -> grant(stranger)).isInstanceOf(StatusRuntimeException.class);
@@ -201,14 +173,11 @@ final class SecuredPortsTest {
       AuthGrpc.AuthBlockingStub users =
           AuthGrpc.newBlockingStub(web).withDeadlineAfter(SECONDS, TimeUnit.SECONDS);
       for (String user : List.of("root", "web")) {
-        var unused =
-            users.userAdd(
-                AuthUserAddRequest.newBuilder().setName(user).setPassword("secret").build());
+        users.userAdd(AuthUserAddRequest.newBuilder().setName(user).setPassword("secret").build());
       }
-      var unusedRole =
-          users.userGrantRole(
-              AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build());
-      var unusedAnswer = users.authEnable(AuthEnableRequest.getDefaultInstance());
+      users.userGrantRole(
+          AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build());
+      users.authEnable(AuthEnableRequest.getDefaultInstance());
       assertThat(grant(web)).isNotZero();
       int port = cluster.server("n1").clientPort();
       String host = "localhost:" + port;

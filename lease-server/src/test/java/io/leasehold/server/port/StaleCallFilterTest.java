@@ -1,5 +1,6 @@
 package io.leasehold.server.port;
 
+import static io.leasehold.server.fake.KeyCalls.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -11,8 +12,7 @@ import io.leasehold.server.fake.RawCall;
 import io.leasehold.server.fake.TestCluster;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -20,20 +20,13 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class StaleCallFilterTest {
   private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(2);
-  private static final ByteString KEY = ByteString.copyFromUtf8("a");
+  private static final ByteString KEY = bytes("a");
 
   private final AtomicLong aheadNanos = new AtomicLong();
-  private TestCluster cluster;
 
-  @BeforeEach
-  void start() throws Exception {
-    cluster = TestCluster.startAt(() -> System.nanoTime() + aheadNanos.get(), "n1");
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
+  @AutoClose
+  private final TestCluster cluster =
+      TestCluster.startAt(() -> System.nanoTime() + aheadNanos.get(), "n1");
 
   private RawCall open() throws Exception {
     return RawCall.open(cluster.server("n1").clientPort(), "/etcdserverpb.KV/Put");
@@ -42,11 +35,7 @@ final class StaleCallFilterTest {
   private static void put(RawCall call, String value) throws Exception {
     call.data(
         RawCall.message(
-            PutRequest.newBuilder()
-                .setKey(KEY)
-                .setValue(ByteString.copyFromUtf8(value))
-                .build()
-                .toByteArray()));
+            PutRequest.newBuilder().setKey(KEY).setValue(bytes(value)).build().toByteArray()));
     call.halfClose();
   }
 

@@ -8,7 +8,7 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.server.fake.RoutedReplicas;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -17,13 +17,8 @@ import org.junit.jupiter.api.Timeout;
 final class AbsentMemberAlarmsTest {
   private static final AlarmRecord ALARM_OF_N3 = new AlarmRecord(3, Alarm.NO_SPACE);
 
-  private final RoutedReplicas members = new RoutedReplicas("n1", "n2", "n3");
+  @AutoClose private final RoutedReplicas members = new RoutedReplicas("n1", "n2", "n3");
   private final AtomicLong nanos = new AtomicLong();
-
-  @AfterEach
-  void stop() {
-    members.close();
-  }
 
   private AbsentMemberAlarms alarms(String name) {
     return new AbsentMemberAlarms(
@@ -34,7 +29,7 @@ final class AbsentMemberAlarmsTest {
   }
 
   private void raise(long memberId, Alarm alarm) {
-    var unused = members.apply("n1", new Command.SetAlarm(memberId, alarm, true));
+    members.apply("n1", new Command.SetAlarm(memberId, alarm, true));
   }
 
   /** Checks now and again after so long, and waits until what was proposed is applied. */
@@ -43,7 +38,7 @@ final class AbsentMemberAlarmsTest {
     nanos.addAndGet(afterNanos);
     alarms.check();
     // Whatever was proposed before stands before this in the log.
-    var unused = members.apply("n1", new Command.SetAlarm(100, Alarm.NO_SPACE, false));
+    members.apply("n1", new Command.SetAlarm(100, Alarm.NO_SPACE, false));
   }
 
   @Test

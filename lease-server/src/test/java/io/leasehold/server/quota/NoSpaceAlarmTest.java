@@ -7,7 +7,7 @@ import io.leasehold.core.command.Alarm;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.server.fake.RoutedReplicas;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -18,12 +18,7 @@ final class NoSpaceAlarmTest {
   private static final long QUOTA_BYTES = 1 << 20;
   private static final AlarmRecord ALARM = new AlarmRecord(MEMBER_ID, Alarm.NO_SPACE);
 
-  private final RoutedReplicas members = new RoutedReplicas("n1");
-
-  @AfterEach
-  void stop() {
-    members.close();
-  }
+  @AutoClose private final RoutedReplicas members = new RoutedReplicas("n1");
 
   private SpaceQuota quota(boolean endsAlarm) {
     return new SpaceQuota(
@@ -46,12 +41,12 @@ final class NoSpaceAlarmTest {
 
   /** What a client asks for. */
   private void set(boolean isRaised) {
-    var unused = members.apply("n1", new Command.SetAlarm(MEMBER_ID, Alarm.NO_SPACE, isRaised));
+    members.apply("n1", new Command.SetAlarm(MEMBER_ID, Alarm.NO_SPACE, isRaised));
   }
 
   /** Whatever was proposed before stands before this in the log. */
   private void awaitApplied() {
-    var unused = members.apply("n1", new Command.SetAlarm(MEMBER_ID + 1, Alarm.NO_SPACE, false));
+    members.apply("n1", new Command.SetAlarm(MEMBER_ID + 1, Alarm.NO_SPACE, false));
   }
 
   @Test

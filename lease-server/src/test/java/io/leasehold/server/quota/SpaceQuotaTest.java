@@ -1,32 +1,28 @@
 package io.leasehold.server.quota;
 
 import static io.leasehold.core.Polling.await;
+import static io.leasehold.server.fake.KeyCalls.deleteRequest;
+import static io.leasehold.server.fake.KeyCalls.op;
+import static io.leasehold.server.fake.KeyCalls.putRequest;
+import static io.leasehold.server.fake.LeaseCalls.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.leasehold.api.etcdserverpb.AlarmRequest;
 import io.leasehold.api.etcdserverpb.AlarmType;
 import io.leasehold.api.etcdserverpb.DefragmentRequest;
-import io.leasehold.api.etcdserverpb.DeleteRangeRequest;
-import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
-import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.LeaseLeasesRequest;
 import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
-import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
-import io.leasehold.api.etcdserverpb.PutRequest;
-import io.leasehold.api.etcdserverpb.RequestOp;
 import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.core.command.Alarm;
 import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.server.fake.KeepAliveClient;
+import io.leasehold.server.fake.LeaseCalls;
 import io.leasehold.server.fake.TestCluster;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -35,34 +31,10 @@ import org.junit.jupiter.api.Timeout;
 final class SpaceQuotaTest {
   private static final long QUOTA_BYTES = 2L << 30;
 
-  private TestCluster cluster;
-
-  @BeforeEach
-  void start() throws Exception {
-    cluster = TestCluster.start("n1", "n2", "n3");
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
-
-  private void put(String member, String key, int bytes) {
-    var unused =
-        cluster
-            .keys(member)
-            .put(
-                PutRequest.newBuilder()
-                    .setKey(ByteString.copyFromUtf8(key))
-                    .setValue(ByteString.copyFrom(new byte[bytes]))
-                    .build());
-  }
+  @AutoClose private final TestCluster cluster = TestCluster.start("n1", "n2", "n3");
 
   private static void assertNoSpace(ThrowingCallable call) {
-    StatusRuntimeException refused = catchThrowableOfType(StatusRuntimeException.class, call);
-    assertThat(refused.getStatus().getCode()).isEqualTo(Code.RESOURCE_EXHAUSTED);
-    assertThat(refused.getStatus().getDescription())
-        .isEqualTo("etcdserver: mvcc: database space exceeded");
+    assertRefused(call, Code.RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded");
   }
 
   private void fill(String member) {
@@ -75,28 +47,17 @@ final class SpaceQuotaTest {
 
   @Test
   void aMemberAboveItsQuotaRaisesTheAlarmForAll() {
-    put("n1", "kept", 1);
+    cluster.put("n1", "kept", "v");
     fill("n3");
     for (String member : new String[] {"n1", "n2", "n3"}) {
-      assertNoSpace(() -> put(member, "a", 1));
+      assertNoSpace(() -> cluster.put(member, "a", "v"));
       assertNoSpace(
           () ->
               cluster
                   .keys(member)
-                  .txn(
-                      TxnRequest.newBuilder()
-                          .addFailure(
-                              RequestOp.newBuilder()
-                                  .setRequestPut(
-                                      PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a"))))
-                          .build()));
+                  .txn(TxnRequest.newBuilder().addFailure(op(putRequest("a"))).build()));
     }
-    assertThat(
-            cluster
-                .keys("n2")
-                .deleteRange(
-                    DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("kept")).build())
-                .getDeleted())
+    assertThat(cluster.keys("n2").deleteRange(deleteRequest("kept").build()).getDeleted())
         .isEqualTo(1);
   }
 
@@ -104,9 +65,7 @@ final class SpaceQuotaTest {
   void c12_underTheAlarmALeaseIsNotGrantedAndLeavesNothingBehind() {
     fill("n1");
     for (String member : new String[] {"n1", "n2"}) {
-      assertNoSpace(
-          () ->
-              cluster.leases(member).leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build()));
+      assertNoSpace(() -> LeaseCalls.grant(cluster.leases(member), 0, 60));
       assertThat(
               cluster
                   .leases(member)
@@ -118,12 +77,10 @@ final class SpaceQuotaTest {
 
   @Test
   void c21_underTheAlarmLeasesAreRenewedAndRevoked() throws Exception {
-    long leaseId =
-        cluster.leases("n2").leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build()).getID();
+    long leaseId = LeaseCalls.grant(cluster.leases("n2"), 0, 60).getID();
     fill("n2");
-    KeepAliveClient client = KeepAliveClient.open(LeaseGrpc.newStub(cluster.channel("n2")));
-    client.send(leaseId);
-    assertThat(client.next().getTTL()).isEqualTo(60);
+    KeepAliveClient client = KeepAliveClient.open(cluster.channel("n2"));
+    assertThat(client.renew(leaseId)).isEqualTo(60);
     assertThat(
             cluster
                 .leases("n2")
@@ -138,15 +95,13 @@ final class SpaceQuotaTest {
     await()
         .until(
             () ->
-                MaintenanceGrpc.newBlockingStub(cluster.channel("n2"))
-                        .status(StatusRequest.getDefaultInstance())
-                        .getDbSize()
+                cluster.maintenance("n2").status(StatusRequest.getDefaultInstance()).getDbSize()
                     == QUOTA_BYTES - 5000);
     await()
         .until(
             () -> {
               try {
-                put("n2", "a", 6000);
+                cluster.put("n2", "a", "v".repeat(6000));
                 return false;
               } catch (StatusRuntimeException e) {
                 return e.getStatus().getCode() == Code.RESOURCE_EXHAUSTED;
@@ -162,16 +117,9 @@ final class SpaceQuotaTest {
     await()
         .until(
             () -> {
-              var unused =
-                  MaintenanceGrpc.newBlockingStub(cluster.channel("n1"))
-                      .alarm(
-                          AlarmRequest.newBuilder()
-                              .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
-                              .setMemberID(cluster.engine("n3").memberId("n3"))
-                              .setAlarm(AlarmType.NOSPACE)
-                              .build());
+              disarmN3("n1");
               try {
-                put("n3", "a", 1);
+                cluster.put("n3", "a", "v");
                 return true;
               } catch (StatusRuntimeException e) {
                 return false;
@@ -185,25 +133,27 @@ final class SpaceQuotaTest {
     for (int i = 0; i < 5; i++) {
       fill("n3");
       cluster.replica("n3").stateBytes(1000);
-      var maintenance = MaintenanceGrpc.newBlockingStub(cluster.channel("n3"));
-      var unused = maintenance.defragment(DefragmentRequest.getDefaultInstance());
-      var unusedToo =
-          maintenance.alarm(
-              AlarmRequest.newBuilder()
-                  .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
-                  .setMemberID(cluster.engine("n3").memberId("n3"))
-                  .setAlarm(AlarmType.NOSPACE)
-                  .build());
-      put("n3", "a", 1);
+      cluster.maintenance("n3").defragment(DefragmentRequest.getDefaultInstance());
+      disarmN3("n3");
+      cluster.put("n3", "a", "v");
     }
   }
 
   @Test
   void statusTellsTheQuota() {
     assertThat(
-            MaintenanceGrpc.newBlockingStub(cluster.channel("n1"))
-                .status(StatusRequest.getDefaultInstance())
-                .getDbSizeQuota())
+            cluster.maintenance("n1").status(StatusRequest.getDefaultInstance()).getDbSizeQuota())
         .isEqualTo(QUOTA_BYTES);
+  }
+
+  private void disarmN3(String through) {
+    cluster
+        .maintenance(through)
+        .alarm(
+            AlarmRequest.newBuilder()
+                .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+                .setMemberID(cluster.engine("n3").memberId("n3"))
+                .setAlarm(AlarmType.NOSPACE)
+                .build());
   }
 }

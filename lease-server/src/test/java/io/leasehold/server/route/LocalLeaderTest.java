@@ -8,7 +8,7 @@ import io.leasehold.server.fake.FakeCluster;
 import io.leasehold.server.fake.FakeReplica;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -16,8 +16,10 @@ import org.junit.jupiter.api.Timeout;
 /** Tests renewals served from memory. Leases 1 and 2 exist. */
 @Timeout(60)
 final class LocalLeaderTest {
+  @AutoClose
   private final FakeCluster replicas =
       new FakeCluster(System::nanoTime, TimeUnit.SECONDS.toNanos(1), "n1", "n2");
+
   private final FakeReplica replica = replicas.replica("n1");
   private final LocalLeader leader =
       new LocalLeader(replica, System::nanoTime, result -> {}, (request, why) -> {});
@@ -30,11 +32,6 @@ final class LocalLeaderTest {
     replica.propose(new Command.Grant(1, 30_000), term, result -> {});
     replica.propose(new Command.Grant(2, 20_000), term, result -> {});
     await().until(() -> replica.leases().size() == 2);
-  }
-
-  @AfterEach
-  void stop() {
-    replicas.close();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.leasehold.server.route;
 
+import static io.leasehold.server.fake.KeyCalls.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,7 +17,7 @@ import io.leasehold.server.fake.TestCluster;
 import io.leasehold.server.fake.WatchClient;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,20 +26,14 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class StartupCatchUpTest {
   private static final long NOT_AT_ONCE_MILLIS = 500;
-  private static final ByteString KEY = ByteString.copyFromUtf8("a");
+  private static final ByteString KEY = bytes("a");
 
-  private TestCluster cluster;
+  @AutoClose private final TestCluster cluster = TestCluster.startWithoutLeader("n1");
   private ManagedChannel channel;
 
   @BeforeEach
   void startWithoutLeader() throws Exception {
-    cluster = TestCluster.startWithoutLeader("n1");
     channel = cluster.channel("n1");
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
   }
 
   @Test
@@ -69,7 +64,7 @@ final class StartupCatchUpTest {
             .range(RangeRequest.newBuilder().setKey(KEY).setSerializable(true).build());
     assertThatThrownBy(() -> read.get(NOT_AT_ONCE_MILLIS, TimeUnit.MILLISECONDS))
         .isInstanceOf(TimeoutException.class);
-    assertThat(watch.waiting()).isZero();
+    assertThat(watch.answered()).isZero();
 
     cluster.elect("n1");
 

@@ -1,14 +1,13 @@
 package io.leasehold.server.watch;
 
+import static io.leasehold.server.fake.KeyCalls.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.leasehold.api.etcdserverpb.CompactionRequest;
-import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.server.fake.TestCluster;
 import io.leasehold.server.fake.WatchClient;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,32 +18,17 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(60)
 final class LaggingMemberTest {
-  private TestCluster cluster;
+  @AutoClose private final TestCluster cluster = TestCluster.start("n1", "n2");
 
   @BeforeEach
   void start() throws Exception {
-    cluster = TestCluster.start("n1", "n2");
     cluster.replica("n2").holdApply(true);
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
-
-  private long put() {
-    ByteString name = ByteString.copyFromUtf8("a");
-    return cluster
-        .keys("n1")
-        .put(PutRequest.newBuilder().setKey(name).setValue(name).build())
-        .getHeader()
-        .getRevision();
   }
 
   @Test
   void aWatchAtARevisionThatWasCompactedIsCancelled() throws Exception {
-    long first = put();
-    long last = put();
+    long first = cluster.put("n1", "a", "a");
+    long last = cluster.put("n1", "a", "a");
     cluster.keys("n1").compact(CompactionRequest.newBuilder().setRevision(last).build());
     WatchClient watch = WatchClient.open(cluster.channel("n2"));
     watch.create(WatchClient.key("a", first));
@@ -61,9 +45,9 @@ final class LaggingMemberTest {
 
   @Test
   void withoutALeaderAWatchOfThePastIsServedFromWhatThereIs() throws Exception {
-    long first = put();
+    long first = cluster.put("n1", "a", "a");
     cluster.replica("n2").holdApply(false);
-    cluster.keys("n2").put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("b")).build());
+    cluster.keys("n2").put(putRequest("b").build());
     cluster.elect(null);
     WatchClient watch = WatchClient.open(cluster.channel("n2"));
     assertThat(watch.created(WatchClient.key("a", first)).getCreated()).isTrue();

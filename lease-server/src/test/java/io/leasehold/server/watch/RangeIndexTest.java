@@ -33,12 +33,14 @@ final class RangeIndexTest {
         Bytes key = key(random);
         List<Integer> found = new ArrayList<>();
         index.forEachAt(key, found::add);
-        assertThat(found)
+        // Sorted: AssertJ compares lists in any order in quadratic time.
+        assertThat(found.stream().sorted().toList())
             .as("seed %d step %d key %s", seed, step, key)
-            .containsExactlyInAnyOrderElementsOf(
+            .isEqualTo(
                 model.entrySet().stream()
                     .filter(entry -> entry.getValue().contains(key))
                     .map(Map.Entry::getKey)
+                    .sorted()
                     .toList());
       }
     }

@@ -2,29 +2,29 @@ package io.leasehold.server.watch;
 
 import static io.leasehold.core.Polling.await;
 import static io.leasehold.core.Polling.holdsSoon;
+import static io.leasehold.server.fake.KeyCalls.bytes;
+import static io.leasehold.server.fake.KeyCalls.deleteRequest;
+import static io.leasehold.server.fake.KeyCalls.putRequest;
 import static io.leasehold.server.fake.WatchClient.folder;
 import static io.leasehold.server.fake.WatchClient.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.leasehold.api.etcdserverpb.CompactionRequest;
-import io.leasehold.api.etcdserverpb.DeleteRangeRequest;
-import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
-import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.WatchCreateRequest;
 import io.leasehold.api.etcdserverpb.WatchCreateRequest.FilterType;
 import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.api.mvccpb.Event;
 import io.leasehold.api.mvccpb.Event.EventType;
+import io.leasehold.server.fake.LeaseCalls;
 import io.leasehold.server.fake.TestCluster;
 import io.leasehold.server.fake.WatchClient;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,36 +36,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(60)
 final class WatchServiceTest {
-  private static TestCluster cluster;
-
-  @BeforeAll
-  static void start() throws Exception {
-    cluster = TestCluster.start("n1", "n2");
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
-
-  private static ByteString bytes(String text) {
-    return ByteString.copyFromUtf8(text);
-  }
-
-  private static long put(String key, String value) {
-    return cluster
-        .keys("n1")
-        .put(PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)).build())
-        .getHeader()
-        .getRevision();
-  }
+  @AutoClose private static final TestCluster cluster = TestCluster.start("n1", "n2");
 
   private static long delete(String key) {
-    return cluster
-        .keys("n1")
-        .deleteRange(DeleteRangeRequest.newBuilder().setKey(bytes(key)).build())
-        .getHeader()
-        .getRevision();
+    return cluster.keys("n1").deleteRange(deleteRequest(key).build()).getHeader().getRevision();
   }
 
   private static List<String> texts(WatchResponse response) {
@@ -83,7 +57,7 @@ final class WatchServiceTest {
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n2"})
   void c86And87_watcherIsCreatedThenHearsOfWhatComes(String member) throws Exception {
-    long before = put("c86", "0");
+    long before = cluster.put("n1", "c86", "0");
     await().until(() -> cluster.replica(member).revision() >= before);
     WatchClient client = WatchClient.open(cluster.channel(member));
     WatchResponse created = client.created(key("c86", 0));
@@ -93,7 +67,7 @@ final class WatchServiceTest {
     assertThat(created.getHeader().getRevision()).isGreaterThanOrEqualTo(before);
     assertThat(created.getHeader().getMemberId())
         .isEqualTo(cluster.engine(member).memberId(member));
-    long revision = put("c86", "1");
+    long revision = cluster.put("n1", "c86", "1");
     WatchResponse event = client.next();
     assertThat(texts(event)).containsExactly("PUT c86 1");
     assertThat(event.getHeader().getRevision()).isEqualTo(revision);
@@ -103,7 +77,7 @@ final class WatchServiceTest {
 
   @Test
   void c87And98And100_pastIsReplayedFromTheStartRevisionOn() throws Exception {
-    long first = put("c87/a", "1");
+    long first = cluster.put("n1", "c87/a", "1");
     long second = delete("c87/a");
     WatchClient client = WatchClient.open(cluster.channel("n2"));
     await().until(() -> cluster.replica("n2").revision() >= second);
@@ -116,9 +90,9 @@ final class WatchServiceTest {
 
   @Test
   void c88_compactedStartIsCreatedThenCanceled() throws Exception {
-    long first = put("c88", "1");
-    put("c88", "2");
-    long last = put("c88", "3");
+    long first = cluster.put("n1", "c88", "1");
+    cluster.put("n1", "c88", "2");
+    long last = cluster.put("n1", "c88", "3");
     cluster.keys("n1").compact(CompactionRequest.newBuilder().setRevision(last).build());
     WatchClient client = WatchClient.open(cluster.channel("n1"));
     WatchResponse created = client.created(key("c88", first));
@@ -164,7 +138,7 @@ final class WatchServiceTest {
     WatchResponse canceled = client.next();
     assertThat(canceled.getCanceled()).isTrue();
     assertThat(canceled.getCompactRevision()).isZero();
-    put("c91", "1");
+    cluster.put("n1", "c91", "1");
     // An answer to a later request shows that nothing else came before.
     assertThat(client.created(key("c91", 0)).getCreated()).isTrue();
     client.abandon();
@@ -173,16 +147,9 @@ final class WatchServiceTest {
   @Test
   void c17And92_endOfALeaseIsOneMessageUnlessFragmentsAreAskedFor() throws Exception {
     long lease = 92;
-    cluster.leases("n1").leaseGrant(LeaseGrantRequest.newBuilder().setID(lease).setTTL(60).build());
+    LeaseCalls.grant(cluster.leases("n1"), lease, 60);
     for (int i = 3; i >= 0; i--) {
-      cluster
-          .keys("n1")
-          .put(
-              PutRequest.newBuilder()
-                  .setKey(bytes("c92/" + i))
-                  .setValue(bytes("x".repeat(600_000)))
-                  .setLease(lease)
-                  .build());
+      cluster.keys("n1").put(putRequest("c92/" + i, "x".repeat(600_000)).setLease(lease).build());
     }
     WatchClient whole = WatchClient.open(cluster.channel("n1"));
     whole.created(folder("c92/", 0).setPrevKv(true));
@@ -210,11 +177,11 @@ final class WatchServiceTest {
     WatchClient client = WatchClient.open(cluster.channel("n1"));
     client.created(key("c93", 0).addFilters(FilterType.NOPUT).setPrevKv(true));
     client.created(key("c93", 0).addFilters(FilterType.NODELETE).setPrevKv(true));
-    put("c93", "1");
+    cluster.put("n1", "c93", "1");
     WatchResponse created = client.next();
     assertThat(created.getWatchId()).isEqualTo(1);
     assertThat(created.getEvents(0).hasPrevKv()).isFalse();
-    put("c93", "2");
+    cluster.put("n1", "c93", "2");
     assertThat(client.next().getEvents(0).getPrevKv().getValue().toStringUtf8()).isEqualTo("1");
     delete("c93");
     Event deleted = client.next().getEvents(0);
@@ -229,7 +196,7 @@ final class WatchServiceTest {
     WatchClient client = WatchClient.open(cluster.channel("n1"));
     client.requestProgress(); // none without a watcher
     client.created(key("c95", 0));
-    long revision = put("other", "1");
+    long revision = cluster.put("n1", "other", "1");
     client.requestProgress();
     WatchResponse progress = client.next();
     assertThat(progress.getWatchId()).isEqualTo(-1);
@@ -259,9 +226,7 @@ final class WatchServiceTest {
       WatchClient patient = WatchClient.open(lonely.channel("n2"));
       patient.created(key("c99", 0));
       lonely.elect(null);
-      Status end = requiring.end();
-      assertThat(end.getCode()).isEqualTo(Code.UNAVAILABLE);
-      assertThat(end.getDescription()).isEqualTo("etcdserver: no leader");
+      requiring.assertEnds(Code.UNAVAILABLE, "etcdserver: no leader");
       assertThat(WatchClient.openRequiringLeader(lonely.channel("n2")).end().getDescription())
           .isEqualTo("etcdserver: no leader");
       assertThat(patient.created(key("c99", 0)).getCreated()).isTrue();
@@ -275,9 +240,7 @@ final class WatchServiceTest {
       client = WatchClient.open(stopping.channel("n1"));
       client.created(key("a", 0));
       stopping.server("n1").close();
-      Status end = client.end();
-      assertThat(end.getCode()).isEqualTo(Code.UNAVAILABLE);
-      assertThat(end.getDescription()).isEqualTo("etcdserver: server stopped");
+      client.assertEnds(Code.UNAVAILABLE, "etcdserver: server stopped");
     }
   }
 
@@ -286,7 +249,7 @@ final class WatchServiceTest {
     WatchClient client = WatchClient.open(cluster.channel("n1"));
     client.created(key("half", 0));
     client.halfClose();
-    put("half", "1");
+    cluster.put("n1", "half", "1");
     assertThat(texts(client.next())).containsExactly("PUT half 1");
     client.abandon();
   }
@@ -295,7 +258,7 @@ final class WatchServiceTest {
   void emptyKeyWithEndOfOneZeroByteIsEverything() throws Exception {
     WatchClient client = WatchClient.open(cluster.channel("n1"));
     client.created(WatchCreateRequest.newBuilder().setRangeEnd(ByteString.copyFrom(new byte[1])));
-    put("everything", "1");
+    cluster.put("n1", "everything", "1");
     assertThat(texts(client.next())).containsExactly("PUT everything 1");
     client.abandon();
   }
@@ -311,7 +274,7 @@ final class WatchServiceTest {
     String value = "x".repeat(20_000);
     int count = 300;
     for (int i = 0; i < count; i++) {
-      put("slow/" + i, value);
+      cluster.put("n1", "slow/" + i, value);
     }
     assertThat(received(quick, count)).isEqualTo(expected(count));
     slow.read(Integer.MAX_VALUE);
@@ -321,14 +284,10 @@ final class WatchServiceTest {
   }
 
   private static List<String> expected(int count) {
-    List<String> keys = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      keys.add("slow/" + i);
-    }
-    return keys;
+    return IntStream.range(0, count).mapToObj(i -> "slow/" + i).toList();
   }
 
-  private static List<String> received(WatchClient client, int count) throws InterruptedException {
+  private static List<String> received(WatchClient client, int count) {
     List<String> keys = new ArrayList<>();
     while (keys.size() < count) {
       for (Event event : client.next().getEventsList()) {

@@ -8,8 +8,9 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-final class LayersTest {
-  private final JavaClasses classes =
+/** Tests the dependencies between the packages of lease-server. */
+final class ServerLayersTest {
+  private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.leasehold.server");
@@ -21,7 +22,7 @@ final class LayersTest {
         .should()
         .beFreeOfCycles()
         .because("a package is understood with those alone that it uses")
-        .check(classes);
+        .check(CLASSES);
   }
 
   @Test
@@ -38,7 +39,7 @@ final class LayersTest {
             "io.leasehold.server.metrics..",
             "io.grpc..")
         .because("who answers a client, and how, is not the router's business")
-        .check(classes);
+        .check(CLASSES);
   }
 
   @Test
@@ -52,13 +53,13 @@ final class LayersTest {
         .dependOnClassesThat()
         .haveFullyQualifiedName("io.leasehold.raft.RaftMember")
         .because("everything above the engine runs on fake replicas in tests")
-        .check(classes);
+        .check(CLASSES);
     noClasses()
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("com.alipay..", "org.rocksdb..", "io.leasehold.raft.jraft..")
         .because("the engine's libraries stay in lease-raft")
-        .check(classes);
+        .check(CLASSES);
   }
 
   @Test
@@ -75,6 +76,6 @@ final class LayersTest {
             "io.leasehold.server.forward..",
             "io.leasehold.raft..")
         .because("settings are read before anything is started")
-        .check(classes);
+        .check(CLASSES);
   }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests calls that cancel while their queue entry is being committed, or is shared with another
  * call of the same lease on any member.
  */
-class SharedPlaceTest {
+class SharedQueueEntryTest {
   private static final long LEASE = 1;
   private static final long OTHER = 9;
   private static final int RUNS = 400;
@@ -29,7 +29,7 @@ class SharedPlaceTest {
 
   private final FakeKeys keys = new FakeKeys();
 
-  SharedPlaceTest() {
+  SharedQueueEntryTest() {
     keys.lease(LEASE);
     keys.lease(OTHER);
   }
