@@ -49,13 +49,13 @@ final class ClusterSessionsTest {
     assertThat(orders.asked(Kind.GRANT)).isZero();
     assertThat(BackgroundCall.run(session.lock("orders/42")::lockInterruptibly).get()).isTrue();
     assertThat(BackgroundCall.run(session.lock("orders")::lockInterruptibly).get()).isTrue();
-    assertThat(main.line("nightly/")).hasSize(1);
-    assertThat(orders.line("orders/")).hasSize(2);
+    assertThat(main.queue("nightly/")).hasSize(1);
+    assertThat(orders.queue("orders/")).hasSize(2);
     assertThat(orders.asked(Kind.GRANT)).isEqualTo(1);
 
     session.close();
-    assertThat(main.line("nightly/")).isEmpty();
-    assertThat(orders.line("orders/")).isEmpty();
+    assertThat(main.queue("nightly/")).isEmpty();
+    assertThat(orders.queue("orders/")).isEmpty();
   }
 
   @Test
@@ -69,7 +69,7 @@ final class ClusterSessionsTest {
     assertThat(BackgroundCall.run(there::lockInterruptibly).get()).isTrue();
     CompletableFuture<LossReason> lost = session.lost();
 
-    orders.endLease(orders.line("orders/").get(0).leaseId());
+    orders.endLease(orders.queue("orders/").get(0).leaseId());
     pass(TTL.dividedBy(2));
 
     assertThat(there.isHeldInSession()).isFalse();
@@ -87,7 +87,7 @@ final class ClusterSessionsTest {
     Session session = Session.open(main, TTL, OnLoss.GRANT_ANEW);
     DistributedLock lock = session.lock("orders/42");
     assertThat(BackgroundCall.run(lock::lockInterruptibly).get()).isTrue();
-    orders.endLease(orders.line("orders/").get(0).leaseId());
+    orders.endLease(orders.queue("orders/").get(0).leaseId());
     pass(TTL);
     assertThat(session.state()).isEqualTo(LeaseState.ALIVE);
     assertThat(orders.asked(Kind.GRANT)).isEqualTo(2);

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.event.Level;
@@ -23,12 +23,7 @@ final class DistributedLockTest {
   private static final Duration TTL = Duration.ofSeconds(5);
   private static final Duration LONG = Duration.ofSeconds(60);
 
-  private final SimulatedCluster cluster = new SimulatedCluster();
-
-  @AfterEach
-  void end() {
-    cluster.close();
-  }
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
 
   private Session session(Duration ttl) {
     return Session.open(cluster, ttl, OnLoss.STAY_LOST);
@@ -41,7 +36,7 @@ final class DistributedLockTest {
 
   /** Returns the holder's key for the lock "l". */
   private Bytes holdersKey() {
-    return cluster.line("l/").get(0).key();
+    return cluster.queue("l/").get(0).key();
   }
 
   /** Waits until the lock "l" has a waiter. */
@@ -80,7 +75,7 @@ final class DistributedLockTest {
     assertThat(lock.confirmHeld()).isFalse();
     lock.lock();
     assertThat(lock.confirmHeld()).isTrue();
-    cluster.endLease(cluster.line("l/").get(0).leaseId());
+    cluster.endLease(cluster.queue("l/").get(0).leaseId());
     assertThat(lock.isHeld()).isTrue();
     assertThat(lock.confirmHeld()).isFalse();
   }
@@ -98,7 +93,7 @@ final class DistributedLockTest {
     assertThat(lock.isHeld()).isTrue();
     cluster.pass(Duration.ofSeconds(1));
     assertThat(lock.isHeld()).isFalse();
-    cluster.awaitThat("others can have it", () -> cluster.line("l/").isEmpty());
+    cluster.awaitThat("others can have it", () -> cluster.queue("l/").isEmpty());
     assertThatThrownBy(() -> lock.atMost(TTL))
         .isInstanceOfSatisfying(
             LeaseLostException.class,
@@ -143,10 +138,10 @@ final class DistributedLockTest {
     cluster.awaitThat("it is asked to", () -> cluster.asked(Kind.COMMIT) == 2);
     cluster.pass(SimulatedCluster.REQUEST_TIMEOUT);
     assertThat(unlocking.get()).isTrue();
-    assertThat(cluster.line("l/")).hasSize(1);
+    assertThat(cluster.queue("l/")).hasSize(1);
     cluster.speak();
     cluster.pass(Duration.ofSeconds(1));
-    assertThat(cluster.line("l/")).isEmpty();
+    assertThat(cluster.queue("l/")).isEmpty();
     hold(lock);
   }
 
@@ -176,7 +171,7 @@ final class DistributedLockTest {
     DistributedLock lock = session(TTL).lock("l");
     cluster.loseAnswer(Kind.COMMIT);
     assertThatThrownBy(lock::lock).isInstanceOf(OutcomeUnknownException.class);
-    assertThat(cluster.line("l/")).isEmpty();
+    assertThat(cluster.queue("l/")).isEmpty();
     assertThat(session(TTL).lock("l").tryLock()).isTrue();
   }
 
@@ -186,7 +181,7 @@ final class DistributedLockTest {
     cluster.loseAnswer(Kind.COMMIT);
     cluster.refuse(Kind.COMMIT);
     assertThatThrownBy(() -> lock.tryLock(TTL)).isInstanceOf(RefusedException.class);
-    assertThat(cluster.line("l/")).isEmpty();
+    assertThat(cluster.queue("l/")).isEmpty();
   }
 
   @Test
@@ -241,7 +236,7 @@ final class DistributedLockTest {
         .isInstanceOfSatisfying(
             LeaseLostException.class,
             lost -> assertThat(lost.reason()).isEqualTo(LossReason.REVOKED));
-    assertThat(cluster.line("l/")).isEmpty();
+    assertThat(cluster.queue("l/")).isEmpty();
   }
 
   @Test
@@ -259,7 +254,7 @@ final class DistributedLockTest {
   void compactionWhileWaitingPreservesQueueOrder() throws Exception {
     DistributedLock held = session(TTL).lock("l");
     hold(held);
-    long token = cluster.line("l/").get(0).createRevision();
+    long token = cluster.queue("l/").get(0).createRevision();
     DistributedLock next = session(TTL).lock("l");
     BackgroundCall<Long> waiting =
         BackgroundCall.start(
@@ -315,7 +310,7 @@ final class DistributedLockTest {
     awaitWaiting();
     session.close();
     assertThat(waiting.failure(LeaseLostException.class).reason()).isEqualTo(LossReason.CLOSED);
-    assertThat(cluster.line("l/")).hasSize(1);
+    assertThat(cluster.queue("l/")).hasSize(1);
     assertThat(cluster.hasLease(session.leaseId())).isFalse();
   }
 
@@ -336,10 +331,10 @@ final class DistributedLockTest {
     hold(held);
     BackgroundCall<Boolean> waiting = BackgroundCall.run(session(TTL).lock("l")::lockInterruptibly);
     awaitWaiting();
-    assertThat(cluster.line("l/")).hasSize(2);
+    assertThat(cluster.queue("l/")).hasSize(2);
     waiting.interrupt();
     InterruptedException unused = waiting.failure(InterruptedException.class);
-    assertThat(cluster.line("l/")).hasSize(1);
+    assertThat(cluster.queue("l/")).hasSize(1);
     assertThat(waiting.wasInterrupted()).isFalse();
   }
 
@@ -354,7 +349,7 @@ final class DistributedLockTest {
     // The request was under way, and takes effect yet.
     cluster.speak();
     cluster.awaitThat("the place is given up", () -> cluster.asked(Kind.COMMIT) == 2);
-    assertThat(cluster.line("l/")).isEmpty();
+    assertThat(cluster.queue("l/")).isEmpty();
   }
 
   @Test
@@ -364,7 +359,7 @@ final class DistributedLockTest {
     assertThat(other.tryLock()).isFalse();
     assertThat(other.tryLock(Duration.ofMillis(1))).isFalse();
     assertThat(other.tryLock(Duration.ZERO)).isFalse();
-    assertThat(cluster.line("l/")).hasSize(1);
+    assertThat(cluster.queue("l/")).hasSize(1);
     assertThat(session(TTL).lock("free").tryLock(0, TimeUnit.SECONDS)).isTrue();
     assertThat(session(TTL).lock("too").tryLock(Long.MAX_VALUE, TimeUnit.DAYS)).isTrue();
   }
@@ -456,7 +451,7 @@ final class DistributedLockTest {
     lock.lock();
     cluster.pass(Duration.ofMinutes(10));
     assertThat(lock.isHeld()).isTrue();
-    assertThat(cluster.line("l/")).hasSize(1);
+    assertThat(cluster.queue("l/")).hasSize(1);
   }
 
   @Test
@@ -489,7 +484,7 @@ final class DistributedLockTest {
               return second.fencingToken();
             });
     awaitWaiting();
-    long position = cluster.line("l/").get(1).createRevision();
+    long position = cluster.queue("l/").get(1).createRevision();
     thread.join().interrupt();
     cluster.awaitThat("it has noticed", () -> !thread.join().isInterrupted());
     first.unlock();

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,16 +24,11 @@ final class GuardedWorkTest {
   /** Longer than two thirds of the TTL. */
   private static final Duration UNTIL_RISK = Duration.ofMillis(4100);
 
-  private final SimulatedCluster cluster = new SimulatedCluster();
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
   private final Session session = Session.open(cluster, TTL, OnLoss.STAY_LOST);
   private final DistributedLock lock = session.lock("l");
   private final CountDownLatch begun = new CountDownLatch(1);
   private final CountDownLatch noticed = new CountDownLatch(1);
-
-  @AfterEach
-  void end() {
-    cluster.close();
-  }
 
   /** Returns when the thread is interrupted. */
   private void workUntilInterrupted() {

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -25,13 +25,8 @@ final class HeldKeyTest {
   /** Far less than the time between two renewals. */
   private static final Duration SOON = Duration.ofMillis(200);
 
-  private final SimulatedCluster cluster = new SimulatedCluster();
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
   private final Session session = session();
-
-  @AfterEach
-  void end() {
-    cluster.close();
-  }
 
   private Session session() {
     return Session.open(cluster, TTL, OnLoss.STAY_LOST);
@@ -92,7 +87,7 @@ final class HeldKeyTest {
                       return true;
                     }));
     begun.await();
-    cluster.delete(cluster.line("l/").get(0).key().text());
+    cluster.delete(cluster.queue("l/").get(0).key().text());
     cluster.pass(SOON);
     assertThat(working.failure(LeaseLostException.class).reason()).isEqualTo(LossReason.REVOKED);
   }
@@ -172,7 +167,7 @@ final class HeldKeyTest {
               return Thread.currentThread().isInterrupted();
             });
     assertThat(wasInterrupted).isFalse();
-    assertThat(cluster.line("s/")).isEmpty();
+    assertThat(cluster.queue("s/")).isEmpty();
   }
 
   /** The next holder would begin beside it otherwise. */
@@ -207,7 +202,7 @@ final class HeldKeyTest {
         });
     assertThat(permit.release()).isTrue();
     assertThat(hadStopped).isTrue();
-    assertThat(cluster.line("s/")).isEmpty();
+    assertThat(cluster.queue("s/")).isEmpty();
     assertThat(working.failure(LeaseLostException.class)).hasMessageContaining("was released");
   }
 
@@ -231,7 +226,7 @@ final class HeldKeyTest {
     while (!closing.isDone()) {
       cluster.pass(Duration.ofSeconds(1));
     }
-    assertThat(cluster.line("s/")).isEmpty();
+    assertThat(cluster.queue("s/")).isEmpty();
     assertThat(end.complete(true)).isTrue();
     assertThat(working.failure(LeaseLostException.class)).isNotNull();
   }
@@ -242,7 +237,7 @@ final class HeldKeyTest {
     LeaderElection leader = LeaderElection.start(cluster, "e", Bytes.of("me"), TTL, heard::add);
     cluster.awaitThat("it leads", leader::isLeader);
     long token = leader.fencingToken();
-    cluster.delete(cluster.line("e/").get(0).key().text());
+    cluster.delete(cluster.queue("e/").get(0).key().text());
     cluster.pass(SOON);
     cluster.awaitThat("it leads again", () -> heard.size() == 3);
     assertThat(heard.get(1)).isInstanceOf(Deposed.class);

@@ -15,7 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,13 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LeaderElectionTest {
   private static final Duration TTL = Duration.ofSeconds(6);
 
-  private final SimulatedCluster cluster = new SimulatedCluster();
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
   private final List<ElectionEvent> heard = new CopyOnWriteArrayList<>();
-
-  @AfterEach
-  void end() {
-    cluster.close();
-  }
 
   private LeaderElection candidate(String value, ElectionListener listener) {
     return LeaderElection.start(cluster, "e", Bytes.of(value), TTL, listener);
@@ -53,13 +48,13 @@ final class LeaderElectionTest {
     LeaderElection first = leader();
     long token = first.fencingToken();
     LeaderElection second = candidate("other", event -> {});
-    cluster.awaitThat("both stand", () -> cluster.line("e/").size() == 2);
+    cluster.awaitThat("both stand", () -> cluster.queue("e/").size() == 2);
     first.resign();
     cluster.awaitThat("the other leads", second::isLeader);
     assertThat(first.isLeader()).isFalse();
     assertThat(second.fencingToken()).isGreaterThan(token);
     assertThatThrownBy(first::fencingToken).isInstanceOf(IllegalStateException.class);
-    cluster.awaitThat("the first stands again", () -> cluster.line("e/").size() == 2);
+    cluster.awaitThat("the first stands again", () -> cluster.queue("e/").size() == 2);
     second.close();
     cluster.awaitThat("the first leads again", first::isLeader);
     awaitEvents(3);
@@ -67,14 +62,14 @@ final class LeaderElectionTest {
         .containsExactly(
             new Elected(token), new Deposed("resigned"), new Elected(first.fencingToken()));
     first.close();
-    assertThat(cluster.line("e/")).isEmpty();
+    assertThat(cluster.queue("e/")).isEmpty();
   }
 
   @Test
   void theClusterSaysWhetherACandidateLeads() {
     LeaderElection leader = leader();
     assertThat(leader.confirmLeader()).isTrue();
-    cluster.endLease(cluster.line("e/").get(0).leaseId());
+    cluster.endLease(cluster.queue("e/").get(0).leaseId());
     assertThat(leader.confirmLeader()).isFalse();
     leader.close();
   }
@@ -83,7 +78,7 @@ final class LeaderElectionTest {
   void aLeaderWhoseLeaseEndsIsDeposedAndStandsAgain() {
     LeaderElection leader = leader();
     long token = leader.fencingToken();
-    cluster.endLease(cluster.line("e/").get(0).leaseId());
+    cluster.endLease(cluster.queue("e/").get(0).leaseId());
     cluster.pass(TTL);
     awaitEvents(3);
     assertThat(heard.get(1)).isEqualTo(new Deposed("the lease was lost: REVOKED"));
@@ -140,10 +135,10 @@ final class LeaderElectionTest {
   void closingACandidateThatWaitsLeavesTheLine() {
     LeaderElection leader = leader();
     LeaderElection waiting = candidate("other", event -> {});
-    Bytes key = cluster.line("e/").get(0).key();
+    Bytes key = cluster.queue("e/").get(0).key();
     cluster.awaitThat("it waits", () -> cluster.isWatched(key));
     waiting.close();
-    assertThat(cluster.line("e/")).hasSize(1);
+    assertThat(cluster.queue("e/")).hasSize(1);
     assertThat(leader.isLeader()).isTrue();
     leader.close();
   }
@@ -155,7 +150,7 @@ final class LeaderElectionTest {
     leader.close();
     awaitEvents(2);
     assertThat(heard.get(1)).isEqualTo(new Deposed("closed"));
-    assertThat(cluster.line("e/")).isEmpty();
+    assertThat(cluster.queue("e/")).isEmpty();
   }
 
   /** Two would work at once if the key were deleted while the listener stops its work. */
@@ -215,7 +210,7 @@ final class LeaderElectionTest {
     Thread.currentThread().interrupt();
     leader.close();
     assertThat(Thread.interrupted()).isTrue();
-    assertThat(cluster.line("e/")).isEmpty();
+    assertThat(cluster.queue("e/")).isEmpty();
   }
 
   @Test
@@ -261,7 +256,7 @@ final class LeaderElectionTest {
     LeaderElection first = LeaderElection.start(cluster, "e", Bytes.of("me"), ttl, heard::add);
     cluster.awaitThat("it leads", first::isLeader);
     LeaderElection second = LeaderElection.start(cluster, "e", Bytes.of("other"), ttl, event -> {});
-    cluster.awaitThat("both stand", () -> cluster.line("e/").size() == 2);
+    cluster.awaitThat("both stand", () -> cluster.queue("e/").size() == 2);
     int commits = cluster.asked(Kind.COMMIT);
     cluster.fallSilent();
     first.resign();
@@ -272,7 +267,7 @@ final class LeaderElectionTest {
     Bytes key = second.leadership().orElseThrow().key();
     cluster.awaitThat("the first waits", () -> cluster.isWatched(key));
     assertThat(BackgroundCall.run(first::close).get()).isTrue();
-    assertThat(cluster.line("e/")).hasSize(1);
+    assertThat(cluster.queue("e/")).hasSize(1);
     second.close();
   }
 
@@ -289,7 +284,7 @@ final class LeaderElectionTest {
             });
     cluster.awaitThat("it leads", first::isLeader);
     LeaderElection second = candidate("other", event -> {});
-    cluster.awaitThat("both stand", () -> cluster.line("e/").size() == 2);
+    cluster.awaitThat("both stand", () -> cluster.queue("e/").size() == 2);
     first.resign();
     while (!second.isLeader()) {
       cluster.pass(Duration.ofSeconds(1));
@@ -403,7 +398,7 @@ final class LeaderElectionTest {
               heard.add(event);
               if (event instanceof Elected) {
                 election.join().close();
-                boolean unused = left.complete(cluster.line("e/").size());
+                boolean unused = left.complete(cluster.queue("e/").size());
               }
             });
     assertThat(election.complete(candidate)).isTrue();
@@ -416,9 +411,9 @@ final class LeaderElectionTest {
   void aCandidacyWhoseAnswerWasLostStandsInNobodysWay() {
     cluster.loseAnswer(Kind.COMMIT);
     LeaderElection candidate = leader();
-    assertThat(cluster.line("e/")).hasSize(1);
-    assertThat(cluster.line("e/").get(0).createRevision()).isEqualTo(candidate.fencingToken());
+    assertThat(cluster.queue("e/")).hasSize(1);
+    assertThat(cluster.queue("e/").get(0).createRevision()).isEqualTo(candidate.fencingToken());
     candidate.close();
-    assertThat(cluster.line("e/")).isEmpty();
+    assertThat(cluster.queue("e/")).isEmpty();
   }
 }

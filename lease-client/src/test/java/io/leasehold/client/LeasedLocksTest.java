@@ -7,7 +7,7 @@ import io.leasehold.client.SimulatedCluster.Kind;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -17,30 +17,25 @@ final class LeasedLocksTest {
   private static final Duration TTL = Duration.ofSeconds(60);
   private static final Duration NOW = Duration.ZERO;
 
-  private final SimulatedCluster cluster = new SimulatedCluster();
-
-  @AfterEach
-  void end() {
-    cluster.close();
-  }
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
 
   private Optional<Hold> take(Duration wait) throws InterruptedException {
     return LeasedLocks.take(cluster, "l", wait, TTL);
   }
 
   private void awaitFree() {
-    cluster.awaitThat("the lock is free", () -> cluster.line("l/").isEmpty());
+    cluster.awaitThat("the lock is free", () -> cluster.queue("l/").isEmpty());
   }
 
   @Test
   void aLockHasALeaseThatEndsWithIt() throws Exception {
     Hold hold = take(NOW).orElseThrow();
-    long lease = cluster.line("l/").get(0).leaseId();
+    long lease = cluster.queue("l/").get(0).leaseId();
     assertThat(take(NOW)).isEmpty();
     assertThat(take(Duration.ofMillis(50))).isEmpty();
-    assertThat(cluster.line("l/")).hasSize(1);
+    assertThat(cluster.queue("l/")).hasSize(1);
     assertThat(hold.release()).isTrue();
-    assertThat(cluster.line("l/")).isEmpty();
+    assertThat(cluster.queue("l/")).isEmpty();
     assertThat(cluster.hasLease(lease)).isFalse();
     assertThat(take(NOW)).isPresent();
   }
@@ -51,7 +46,7 @@ final class LeasedLocksTest {
     assertThat(BackgroundCall.start(() -> take(Duration.ofMillis(50))).get()).isEmpty();
     cluster.speak();
     assertThat(cluster.asked(Kind.REVOKE)).isEqualTo(1);
-    assertThat(cluster.line("l/")).isEmpty();
+    assertThat(cluster.queue("l/")).isEmpty();
   }
 
   @Test

@@ -3,7 +3,7 @@ package io.leasehold.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -13,13 +13,8 @@ import org.junit.jupiter.api.Timeout;
 final class NamesTest {
   private static final Duration TTL = Duration.ofMinutes(1);
 
-  private final SimulatedCluster cluster = new SimulatedCluster();
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
   private final Session session = session();
-
-  @AfterEach
-  void end() {
-    cluster.close();
-  }
 
   private Session session() {
     return Session.open(cluster, TTL, OnLoss.STAY_LOST);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.client.SimulatedCluster.Kind;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.event.Level;
@@ -16,12 +16,7 @@ final class RegistrationTest {
   private static final Duration TTL = Duration.ofSeconds(6);
   private static final String KEY = "services/web/1";
 
-  private final SimulatedCluster cluster = new SimulatedCluster();
-
-  @AfterEach
-  void end() {
-    cluster.close();
-  }
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
 
   private Registration register() {
     return new ServiceRegistry(cluster, Bytes.of("services/"))

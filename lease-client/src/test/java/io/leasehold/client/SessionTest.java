@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.event.Level;
@@ -24,12 +24,7 @@ final class SessionTest {
   private static final Duration TTL = Duration.ofSeconds(6);
   private static final Duration REAL_WAIT_MAX = Duration.ofSeconds(20);
 
-  private final SimulatedCluster cluster = new SimulatedCluster();
-
-  @AfterEach
-  void end() {
-    cluster.close();
-  }
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
 
   @Test
   void aSessionThatIsToStayLostDoes() {
@@ -101,7 +96,7 @@ final class SessionTest {
     boolean unused = BackgroundCall.run(session.lock("l")::lockInterruptibly).get();
     cluster.closeClient();
     assertThat(cluster.hasLease(session.leaseId())).isFalse();
-    assertThat(cluster.line("l/")).isEmpty();
+    assertThat(cluster.queue("l/")).isEmpty();
     assertThat(session.lossReason()).contains(LossReason.CLOSED);
     session.close();
     assertThat(cluster.asked(Kind.REVOKE)).isEqualTo(1);
@@ -195,7 +190,7 @@ final class SessionTest {
     assertThat(heard).containsExactly(new LeaseEvent.Granted(session.leaseId()));
     assertThat(session.lock("l").tryLock()).isTrue();
     session.close();
-    assertThat(cluster.line("l/")).isEmpty();
+    assertThat(cluster.queue("l/")).isEmpty();
   }
 
   @Test

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -19,20 +19,15 @@ final class SharedHoldsTest {
   private static final Duration TTL = Duration.ofSeconds(5);
   private static final Duration NOW = Duration.ZERO;
 
-  private final SimulatedCluster cluster = new SimulatedCluster();
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
   private final Session session = session();
-
-  @AfterEach
-  void end() {
-    cluster.close();
-  }
 
   private Session session() {
     return Session.open(cluster, TTL, OnLoss.STAY_LOST);
   }
 
-  private void awaitInLine(String prefix, int places) {
-    cluster.awaitThat("all stand in line", () -> cluster.line(prefix).size() == places);
+  private void awaitQueue(String prefix, int size) {
+    cluster.awaitThat("all are in the queue", () -> cluster.queue(prefix).size() == size);
   }
 
   private void awaitWatches(int count) {
@@ -58,7 +53,7 @@ final class SharedHoldsTest {
     assertThat(lock.tryRead(NOW)).isEmpty();
     assertThat(lock.tryWrite(NOW)).isEmpty();
     writer.close();
-    assertThat(cluster.line("rw/")).isEmpty();
+    assertThat(cluster.queue("rw/")).isEmpty();
   }
 
   @Test
@@ -123,7 +118,7 @@ final class SharedHoldsTest {
     awaitWatches(1);
     int reads = cluster.asked(Kind.READ);
     BackgroundCall<Hold> later = BackgroundCall.start(semaphore::acquire);
-    awaitInLine("s/", 4);
+    awaitQueue("s/", 4);
     awaitWatches(2);
     later.interrupt();
     InterruptedException unused = later.failure(InterruptedException.class);
@@ -186,7 +181,7 @@ final class SharedHoldsTest {
     DistributedSemaphore semaphore = session.semaphore("s", 1);
     cluster.loseAnswer(Kind.COMMIT);
     assertThatThrownBy(semaphore::acquire).isInstanceOf(OutcomeUnknownException.class);
-    assertThat(cluster.line("s/")).isEmpty();
+    assertThat(cluster.queue("s/")).isEmpty();
     assertThat(semaphore.tryAcquire(NOW)).isPresent();
   }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.client.SimulatedCluster.Kind;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -15,13 +15,8 @@ final class SilentClusterTest {
   private static final Duration TTL = Duration.ofMinutes(10);
   private static final Duration SHORT = Duration.ofMillis(50);
 
-  private final SimulatedCluster cluster = new SimulatedCluster();
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
   private final Session session = session();
-
-  @AfterEach
-  void end() {
-    cluster.close();
-  }
 
   private Session session() {
     return Session.open(cluster, TTL, OnLoss.STAY_LOST);
@@ -35,7 +30,7 @@ final class SilentClusterTest {
     // What was asked for takes effect after all, and is taken back.
     cluster.speak();
     assertThat(cluster.asked(Kind.COMMIT)).isEqualTo(2);
-    assertThat(cluster.line("l/")).isEmpty();
+    assertThat(cluster.queue("l/")).isEmpty();
     assertThat(session().lock("l").tryLock()).isTrue();
   }
 
@@ -45,7 +40,7 @@ final class SilentClusterTest {
     assertThat(BackgroundCall.start(() -> session.semaphore("s", 1).tryAcquire(SHORT)).get())
         .isEmpty();
     cluster.speak();
-    assertThat(cluster.line("s/")).isEmpty();
+    assertThat(cluster.queue("s/")).isEmpty();
   }
 
   @Test
@@ -55,7 +50,7 @@ final class SilentClusterTest {
     cluster.before(Kind.READ, cluster::fallSilent);
     assertThat(BackgroundCall.start(() -> next.tryLock(SHORT)).get()).isFalse();
     cluster.speak();
-    assertThat(cluster.line("l/")).hasSize(1);
+    assertThat(cluster.queue("l/")).hasSize(1);
   }
 
   @Test

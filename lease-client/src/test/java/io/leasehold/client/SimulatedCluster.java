@@ -308,7 +308,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
   }
 
   /** The keys under a prefix, the oldest first. */
-  synchronized List<KeyEntry> line(String prefix) {
+  synchronized List<KeyEntry> queue(String prefix) {
     return select(Read.of(KeyRange.prefix(Bytes.of(prefix))).order(Order.OLDEST_FIRST)).entries();
   }
 

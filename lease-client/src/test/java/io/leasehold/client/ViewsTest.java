@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -19,14 +19,9 @@ final class ViewsTest {
   private static final ServiceInstance ONE = new ServiceInstance("web", "1", "a");
   private static final ServiceInstance TWO = new ServiceInstance("web", "2", "b");
 
-  private final SimulatedCluster cluster = new SimulatedCluster();
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
   private final ServiceRegistry registry = new ServiceRegistry(cluster, Bytes.of("services/"));
   private final List<List<ServiceInstance>> heard = new CopyOnWriteArrayList<>();
-
-  @AfterEach
-  void end() {
-    cluster.close();
-  }
 
   private ServiceView view() {
     return registry.discover("web", heard::add);

@@ -10,7 +10,10 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A virtual thread that waits in a monitor, or holds one, pins its carrier before JDK 24. */
+/**
+ * Tests that callers wait outside of monitors. A virtual thread that waits in a monitor, or holds
+ * one, pins its carrier before JDK 24.
+ */
 @Timeout(60)
 final class VirtualThreadsTest {
   private static final Duration LONG = Duration.ofMinutes(1);

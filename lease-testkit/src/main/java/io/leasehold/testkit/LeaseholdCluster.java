@@ -29,9 +29,9 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A Leasehold cluster in the JVM of a test, with buttons for what may happen to its members. The
- * members are real: log, storage, elections and ports are those of the product, and the data is
- * written to a temporary directory with fsync.
+ * Runs a Leasehold cluster in the JVM of a test, and injects faults into its members. The members
+ * are real: log, storage, elections and ports are those of the product, and the data is written to
+ * a temporary directory with fsync.
  *
  * <pre>{@code
  * @RegisterExtension

@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the lock of one job: ends it at {@code lockAtMostFor}, keeps it until {@code
+ * Holds the lock of one job. Ends it at {@code lockAtMostFor}, keeps it until {@code
  * lockAtLeastFor}, and interrupts the job when the lock is at risk. Any thread.
  */
 final class HeldJob {

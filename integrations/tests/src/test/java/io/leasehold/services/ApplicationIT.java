@@ -22,7 +22,7 @@ import javax.sql.DataSource;
 import liquibase.database.DatabaseFactory;
 import liquibase.database.jvm.JdbcConnection;
 import liquibase.lockservice.LockServiceFactory;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,7 +36,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 final class ApplicationIT {
   @RegisterExtension static final LeaseholdCluster cluster = LeaseholdCluster.of(1);
 
-  private static ConfigurableApplicationContext application;
+  @AutoClose private static ConfigurableApplicationContext application;
 
   private final HttpClient http = HttpClient.newHttpClient();
 
@@ -57,11 +57,6 @@ final class ApplicationIT {
                 "--spring.datasource.url=jdbc:h2:mem:application",
                 "--spring.liquibase.change-log=classpath:changelog.sql",
                 "--spring.liquibase.analytics-enabled=false");
-  }
-
-  @AfterAll
-  static void stop() {
-    application.close();
   }
 
   private static Jobs jobs() {

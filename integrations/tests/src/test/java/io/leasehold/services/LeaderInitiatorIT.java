@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -35,7 +35,7 @@ final class LeaderInitiatorIT {
 
   private final List<Object> events = new CopyOnWriteArrayList<>();
   private final List<Object> otherEvents = new CopyOnWriteArrayList<>();
-  private LeaseClient client;
+  @AutoClose private LeaseClient client;
   private String role;
 
   @BeforeEach
@@ -46,11 +46,6 @@ final class LeaderInitiatorIT {
             .endpoints(cluster.endpoints())
             .requestTimeout(Duration.ofSeconds(2))
             .build();
-  }
-
-  @AfterEach
-  void disconnect() {
-    client.close();
   }
 
   private LeaseLeaderInitiator start(Candidate candidate, List<Object> published) {

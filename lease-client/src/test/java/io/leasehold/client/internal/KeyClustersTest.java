@@ -14,7 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class KeyClustersTest {
   private final Map<String, ClientCore> cores = new HashMap<>();
+
+  @AutoClose
   private KeyClusters clusters = start("", Set.of("orders/", "orders/archive/", "billing/"));
 
   private KeyClusters start(String namespace, Set<String> prefixes) {
@@ -46,11 +48,6 @@ final class KeyClustersTest {
           cores.put(prefix, core);
           return core;
         });
-  }
-
-  @AfterEach
-  void end() {
-    clusters.close();
   }
 
   private static Bytes key(String text) {

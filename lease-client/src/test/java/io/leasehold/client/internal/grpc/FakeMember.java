@@ -16,19 +16,20 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 /** Simulates a member that renews leases one by one and, optionally, in batches. */
 final class FakeMember implements AutoCloseable {
-  private static final long BIND_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
   private final int port;
 
@@ -68,19 +69,12 @@ final class FakeMember implements AutoCloseable {
    * A client that connects while nothing listens takes an ephemeral port from the same range,
    * possibly this one.
    */
-  private static Server startOn(NettyServerBuilder builder) throws IOException {
-    long startNanos = System.nanoTime();
-    while (true) {
-      try {
-        return builder.build().start();
-      } catch (IOException e) {
-        if (!(e.getCause() instanceof BindException)
-            || System.nanoTime() - startNanos > BIND_NANOS_MAX) {
-          throw e;
-        }
-        LockSupport.parkNanos(1_000_000);
-      }
-    }
+  private static Server startOn(NettyServerBuilder builder) {
+    return Awaitility.await()
+        .pollInterval(Duration.ofMillis(1))
+        .atMost(Duration.ofSeconds(30))
+        .ignoreExceptionsMatching(e -> e.getCause() instanceof BindException)
+        .until(() -> builder.build().start(), Objects::nonNull);
   }
 
   @Override

@@ -34,7 +34,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -57,6 +57,7 @@ final class LoginTest {
   /** What is said of requests without a token. */
   private volatile String refusal = "etcdserver: user name is empty";
 
+  @AutoClose("shutdownNow")
   private Server server;
 
   /** Takes the password {@code right}, and issues a token that replaces the one before. */
@@ -175,11 +176,6 @@ final class LoginTest {
             .intercept(new Checks())
             .build()
             .start();
-  }
-
-  @AfterEach
-  void stop() {
-    server.shutdownNow();
   }
 
   private LeaseClient client(String password) {

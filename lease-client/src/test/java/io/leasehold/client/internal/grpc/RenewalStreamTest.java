@@ -16,10 +16,10 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Timeout;
 /** Tests renewals over a real connection, against members with and without batch support. */
 @Timeout(60)
 final class RenewalStreamTest {
-  private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final Collection<LeaseEvent> events = new ConcurrentLinkedQueue<>();
   private FakeMember member;
@@ -46,12 +45,11 @@ final class RenewalStreamTest {
     member.close();
   }
 
-  private static void await(BooleanSupplier condition) {
-    long startNanos = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - startNanos).as("nanoseconds waited").isLessThan(WAIT_NANOS);
-      LockSupport.parkNanos(1_000_000);
-    }
+  private static void await(Callable<Boolean> condition) {
+    Awaitility.await()
+        .pollInterval(Duration.ofMillis(1))
+        .atMost(Duration.ofSeconds(30))
+        .until(condition);
   }
 
   /** Keeps leases that exist, of which a third of the time is over: all are due. */

@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-final class LayersTest {
-  private final JavaClasses product =
+/** Tests the dependencies between the packages of lease-client. */
+final class ClientLayersTest {
+  private static final JavaClasses PRODUCT =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.leasehold.client");
@@ -29,7 +30,7 @@ final class LayersTest {
         .dependOnClassesThat()
         .resideInAnyPackage("io.grpc..", "com.google..", "io.leasehold.api..")
         .because("what users see must not depend on the version of anything")
-        .check(product);
+        .check(PRODUCT);
   }
 
   @Test
@@ -47,14 +48,14 @@ final class LayersTest {
             "org.slf4j..",
             "org.jspecify..")
         .because("it is tested on virtual time")
-        .check(product);
+        .check(PRODUCT);
   }
 
   @Test
   void publicSignaturesNameTheJdkAndThisPackageAlone() {
     Set<String> foreign = new TreeSet<>();
     int checked = 0;
-    for (JavaClass type : product) {
+    for (JavaClass type : PRODUCT) {
       if (!type.getPackageName().equals("io.leasehold.client")
           || !type.getModifiers().contains(JavaModifier.PUBLIC)
           // Only for Micrometer users.

@@ -27,7 +27,7 @@ import org.testcontainers.DockerClientFactory;
 /** Tests members in containers, using the locally available image. */
 @Tag("containers")
 @Timeout(300)
-final class ContainersIT {
+final class TestcontainersIT {
   private static final Duration TTL = Duration.ofSeconds(5);
 
   @BeforeAll

@@ -14,8 +14,9 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class LayersTest {
-  private final JavaClasses kit =
+/** Tests the dependencies between the packages of lease-testkit. */
+final class TestkitLayersTest {
+  private static final JavaClasses KIT =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.leasehold.testkit");
@@ -40,13 +41,13 @@ final class LayersTest {
             "org.jspecify..",
             "java..")
         .because("whoever embeds a member can do the same; nothing in the product knows of tests")
-        .check(kit);
+        .check(KIT);
   }
 
   @Test
   void usersMeetFourTypes() {
     assertThat(
-            kit.stream()
+            KIT.stream()
                 .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
                 .map(JavaClass::getSimpleName)
                 .toList())
