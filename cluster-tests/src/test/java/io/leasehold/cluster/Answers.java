@@ -1,28 +1,22 @@
 package io.leasehold.cluster;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.StatusRuntimeException;
 import io.leasehold.api.etcdserverpb.CompactionRequest;
-import io.leasehold.api.etcdserverpb.CompactionResponse;
 import io.leasehold.api.etcdserverpb.DeleteRangeRequest;
-import io.leasehold.api.etcdserverpb.DeleteRangeResponse;
 import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
-import io.leasehold.api.etcdserverpb.LeaseGrantResponse;
 import io.leasehold.api.etcdserverpb.LeaseLeasesRequest;
 import io.leasehold.api.etcdserverpb.LeaseLeasesResponse;
 import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
-import io.leasehold.api.etcdserverpb.LeaseRevokeResponse;
 import io.leasehold.api.etcdserverpb.LeaseStatus;
 import io.leasehold.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.leasehold.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.leasehold.api.etcdserverpb.PutRequest;
-import io.leasehold.api.etcdserverpb.PutResponse;
 import io.leasehold.api.etcdserverpb.RangeRequest;
-import io.leasehold.api.etcdserverpb.RangeResponse;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.api.etcdserverpb.TxnRequest;
-import io.leasehold.api.etcdserverpb.TxnResponse;
 import io.leasehold.harness.MemberProcess;
 import java.util.Comparator;
 
@@ -47,40 +41,19 @@ final class Answers {
   static Answer of(MemberProcess member, Message request) {
     try {
       if (request instanceof RangeRequest range) {
-        RangeResponse response = Keys.of(member).range(range);
-        return answer(
-            response.getHeader(),
-            response.toBuilder().setHeader(common(response.getHeader())).build());
+        return answer(member.keys().range(range));
       } else if (request instanceof PutRequest put) {
-        PutResponse response = Keys.of(member).put(put);
-        return answer(
-            response.getHeader(),
-            response.toBuilder().setHeader(common(response.getHeader())).build());
+        return answer(member.keys().put(put));
       } else if (request instanceof DeleteRangeRequest delete) {
-        DeleteRangeResponse response = Keys.of(member).deleteRange(delete);
-        return answer(
-            response.getHeader(),
-            response.toBuilder().setHeader(common(response.getHeader())).build());
+        return answer(member.keys().deleteRange(delete));
       } else if (request instanceof TxnRequest txn) {
-        TxnResponse response = Keys.of(member).txn(txn);
-        return answer(
-            response.getHeader(),
-            response.toBuilder().setHeader(common(response.getHeader())).build());
+        return answer(member.keys().txn(txn));
       } else if (request instanceof CompactionRequest compaction) {
-        CompactionResponse response = Keys.of(member).compact(compaction);
-        return answer(
-            response.getHeader(),
-            response.toBuilder().setHeader(common(response.getHeader())).build());
+        return answer(member.keys().compact(compaction));
       } else if (request instanceof LeaseGrantRequest grant) {
-        LeaseGrantResponse response = member.leases().leaseGrant(grant);
-        return answer(
-            response.getHeader(),
-            response.toBuilder().setHeader(common(response.getHeader())).build());
+        return answer(member.leases().leaseGrant(grant));
       } else if (request instanceof LeaseRevokeRequest revoke) {
-        LeaseRevokeResponse response = member.leases().leaseRevoke(revoke);
-        return answer(
-            response.getHeader(),
-            response.toBuilder().setHeader(common(response.getHeader())).build());
+        return answer(member.leases().leaseRevoke(revoke));
       } else if (request instanceof LeaseTimeToLiveRequest ask) {
         return timeToLive(member.leases().leaseTimeToLive(ask));
       } else if (request instanceof LeaseLeasesRequest ask) {
@@ -118,8 +91,11 @@ final class Answers {
     return new Answer(header.getRevision(), common.toString());
   }
 
-  /** Of a header only the revision is the same everywhere. */
-  private static ResponseHeader common(ResponseHeader header) {
-    return ResponseHeader.newBuilder().setRevision(header.getRevision()).build();
+  /** Keeps only the revision of the header, since the rest differs between clusters. */
+  private static Answer answer(Message response) {
+    FieldDescriptor field = response.getDescriptorForType().findFieldByName("header");
+    ResponseHeader header = (ResponseHeader) response.getField(field);
+    ResponseHeader common = ResponseHeader.newBuilder().setRevision(header.getRevision()).build();
+    return answer(header, response.toBuilder().setField(field, common).build());
   }
 }

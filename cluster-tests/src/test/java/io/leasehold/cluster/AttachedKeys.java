@@ -1,11 +1,14 @@
 package io.leasehold.cluster;
 
+import static io.leasehold.cluster.Keys.bytes;
+import static io.leasehold.cluster.Keys.op;
+import static io.leasehold.cluster.Keys.rangeRequest;
+
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
 import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.RangeRequest;
-import io.leasehold.api.etcdserverpb.RequestOp;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.harness.MemberProcess;
 import java.util.ArrayDeque;
@@ -19,8 +22,7 @@ final class AttachedKeys {
   private static final long CALL_SECONDS_MAX = 30;
   private static final int FIRST_NUMBER = 1_000_000;
   private static final ByteString VALUE =
-      ByteString.copyFromUtf8(
-          "{\"address\": \"10.11.12.13:14151\", \"zone\": \"b\", \"weight\": 100}");
+      bytes("{\"address\": \"10.11.12.13:14151\", \"zone\": \"b\", \"weight\": 100}");
 
   private final String prefix;
   private final int count;
@@ -41,9 +43,7 @@ final class AttachedKeys {
       TxnRequest.Builder txn = TxnRequest.newBuilder();
       for (int i = from; i < from + PUTS_PER_TXN; i++) {
         txn.addSuccess(
-            RequestOp.newBuilder()
-                .setRequestPut(
-                    PutRequest.newBuilder().setKey(key(i)).setValue(VALUE).setLease(leaseId)));
+            op(PutRequest.newBuilder().setKey(key(i)).setValue(VALUE).setLease(leaseId)));
       }
       inFlight.add(keys.withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS).txn(txn.build()));
       if (inFlight.size() >= IN_FLIGHT) {
@@ -57,10 +57,10 @@ final class AttachedKeys {
 
   /** Returns how many are there on this member, as far as it has come. */
   long left(MemberProcess member) {
-    return Keys.of(member)
+    return member
+        .keys()
         .range(
-            RangeRequest.newBuilder()
-                .setKey(Keys.bytes(prefix))
+            rangeRequest(prefix)
                 .setRangeEnd(Keys.endOf(prefix))
                 .setCountOnly(true)
                 .setSerializable(true)
@@ -71,10 +71,10 @@ final class AttachedKeys {
   /** Tells whether a member, as far as it has come, has none. Costs it next to nothing. */
   boolean areGone(MemberProcess member) {
     RangeRequest first = RangeRequest.newBuilder().setKey(key(0)).setSerializable(true).build();
-    return Keys.of(member).range(first).getKvsCount() == 0;
+    return member.keys().range(first).getKvsCount() == 0;
   }
 
   private ByteString key(int number) {
-    return Keys.bytes(prefix + "instance-" + (FIRST_NUMBER + number));
+    return bytes(prefix + "instance-" + (FIRST_NUMBER + number));
   }
 }

@@ -1,12 +1,12 @@
 package io.leasehold.cluster;
 
+import static io.leasehold.cluster.Keys.deleteRequest;
+import static io.leasehold.cluster.Keys.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
-import io.leasehold.api.etcdserverpb.DeleteRangeRequest;
-import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.mvccpb.Event;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LoopbackCluster;
@@ -43,13 +43,7 @@ final class AutoCompactionIT {
   private void put(MemberProcess through, String key) {
     byte[] value = new byte[VALUE_BYTES];
     random.nextBytes(value);
-    var unused =
-        Keys.of(through)
-            .put(
-                PutRequest.newBuilder()
-                    .setKey(Keys.bytes(key))
-                    .setValue(ByteString.copyFrom(value))
-                    .build());
+    through.keys().put(putRequest(key).setValue(ByteString.copyFrom(value)).build());
   }
 
   @Test
@@ -60,11 +54,11 @@ final class AutoCompactionIT {
         LoopbackCluster.start(home, "--quota-backend-bytes", String.valueOf(quotaBytes))) {
       MemberProcess follower = cluster.follower();
       int beats = 0;
-      try (Watching watching = Watching.prefix(follower, "beat/", 0)) {
+      try (RecordingWatcher watching = RecordingWatcher.prefix(follower, "beat/", 0)) {
         for (int i = 0; i < puts; i++) {
           put(cluster.member(i % 3), "large/" + i % KEYS);
           if (i % PUTS_PER_BEAT == 0) {
-            long unused = Keys.put(cluster.member(i % 3), "beat/" + beats++, "v");
+            Keys.put(cluster.member(i % 3), "beat/" + beats++, "v");
           }
         }
         List<Event> events = watching.awaitEvents(beats, SETTLED_MAX);
@@ -87,13 +81,9 @@ final class AutoCompactionIT {
         LoopbackCluster.start(home, "--quota-backend-bytes", String.valueOf(quotaBytes))) {
       fillWithKeys(cluster, quotaBytes);
       MemberProcess follower = cluster.follower();
-      var unused =
-          Keys.of(follower)
-              .deleteRange(
-                  DeleteRangeRequest.newBuilder()
-                      .setKey(Keys.bytes("large/"))
-                      .setRangeEnd(Keys.endOf("large/"))
-                      .build());
+      follower
+          .keys()
+          .deleteRange(deleteRequest("large/").setRangeEnd(Keys.endOf("large/")).build());
       for (MemberProcess member : cluster.members()) {
         Conditions.await(
             "writes through " + member.name(),

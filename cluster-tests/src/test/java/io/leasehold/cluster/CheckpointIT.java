@@ -113,9 +113,7 @@ final class CheckpointIT {
           cluster,
           () -> {
             Conditions.letPass(Duration.ofSeconds(17));
-            cluster.members().forEach(MemberProcess::kill);
-            cluster.members().forEach(MemberProcess::start);
-            cluster.awaitReady();
+            cluster.crashAndRestart();
           });
     }
   }

@@ -1,8 +1,8 @@
 package io.leasehold.cluster;
 
+import static io.leasehold.cluster.Keys.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
@@ -53,14 +53,11 @@ final class ConsoleIT {
         AuthGrpc.newBlockingStub(member.channel())
             .withDeadlineAfter(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
     for (String user : List.of(ADMIN, SERVICE)) {
-      var unusedUser =
-          users.userAdd(
-              AuthUserAddRequest.newBuilder().setName(user).setPassword(PASSWORD).build());
-      var unusedRole =
-          users.userGrantRole(
-              AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(ADMIN).build());
+      users.userAdd(AuthUserAddRequest.newBuilder().setName(user).setPassword(PASSWORD).build());
+      users.userGrantRole(
+          AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(ADMIN).build());
     }
-    var unused = users.authEnable(AuthEnableRequest.getDefaultInstance());
+    users.authEnable(AuthEnableRequest.getDefaultInstance());
     return users
         .authenticate(
             AuthenticateRequest.newBuilder().setName(SERVICE).setPassword(PASSWORD).build())
@@ -82,11 +79,7 @@ final class ConsoleIT {
             .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build())
             .getID();
     return LockGrpc.newFutureStub(channel)
-        .lock(
-            LockRequest.newBuilder()
-                .setName(ByteString.copyFromUtf8(lock))
-                .setLease(lease)
-                .build());
+        .lock(LockRequest.newBuilder().setName(bytes(lock)).setLease(lease).build());
   }
 
   private static Metadata.Key<String> header(String name) {

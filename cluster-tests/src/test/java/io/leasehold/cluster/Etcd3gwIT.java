@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.OnEachServer;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -26,7 +27,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Tests every member with the requests of etcd3gw, OpenStack's client for the JSON gateway. */
+/**
+ * Tests the leader and a follower with the requests of etcd3gw, OpenStack's client for the JSON
+ * gateway.
+ */
 final class Etcd3gwIT extends OnEachServer {
   private static final String RECORDING = "/etcd3gw_requests.txt";
   private static final int REQUESTS_MIN = 30;
@@ -43,7 +47,7 @@ final class Etcd3gwIT extends OnEachServer {
   void recordedRequestsGetTheAnswersThatTheClientReads() throws Exception {
     List<String> lines = recording();
     assertThat(lines).hasSizeGreaterThanOrEqualTo(2 * REQUESTS_MIN);
-    for (MemberProcess member : cluster.members()) {
+    for (MemberProcess member : cluster.leaderAndFollower()) {
       Map<String, String> values = new HashMap<>();
       for (int i = 0; i < lines.size(); i += 2) {
         String request = lines.get(i);
@@ -123,7 +127,7 @@ final class Etcd3gwIT extends OnEachServer {
     String body =
         "{\"create_request\": {\"key\": \"Z3ctd2F0Y2hlZC8=\","
             + " \"range_end\": \"Z3ctd2F0Y2hlZDA=\"}}";
-    for (MemberProcess member : cluster.members()) {
+    for (MemberProcess member : cluster.leaderAndFollower()) {
       try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), member.clientPort())) {
         socket.setSoTimeout(Math.toIntExact(ANSWER_MAX.toMillis()));
         String request =

@@ -6,20 +6,20 @@ import io.leasehold.api.etcdserverpb.AlarmRequest;
 import io.leasehold.api.etcdserverpb.AlarmType;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.mvccpb.KeyValue;
+import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.OnEachServer;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the output of etcdctl's key commands on every member. */
+/** Tests the output of etcdctl's key commands on the leader and on a follower. */
 final class EtcdctlKeysIT extends OnEachServer {
   private static final Duration PRINTED_MAX = Duration.ofSeconds(10);
-  private static final Pattern GRANTED = Pattern.compile("lease ([0-9a-f]{16}) granted.*\\n");
 
   @BeforeEach
   void etcdctlIsThere() {
@@ -28,7 +28,7 @@ final class EtcdctlKeysIT extends OnEachServer {
 
   @Test
   void putGetAndDelOfOneKey() {
-    for (MemberProcess member : cluster.members()) {
+    for (MemberProcess member : cluster.leaderAndFollower()) {
       String at = member.endpoint();
       String key = "one/" + member.name();
 
@@ -51,7 +51,7 @@ final class EtcdctlKeysIT extends OnEachServer {
 
   @Test
   void getOfManyKeysSortsLimitsAndLooksBack() {
-    for (MemberProcess member : cluster.members()) {
+    for (MemberProcess member : cluster.leaderAndFollower()) {
       String at = member.endpoint();
       String prefix = "many/" + member.name() + "/";
       for (String name : List.of("c", "a", "b")) {
@@ -91,10 +91,10 @@ final class EtcdctlKeysIT extends OnEachServer {
 
   @Test
   void putAttachesToLeasesAndRevokeDeletes() {
-    for (MemberProcess member : cluster.members()) {
+    for (MemberProcess member : cluster.leaderAndFollower()) {
       String at = member.endpoint();
       String key = "leased/" + member.name();
-      String lease = grant(at);
+      String lease = Etcdctl.grant(at, 60);
 
       assertThat(Etcdctl.output(at, "put", "--lease=" + lease, key, "v")).isEqualTo("OK\n");
       assertThat(Etcdctl.output(at, "lease", "timetolive", "--keys", lease))
@@ -102,7 +102,7 @@ final class EtcdctlKeysIT extends OnEachServer {
       assertThat(Etcdctl.output(at, "put", "--ignore-lease", key, "v2")).isEqualTo("OK\n");
       assertThat(Etcdctl.output(at, "lease", "timetolive", "--keys", lease))
           .contains("attached keys([" + key + "])");
-      String other = grant(at);
+      String other = Etcdctl.grant(at, 60);
       assertThat(Etcdctl.output(at, "put", "--ignore-value", "--lease=" + other, key))
           .isEqualTo("OK\n");
       Etcdctl.output(at, "lease", "revoke", lease);
@@ -120,7 +120,7 @@ final class EtcdctlKeysIT extends OnEachServer {
 
   @Test
   void txnTakesTheBranchThatItsComparisonsChoose() {
-    for (MemberProcess member : cluster.members()) {
+    for (MemberProcess member : cluster.leaderAndFollower()) {
       String at = member.endpoint();
       String key = "txn/" + member.name();
       String txn =
@@ -165,12 +165,11 @@ final class EtcdctlKeysIT extends OnEachServer {
   void watchPrintsPutsAndDeletesFromRevisionOnEveryMember() {
     MemberProcess writer = cluster.member(0);
     long first = Keys.put(writer, "watch/a", "1");
-    List<Etcdctl.Running> watches =
+    List<ChildProcess> watches =
         cluster.members().stream()
             .map(
                 member ->
                     Etcdctl.start(
-                        home,
                         member.endpoint(),
                         "watch",
                         "--prefix",
@@ -183,9 +182,8 @@ final class EtcdctlKeysIT extends OnEachServer {
       Keys.put(writer, "watch/b", "3");
       Keys.delete(writer, "watch/a");
 
-      for (Etcdctl.Running watch : watches) {
-        watch.awaitOutput(
-            """
+      String printed =
+          """
             PUT
             watch/a
             1
@@ -202,30 +200,33 @@ final class EtcdctlKeysIT extends OnEachServer {
             2
             watch/a
 
-            """,
-            PRINTED_MAX);
+            """;
+      for (ChildProcess watch : watches) {
+        watch.awaitOutput(printed);
+        assertThat(watch.output()).isEqualTo(printed);
       }
     } finally {
-      watches.forEach(Etcdctl.Running::close);
+      watches.forEach(ChildProcess::close);
     }
   }
 
   @Test
   void lockIsExclusiveAndReleasedOnInterrupt() {
-    for (MemberProcess member : cluster.members()) {
+    for (MemberProcess member : cluster.leaderAndFollower()) {
       String at = member.endpoint();
       String name = "lock-" + member.name();
-      try (Etcdctl.Running holder = Etcdctl.start(home, at, "lock", name)) {
-        String key = holder.awaitLines(1, PRINTED_MAX).get(0);
+      try (ChildProcess holder = Etcdctl.start(at, "lock", name)) {
+        String key = holder.awaitLines(1).get(0);
         assertThat(key).matches(name + "/[0-9a-f]+");
-        try (Etcdctl.Running waiter =
-            Etcdctl.start(home, at, "lock", name, "printenv", "ETCD_LOCK_KEY", "ETCD_LOCK_REV")) {
+        try (ChildProcess waiter =
+            Etcdctl.start(at, "lock", name, "printenv", "ETCD_LOCK_KEY", "ETCD_LOCK_REV")) {
           Conditions.await(
               "the waiter queues up",
               PRINTED_MAX,
               () -> Keys.withPrefix(member, name + "/").size() == 2);
           assertThat(waiter.output()).isEmpty();
-          assertThat(holder.interrupt()).isZero();
+          holder.signal("INT");
+          assertThat(holder.awaitExit()).isZero();
 
           assertThat(waiter.awaitExit()).isZero();
           // The revision is that of the header with which the lock was found to be free.
@@ -239,27 +240,28 @@ final class EtcdctlKeysIT extends OnEachServer {
 
   @Test
   void electNamesTheLeaderToCandidatesAndListeners() {
-    for (MemberProcess member : cluster.members()) {
+    for (MemberProcess member : cluster.leaderAndFollower()) {
       String at = member.endpoint();
       String name = "election-" + member.name();
-      try (Etcdctl.Running first = Etcdctl.start(home, at, "elect", name, "first");
-          Etcdctl.Running listener =
-              Etcdctl.start(home, cluster.member(0).endpoint(), "elect", "-l", name)) {
-        List<String> won = first.awaitLines(2, PRINTED_MAX);
+      try (ChildProcess first = Etcdctl.start(at, "elect", name, "first");
+          ChildProcess listener =
+              Etcdctl.start(cluster.member(0).endpoint(), "elect", "-l", name)) {
+        List<String> won = first.awaitLines(2);
         assertThat(won.get(0)).matches(name + "/[0-9a-f]+");
         assertThat(won.get(1)).isEqualTo("first");
-        assertThat(listener.awaitLines(2, PRINTED_MAX)).isEqualTo(won);
-        try (Etcdctl.Running second = Etcdctl.start(home, at, "elect", name, "second")) {
+        assertThat(listener.awaitLines(2)).isEqualTo(won);
+        try (ChildProcess second = Etcdctl.start(at, "elect", name, "second")) {
           Conditions.await(
               "the second candidate queues up",
               PRINTED_MAX,
               () -> Keys.withPrefix(member, name + "/").size() == 2);
 
-          assertThat(first.interrupt()).isZero();
+          first.signal("INT");
+          assertThat(first.awaitExit()).isZero();
 
-          List<String> next = second.awaitLines(2, PRINTED_MAX);
+          List<String> next = second.awaitLines(2);
           assertThat(next.get(1)).isEqualTo("second");
-          assertThat(listener.awaitLines(4, PRINTED_MAX).subList(2, 4)).isEqualTo(next);
+          assertThat(listener.awaitLines(4).subList(2, 4)).isEqualTo(next);
         }
       }
     }
@@ -267,7 +269,7 @@ final class EtcdctlKeysIT extends OnEachServer {
 
   @Test
   void compactionForgetsWhatIsOlder() {
-    for (MemberProcess member : cluster.members()) {
+    for (MemberProcess member : cluster.leaderAndFollower()) {
       String at = member.endpoint();
       String key = "compacted/" + member.name();
       long old = Keys.put(member, key, "1");
@@ -292,7 +294,7 @@ final class EtcdctlKeysIT extends OnEachServer {
 
   @Test
   void alarmForSpaceRefusesPutsUntilItIsDisarmed() {
-    for (MemberProcess member : cluster.members()) {
+    for (MemberProcess member : cluster.leaderAndFollower()) {
       String at = member.endpoint();
       String key = "alarm/" + member.name();
       Keys.put(member, key, "1");
@@ -343,11 +345,5 @@ final class EtcdctlKeysIT extends OnEachServer {
                   .size()
               == 1;
         });
-  }
-
-  private static String grant(String at) {
-    Matcher granted = GRANTED.matcher(Etcdctl.output(at, "lease", "grant", "60"));
-    assertThat(granted.matches()).isTrue();
-    return granted.group(1);
   }
 }

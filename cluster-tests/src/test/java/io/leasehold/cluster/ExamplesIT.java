@@ -2,6 +2,7 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Distribution;
 import io.leasehold.harness.LoopbackCluster;
@@ -13,9 +14,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,18 +30,13 @@ final class ExamplesIT {
   private static final Duration SOON = Duration.ofSeconds(40);
 
   @TempDir static Path home;
-  private static LoopbackCluster cluster;
+  @AutoClose private static LoopbackCluster cluster;
 
   private final List<Example> started = new ArrayList<>();
 
   @BeforeAll
   static void startCluster() {
     cluster = LoopbackCluster.start(home.resolve("cluster"));
-  }
-
-  @AfterAll
-  static void stopCluster() {
-    cluster.close();
   }
 
   @AfterEach
@@ -83,8 +78,8 @@ final class ExamplesIT {
     assertThat(second.token()).isGreaterThan(first.token());
   }
 
-  private Example start(String name) throws IOException {
-    Example example = new Example(name, home.resolve(name + started.size() + ".out"));
+  private Example start(String name) {
+    Example example = new Example(name);
     started.add(example);
     return example;
   }
@@ -94,30 +89,23 @@ final class ExamplesIT {
     return lines.stream().map(line -> line.replaceAll("\\d[\\d.:]*\\d|\\d", "0")).toList();
   }
 
-  /** A process that runs one. */
+  /** Runs one example as a process. */
   private static final class Example {
-    private final Process process;
-    private final Path output;
+    private final ChildProcess process;
 
-    Example(String name, Path output) throws IOException {
-      this.output = output;
-      ProcessBuilder builder =
-          new ProcessBuilder("sh", EXAMPLES.resolve("run").toString(), name)
-              .redirectErrorStream(true)
-              .redirectOutput(output.toFile());
-      builder
-          .environment()
-          .putAll(
+    Example(String name) {
+      process =
+          ChildProcess.start(
               Map.of(
                   "LEASEHOLD_ENDPOINTS",
                   cluster.endpoints(),
                   "JAVA_HOME",
-                  System.getProperty("java.home")));
-      process = builder.start();
+                  System.getProperty("java.home")),
+              List.of("sh", EXAMPLES.resolve("run").toString(), name));
     }
 
-    List<String> lines() throws IOException {
-      return Files.readAllLines(output);
+    List<String> lines() {
+      return process.lines();
     }
 
     void awaitLine(String line) {
@@ -140,7 +128,7 @@ final class ExamplesIT {
           });
     }
 
-    long token() throws IOException {
+    long token() {
       return lines().stream()
           .filter(line -> line.contains(", token "))
           .mapToLong(line -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)))
@@ -161,13 +149,7 @@ final class ExamplesIT {
     }
 
     void kill() {
-      process.descendants().forEach(ProcessHandle::destroyForcibly);
-      process.destroyForcibly();
-      try {
-        assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
+      process.kill();
     }
   }
 }

@@ -11,9 +11,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests lease renewal while leaders crash or freeze. */
 @Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
 final class FailoverIT {
   private static final Duration TTL = Duration.ofSeconds(5);
 
@@ -24,17 +27,17 @@ final class FailoverIT {
     try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
       try (RenewalLoad load = new RenewalLoad(cluster.members(), TTL, Duration.ofMillis(1500))) {
         List<Long> leases = Grants.many(cluster.members(), 1000, TTL.toSeconds(), 64, load::add);
-        awaitAnswers(load, 2000);
+        load.awaitAnswers(2000);
         load.resetFigures();
 
         MemberProcess killed = cluster.leader();
         killed.kill();
-        awaitAnswers(load, 5000);
+        load.awaitAnswers(5000);
         long pauseMillis = load.longestPauseMillis();
         long gapMillis = load.longestLeaseGapMillis();
         killed.start();
         cluster.awaitReady();
-        awaitAnswers(load, 8000);
+        load.awaitAnswers(8000);
 
         System.out.printf(
             "Leader killed under 1 000 leases of %d s: longest pause in acknowledged renewals %d ms,"
@@ -53,11 +56,10 @@ final class FailoverIT {
   void leaderFrozenForEightSecondsEndsNoLeaseRenewedThroughTheOthers() {
     try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
       MemberProcess frozen = cluster.leader();
-      List<MemberProcess> others =
-          cluster.members().stream().filter(member -> member != frozen).toList();
+      List<MemberProcess> others = cluster.othersThan(frozen);
       try (RenewalLoad load = new RenewalLoad(others, TTL, Duration.ofSeconds(1))) {
         List<Long> leases = Grants.many(others, 300, TTL.toSeconds(), 64, load::add);
-        awaitAnswers(load, 600);
+        load.awaitAnswers(600);
 
         frozen.freeze();
         Conditions.letPass(Duration.ofSeconds(8));
@@ -73,14 +75,5 @@ final class FailoverIT {
         assertThat(LoopbackCluster.leaseIds(frozen)).containsAll(leases);
       }
     }
-  }
-
-  private static void awaitAnswers(RenewalLoad load, long more) {
-    long target = load.answers() + more;
-    Conditions.await(
-        more + " more renewals, or an end",
-        Duration.ofSeconds(60),
-        () -> load.answers() >= target || !load.ended().isEmpty());
-    assertThat(load.ended()).isEmpty();
   }
 }

@@ -54,7 +54,7 @@ final class GatewayExamplesIT {
     String files = "--cacert certs/ca.pem --cert certs/billing.pem --key certs/billing.key";
     assertThat(Files.readString(PAGE)).contains("`" + files + "`");
     TlsFixtures tls = new TlsFixtures(home.resolve("certs"));
-    var unused = tls.clientOf("billing");
+    tls.clientOf("billing");
     try (LoopbackCluster cluster =
         LoopbackCluster.startSecured(
             Server.LEASEHOLD,

@@ -43,7 +43,7 @@ final class KeyWriter implements AutoCloseable {
       String value = "value " + i;
       if (member.isRunning()) {
         try {
-          var unused = Keys.put(member, key, value);
+          Keys.put(member, key, value);
           acknowledged.put(key, value);
         } catch (StatusRuntimeException e) {
           refused++;

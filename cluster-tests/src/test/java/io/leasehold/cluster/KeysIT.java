@@ -1,19 +1,20 @@
 package io.leasehold.cluster;
 
+import static io.leasehold.cluster.Keys.bytes;
+import static io.leasehold.cluster.Keys.deleteRequest;
+import static io.leasehold.cluster.Keys.op;
+import static io.leasehold.cluster.Keys.putRequest;
+import static io.leasehold.cluster.Keys.rangeRequest;
+import static io.leasehold.cluster.Keys.txnRequest;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status.Code;
-import io.grpc.StatusRuntimeException;
 import io.leasehold.api.etcdserverpb.CompactionRequest;
 import io.leasehold.api.etcdserverpb.Compare;
 import io.leasehold.api.etcdserverpb.Compare.CompareResult;
 import io.leasehold.api.etcdserverpb.Compare.CompareTarget;
-import io.leasehold.api.etcdserverpb.DeleteRangeRequest;
 import io.leasehold.api.etcdserverpb.DeleteRangeResponse;
-import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
-import io.leasehold.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.PutResponse;
 import io.leasehold.api.etcdserverpb.RangeRequest;
@@ -24,66 +25,14 @@ import io.leasehold.api.etcdserverpb.RequestOp;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.TxnResponse;
 import io.leasehold.api.mvccpb.KeyValue;
-import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests keys (behaviours 52 to 85 of the wire contract) through each member of one cluster. Each
- * test has its own key prefix; nothing else writes while it runs.
- */
-@Timeout(180)
-final class KeysIT {
-  private static final long TTL_SECONDS = 600;
-
-  @TempDir static Path home;
-
-  private static LoopbackCluster cluster;
-  private static int tests;
-
-  private final String prefix = "test" + ++tests + "/";
-  private MemberProcess member;
-
-  @BeforeAll
-  static void start() {
-    cluster = LoopbackCluster.start(home);
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
-
-  /** Whatever a test did, members agree on the outcome. */
-  @AfterEach
-  void statesAreEqual() {
-    assertThat(cluster.awaitEqualStates(Duration.ofSeconds(30))).isNotNull();
-  }
-
-  private void through(int index) {
-    member = cluster.member(index);
-  }
-
-  private ByteString key(String name) {
-    return ByteString.copyFromUtf8(prefix + name);
-  }
-
-  private static ByteString bytes(String text) {
-    return ByteString.copyFromUtf8(text);
-  }
+/** Tests keys (behaviours 52 to 85 of the wire contract) through the leader and a follower. */
+final class KeysIT extends OnSharedCluster {
 
   private PutRequest.Builder putOf(String name, String value) {
-    return PutRequest.newBuilder().setKey(key(name)).setValue(bytes(value));
+    return putRequest(key(name), value);
   }
 
   private PutResponse put(PutRequest.Builder put) {
@@ -99,16 +48,16 @@ final class KeysIT {
   }
 
   private RangeRequest.Builder rangeOf(String name) {
-    return RangeRequest.newBuilder().setKey(key(name));
+    return rangeRequest(key(name));
   }
 
   /** Returns the range of all keys of this test. */
   private RangeRequest.Builder all() {
-    return RangeRequest.newBuilder().setKey(key("")).setRangeEnd(endOfPrefix());
+    return rangeRequest(key("")).setRangeEnd(endOfPrefix());
   }
 
   private ByteString endOfPrefix() {
-    return ByteString.copyFromUtf8(prefix.substring(0, prefix.length() - 1) + "0");
+    return Keys.endOf(prefix);
   }
 
   private RangeResponse range(RangeRequest.Builder range) {
@@ -132,9 +81,7 @@ final class KeysIT {
   }
 
   private DeleteRangeResponse delete(String name) {
-    return member
-        .keys()
-        .deleteRange(DeleteRangeRequest.newBuilder().setKey(key(name)).setPrevKv(true).build());
+    return member.keys().deleteRange(deleteRequest(key(name)).setPrevKv(true).build());
   }
 
   private TxnResponse txn(TxnRequest.Builder txn) {
@@ -142,45 +89,27 @@ final class KeysIT {
   }
 
   private RequestOp putOp(String name, String value) {
-    return RequestOp.newBuilder().setRequestPut(putOf(name, value)).build();
+    return op(putOf(name, value));
   }
 
   private RequestOp rangeOp(String name) {
-    return RequestOp.newBuilder().setRequestRange(rangeOf(name)).build();
+    return op(rangeOf(name));
   }
 
   private RequestOp deleteOp(String name, ByteString end) {
-    return RequestOp.newBuilder()
-        .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key(name)).setRangeEnd(end))
-        .build();
+    return op(deleteRequest(key(name)).setRangeEnd(end));
   }
 
   private Compare.Builder compare(String name, CompareTarget target, CompareResult result) {
-    return Compare.newBuilder().setKey(key(name)).setTarget(target).setResult(result);
+    return Compare.newBuilder().setKey(bytes(key(name))).setTarget(target).setResult(result);
   }
 
   private boolean holds(Compare.Builder comparison) {
     return txn(TxnRequest.newBuilder().addCompare(comparison)).getSucceeded();
   }
 
-  private long grant() {
-    return LoopbackCluster.grant(member, TTL_SECONDS);
-  }
-
-  private long revoke(long leaseId) {
-    return member
-        .leases()
-        .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(leaseId).build())
-        .getHeader()
-        .getRevision();
-  }
-
   private List<String> attached(long leaseId) {
-    return member
-        .leases()
-        .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(leaseId).setKeys(true).build())
-        .getKeysList()
-        .stream()
+    return member.timeToLive(leaseId, true).getKeysList().stream()
         .map(each -> each.toStringUtf8().substring(prefix.length()))
         .toList();
   }
@@ -189,54 +118,39 @@ final class KeysIT {
     return range(rangeOf("nothing")).getHeader().getRevision();
   }
 
-  private static void assertRefused(ThrowingCallable call, Code code, String text) {
-    StatusRuntimeException refused = catchThrowableOfType(StatusRuntimeException.class, call);
-    assertThat(refused).isNotNull();
-    assertThat(refused.getStatus().getCode()).isEqualTo(code);
-    assertThat(refused.getStatus().getDescription()).isEqualTo(text);
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c52_putWithAnUnknownLeaseWritesNothing(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c52_putWithAnUnknownLeaseWritesNothing() {
     long before = revision();
     assertRefused(() -> put("a", 999_999), Code.NOT_FOUND, "etcdserver: requested lease not found");
     assertThat(exists("a")).isFalse();
     assertThat(revision()).isEqualTo(before);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c53_aKeyEndsWithTheLeaseItWasLastPutWith(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c53_aKeyEndsWithTheLeaseItWasLastPutWith() {
     long first = grant();
     long second = grant();
     put("a", first);
     put("a", second);
     long before = revision();
-    assertThat(revoke(first)).isEqualTo(before);
+    assertThat(member.revoke(first)).isEqualTo(before);
     assertThat(exists("a")).isTrue();
-    assertThat(revoke(second)).isEqualTo(before + 1);
+    assertThat(member.revoke(second)).isEqualTo(before + 1);
     assertThat(exists("a")).isFalse();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c54_aPutWithoutLeaseDetaches(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c54_aPutWithoutLeaseDetaches() {
     long lease = grant();
     put("a", lease);
     put("a", "free");
     assertThat(attached(lease)).isEmpty();
-    long unused = revoke(lease);
+    member.revoke(lease);
     assertThat(get("a").getLease()).isZero();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c55_aDeletedKeyIsNoLongerAttached(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c55_aDeletedKeyIsNoLongerAttached() {
     long lease = grant();
     put("a", lease);
     put("b", lease);
@@ -245,10 +159,8 @@ final class KeysIT {
     assertThat(attached(lease)).containsExactly("b");
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c56_puttingAgainWithTheSameLeaseAttachesOnce(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c56_puttingAgainWithTheSameLeaseAttachesOnce() {
     long lease = grant();
     put("a", lease);
     put("a", lease);
@@ -256,10 +168,8 @@ final class KeysIT {
     assertThat(get("a").getVersion()).isEqualTo(2);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c57_aPutMayKeepTheLease(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c57_aPutMayKeepTheLease() {
     long lease = grant();
     put("a", lease);
     assertThat(put(putOf("a", "new").setIgnoreLease(true)).hasHeader()).isTrue();
@@ -272,10 +182,8 @@ final class KeysIT {
         "etcdserver: key not found");
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c58_whatIsKeptMustNotBeGiven(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c58_whatIsKeptMustNotBeGiven() {
     assertRefused(
         () -> put(putOf("a", "v").setIgnoreLease(true).setLease(1)),
         Code.INVALID_ARGUMENT,
@@ -286,10 +194,8 @@ final class KeysIT {
         "etcdserver: value is provided");
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c59_aPutMayMoveTheLeaseAndKeepTheValue(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c59_aPutMayMoveTheLeaseAndKeepTheValue() {
     long first = grant();
     long second = grant();
     put("a", first);
@@ -302,10 +208,8 @@ final class KeysIT {
     assertThat(attached(second)).containsExactly("a");
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c60_rangesTellTheLeaseAlsoWithoutValues(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c60_rangesTellTheLeaseAlsoWithoutValues() {
     long lease = grant();
     put("a", lease);
     KeyValue keyOnly = range(rangeOf("a").setKeysOnly(true)).getKvs(0);
@@ -313,10 +217,8 @@ final class KeysIT {
     assertThat(keyOnly.getValue()).isEqualTo(ByteString.EMPTY);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c61_afterARestartKeysHangOnTheLeaseTheyWereLastPutWith(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c61_afterARestartKeysHangOnTheLeaseTheyWereLastPutWith() {
     long first = grant();
     long second = grant();
     put("a", first);
@@ -328,15 +230,13 @@ final class KeysIT {
     cluster.awaitReady();
     assertThat(attached(first)).containsExactly("b");
     assertThat(attached(second)).containsExactly("a");
-    long unused = revoke(first);
+    member.revoke(first);
     assertThat(exists("a")).isTrue();
     assertThat(exists("b")).isFalse();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c62_previousKeyTellsItsLeaseAndIsAbsentForANewOne(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c62_previousKeyTellsItsLeaseAndIsAbsentForANewOne() {
     long lease = grant();
     assertThat(put(putOf("a", "v").setLease(lease).setPrevKv(true)).hasPrevKv()).isFalse();
     KeyValue previous = put(putOf("a", "w").setPrevKv(true)).getPrevKv();
@@ -344,10 +244,8 @@ final class KeysIT {
     assertThat(previous.getLease()).isEqualTo(lease);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c63_comparingAMissingKeyCountsItsNumbersAsZeroAndItsValueAsNothing(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c63_comparingAMissingKeyCountsItsNumbersAsZeroAndItsValueAsNothing() {
     for (CompareTarget number :
         List.of(
             CompareTarget.VERSION, CompareTarget.CREATE, CompareTarget.MOD, CompareTarget.LEASE)) {
@@ -365,10 +263,8 @@ final class KeysIT {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c64_aComparisonOfARangeHoldsWhenItHoldsForEachKey(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c64_aComparisonOfARangeHoldsWhenItHoldsForEachKey() {
     put("a", "1");
     put("b", "1");
     put("b", "2");
@@ -382,67 +278,50 @@ final class KeysIT {
     assertThat(holds(none.clone().setVersion(1))).isFalse();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c65_onlyTheBranchThatRunsIsCheckedAndAFailureUndoesAllOfIt(int index) {
-    through(index);
-    RequestOp badPut =
-        RequestOp.newBuilder().setRequestPut(putOf("bad", "v").setLease(999_999)).build();
-    TxnResponse passed =
-        txn(TxnRequest.newBuilder().addSuccess(putOp("a", "1")).addFailure(badPut));
+  @ThroughLeaderAndFollower
+  void c65_onlyTheBranchThatRunsIsCheckedAndAFailureUndoesAllOfIt() {
+    RequestOp badPut = op(putOf("bad", "v").setLease(999_999));
+    TxnResponse passed = txn(txnRequest(putOp("a", "1")).addFailure(badPut));
     assertThat(passed.getSucceeded()).isTrue();
     long before = revision();
     assertRefused(
-        () -> txn(TxnRequest.newBuilder().addSuccess(putOp("b", "1")).addSuccess(badPut)),
+        () -> txn(txnRequest(putOp("b", "1"), badPut)),
         Code.NOT_FOUND,
         "etcdserver: requested lease not found");
     assertThat(exists("b")).isFalse();
     assertThat(revision()).isEqualTo(before);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c66_aTransactionSeesItsOwnPutsAndHasOneRevision(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c66_aTransactionSeesItsOwnPutsAndHasOneRevision() {
     long before = revision();
     TxnResponse response =
-        txn(
-            TxnRequest.newBuilder()
-                .addSuccess(rangeOp("a"))
-                .addSuccess(putOp("a", "1"))
-                .addSuccess(putOp("b", "1"))
-                .addSuccess(rangeOp("a")));
+        txn(txnRequest(rangeOp("a"), putOp("a", "1"), putOp("b", "1"), rangeOp("a")));
     assertThat(response.getHeader().getRevision()).isEqualTo(before + 1);
     assertThat(response.getResponses(0).getResponseRange().getKvsCount()).isZero();
     KeyValue own = response.getResponses(3).getResponseRange().getKvs(0);
     assertThat(own.getValue()).isEqualTo(bytes("1"));
     assertThat(own.getModRevision()).isEqualTo(before + 1);
     assertThat(get("b").getModRevision()).isEqualTo(before + 1);
-    TxnResponse reading = txn(TxnRequest.newBuilder().addSuccess(rangeOp("a")));
+    TxnResponse reading = txn(txnRequest(rangeOp("a")));
     assertThat(reading.getHeader().getRevision()).isEqualTo(before + 1);
-    TxnResponse idle =
-        txn(TxnRequest.newBuilder().addSuccess(deleteOp("missing", ByteString.EMPTY)));
+    TxnResponse idle = txn(txnRequest(deleteOp("missing", ByteString.EMPTY)));
     assertThat(idle.getHeader().getRevision()).isEqualTo(before + 1);
   }
 
   private TxnRequest.Builder acquire(String name, long lease) {
     RequestOp owner =
-        RequestOp.newBuilder()
-            .setRequestRange(
-                all().setSortTarget(SortTarget.CREATE).setSortOrder(SortOrder.ASCEND).setLimit(1))
-            .build();
+        op(all().setSortTarget(SortTarget.CREATE).setSortOrder(SortOrder.ASCEND).setLimit(1));
     return TxnRequest.newBuilder()
         .addCompare(compare(name, CompareTarget.CREATE, CompareResult.EQUAL).setCreateRevision(0))
-        .addSuccess(RequestOp.newBuilder().setRequestPut(putOf(name, "").setLease(lease)))
+        .addSuccess(op(putOf(name, "").setLease(lease)))
         .addSuccess(owner)
         .addFailure(rangeOp(name))
         .addFailure(owner);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c67And68_aFreeLockIsAcquiredAndTheSameSessionFindsItsOwnKey(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c67And68_aFreeLockIsAcquiredAndTheSameSessionFindsItsOwnKey() {
     long lease = grant();
     TxnResponse acquired = txn(acquire("lock", lease));
     assertThat(acquired.getSucceeded()).isTrue();
@@ -454,10 +333,8 @@ final class KeysIT {
         .isEqualTo(created);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c69And70_leasesAreComparedAndInequalityToo(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c69And70_leasesAreComparedAndInequalityToo() {
     long lease = grant();
     put("a", lease);
     put("b", "free");
@@ -472,10 +349,8 @@ final class KeysIT {
         .isTrue();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c71_oneOperationTooManyIsRefused(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c71_oneOperationTooManyIsRefused() {
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     for (int i = 0; i < 128; i++) {
       txn.addSuccess(putOp("k" + i, "v"));
@@ -487,92 +362,62 @@ final class KeysIT {
         "etcdserver: too many operations in txn request");
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c72_aKeyIsChangedAtMostOnce(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c72_aKeyIsChangedAtMostOnce() {
     String duplicate = "etcdserver: duplicate key given in txn request";
     assertRefused(
-        () -> txn(TxnRequest.newBuilder().addSuccess(putOp("a", "1")).addSuccess(putOp("a", "2"))),
-        Code.INVALID_ARGUMENT,
-        duplicate);
+        () -> txn(txnRequest(putOp("a", "1"), putOp("a", "2"))), Code.INVALID_ARGUMENT, duplicate);
     assertRefused(
-        () ->
-            txn(
-                TxnRequest.newBuilder()
-                    .addSuccess(putOp("a", "1"))
-                    .addSuccess(deleteOp("", endOfPrefix()))),
+        () -> txn(txnRequest(putOp("a", "1"), deleteOp("", endOfPrefix()))),
         Code.INVALID_ARGUMENT,
         duplicate);
     put("a", "1");
     TxnResponse twice =
         txn(
-            TxnRequest.newBuilder()
-                .addSuccess(deleteOp("", endOfPrefix()))
-                .addSuccess(deleteOp("a", ByteString.EMPTY))
+            txnRequest(deleteOp("", endOfPrefix()), deleteOp("a", ByteString.EMPTY))
                 .addFailure(putOp("a", "2")));
     assertThat(twice.getResponses(0).getResponseDeleteRange().getDeleted()).isEqualTo(1);
     assertThat(twice.getResponses(1).getResponseDeleteRange().getDeleted()).isZero();
-    assertThat(
-            txn(TxnRequest.newBuilder().addSuccess(putOp("a", "1")).addFailure(putOp("a", "2")))
-                .getSucceeded())
+    assertThat(txn(txnRequest(putOp("a", "1")).addFailure(putOp("a", "2"))).getSucceeded())
         .isTrue();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c73_aNestedTransactionSharesTheRevisionAndChecksLeases(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c73_aNestedTransactionSharesTheRevisionAndChecksLeases() {
     long before = revision();
     TxnResponse response =
         txn(
-            TxnRequest.newBuilder()
-                .addSuccess(putOp("a", "1"))
-                .addSuccess(
-                    RequestOp.newBuilder()
-                        .setRequestTxn(
-                            TxnRequest.newBuilder()
-                                .addCompare(
-                                    compare("b", CompareTarget.VERSION, CompareResult.GREATER))
-                                .addFailure(putOp("b", "1")))));
+            txnRequest(
+                putOp("a", "1"),
+                op(
+                    TxnRequest.newBuilder()
+                        .addCompare(compare("b", CompareTarget.VERSION, CompareResult.GREATER))
+                        .addFailure(putOp("b", "1")))));
     assertThat(response.getResponses(1).getResponseTxn().getSucceeded()).isFalse();
     assertThat(get("a").getModRevision()).isEqualTo(before + 1);
     assertThat(get("b").getModRevision()).isEqualTo(before + 1);
     assertRefused(
         () ->
-            txn(
-                TxnRequest.newBuilder()
-                    .addSuccess(putOp("c", "1"))
-                    .addSuccess(
-                        RequestOp.newBuilder()
-                            .setRequestTxn(
-                                TxnRequest.newBuilder()
-                                    .addSuccess(
-                                        RequestOp.newBuilder()
-                                            .setRequestPut(putOf("d", "1").setLease(999_999)))))),
+            txn(txnRequest(putOp("c", "1"), op(txnRequest(op(putOf("d", "1").setLease(999_999)))))),
         Code.NOT_FOUND,
         "etcdserver: requested lease not found");
     assertThat(exists("c")).isFalse();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c74_readsInATransactionSeeWhatWasAcknowledgedAndAnEmptyOperationIsRefused(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c74_readsInATransactionSeeWhatWasAcknowledgedAndAnEmptyOperationIsRefused() {
     put("a", "1");
-    through((index + 1) % 3);
-    TxnResponse response = txn(TxnRequest.newBuilder().addSuccess(rangeOp("a")));
+    member = anotherMember();
+    TxnResponse response = txn(txnRequest(rangeOp("a")));
     assertThat(response.getResponses(0).getResponseRange().getKvsCount()).isEqualTo(1);
     assertRefused(
-        () -> txn(TxnRequest.newBuilder().addSuccess(RequestOp.getDefaultInstance())),
+        () -> txn(txnRequest(RequestOp.getDefaultInstance())),
         Code.INVALID_ARGUMENT,
         "etcdserver: key not found");
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c75_deletingNothingKeepsTheRevisionAndDeletedKeysAreAnswered(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c75_deletingNothingKeepsTheRevisionAndDeletedKeysAreAnswered() {
     long before = revision();
     DeleteRangeResponse none = delete("a");
     assertThat(none.getDeleted()).isZero();
@@ -582,12 +427,7 @@ final class KeysIT {
     DeleteRangeResponse both =
         member
             .keys()
-            .deleteRange(
-                DeleteRangeRequest.newBuilder()
-                    .setKey(key(""))
-                    .setRangeEnd(endOfPrefix())
-                    .setPrevKv(true)
-                    .build());
+            .deleteRange(deleteRequest(key("")).setRangeEnd(endOfPrefix()).setPrevKv(true).build());
     assertThat(both.getDeleted()).isEqualTo(2);
     assertThat(both.getPrevKvsList())
         .extracting(KeyValue::getValue)
@@ -595,29 +435,20 @@ final class KeysIT {
     assertThat(both.getHeader().getRevision()).isEqualTo(before + 3);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c76_aTransactionWithARevokedLeaseHasNoEffect(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c76_aTransactionWithARevokedLeaseHasNoEffect() {
     long lease = grant();
-    long before = revoke(lease);
+    long before = member.revoke(lease);
     assertRefused(
-        () ->
-            txn(
-                TxnRequest.newBuilder()
-                    .addSuccess(putOp("a", "1"))
-                    .addSuccess(
-                        RequestOp.newBuilder().setRequestPut(putOf("b", "1").setLease(lease)))),
+        () -> txn(txnRequest(putOp("a", "1"), op(putOf("b", "1").setLease(lease)))),
         Code.NOT_FOUND,
         "etcdserver: requested lease not found");
     assertThat(exists("a")).isFalse();
     assertThat(revision()).isEqualTo(before);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c77And78_theOldestAndTheNewestOfAPrefixAreFoundInOneQuestion(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c77And78_theOldestAndTheNewestOfAPrefixAreFoundInOneQuestion() {
     put("z", "1");
     long second = put("y", "1");
     put("x", "1");
@@ -637,10 +468,8 @@ final class KeysIT {
     assertThat(names(before)).containsExactly("y");
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c79And80_filtersDoNotCountAndSortingIsUpwards(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c79And80_filtersDoNotCountAndSortingIsUpwards() {
     long first = put("a", "3");
     long second = put("b", "2");
     long third = put("c", "1");
@@ -652,24 +481,20 @@ final class KeysIT {
     assertThat(names(range(all().setSortOrder(SortOrder.DESCEND)))).containsExactly("c", "b", "a");
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c81_aZeroByteMeansFromTheKeyOnAndTwoMeanEverything(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c81_aZeroByteMeansFromTheKeyOnAndTwoMeanEverything() {
     put("a", "1");
     put("b", "1");
     ByteString zero = ByteString.copyFrom(new byte[1]);
     RangeResponse fromKey = range(rangeOf("b").setRangeEnd(zero).setKeysOnly(true));
-    assertThat(fromKey.getKvs(0).getKey()).isEqualTo(key("b"));
+    assertThat(fromKey.getKvs(0).getKey()).isEqualTo(bytes(key("b")));
     RangeResponse everything =
         range(RangeRequest.newBuilder().setKey(zero).setRangeEnd(zero).setCountOnly(true));
     assertThat(everything.getCount()).isGreaterThanOrEqualTo(fromKey.getCount() + 1);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c82To84_historyIsReadUntilItIsCompacted(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c82To84_historyIsReadUntilItIsCompacted() {
     long first = put("a", "1");
     long second = put("a", "2");
     RangeResponse then = range(rangeOf("a").setRevision(first));
@@ -679,14 +504,7 @@ final class KeysIT {
         () -> range(rangeOf("a").setRevision(second + 1)),
         Code.OUT_OF_RANGE,
         "etcdserver: mvcc: required revision is a future revision");
-    assertThat(
-            member
-                .keys()
-                .compact(
-                    CompactionRequest.newBuilder().setRevision(second).setPhysical(true).build())
-                .getHeader()
-                .getRevision())
-        .isEqualTo(second);
+    assertThat(member.compact(second)).isEqualTo(second);
     assertThat(range(rangeOf("a").setRevision(second)).getKvsCount()).isEqualTo(1);
     assertRefused(
         () -> range(rangeOf("a").setRevision(first)),
@@ -701,31 +519,24 @@ final class KeysIT {
     assertThat(counted.getKvsList()).isEmpty();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c85_everyMemberReadsWhatWasAcknowledgedThroughAnother(int index) {
+  @ThroughLeaderAndFollower
+  void c85_everyMemberReadsWhatWasAcknowledgedThroughAnother() {
     for (int i = 0; i < 20; i++) {
-      through(index);
       put("a", String.valueOf(i));
-      for (int reader = 0; reader < 3; reader++) {
-        through(reader);
-        assertThat(get("a").getValue()).isEqualTo(bytes(String.valueOf(i)));
+      for (MemberProcess reader : cluster.members()) {
+        assertThat(Keys.get(reader, key("a")).getValue()).isEqualTo(bytes(String.valueOf(i)));
       }
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void valuesAsLargeAsARequestMayBeAndAnswersOfManyOfThemArriveWhole(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void valuesAsLargeAsARequestMayBeAndAnswersOfManyOfThemArriveWhole() {
     String value = "0123456789".repeat(157_000);
     TxnRequest.Builder readAndDelete = TxnRequest.newBuilder();
     for (int i = 0; i < 8; i++) {
-      long unused = put("large" + i, value + i);
+      put("large" + i, value + i);
     }
-    readAndDelete
-        .addSuccess(RequestOp.newBuilder().setRequestRange(all()))
-        .addSuccess(deleteOp("", endOfPrefix()));
+    readAndDelete.addSuccess(op(all())).addSuccess(deleteOp("", endOfPrefix()));
     TxnResponse response = txn(readAndDelete);
     RangeResponse read = response.getResponses(0).getResponseRange();
     for (int i = 0; i < 8; i++) {

@@ -3,10 +3,7 @@ package io.leasehold.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.leasehold.api.etcdserverpb.CompactionRequest;
 import io.leasehold.api.etcdserverpb.HashKVRequest;
-import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
-import io.leasehold.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.mvccpb.Event;
 import io.leasehold.api.mvccpb.KeyValue;
@@ -21,6 +18,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -29,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * transfer.
  */
 @Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
 final class KeysSurviveIT {
   private static final String SERVERS = "io.leasehold.harness.Server#present";
   private static final Duration CAUGHT_UP_MAX = Duration.ofSeconds(60);
@@ -42,14 +42,12 @@ final class KeysSurviveIT {
     try (LoopbackCluster cluster = LoopbackCluster.start(server, home)) {
       Written written = write(cluster);
       List<Event> seen;
-      try (Watching watching =
-          Watching.prefix(cluster.member(0), "kept/", written.compacted() + 1)) {
+      try (RecordingWatcher watching =
+          RecordingWatcher.prefix(cluster.member(0), "kept/", written.compacted() + 1)) {
         seen = watching.awaitEvents(written.eventsSinceCompaction(), EVENTS_MAX);
       }
 
-      cluster.members().forEach(MemberProcess::kill);
-      cluster.members().forEach(MemberProcess::start);
-      cluster.awaitReady();
+      cluster.crashAndRestart();
 
       for (MemberProcess member : cluster.members()) {
         written.mustBeOn(member, seen);
@@ -70,7 +68,8 @@ final class KeysSurviveIT {
         Keys.put(writer, "filler/" + i % 10, "value " + i);
       }
       List<Event> seen;
-      try (Watching watching = Watching.prefix(writer, "kept/", written.compacted() + 1)) {
+      try (RecordingWatcher watching =
+          RecordingWatcher.prefix(writer, "kept/", written.compacted() + 1)) {
         seen = watching.awaitEvents(written.eventsSinceCompaction(), EVENTS_MAX);
       }
 
@@ -109,25 +108,20 @@ final class KeysSurviveIT {
           .isEqualTo("value 0");
       assertThat(Keys.revision(member)).isGreaterThanOrEqualTo(newest);
       assertThat(
-              member
-                  .leases()
-                  .leaseTimeToLive(
-                      LeaseTimeToLiveRequest.newBuilder().setID(leaseId).setKeys(true).build())
-                  .getKeysList()
-                  .stream()
+              member.timeToLive(leaseId, true).getKeysList().stream()
                   .map(ByteString::toStringUtf8)
                   .sorted())
           .containsExactly("kept/also leased", "kept/leased");
-      try (Watching watching = Watching.prefix(member, "kept/", compacted + 1)) {
+      try (RecordingWatcher watching = RecordingWatcher.prefix(member, "kept/", compacted + 1)) {
         assertThat(watching.awaitEvents(seen.size(), EVENTS_MAX)).isEqualTo(seen);
       }
-      Watching tooOld = Watching.prefix(member, "kept/", compacted - 1);
+      RecordingWatcher tooOld = RecordingWatcher.prefix(member, "kept/", compacted - 1);
       try (tooOld) {
         Conditions.await(
             "a watcher of compacted history is sent away",
             EVENTS_MAX,
             () ->
-                tooOld.told().stream()
+                tooOld.received().stream()
                     .anyMatch(
                         told ->
                             told.response().getCanceled()
@@ -137,12 +131,9 @@ final class KeysSurviveIT {
 
     /** Checks that a watcher resumes on the member, and that the lease still holds its keys. */
     void resumesOn(LoopbackCluster cluster, MemberProcess member) {
-      try (Watching watching = Watching.prefix(member, "kept/", newest + 1)) {
+      try (RecordingWatcher watching = RecordingWatcher.prefix(member, "kept/", newest + 1)) {
         long revision = Keys.put(cluster.member(0), "kept/after", "");
-        cluster
-            .leader()
-            .leases()
-            .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(leaseId).build());
+        cluster.leader().revoke(leaseId);
 
         List<Event> events = watching.awaitEvents(3, EVENTS_MAX);
 
@@ -173,10 +164,7 @@ final class KeysSurviveIT {
     Keys.put(member, "kept/also leased", "by the lease", lease);
     Keys.put(member, "kept/deleted", "");
     long newest = Keys.delete(member, "kept/deleted");
-    var unused =
-        Keys.of(member)
-            .compact(
-                CompactionRequest.newBuilder().setRevision(compacted).setPhysical(true).build());
+    member.compact(compacted);
     assertThat(revisions.get(0)).isEqualTo(compacted + 1);
     assertThat(newest).isEqualTo(compacted + 12);
     return new Written(

@@ -2,7 +2,6 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
 import io.leasehold.api.mvccpb.Event;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LoopbackCluster;
@@ -37,10 +36,9 @@ final class LeaseEndIT {
       long lease = LoopbackCluster.grant(member, TTL_SECONDS);
       keys.attach(member, lease);
       long revision = Keys.revision(member);
-      try (Watching watching = Watching.prefix(member, PREFIX, revision + 1)) {
+      try (RecordingWatcher watching = RecordingWatcher.prefix(member, PREFIX, revision + 1)) {
         if (isRevoked) {
-          var unused =
-              member.leases().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
+          member.revoke(lease);
         }
         List<Event> events = watching.awaitEvents(KEYS, GONE_MAX);
 

@@ -1,5 +1,9 @@
 package io.leasehold.cluster;
 
+import static io.leasehold.cluster.GrpcStream.renew;
+import static io.leasehold.cluster.GrpcStream.renewal;
+import static io.leasehold.cluster.Keys.bytes;
+import static io.leasehold.cluster.Keys.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
@@ -11,13 +15,10 @@ import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.api.etcdserverpb.LeaseGrantResponse;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
-import io.leasehold.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveResponse;
 import io.leasehold.api.etcdserverpb.LeaseRevokeResponse;
-import io.leasehold.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.leasehold.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
-import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.api.etcdserverpb.WatchCreateRequest;
 import io.leasehold.api.mvccpb.Event;
@@ -38,14 +39,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests leases (behaviours 1 to 51 of the wire contract) through each member. */
-final class LeasesIT extends OnEachMember {
-  private static final long TTL_SECONDS = 600;
+/** Tests leases (behaviours 1 to 51 of the wire contract) through the leader and a follower. */
+final class LeasesIT extends OnSharedCluster {
 
   /** How long after its TTL a lease may expire, including the notification delay. */
   private static final Duration LATE_MAX = Duration.ofSeconds(1);
@@ -58,40 +55,8 @@ final class LeasesIT extends OnEachMember {
   /** Scenarios that a change of leadership spoilt are played again, up to so many in all. */
   private static final int PLAYS_MAX = 3;
 
-  @BeforeAll
-  static void start() {
-    cluster = LoopbackCluster.start(home);
-  }
-
-  private static LeaseGrantResponse grant(MemberProcess through, long id, long ttlSeconds) {
-    return through
-        .leases()
-        .leaseGrant(LeaseGrantRequest.newBuilder().setID(id).setTTL(ttlSeconds).build());
-  }
-
-  private long grant() {
-    return LoopbackCluster.grant(member, TTL_SECONDS);
-  }
-
   private long effectiveTtl(long requestedSeconds) {
-    return grant(member, 0, requestedSeconds).getTTL();
-  }
-
-  private static LeaseTimeToLiveResponse timeToLive(
-      MemberProcess through, long lease, boolean keys) {
-    return through
-        .leases()
-        .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(keys).build());
-  }
-
-  private static LeaseKeepAliveRequest renewal(long lease) {
-    return LeaseKeepAliveRequest.newBuilder().setID(lease).build();
-  }
-
-  private static LeaseKeepAliveResponse renew(MemberProcess through, long lease) {
-    try (var renewals = Conversation.renewals(through)) {
-      return renewals.ask(renewal(lease));
-    }
+    return member.grant(0, requestedSeconds).getTTL();
   }
 
   private static void assertComplete(ResponseHeader header, MemberProcess from) {
@@ -109,12 +74,10 @@ final class LeasesIT extends OnEachMember {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c1_aGrantAnswersAPositiveIdAndTheTtlAndKeepsTheRevision(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c1_aGrantAnswersAPositiveIdAndTheTtlAndKeepsTheRevision() {
     long before = Keys.put(member, key("a"), "1");
-    LeaseGrantResponse granted = grant(member, 0, 10);
+    LeaseGrantResponse granted = member.grant(0, 10);
     assertThat(granted.getID()).isPositive();
     assertThat(granted.getTTL()).isEqualTo(10);
     assertThat(granted.getError()).isEmpty();
@@ -122,34 +85,28 @@ final class LeasesIT extends OnEachMember {
     assertThat(granted.getHeader().getRevision()).isEqualTo(before);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c2To4_shortTtlsAreRaisedToTheMinimum(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c2To4_shortTtlsAreRaisedToTheMinimum() {
     assertThat(effectiveTtl(1)).isEqualTo(2);
     assertThat(effectiveTtl(0)).isEqualTo(2);
     assertThat(effectiveTtl(-5)).isEqualTo(2);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c5And6_theLongestTtlIsGrantedAndOneSecondMoreIsNot(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c5And6_theLongestTtlIsGrantedAndOneSecondMoreIsNot() {
     assertThat(effectiveTtl(9_000_000_000L)).isEqualTo(9_000_000_000L);
     assertRefused(
         () -> effectiveTtl(9_000_000_001L), Code.OUT_OF_RANGE, "etcdserver: too large lease TTL");
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c7_anIdThatIsTakenIsRefusedAndItsLeaseStaysAsItWas(int index) {
-    through(index);
-    assertThat(grant(member, 1, TTL_SECONDS).getID()).isEqualTo(1);
+  @ThroughLeaderAndFollower
+  void c7_anIdThatIsTakenIsRefusedAndItsLeaseStaysAsItWas() {
+    assertThat(member.grant(1, TTL_SECONDS).getID()).isEqualTo(1);
     for (MemberProcess each : cluster.members()) {
       assertRefused(
-          () -> grant(each, 1, 60), Code.FAILED_PRECONDITION, "etcdserver: lease already exists");
+          () -> each.grant(1, 60), Code.FAILED_PRECONDITION, "etcdserver: lease already exists");
     }
-    LeaseTimeToLiveResponse first = timeToLive(member, 1, false);
+    LeaseTimeToLiveResponse first = member.timeToLive(1, false);
     assertThat(first.getGrantedTTL()).isEqualTo(TTL_SECONDS);
     assertThat(first.getTTL()).isGreaterThan(TTL_SECONDS - 60);
   }
@@ -158,39 +115,35 @@ final class LeasesIT extends OnEachMember {
   void c8_negativeAndExtremeIdsSurviveARestartAndTheirKeysEndWithThem() {
     long[] ids = {-1, Long.MAX_VALUE, Long.MIN_VALUE};
     for (int i = 0; i < ids.length; i++) {
-      through(i);
-      assertThat(grant(member, ids[i], TTL_SECONDS).getID()).isEqualTo(ids[i]);
-      long unused = Keys.put(member, key("k" + i), "v", ids[i]);
+      member = cluster.member(i);
+      assertThat(member.grant(ids[i], TTL_SECONDS).getID()).isEqualTo(ids[i]);
+      Keys.put(member, key("k" + i), "v", ids[i]);
     }
-    cluster.members().forEach(MemberProcess::kill);
-    cluster.members().forEach(MemberProcess::start);
-    cluster.awaitReady();
+    cluster.crashAndRestart();
     for (int i = 0; i < ids.length; i++) {
-      through(i);
+      member = cluster.member(i);
       assertThat(LoopbackCluster.leaseIds(member))
           .contains(ids[(i + 1) % ids.length], ids[(i + 2) % ids.length]);
-      LeaseTimeToLiveResponse kept = timeToLive(member, ids[i], true);
+      LeaseTimeToLiveResponse kept = member.timeToLive(ids[i], true);
       assertThat(kept.getGrantedTTL()).isEqualTo(TTL_SECONDS);
-      assertThat(kept.getKeysList()).containsExactly(Keys.bytes(key("k" + i)));
+      assertThat(kept.getKeysList()).containsExactly(bytes(key("k" + i)));
     }
     for (int i = 0; i < ids.length; i++) {
-      through((i + 1) % ids.length);
-      long unused = revoke(member, ids[i]);
+      member = cluster.member((i + 1) % ids.length);
+      member.revoke(ids[i]);
       for (MemberProcess each : cluster.members()) {
         assertThat(Keys.get(each, key("k" + i))).isNull();
       }
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c9_aRevokedIdMayBeGrantedAgainAndBeginsAnew(int index) {
-    through(index);
-    assertThat(grant(member, 7, TTL_SECONDS).getTTL()).isEqualTo(TTL_SECONDS);
+  @ThroughLeaderAndFollower
+  void c9_aRevokedIdMayBeGrantedAgainAndBeginsAnew() {
+    assertThat(member.grant(7, TTL_SECONDS).getTTL()).isEqualTo(TTL_SECONDS);
     long put = Keys.put(member, key("a"), "v", 7);
-    assertThat(revoke(member, 7)).isEqualTo(put + 1);
-    assertThat(grant(member, 7, 60).getTTL()).isEqualTo(60);
-    LeaseTimeToLiveResponse fresh = timeToLive(member, 7, true);
+    assertThat(member.revoke(7)).isEqualTo(put + 1);
+    assertThat(member.grant(7, 60).getTTL()).isEqualTo(60);
+    LeaseTimeToLiveResponse fresh = member.timeToLive(7, true);
     assertThat(fresh.getGrantedTTL()).isEqualTo(60);
     assertThat(fresh.getTTL()).isBetween(50L, 60L);
     assertThat(fresh.getKeysList()).isEmpty();
@@ -214,11 +167,9 @@ final class LeasesIT extends OnEachMember {
     assertThat(ids).hasSize(150).doesNotHaveDuplicates().allMatch(id -> id > 0);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c11_aLeaseIsRenewedThroughAnotherMemberAsSoonAsItIsGranted(int index) {
-    through(index);
-    for (MemberProcess other : othersThan(member)) {
+  @ThroughLeaderAndFollower
+  void c11_aLeaseIsRenewedThroughAnotherMemberAsSoonAsItIsGranted() {
+    for (MemberProcess other : cluster.othersThan(member)) {
       for (int i = 0; i < 5; i++) {
         assertThat(renew(other, grant()).getTTL()).isEqualTo(TTL_SECONDS);
       }
@@ -226,91 +177,82 @@ final class LeasesIT extends OnEachMember {
   }
 
   private static void alarm(MemberProcess through, AlarmAction action) {
-    var unused =
-        MaintenanceGrpc.newBlockingStub(through.channel())
-            .alarm(
-                AlarmRequest.newBuilder()
-                    .setAction(action)
-                    .setMemberID(through.status().getHeader().getMemberId())
-                    .setAlarm(AlarmType.NOSPACE)
-                    .build());
+    MaintenanceGrpc.newBlockingStub(through.channel())
+        .alarm(
+            AlarmRequest.newBuilder()
+                .setAction(action)
+                .setMemberID(through.status().getHeader().getMemberId())
+                .setAlarm(AlarmType.NOSPACE)
+                .build());
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c12And21_withoutSpaceNoLeaseIsGrantedAndLeasesAreRenewedAndRevoked(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c12And21_withoutSpaceNoLeaseIsGrantedAndLeasesAreRenewedAndRevoked() {
     long lease = grant();
     long put = Keys.put(member, key("a"), "v", lease);
     alarm(member, AlarmAction.ACTIVATE);
     try {
       for (MemberProcess each : cluster.members()) {
         assertRefused(
-            () -> grant(each, 12, TTL_SECONDS),
+            () -> each.grant(12, TTL_SECONDS),
             Code.RESOURCE_EXHAUSTED,
             "etcdserver: mvcc: database space exceeded");
       }
       assertGone(12);
       assertThat(renew(member, lease).getTTL()).isEqualTo(TTL_SECONDS);
-      assertThat(revoke(member, lease)).isEqualTo(put + 1);
+      assertThat(member.revoke(lease)).isEqualTo(put + 1);
       assertThat(Keys.get(member, key("a"))).isNull();
       assertGone(lease);
     } finally {
       alarm(member, AlarmAction.DEACTIVATE);
     }
-    assertThat(grant(member, 12, TTL_SECONDS).getID()).isEqualTo(12);
+    assertThat(member.grant(12, TTL_SECONDS).getID()).isEqualTo(12);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c13And14_revokingWhatIsNotThereOrNoLongerIsNotFound(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c13And14_revokingWhatIsNotThereOrNoLongerIsNotFound() {
     String notFound = "etcdserver: requested lease not found";
-    assertRefused(() -> revoke(member, 999_999), Code.NOT_FOUND, notFound);
+    assertRefused(() -> member.revoke(999_999), Code.NOT_FOUND, notFound);
     long lease = grant();
-    long unused = revoke(member, lease);
+    member.revoke(lease);
     for (MemberProcess each : cluster.members()) {
-      assertRefused(() -> revoke(each, lease), Code.NOT_FOUND, notFound);
+      assertRefused(() -> each.revoke(lease), Code.NOT_FOUND, notFound);
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c15_revokingALeaseWithoutKeysKeepsTheRevision(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c15_revokingALeaseWithoutKeysKeepsTheRevision() {
     long lease = grant();
     long before = Keys.put(member, key("a"), "1");
-    assertThat(revoke(member, lease)).isEqualTo(before);
+    assertThat(member.revoke(lease)).isEqualTo(before);
     assertThat(Keys.revision(member)).isEqualTo(before);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c16To18_keysOfARevokedLeaseAreDeletedAtOneRevisionAndToldInOneAnswer(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c16To18_keysOfARevokedLeaseAreDeletedAtOneRevisionAndToldInOneAnswer() {
     long lease = grant();
     for (String name : List.of("c", "a", "e", "b", "d")) {
-      long unused = Keys.put(member, key(name), "value of " + name, lease);
+      Keys.put(member, key(name), "value of " + name, lease);
     }
     long before = Keys.put(member, key("free"), "1");
-    List<Watching> withPrevious = new ArrayList<>();
-    try (Watching plain =
-        Watching.create(
+    List<RecordingWatcher> withPrevious = new ArrayList<>();
+    try (RecordingWatcher plain =
+        RecordingWatcher.create(
             member,
             WatchCreateRequest.newBuilder()
-                .setKey(Keys.bytes(prefix))
+                .setKey(bytes(prefix))
                 .setRangeEnd(Keys.endOf(prefix))
                 .setStartRevision(before + 1)
                 .build())) {
       for (MemberProcess each : cluster.members()) {
-        withPrevious.add(Watching.prefix(each, prefix, before + 1));
+        withPrevious.add(RecordingWatcher.prefix(each, prefix, before + 1));
       }
-      assertThat(revoke(member, lease)).isEqualTo(before + 1);
+      assertThat(member.revoke(lease)).isEqualTo(before + 1);
       // Receiving the later event proves that no other came before it.
       assertThat(Keys.put(member, key("after"), "1")).isEqualTo(before + 2);
 
       assertThat(deletedAtOnce(plain, before + 1)).noneMatch(Event::hasPrevKv);
-      for (Watching watching : withPrevious) {
+      for (RecordingWatcher watching : withPrevious) {
         assertThat(deletedAtOnce(watching, before + 1))
             .allSatisfy(
                 event -> {
@@ -321,12 +263,12 @@ final class LeasesIT extends OnEachMember {
                 });
       }
     } finally {
-      withPrevious.forEach(Watching::close);
+      withPrevious.forEach(RecordingWatcher::close);
     }
   }
 
   /** Checks that the keys a to e, and then one more event, are all that came, and how. */
-  private List<Event> deletedAtOnce(Watching watching, long revision) {
+  private List<Event> deletedAtOnce(RecordingWatcher watching, long revision) {
     assertThat(watching.awaitEvents(6, SETTLED_MAX)).hasSize(6);
     List<Event> deletes = watching.batches().get(0).response().getEventsList().subList(0, 5);
     assertThat(deletes)
@@ -342,17 +284,15 @@ final class LeasesIT extends OnEachMember {
   }
 
   private KeyValue deletedKey(String name, long revision) {
-    return KeyValue.newBuilder().setKey(Keys.bytes(key(name))).setModRevision(revision).build();
+    return KeyValue.newBuilder().setKey(bytes(key(name))).setModRevision(revision).build();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c19_afterARevokeNoMemberReadsItsKeysOrKnowsTheLease(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c19_afterARevokeNoMemberReadsItsKeysOrKnowsTheLease() {
     for (int i = 0; i < 5; i++) {
       long lease = grant();
       long put = Keys.put(member, key("a"), "v", lease);
-      assertThat(revoke(member, lease)).isEqualTo(put + 1);
+      assertThat(member.revoke(lease)).isEqualTo(put + 1);
       for (MemberProcess each : cluster.members()) {
         assertThat(Keys.get(each, key("a"))).isNull();
         assertThat(LoopbackCluster.remainingSeconds(each, lease)).isEqualTo(-1);
@@ -386,8 +326,8 @@ final class LeasesIT extends OnEachMember {
     underOneLeader(
         leader -> {
           long lease = LoopbackCluster.grant(leader, TTL_SECONDS);
-          List<MemberProcess> followers = othersThan(leader);
-          try (var renewals = Conversation.renewals(leader)) {
+          List<MemberProcess> followers = cluster.othersThan(leader);
+          try (var renewals = GrpcStream.renewals(leader)) {
             assertThat(renewals.ask(renewal(lease)).getTTL()).isEqualTo(TTL_SECONDS);
             Future<LeaseRevokeResponse> revoked;
             // With both followers frozen nothing is committed; the pause is too short for an
@@ -411,15 +351,13 @@ final class LeasesIT extends OnEachMember {
         });
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c20And29_renewalsDuringARevokeTellARevisionBeforeItOrFindNothing(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c20And29_renewalsDuringARevokeTellARevisionBeforeItOrFindNothing() {
     int renewalsOfARound = 200;
     for (MemberProcess revoker : cluster.members()) {
       long lease = grant();
       long before = Keys.put(member, key("a"), "v", lease);
-      try (var renewals = Conversation.renewals(member)) {
+      try (var renewals = GrpcStream.renewals(member)) {
         assertThat(renewals.ask(renewal(lease)).getTTL()).isEqualTo(TTL_SECONDS);
         Future<LeaseRevokeResponse> revoked = revokeLater(revoker, lease);
         for (int i = 0; i < renewalsOfARound; i++) {
@@ -438,10 +376,8 @@ final class LeasesIT extends OnEachMember {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c22And30_aRenewalAnswersTheFullTtlOnEveryMember(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c22And30_aRenewalAnswersTheFullTtlOnEveryMember() {
     long lease = grant();
     // The TTL is rounded down to whole seconds, so any elapsed time shows at once.
     Conditions.await(
@@ -456,12 +392,10 @@ final class LeasesIT extends OnEachMember {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c23_anUnknownLeaseIsAnsweredWithZeroAndTheStreamGoesOn(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c23_anUnknownLeaseIsAnsweredWithZeroAndTheStreamGoesOn() {
     long lease = grant();
-    try (var renewals = Conversation.renewals(member)) {
+    try (var renewals = GrpcStream.renewals(member)) {
       LeaseKeepAliveResponse unknown = renewals.ask(renewal(999_999));
       assertThat(unknown.getID()).isEqualTo(999_999);
       assertThat(unknown.getTTL()).isZero();
@@ -470,14 +404,12 @@ final class LeasesIT extends OnEachMember {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c24_interleavedLeasesOnOneStreamGetOneAnswerForEachRequest(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c24_interleavedLeasesOnOneStreamGetOneAnswerForEachRequest() {
     List<Long> asked = new ArrayList<>();
     List<Long> leases = LongStream.range(0, 10).mapToObj(i -> grant()).toList();
     List<Long> answered = new ArrayList<>();
-    try (var renewals = Conversation.renewals(member)) {
+    try (var renewals = GrpcStream.renewals(member)) {
       for (int round = 0; round < 30; round++) {
         for (long lease : leases) {
           renewals.send(renewal(lease));
@@ -496,12 +428,10 @@ final class LeasesIT extends OnEachMember {
     assertThat(answered).containsExactlyInAnyOrderElementsOf(asked);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c25_theSameRequestTwiceThenHalfCloseIsTwoAnswersAndOk(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c25_theSameRequestTwiceThenHalfCloseIsTwoAnswersAndOk() {
     long lease = grant();
-    try (var renewals = Conversation.renewals(member)) {
+    try (var renewals = GrpcStream.renewals(member)) {
       renewals.send(renewal(lease));
       renewals.send(renewal(lease));
       renewals.halfClose();
@@ -512,11 +442,9 @@ final class LeasesIT extends OnEachMember {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c26_halfCloseWithoutARequestIsOk(int index) {
-    through(index);
-    try (var renewals = Conversation.renewals(member)) {
+  @ThroughLeaderAndFollower
+  void c26_halfCloseWithoutARequestIsOk() {
+    try (var renewals = GrpcStream.renewals(member)) {
       renewals.halfClose();
       assertThat(renewals.end().getCode()).isEqualTo(Code.OK);
       assertThat(renewals.hasAnswer()).isFalse();
@@ -530,7 +458,7 @@ final class LeasesIT extends OnEachMember {
     Map<MemberProcess, Long> leases = new HashMap<>();
     for (MemberProcess each : cluster.members()) {
       long lease = LoopbackCluster.grant(each, ttlSeconds);
-      long unused = Keys.put(each, key(each.name()), "v", lease);
+      Keys.put(each, key(each.name()), "v", lease);
       leases.put(each, lease);
     }
     // Twice what they would live without.
@@ -545,19 +473,17 @@ final class LeasesIT extends OnEachMember {
   }
 
   /** A leader and a follower detect the loss differently; testing one follower is enough. */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void c32_aMemberWithoutLeaderRefusesWhoRequiresOneAndCutsThemAfterAWhile(boolean isLeader) {
-    member = isLeader ? cluster.leader() : cluster.follower();
+  @ThroughLeaderAndFollower
+  void c32_aMemberWithoutLeaderRefusesWhoRequiresOneAndCutsThemAfterAWhile() {
     long lease = grant();
-    List<MemberProcess> others = othersThan(member);
-    try (var open = Conversation.renewalsRequiringLeader(member)) {
+    List<MemberProcess> others = cluster.othersThan(member);
+    try (var open = GrpcStream.renewalsRequiringLeader(member)) {
       assertThat(open.ask(renewal(lease)).getTTL()).isEqualTo(TTL_SECONDS);
       others.forEach(MemberProcess::freeze);
       try {
         Conditions.await(
             "the member has no leader", SETTLED_MAX, () -> member.status().getLeader() == 0);
-        try (var late = Conversation.renewalsRequiringLeader(member)) {
+        try (var late = GrpcStream.renewalsRequiringLeader(member)) {
           assertNoLeader(late.end());
         }
         assertThat(open.isEnded()).isFalse();
@@ -583,9 +509,9 @@ final class LeasesIT extends OnEachMember {
           long askedNanos = System.nanoTime();
           long lease = LoopbackCluster.grant(leader, ttl.toSeconds());
           long grantedNanos = System.nanoTime();
-          long unused = Keys.put(leader, key("a"), "v", lease);
-          List<MemberProcess> followers = othersThan(leader);
-          try (var renewals = Conversation.renewals(leader)) {
+          Keys.put(leader, key("a"), "v", lease);
+          List<MemberProcess> followers = cluster.othersThan(leader);
+          try (var renewals = GrpcStream.renewals(leader)) {
             assertThat(renewals.ask(renewal(999_999)).getTTL()).isZero();
             letPassUntil(askedNanos + ttl.minusMillis(200).toNanos());
             // From here on the revoke that expiry asks for cannot be committed.
@@ -609,13 +535,11 @@ final class LeasesIT extends OnEachMember {
     Conditions.letPass(Duration.ofNanos(nanos - System.nanoTime()));
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c35_aRevokedLeaseIsNotRenewedThroughAnyMember(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c35_aRevokedLeaseIsNotRenewedThroughAnyMember() {
     for (int i = 0; i < 5; i++) {
       long lease = grant();
-      long unused = revoke(member, lease);
+      member.revoke(lease);
       for (MemberProcess each : cluster.members()) {
         assertThat(renew(each, lease).getTTL()).isZero();
       }
@@ -648,7 +572,7 @@ final class LeasesIT extends OnEachMember {
     Duration ttl = Duration.ofSeconds(2);
     Map<MemberProcess, Renewed> withKeys = new HashMap<>();
     Map<MemberProcess, Renewed> withoutKeys = new HashMap<>();
-    List<Watching> watchings = new ArrayList<>();
+    List<RecordingWatcher> watchings = new ArrayList<>();
     try {
       Map<MemberProcess, Long> leases = new HashMap<>();
       Map<MemberProcess, Long> bare = new HashMap<>();
@@ -656,25 +580,25 @@ final class LeasesIT extends OnEachMember {
         leases.put(each, LoopbackCluster.grant(each, ttl.toSeconds()));
         bare.put(each, LoopbackCluster.grant(each, ttl.toSeconds()));
         for (String name : List.of("/b", "/a")) {
-          long unused = Keys.put(each, key(each.name() + name), "v", leases.get(each));
+          Keys.put(each, key(each.name() + name), "v", leases.get(each));
         }
       }
       long start = Keys.revision(cluster.member(0)) + 1;
       for (MemberProcess each : cluster.members()) {
-        watchings.add(Watching.prefix(each, prefix, start));
+        watchings.add(RecordingWatcher.prefix(each, prefix, start));
       }
       for (MemberProcess each : cluster.members()) {
         withKeys.put(each, Renewed.through(each, leases.get(each), ttl.toSeconds()));
         withoutKeys.put(each, Renewed.through(each, bare.get(each), ttl.toSeconds()));
       }
       assertDisappearInTime(withoutKeys, ttl);
-      for (Watching watching : watchings) {
+      for (RecordingWatcher watching : watchings) {
         assertThat(watching.awaitEvents(6, SETTLED_MAX)).hasSize(6);
         withKeys.forEach((each, renewed) -> assertToldInTime(watching, each, renewed, ttl));
       }
       withKeys.values().forEach(renewed -> assertGone(renewed.lease()));
     } finally {
-      watchings.forEach(Watching::close);
+      watchings.forEach(RecordingWatcher::close);
     }
   }
 
@@ -699,8 +623,8 @@ final class LeasesIT extends OnEachMember {
   }
 
   private void assertToldInTime(
-      Watching watching, MemberProcess holder, Renewed renewed, Duration ttl) {
-    List<Watching.Told> told =
+      RecordingWatcher watching, MemberProcess holder, Renewed renewed, Duration ttl) {
+    List<RecordingWatcher.Received> told =
         watching.batches().stream()
             .filter(
                 batch ->
@@ -748,34 +672,30 @@ final class LeasesIT extends OnEachMember {
   /** The time limit of the test is the only one. */
   private static long putWithoutDeadline(MemberProcess through, String key) {
     return KVGrpc.newBlockingStub(through.channel())
-        .put(PutRequest.newBuilder().setKey(Keys.bytes(key)).setValue(Keys.bytes("v")).build())
+        .put(putRequest(key, "v").build())
         .getHeader()
         .getRevision();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c44And45_timeToLiveTellsWhatIsLeftAndTheKeysOnlyWhenAsked(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c44And45_timeToLiveTellsWhatIsLeftAndTheKeysOnlyWhenAsked() {
     long lease = grant();
     for (String name : List.of("c", "a", "b")) {
-      long unused = Keys.put(member, key(name), "v", lease);
+      Keys.put(member, key(name), "v", lease);
     }
-    LeaseTimeToLiveResponse plain = timeToLive(member, lease, false);
+    LeaseTimeToLiveResponse plain = member.timeToLive(lease, false);
     assertThat(plain.getID()).isEqualTo(lease);
     assertThat(plain.getTTL()).isBetween(TTL_SECONDS - 60, TTL_SECONDS);
     assertThat(plain.getGrantedTTL()).isEqualTo(TTL_SECONDS);
     assertThat(plain.getKeysList()).isEmpty();
-    assertThat(timeToLive(member, lease, true).getKeysList())
-        .containsExactly(Keys.bytes(key("a")), Keys.bytes(key("b")), Keys.bytes(key("c")));
-    assertThat(timeToLive(member, grant(member, 0, 1).getID(), false).getGrantedTTL()).isEqualTo(2);
+    assertThat(member.timeToLive(lease, true).getKeysList())
+        .containsExactly(bytes(key("a")), bytes(key("b")), bytes(key("c")));
+    assertThat(member.timeToLive(member.grant(0, 1).getID(), false).getGrantedTTL()).isEqualTo(2);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c46_timeToLiveOfAnUnknownLeaseIsMinusOne(int index) {
-    through(index);
-    LeaseTimeToLiveResponse unknown = timeToLive(member, 999_999, true);
+  @ThroughLeaderAndFollower
+  void c46_timeToLiveOfAnUnknownLeaseIsMinusOne() {
+    LeaseTimeToLiveResponse unknown = member.timeToLive(999_999, true);
     assertThat(unknown.getID()).isEqualTo(999_999);
     assertThat(unknown.getTTL()).isEqualTo(-1);
     assertThat(unknown.getGrantedTTL()).isZero();
@@ -797,7 +717,7 @@ final class LeasesIT extends OnEachMember {
         () -> {
           leases.forEach(
               (each, lease) -> {
-                LeaseTimeToLiveResponse left = timeToLive(each, lease, false);
+                LeaseTimeToLiveResponse left = each.timeToLive(lease, false);
                 if (left.getTTL() == 0) {
                   assertThat(left.getGrantedTTL()).isEqualTo(2);
                   seenAtZero.add(each);
@@ -807,25 +727,21 @@ final class LeasesIT extends OnEachMember {
         });
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c48_everyMemberTellsTheSameTimeToLive(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c48_everyMemberTellsTheSameTimeToLive() {
     long lease = grant();
-    long unused = Keys.put(member, key("a"), "v", lease);
-    LeaseTimeToLiveResponse here = timeToLive(member, lease, true);
+    Keys.put(member, key("a"), "v", lease);
+    LeaseTimeToLiveResponse here = member.timeToLive(lease, true);
     for (MemberProcess each : cluster.members()) {
-      LeaseTimeToLiveResponse there = timeToLive(each, lease, true);
+      LeaseTimeToLiveResponse there = each.timeToLive(lease, true);
       assertThat(there.getTTL()).isBetween(here.getTTL() - 5, here.getTTL());
       assertThat(there.getGrantedTTL()).isEqualTo(here.getGrantedTTL());
       assertThat(there.getKeysList()).isEqualTo(here.getKeysList()).hasSize(1);
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c50_leasesHasWhatWasGrantedThroughAnyMember(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c50_leasesHasWhatWasGrantedThroughAnyMember() {
     for (int i = 0; i < 5; i++) {
       long lease = grant();
       for (MemberProcess each : cluster.members()) {
@@ -834,14 +750,12 @@ final class LeasesIT extends OnEachMember {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c51_withoutLeasesTheListIsEmpty(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c51_withoutLeasesTheListIsEmpty() {
     assertThat(LoopbackCluster.leaseIds(member)).isEmpty();
     long lease = grant();
     assertThat(LoopbackCluster.leaseIds(member)).containsExactly(lease);
-    long unused = revoke(member, lease);
+    member.revoke(lease);
     assertThat(LoopbackCluster.leaseIds(member)).isEmpty();
   }
 }

@@ -1,10 +1,10 @@
 package io.leasehold.cluster;
 
+import static io.leasehold.cluster.Keys.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status.Code;
-import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.api.mvccpb.KeyValue;
 import io.leasehold.api.v3electionpb.CampaignRequest;
 import io.leasehold.api.v3electionpb.CampaignResponse;
@@ -27,31 +27,18 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests etcd's lock and election services (behaviours 101 to 105 of the wire contract). */
-final class LocksIT extends OnEachMember {
-  private static final long TTL_SECONDS = 600;
+final class LocksIT extends OnSharedCluster {
   private static final Duration SHORT_TTL = Duration.ofSeconds(2);
 
   private static final Duration SETTLED_MAX = Duration.ofSeconds(10);
   private static final long CALL_SECONDS_MAX = 10;
 
-  @BeforeAll
-  static void start() {
-    cluster = LoopbackCluster.start(home);
-  }
-
-  private long grant() {
-    return LoopbackCluster.grant(member, TTL_SECONDS);
-  }
-
   private static Future<LockResponse> lock(MemberProcess through, String name, long lease) {
     return LockGrpc.newFutureStub(through.channel())
-        .lock(LockRequest.newBuilder().setName(Keys.bytes(name)).setLease(lease).build());
+        .lock(LockRequest.newBuilder().setName(bytes(name)).setLease(lease).build());
   }
 
   /** Releases a lock and returns the revision. */
@@ -63,19 +50,17 @@ final class LocksIT extends OnEachMember {
         .getRevision();
   }
 
-  /** Waits until so many stand in the line of a name. */
-  private static void awaitLine(MemberProcess through, String name, int count) {
+  /** Waits until the queue of a name has so many entries. */
+  private static void awaitQueue(MemberProcess through, String name, int count) {
     Conditions.await(
-        count + " stand in line for " + name,
+        count + " entries in the queue of " + name,
         SETTLED_MAX,
         () -> Keys.withPrefix(through, name + "/").size() == count);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c101_aLockIsHeldByOneLeaseAndGoesToTheNextInLine(int index) {
-    through(index);
-    MemberProcess elsewhere = cluster.member((index + 1) % 3);
+  @ThroughLeaderAndFollower
+  void c101_aLockIsHeldByOneLeaseAndGoesToTheNextWaiter() {
+    MemberProcess elsewhere = anotherMember();
     String name = key("lock");
     long first = grant();
     long second = grant();
@@ -86,9 +71,9 @@ final class LocksIT extends OnEachMember {
     assertThat(holder.getLease()).isEqualTo(first);
 
     Future<LockResponse> next = lock(member, name, second);
-    awaitLine(member, name, 2);
+    awaitQueue(member, name, 2);
     Future<LockResponse> last = lock(elsewhere, name, third);
-    awaitLine(member, name, 3);
+    awaitQueue(member, name, 3);
     LockResponse again = answerOf(lock(elsewhere, name, first));
     assertThat(again.getKey()).isEqualTo(held);
     assertThat(next.isDone()).isFalse();
@@ -107,14 +92,9 @@ final class LocksIT extends OnEachMember {
     assertThat(unlockedAgain).isGreaterThan(unlocked);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c101_theKeyOfANegativeLeaseHasASign(int index) {
-    through(index);
-    var unused =
-        member
-            .leases()
-            .leaseGrant(LeaseGrantRequest.newBuilder().setID(-255).setTTL(TTL_SECONDS).build());
+  @ThroughLeaderAndFollower
+  void c101_theKeyOfANegativeLeaseHasASign() {
+    member.grant(-255, TTL_SECONDS);
     assertThat(answerOf(lock(member, key("lock"), -255)).getKey().toStringUtf8())
         .isEqualTo(key("lock/-ff"));
   }
@@ -135,8 +115,7 @@ final class LocksIT extends OnEachMember {
           answerOf(lock(each, held(each), LoopbackCluster.grant(each, TTL_SECONDS))).getKey());
       long waiter = LoopbackCluster.grant(each, TTL_SECONDS);
       grantedNanos.put(each, System.nanoTime());
-      var unused =
-          answerOf(lock(each, lost(each), LoopbackCluster.grant(each, SHORT_TTL.toSeconds())));
+      answerOf(lock(each, lost(each), LoopbackCluster.grant(each, SHORT_TTL.toSeconds())));
       waiters.put(each, lock(each, lost(each), waiter));
       ending.put(each, lock(each, held(each), LoopbackCluster.grant(each, SHORT_TTL.toSeconds())));
     }
@@ -175,34 +154,32 @@ final class LocksIT extends OnEachMember {
     return ElectionGrpc.newFutureStub(through.channel())
         .campaign(
             CampaignRequest.newBuilder()
-                .setName(Keys.bytes(key("office")))
+                .setName(bytes(key("office")))
                 .setLease(lease)
-                .setValue(Keys.bytes(value))
+                .setValue(bytes(value))
                 .build());
   }
 
   private LeaderRequest office() {
-    return LeaderRequest.newBuilder().setName(Keys.bytes(key("office"))).build();
+    return LeaderRequest.newBuilder().setName(bytes(key("office"))).build();
   }
 
   private static ProclaimRequest proclamation(LeaderKey leader, String value) {
-    return ProclaimRequest.newBuilder().setLeader(leader).setValue(Keys.bytes(value)).build();
+    return ProclaimRequest.newBuilder().setLeader(leader).setValue(bytes(value)).build();
   }
 
   private static String next(Iterator<LeaderResponse> observed) {
     return observed.next().getKv().getValue().toStringUtf8();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c104_anElectionHasOneLeaderWhoProclaimsAndResigns(int index) {
-    through(index);
-    MemberProcess elsewhere = cluster.member((index + 1) % 3);
+  @ThroughLeaderAndFollower
+  void c104_anElectionHasOneLeaderWhoProclaimsAndResigns() {
+    MemberProcess elsewhere = anotherMember();
     assertRefused(() -> elections(member).leader(office()), Code.UNKNOWN, "election: no leader");
     Iterator<LeaderResponse> observed = elections(elsewhere).observe(office());
     long lease = grant();
     LeaderKey leader = answerOf(campaign(member, lease, "one")).getLeader();
-    assertThat(leader.getName()).isEqualTo(Keys.bytes(key("office")));
+    assertThat(leader.getName()).isEqualTo(bytes(key("office")));
     assertThat(leader.getKey().toStringUtf8()).isEqualTo(key("office/") + Long.toHexString(lease));
     assertThat(leader.getLease()).isEqualTo(lease);
     assertThat(leader.getRev())
@@ -210,12 +187,12 @@ final class LocksIT extends OnEachMember {
     assertThat(next(observed)).isEqualTo("one");
 
     Future<CampaignResponse> candidate = campaign(elsewhere, grant(), "two");
-    awaitLine(member, key("office"), 2);
+    awaitQueue(member, key("office"), 2);
     assertThat(elections(member).proclaim(proclamation(leader, "one, again")).hasHeader()).isTrue();
     assertThat(next(observed)).isEqualTo("one, again");
     LeaderResponse known = elections(elsewhere).leader(office());
     assertThat(known.getKv().getKey()).isEqualTo(leader.getKey());
-    assertThat(known.getKv().getValue()).isEqualTo(Keys.bytes("one, again"));
+    assertThat(known.getKv().getValue()).isEqualTo(bytes("one, again"));
     assertThat(candidate.isDone()).isFalse();
 
     long resigned =
@@ -240,13 +217,11 @@ final class LocksIT extends OnEachMember {
                         .build())
                 .hasHeader())
         .isTrue();
-    assertThat(elections(member).leader(office()).getKv().getValue()).isEqualTo(Keys.bytes("two"));
+    assertThat(elections(member).leader(office()).getKv().getValue()).isEqualTo(bytes("two"));
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c104_whoProclaimsOrResignsMustSayWhatTheyHold(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c104_whoProclaimsOrResignsMustSayWhatTheyHold() {
     String missing = "\"leader\" field must be provided";
     assertRefused(
         () -> elections(member).proclaim(ProclaimRequest.getDefaultInstance()),
@@ -256,15 +231,13 @@ final class LocksIT extends OnEachMember {
         () -> elections(member).resign(ResignRequest.getDefaultInstance()), Code.UNKNOWN, missing);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c105_aCandidateWhoseKeyIsGoneDoesNotWin(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c105_aCandidateWhoseKeyIsGoneDoesNotWin() {
     LeaderKey leader = answerOf(campaign(member, grant(), "one")).getLeader();
     long lease = grant();
     Future<CampaignResponse> candidate = campaign(member, lease, "two");
-    awaitLine(member, key("office"), 2);
-    long unused = Keys.delete(member, key("office/") + Long.toHexString(lease));
+    awaitQueue(member, key("office"), 2);
+    Keys.delete(member, key("office/") + Long.toHexString(lease));
     assertRefused(() -> answerOf(candidate), Code.UNKNOWN, "election: not leader");
     assertThat(elections(member).resign(ResignRequest.newBuilder().setLeader(leader).build()))
         .matches(resigned -> resigned.hasHeader());

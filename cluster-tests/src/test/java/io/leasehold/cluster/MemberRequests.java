@@ -3,10 +3,8 @@ package io.leasehold.cluster;
 import io.leasehold.api.etcdserverpb.ClusterGrpc;
 import io.leasehold.api.etcdserverpb.Member;
 import io.leasehold.api.etcdserverpb.MemberAddRequest;
-import io.leasehold.api.etcdserverpb.MemberAddResponse;
 import io.leasehold.api.etcdserverpb.MemberListRequest;
 import io.leasehold.api.etcdserverpb.MemberRemoveRequest;
-import io.leasehold.api.etcdserverpb.MemberRemoveResponse;
 import io.leasehold.api.v1.MembersGrpc;
 import io.leasehold.api.v1.ReplaceRequest;
 import io.leasehold.api.v1.ReplaceResponse;
@@ -68,7 +66,7 @@ final class MemberRequests {
         DONE_MAX,
         () -> {
           if (known(joiner) == null) {
-            MemberAddResponse unused = of(any(joiner)).memberAdd(request);
+            of(any(joiner)).memberAdd(request);
           }
           return true;
         });
@@ -115,9 +113,8 @@ final class MemberRequests {
         () -> {
           Member member = known(removed);
           if (member != null) {
-            MemberRemoveResponse unused =
-                of(any(removed))
-                    .memberRemove(MemberRemoveRequest.newBuilder().setID(member.getID()).build());
+            of(any(removed))
+                .memberRemove(MemberRemoveRequest.newBuilder().setID(member.getID()).build());
           }
           return true;
         });

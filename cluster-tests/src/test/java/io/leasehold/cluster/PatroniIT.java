@@ -2,10 +2,14 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Distribution;
 import io.leasehold.harness.FreePorts;
 import io.leasehold.harness.HarnessException;
+import io.leasehold.harness.HostPrograms;
+import io.leasehold.harness.HostPrograms.Ended;
+import io.leasehold.harness.LogEnd;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
 import java.io.IOException;
@@ -16,7 +20,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +46,6 @@ final class PatroniIT {
   private static final Duration STEP_MAX = Duration.ofSeconds(90);
   private static final Duration REQUEST_MAX = Duration.ofSeconds(5);
   private static final long LOOK_MILLIS = 100;
-  private static final int LOG_LINES = 40;
 
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -58,14 +60,14 @@ final class PatroniIT {
             + " postgresql)");
     // PostgreSQL runs as a different user, which cannot access the other directory.
     Path data = Files.createTempDirectory("leasehold-patroni");
-    ScheduledExecutorService watchman = Executors.newSingleThreadScheduledExecutor();
+    ScheduledExecutorService observer = Executors.newSingleThreadScheduledExecutor();
     AtomicInteger looks = new AtomicInteger();
     AtomicInteger doubles = new AtomicInteger();
     try (LoopbackCluster cluster = LoopbackCluster.start(home);
         Node first = new Node("pg1", FreePorts.run(2), cluster, data);
         Node second = new Node("pg2", FreePorts.run(2), cluster, data)) {
       var unused =
-          watchman.scheduleWithFixedDelay(
+          observer.scheduleWithFixedDelay(
               () -> {
                 looks.incrementAndGet();
                 // The first is asked again, since it may have stepped down before the second rose.
@@ -81,11 +83,11 @@ final class PatroniIT {
         switchOverAndFailOver(cluster, first, second);
       } catch (AssertionError | HarnessException e) {
         throw new AssertionError(
-            e.getMessage() + "\n" + first.lastLines() + "\n" + second.lastLines(), e);
+            e.getMessage() + "\n" + LogEnd.of(first.log) + "\n" + LogEnd.of(second.log), e);
       }
     } finally {
-      watchman.shutdownNow();
-      delete(data);
+      observer.shutdownNow();
+      HostPrograms.run("rm", "-rf", data.toString());
     }
     assertThat(doubles).as("times that both were the primary").hasValue(0);
     assertThat(looks).hasValueGreaterThan(100);
@@ -121,10 +123,6 @@ final class PatroniIT {
     second.start();
     second.awaitSteps("1,2,3");
     assertThat(first.isPrimary()).isTrue();
-  }
-
-  private static void delete(Path directory) throws Exception {
-    assertThat(new ProcessBuilder("rm", "-rf", directory.toString()).start().waitFor()).isZero();
   }
 
   /** One server with the Patroni that looks after it. */
@@ -229,23 +227,12 @@ final class PatroniIT {
     }
 
     /** Returns what the server answers, or why it does not. */
-    private String ask(String statement) throws Exception {
-      ProcessBuilder builder =
-          new ProcessBuilder(
-                  "psql",
-                  "-h",
-                  "127.0.0.1",
-                  "-p",
-                  Integer.toString(port),
-                  "-U",
-                  "postgres",
-                  "-Atc",
-                  statement)
-              .redirectErrorStream(true);
-      builder.environment().put("PGPASSWORD", "example");
-      Process psql = builder.start();
-      String output = new String(psql.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      return psql.waitFor() == 0 ? output.strip() : "failed: " + output;
+    private String ask(String statement) {
+      List<String> psql =
+          List.of("psql", "-h", "127.0.0.1", "-p", Integer.toString(port), "-U", "postgres");
+      Ended ended =
+          ChildProcess.start(Map.of("PGPASSWORD", "example"), psql, "-Atc", statement).finish();
+      return ended.exitCode() == 0 ? ended.output().strip() : "failed: " + ended.output();
     }
 
     void write(String statement) throws Exception {
@@ -279,13 +266,6 @@ final class PatroniIT {
         Thread.currentThread().interrupt();
         return false;
       }
-    }
-
-    String lastLines() throws IOException {
-      List<String> lines = Files.exists(log) ? Files.readAllLines(log) : List.of();
-      return name
-          + ".log ends:\n  "
-          + String.join("\n  ", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size()));
     }
 
     /** Stops both in good order. */

@@ -1,5 +1,12 @@
 package io.leasehold.cluster;
 
+import static io.leasehold.cluster.GrpcStream.renew;
+import static io.leasehold.cluster.Keys.bytes;
+import static io.leasehold.cluster.Keys.deleteRequest;
+import static io.leasehold.cluster.Keys.op;
+import static io.leasehold.cluster.Keys.putRequest;
+import static io.leasehold.cluster.Keys.rangeRequest;
+import static io.leasehold.cluster.Keys.txnRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -9,18 +16,14 @@ import io.leasehold.api.etcdserverpb.AlarmMember;
 import io.leasehold.api.etcdserverpb.AlarmRequest;
 import io.leasehold.api.etcdserverpb.AlarmRequest.AlarmAction;
 import io.leasehold.api.etcdserverpb.AlarmType;
-import io.leasehold.api.etcdserverpb.CompactionRequest;
 import io.leasehold.api.etcdserverpb.DefragmentRequest;
-import io.leasehold.api.etcdserverpb.DeleteRangeRequest;
-import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
-import io.leasehold.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.etcdserverpb.PutRequest;
-import io.leasehold.api.etcdserverpb.RangeRequest;
 import io.leasehold.api.etcdserverpb.RequestOp;
 import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.harness.Conditions;
+import io.leasehold.harness.HostPrograms.Ended;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
 import java.nio.file.Path;
@@ -29,7 +32,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,7 +62,7 @@ final class QuotaIT {
   private static final long MAINTENANCE_SECONDS_MAX = 60;
 
   @TempDir Path home;
-  private LoopbackCluster cluster;
+  @AutoClose private LoopbackCluster cluster;
 
   /** The values must not become smaller on disk. */
   private final Random random = new Random(1);
@@ -75,11 +78,6 @@ final class QuotaIT {
             "0");
   }
 
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
-
   private ByteString value() {
     byte[] bytes = new byte[VALUE_BYTES];
     random.nextBytes(bytes);
@@ -87,7 +85,7 @@ final class QuotaIT {
   }
 
   private static PutRequest put(String key, ByteString value) {
-    return PutRequest.newBuilder().setKey(Keys.bytes(key)).setValue(value).build();
+    return putRequest(key).setValue(value).build();
   }
 
   private static MaintenanceGrpc.MaintenanceBlockingStub maintenance(MemberProcess member) {
@@ -99,14 +97,8 @@ final class QuotaIT {
     return maintenance(member).alarm(AlarmRequest.getDefaultInstance()).getAlarmsList();
   }
 
-  private static long renew(MemberProcess member, long lease) {
-    try (var renewals = Conversation.renewals(member)) {
-      return renewals.ask(LeaseKeepAliveRequest.newBuilder().setID(lease).build()).getTTL();
-    }
-  }
-
   private static void assertNoSpace(ThrowingCallable call) {
-    OnEachMember.assertRefused(
+    OnSharedCluster.assertRefused(
         call, Code.RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded");
   }
 
@@ -115,7 +107,7 @@ final class QuotaIT {
     int puts = 0;
     try {
       for (; puts < PUTS_MAX; puts++) {
-        var unused = Keys.of(cluster.member(puts % 3)).put(put("full/" + puts % KEYS, value()));
+        cluster.member(puts % 3).keys().put(put("full/" + puts % KEYS, value()));
         betweenPuts.run();
       }
       throw new AssertionError("no quota after " + puts + " puts");
@@ -134,16 +126,12 @@ final class QuotaIT {
   }
 
   private void assertWritesAreRefused(MemberProcess through) {
-    PutRequest small = put("small", Keys.bytes("v"));
-    RequestOp putOp = RequestOp.newBuilder().setRequestPut(small).build();
-    assertNoSpace(() -> Keys.of(through).put(small));
-    assertNoSpace(() -> Keys.of(through).txn(TxnRequest.newBuilder().addSuccess(putOp).build()));
-    assertNoSpace(() -> Keys.of(through).txn(TxnRequest.newBuilder().addFailure(putOp).build()));
-    assertNoSpace(
-        () ->
-            through
-                .leases()
-                .leaseGrant(LeaseGrantRequest.newBuilder().setID(12).setTTL(TTL_SECONDS).build()));
+    PutRequest small = put("small", bytes("v"));
+    RequestOp putOp = op(small.toBuilder());
+    assertNoSpace(() -> through.keys().put(small));
+    assertNoSpace(() -> through.keys().txn(txnRequest(putOp).build()));
+    assertNoSpace(() -> through.keys().txn(TxnRequest.newBuilder().addFailure(putOp).build()));
+    assertNoSpace(() -> through.grant(12, TTL_SECONDS));
     assertThat(Keys.get(through, "small")).isNull();
     assertThat(LoopbackCluster.leaseIds(through)).doesNotContain(12L);
   }
@@ -194,41 +182,35 @@ final class QuotaIT {
     long revoked = LoopbackCluster.grant(follower, TTL_SECONDS);
     long kept = LoopbackCluster.grant(follower, TTL_SECONDS);
     long ending = LoopbackCluster.grant(follower, SHORT_TTL_SECONDS);
-    long unused = Keys.put(follower, "revoked", "v", revoked);
-    unused = Keys.put(follower, "ending", "v", ending);
-    unused = Keys.put(follower, "deleted", "v");
-    unused = Keys.put(follower, "deleted in a transaction", "v");
-    fill(() -> assertThat(renew(follower, ending)).isEqualTo(SHORT_TTL_SECONDS));
-    assertThat(renew(follower, ending)).isEqualTo(SHORT_TTL_SECONDS);
+    Keys.put(follower, "revoked", "v", revoked);
+    Keys.put(follower, "ending", "v", ending);
+    Keys.put(follower, "deleted", "v");
+    Keys.put(follower, "deleted in a transaction", "v");
+    fill(() -> assertThat(renew(follower, ending).getTTL()).isEqualTo(SHORT_TTL_SECONDS));
+    assertThat(renew(follower, ending).getTTL()).isEqualTo(SHORT_TTL_SECONDS);
 
     long full = Keys.revision(follower);
     cluster.members().forEach(this::assertWritesAreRefused);
     assertAlarmIsTold();
     assertThat(Keys.revision(follower)).isEqualTo(full);
     for (MemberProcess member : cluster.members()) {
-      assertThat(renew(member, kept)).isEqualTo(TTL_SECONDS);
+      assertThat(renew(member, kept).getTTL()).isEqualTo(TTL_SECONDS);
       assertThat(LoopbackCluster.remainingSeconds(member, kept)).isPositive();
       assertThat(Keys.withPrefix(member, "full/")).hasSize(KEYS);
     }
     assertThat(Keys.delete(follower, "deleted")).isEqualTo(full + 1);
     assertThat(
-            Keys.of(follower)
+            follower
+                .keys()
                 .txn(
-                    TxnRequest.newBuilder()
-                        .addSuccess(
-                            RequestOp.newBuilder()
-                                .setRequestDeleteRange(
-                                    DeleteRangeRequest.newBuilder()
-                                        .setKey(Keys.bytes("deleted in a transaction"))))
-                        .addSuccess(
-                            RequestOp.newBuilder()
-                                .setRequestRange(
-                                    RangeRequest.newBuilder().setKey(Keys.bytes("full/0"))))
+                    txnRequest(
+                            op(deleteRequest("deleted in a transaction")),
+                            op(rangeRequest("full/0")))
                         .build())
                 .getHeader()
                 .getRevision())
         .isEqualTo(full + 2);
-    unused = OnEachMember.revoke(follower, revoked);
+    follower.revoke(revoked);
     for (MemberProcess member : cluster.members()) {
       assertThat(Keys.get(member, "revoked")).isNull();
     }
@@ -250,13 +232,7 @@ final class QuotaIT {
   }
 
   private void makeSmaller(MemberProcess through) {
-    var unused =
-        Keys.of(through)
-            .compact(
-                CompactionRequest.newBuilder()
-                    .setRevision(Keys.revision(through))
-                    .setPhysical(true)
-                    .build());
+    through.compact(Keys.revision(through));
     for (MemberProcess member : cluster.members()) {
       assertThat(maintenance(member).defragment(DefragmentRequest.getDefaultInstance()).hasHeader())
           .isTrue();
@@ -281,8 +257,8 @@ final class QuotaIT {
     String all = cluster.endpoints();
     fill(() -> {});
     assertThat(Etcdctl.output(all, "alarm", "list")).contains(" alarm:NOSPACE \n");
-    Etcdctl.Result refused = Etcdctl.run(all, "put", "small", "v");
-    assertThat(refused.code()).isNotZero();
+    Ended refused = Etcdctl.run(all, "put", "small", "v");
+    assertThat(refused.exitCode()).isNotZero();
     assertThat(refused.output()).contains("etcdserver: mvcc: database space exceeded");
     long newest = Keys.revision(cluster.member(0));
     assertThat(Etcdctl.output(all, "compaction", Long.toString(newest)))

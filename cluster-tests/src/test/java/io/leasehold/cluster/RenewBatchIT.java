@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.grpc.Status.Code;
-import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
 import io.leasehold.api.v1.RenewBatchRequest;
 import io.leasehold.api.v1.RenewBatchResponse;
 import io.leasehold.harness.Conditions;
@@ -17,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,16 +31,11 @@ final class RenewBatchIT {
   private static final Duration SOON = Duration.ofSeconds(30);
 
   @TempDir static Path home;
-  private static LoopbackCluster cluster;
+  @AutoClose private static LoopbackCluster cluster;
 
   @BeforeAll
   static void start() {
     cluster = LoopbackCluster.start(home, "--lease-checkpoint-interval", "3s");
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   @BeforeEach
@@ -54,7 +48,7 @@ final class RenewBatchIT {
   }
 
   private static RenewBatchResponse renew(MemberProcess through, List<Long> leases) {
-    try (var batches = Conversation.batches(through)) {
+    try (var batches = GrpcStream.batches(through)) {
       RenewBatchResponse answer = batches.ask(batch(17, leases));
       assertThat(answer.getSequence()).isEqualTo(17);
       return answer;
@@ -107,11 +101,7 @@ final class RenewBatchIT {
     long revoked = LoopbackCluster.grant(cluster.member(1), TTL_SECONDS);
     long alive = LoopbackCluster.grant(cluster.member(2), TTL_SECONDS);
     long shorter = LoopbackCluster.grant(cluster.member(2), 60);
-    var unused =
-        cluster
-            .member(0)
-            .leases()
-            .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(revoked).build());
+    cluster.member(0).revoke(revoked);
     for (MemberProcess member : cluster.members()) {
       Conditions.await(
           "the lease has expired",
@@ -132,8 +122,8 @@ final class RenewBatchIT {
     List<Long> tooMany = LongStream.rangeClosed(1, BATCH_MAX + 1).boxed().toList();
     long lease = LoopbackCluster.grant(cluster.member(0), TTL_SECONDS);
     for (MemberProcess member : cluster.members()) {
-      try (var batches = Conversation.batches(member);
-          var others = Conversation.batches(member)) {
+      try (var batches = GrpcStream.batches(member);
+          var others = GrpcStream.batches(member)) {
         batches.send(batch(1, tooMany));
         Status end = batches.end();
         assertThat(end.getCode()).isEqualTo(Code.INVALID_ARGUMENT);
@@ -148,17 +138,16 @@ final class RenewBatchIT {
   void leaderChangeRefusesNothing() {
     List<Long> leases = Grants.many(cluster.members(), 500, TTL_SECONDS, 64);
     MemberProcess killed = cluster.leader();
-    List<MemberProcess> others =
-        cluster.members().stream().filter(member -> member != killed).toList();
-    List<Conversation<RenewBatchRequest, RenewBatchResponse>> streams = new ArrayList<>();
+    List<MemberProcess> others = cluster.othersThan(killed);
+    List<GrpcStream<RenewBatchRequest, RenewBatchResponse>> streams = new ArrayList<>();
     try {
-      others.forEach(member -> streams.add(Conversation.batches(member)));
+      others.forEach(member -> streams.add(GrpcStream.batches(member)));
       streams.forEach(stream -> assertAllRenewed(stream.ask(batch(1, leases)), TTL_SECONDS));
       killed.kill();
       streams.forEach(stream -> stream.send(batch(2, leases)));
       streams.forEach(stream -> assertAllRenewed(stream.next(), TTL_SECONDS));
     } finally {
-      streams.forEach(Conversation::close);
+      streams.forEach(GrpcStream::close);
       killed.start();
     }
   }
@@ -199,9 +188,8 @@ final class RenewBatchIT {
   void isolatedLeaderAcknowledgesNoBatch() {
     List<Long> leases = Grants.many(cluster.members(), 100, TTL_SECONDS, 16);
     MemberProcess leader = cluster.leader();
-    List<MemberProcess> others =
-        cluster.members().stream().filter(member -> member != leader).toList();
-    try (var batches = Conversation.batches(leader)) {
+    List<MemberProcess> others = cluster.othersThan(leader);
+    try (var batches = GrpcStream.batches(leader)) {
       assertAllRenewed(batches.ask(batch(1, leases)), TTL_SECONDS);
       others.forEach(MemberProcess::freeze);
       try {

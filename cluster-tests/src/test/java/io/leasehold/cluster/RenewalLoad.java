@@ -1,9 +1,12 @@
 package io.leasehold.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.grpc.stub.StreamObserver;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveResponse;
+import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Reachable;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -35,7 +38,7 @@ public final class RenewalLoad implements AutoCloseable {
             thread.setDaemon(true);
             return thread;
           });
-  private final List<Lane> lanes = new ArrayList<>();
+  private final List<MemberStream> streams = new ArrayList<>();
   private final Map<Long, Renewed> leases = new HashMap<>();
   private final PriorityQueue<Renewed> due =
       new PriorityQueue<>((a, b) -> Long.signum(a.nextNanos - b.nextNanos));
@@ -52,7 +55,7 @@ public final class RenewalLoad implements AutoCloseable {
   public RenewalLoad(List<? extends Reachable> through, Duration ttl, Duration interval) {
     this.intervalNanos = interval.toNanos();
     this.ttlNanos = ttl.toNanos();
-    through.forEach(member -> lanes.add(new Lane(member)));
+    through.forEach(member -> streams.add(new MemberStream(member)));
     lastAnswerNanos = System.nanoTime();
     var unused = pacer.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
   }
@@ -69,7 +72,7 @@ public final class RenewalLoad implements AutoCloseable {
 
   /** Renews through another member as well. */
   public synchronized void addMember(Reachable member) {
-    lanes.add(new Lane(member));
+    streams.add(new MemberStream(member));
   }
 
   private static final class Renewed {
@@ -80,9 +83,9 @@ public final class RenewalLoad implements AutoCloseable {
     long lastAnswerNanos;
     boolean isEnded;
 
-    Renewed(long id, long firstLane, long nowNanos, long nextNanos) {
+    Renewed(long id, long firstStream, long nowNanos, long nextNanos) {
       this.id = id;
-      this.attempts = firstLane;
+      this.attempts = firstStream;
       this.nextNanos = nextNanos;
       this.lastAcknowledgedSendNanos = nowNanos;
       this.lastAnswerNanos = nowNanos;
@@ -90,14 +93,14 @@ public final class RenewalLoad implements AutoCloseable {
   }
 
   /** The stream to one member. */
-  private final class Lane {
+  private final class MemberStream {
     final Reachable member;
     final Map<Long, ArrayDeque<Long>> sent = new HashMap<>();
     @Nullable StreamObserver<LeaseKeepAliveRequest> requests;
     long openedNanos = System.nanoTime() - REOPEN_NANOS;
     long generation;
 
-    Lane(Reachable member) {
+    MemberStream(Reachable member) {
       this.member = member;
     }
 
@@ -116,17 +119,17 @@ public final class RenewalLoad implements AutoCloseable {
       return new StreamObserver<>() {
         @Override
         public void onNext(LeaseKeepAliveResponse response) {
-          answered(Lane.this, opened, response, System.nanoTime());
+          answered(MemberStream.this, opened, response, System.nanoTime());
         }
 
         @Override
         public void onError(Throwable failure) {
-          broken(Lane.this, opened);
+          broken(MemberStream.this, opened);
         }
 
         @Override
         public void onCompleted() {
-          broken(Lane.this, opened);
+          broken(MemberStream.this, opened);
         }
       };
     }
@@ -150,10 +153,10 @@ public final class RenewalLoad implements AutoCloseable {
         lease != null && lease.nextNanos - now <= 0;
         lease = due.peek()) {
       due.remove();
-      for (int tries = 0; tries < lanes.size(); tries++) {
-        Lane lane = lanes.get((int) (lease.attempts++ % lanes.size()));
-        if (lane.member.isRunning() && lane.isOpen(now)) {
-          lane.send(lease, now);
+      for (int tries = 0; tries < streams.size(); tries++) {
+        MemberStream stream = streams.get((int) (lease.attempts++ % streams.size()));
+        if (stream.member.isRunning() && stream.isOpen(now)) {
+          stream.send(lease, now);
           break;
         }
       }
@@ -165,12 +168,12 @@ public final class RenewalLoad implements AutoCloseable {
   }
 
   private synchronized void answered(
-      Lane lane, long opened, LeaseKeepAliveResponse response, long nowNanos) {
+      MemberStream stream, long opened, LeaseKeepAliveResponse response, long nowNanos) {
     Renewed lease = leases.get(response.getID());
-    if (lease == null || opened != lane.generation) {
+    if (lease == null || opened != stream.generation) {
       return;
     }
-    ArrayDeque<Long> sends = lane.sent.get(lease.id);
+    ArrayDeque<Long> sends = stream.sent.get(lease.id);
     Long sentNanos = sends == null ? null : sends.poll();
     long sinceAcknowledged = nowNanos - lease.lastAcknowledgedSendNanos;
     if (response.getTTL() <= 0) {
@@ -198,9 +201,9 @@ public final class RenewalLoad implements AutoCloseable {
     lease.lastAnswerNanos = nowNanos;
   }
 
-  private synchronized void broken(Lane lane, long opened) {
-    if (opened == lane.generation) {
-      lane.requests = null;
+  private synchronized void broken(MemberStream stream, long opened) {
+    if (opened == stream.generation) {
+      stream.requests = null;
     }
   }
 
@@ -211,6 +214,16 @@ public final class RenewalLoad implements AutoCloseable {
 
   public synchronized long answers() {
     return answers;
+  }
+
+  /** Waits until so many more renewals are acknowledged, and fails if a lease has ended. */
+  public void awaitAnswers(long more) {
+    long target = answers() + more;
+    Conditions.await(
+        more + " more renewals, or an end",
+        Duration.ofMinutes(2),
+        () -> answers() >= target || !ended().isEmpty());
+    assertThat(ended()).isEmpty();
   }
 
   /** Forgets pauses and latencies so far. */
@@ -242,10 +255,10 @@ public final class RenewalLoad implements AutoCloseable {
   public void close() {
     pacer.shutdownNow();
     synchronized (this) {
-      for (Lane lane : lanes) {
-        lane.generation++;
-        if (lane.requests != null) {
-          lane.requests.onCompleted();
+      for (MemberStream stream : streams) {
+        stream.generation++;
+        if (stream.requests != null) {
+          stream.requests.onCompleted();
         }
       }
     }

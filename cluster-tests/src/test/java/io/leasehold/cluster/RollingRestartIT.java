@@ -2,7 +2,6 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
 import java.nio.file.Path;
@@ -29,7 +28,7 @@ final class RollingRestartIT {
         RenewalLoad load = new RenewalLoad(cluster.members(), TTL, Duration.ofSeconds(2));
         KeyWriter writer = new KeyWriter(cluster.members())) {
       List<Long> leases = Grants.many(cluster.members(), LEASES, TTL.toSeconds(), 64, load::add);
-      awaitAnswers(load);
+      load.awaitAnswers(2 * LEASES);
       load.resetFigures();
 
       long longestHandOverMillis = 0;
@@ -45,7 +44,7 @@ final class RollingRestartIT {
           longestHandOverMillis = Math.max(longestHandOverMillis, load.longestPauseMillis());
         }
         cluster.startAgain(member);
-        awaitAnswers(load);
+        load.awaitAnswers(2 * LEASES);
         System.out.printf(
             "%s restarted%s: longest pause in acknowledged renewals %d ms%n",
             member.name(), leads ? ", which led" : "", load.longestPauseMillis());
@@ -63,14 +62,5 @@ final class RollingRestartIT {
       }
       writer.assertAllAreIn(cluster.follower());
     }
-  }
-
-  private static void awaitAnswers(RenewalLoad load) {
-    long target = load.answers() + 2 * LEASES;
-    Conditions.await(
-        "renewals, or an end",
-        Duration.ofSeconds(60),
-        () -> load.answers() >= target || !load.ended().isEmpty());
-    assertThat(load.ended()).isEmpty();
   }
 }

@@ -137,8 +137,8 @@ final class SameAnswersIT {
   /** Returns every event since the compaction, as one watcher receives them. */
   private static List<Event> history(MemberProcess member, long compacted, long newest) {
     ByteString all = ByteString.copyFrom(new byte[1]);
-    try (Watching watching =
-        Watching.create(
+    try (RecordingWatcher watching =
+        RecordingWatcher.create(
             member,
             WatchCreateRequest.newBuilder()
                 .setKey(all)

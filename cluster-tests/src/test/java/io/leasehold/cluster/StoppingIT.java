@@ -22,8 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests graceful shutdown of members. */
 @Timeout(180)
 final class StoppingIT {
-  /** Time enough for a follower to find that its leader is gone. */
-  private static final Duration LEADER_MISSED = Duration.ofSeconds(3);
 
   @TempDir Path home;
 
@@ -31,10 +29,10 @@ final class StoppingIT {
   void memberWhoseRequestsWaitForALeaderStopsAndSaysSo() throws InterruptedException {
     try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
       MemberProcess last = cluster.follower();
-      List<MemberProcess> others =
-          cluster.members().stream().filter(member -> member != last).toList();
+      List<MemberProcess> others = cluster.othersThan(last);
       others.forEach(MemberProcess::kill);
-      Conditions.letPass(LEADER_MISSED);
+      Conditions.await(
+          "the member has no leader", Duration.ofSeconds(30), () -> last.status().getLeader() == 0);
       ListenableFuture<LeaseGrantResponse> waiting =
           LeaseGrpc.newFutureStub(last.channel())
               .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build());

@@ -41,7 +41,7 @@ final class TlsUnderLoadIT {
     try (LoopbackCluster cluster = LoopbackCluster.start(home.resolve("members"));
         RenewalLoad load = new RenewalLoad(cluster.members(), TTL, Duration.ofSeconds(2))) {
       List<Long> leases = Grants.many(cluster.members(), LEASES, TTL.toSeconds(), 64, load::add);
-      awaitAnswers(load, LEASES);
+      load.awaitAnswers(2 * LEASES);
 
       restartInTurn(cluster, load, both);
 
@@ -54,7 +54,7 @@ final class TlsUnderLoadIT {
 
       // Clients switch next; after that, plaintext is no longer needed.
       cluster.members().forEach(member -> member.speakTls(files.client()));
-      awaitAnswers(load, LEASES);
+      load.awaitAnswers(2 * LEASES);
       for (MemberProcess member : cluster.members()) {
         for (String port : List.of("client", "peer")) {
           Conditions.await(
@@ -94,15 +94,8 @@ final class TlsUnderLoadIT {
           member.name() + " has caught up",
           READY_MAX,
           () -> member.status().getRaftAppliedIndex() >= applied);
-      awaitAnswers(load, LEASES);
+      load.awaitAnswers(2 * LEASES);
     }
-  }
-
-  private static void awaitAnswers(RenewalLoad load, int leases) {
-    long target = load.answers() + 2L * leases;
-    Conditions.await(
-        "renewals, or an end", LONG_TTL, () -> load.answers() >= target || !load.ended().isEmpty());
-    assertThat(load.ended()).isEmpty();
   }
 
   @Test
@@ -113,7 +106,7 @@ final class TlsUnderLoadIT {
         RenewalLoad load = new RenewalLoad(cluster.members(), LONG_TTL, LONG_TTL.dividedBy(4))) {
       List<Long> leases =
           Grants.many(cluster.members(), MANY_LEASES, LONG_TTL.toSeconds(), 256, load::add);
-      awaitAnswers(load, MANY_LEASES);
+      load.awaitAnswers(2 * MANY_LEASES);
 
       CertificateAuthority former = files.authority();
       CertificateAuthority next = files.changeAuthority();
@@ -124,12 +117,12 @@ final class TlsUnderLoadIT {
       files.renew();
       awaitReloads(cluster, 2);
       reconnect(cluster, files);
-      awaitAnswers(load, MANY_LEASES);
+      load.awaitAnswers(2 * MANY_LEASES);
 
       files.trust(next);
       awaitReloads(cluster, 3);
       reconnect(cluster, files);
-      awaitAnswers(load, MANY_LEASES);
+      load.awaitAnswers(2 * MANY_LEASES);
 
       // Restarted members connect to their peers using only the new CA.
       MemberProcess follower = cluster.follower();

@@ -90,8 +90,7 @@ final class UpgradeIT {
   }
 
   private static void addMember(MemberProcess through) {
-    var unused =
-        ClusterGrpc.newBlockingStub(through.channel())
-            .memberAdd(MemberAddRequest.newBuilder().addPeerURLs("http://127.0.0.1:1").build());
+    ClusterGrpc.newBlockingStub(through.channel())
+        .memberAdd(MemberAddRequest.newBuilder().addPeerURLs("http://127.0.0.1:1").build());
   }
 }

@@ -4,14 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.api.mvccpb.Event;
 import io.leasehold.api.mvccpb.KeyValue;
+import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.OnEachServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests typical uses of leases end to end. */
 final class WalkThroughIT extends OnEachServer {
@@ -28,23 +32,24 @@ final class WalkThroughIT extends OnEachServer {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void killedServiceLeavesTheRegistryEverywhereInTimeAndAsOneEvent() {
     String prefix = "services/";
-    List<Watching> discoverers = new ArrayList<>();
-    List<Etcdctl.Running> services = new ArrayList<>();
+    List<RecordingWatcher> discoverers = new ArrayList<>();
+    List<ChildProcess> services = new ArrayList<>();
     try {
       for (MemberProcess member : cluster.members()) {
-        discoverers.add(Watching.prefix(member, prefix, 0));
+        discoverers.add(RecordingWatcher.prefix(member, prefix, 0));
       }
       for (MemberProcess member : cluster.members()) {
         long lease = LoopbackCluster.grant(member, TTL.toSeconds());
         Keys.put(member, prefix + member.name(), member.endpoint(), lease);
-        Etcdctl.Running service =
-            Etcdctl.start(home, member.endpoint(), "lease", "keep-alive", Long.toHexString(lease));
+        ChildProcess service =
+            Etcdctl.start(member.endpoint(), "lease", "keep-alive", Long.toHexString(lease));
         services.add(service);
-        service.awaitLines(1, SETTLED_MAX);
+        service.awaitLines(1);
       }
-      for (Watching discoverer : discoverers) {
+      for (RecordingWatcher discoverer : discoverers) {
         assertThat(discoverer.awaitEvents(3, SETTLED_MAX)).hasSize(3);
       }
       String killed = prefix + cluster.member(1).name();
@@ -52,12 +57,12 @@ final class WalkThroughIT extends OnEachServer {
       services.get(1).kill();
       long killedAtNanos = System.nanoTime();
       Duration max = TTL.plus(LATE_MAX);
-      for (Watching discoverer : discoverers) {
+      for (RecordingWatcher discoverer : discoverers) {
         discoverer.awaitEvents(4, SETTLED_MAX);
       }
 
       long latestNanos = 0;
-      for (Watching discoverer : discoverers) {
+      for (RecordingWatcher discoverer : discoverers) {
         long tookNanos =
             discoverer.batches().stream()
                     .filter(
@@ -81,7 +86,7 @@ final class WalkThroughIT extends OnEachServer {
 
       // Receiving the later event proves that no other came before it.
       Keys.put(cluster.member(0), prefix + "after", "");
-      for (Watching discoverer : discoverers) {
+      for (RecordingWatcher discoverer : discoverers) {
         List<Event> events = discoverer.awaitEvents(5, SETTLED_MAX);
         assertThat(events).hasSize(5);
         Event gone = events.get(3);
@@ -95,21 +100,20 @@ final class WalkThroughIT extends OnEachServer {
       assertThat(services.get(0).isRunning()).isTrue();
       assertThat(services.get(2).isRunning()).isTrue();
     } finally {
-      services.forEach(Etcdctl.Running::close);
-      discoverers.forEach(Watching::close);
+      services.forEach(ChildProcess::close);
+      discoverers.forEach(RecordingWatcher::close);
     }
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void lockOfKilledHolderGoesToTheNextInTimeWithLargerFencingToken() {
     String name = "walk-through-lock";
     String ttl = "--ttl=" + TTL.toSeconds();
-    try (Etcdctl.Running holder =
-        Etcdctl.start(home, cluster.member(0).endpoint(), "lock", ttl, name)) {
-      String held = holder.awaitLines(1, SETTLED_MAX).get(0);
+    try (ChildProcess holder = Etcdctl.start(cluster.member(0).endpoint(), "lock", ttl, name)) {
+      String held = holder.awaitLines(1).get(0);
       KeyValue first = Keys.get(cluster.member(2), held);
-      try (Etcdctl.Running waiter =
-          Etcdctl.start(home, cluster.member(1).endpoint(), "lock", ttl, name)) {
+      try (ChildProcess waiter = Etcdctl.start(cluster.member(1).endpoint(), "lock", ttl, name)) {
         Conditions.await(
             "the second process queues up",
             SETTLED_MAX,
@@ -118,7 +122,7 @@ final class WalkThroughIT extends OnEachServer {
 
         long killedAtNanos = System.nanoTime();
         holder.kill();
-        String next = waiter.awaitLines(1, SETTLED_MAX).get(0);
+        String next = waiter.awaitLines(1).get(0);
         Duration took = Duration.ofNanos(System.nanoTime() - killedAtNanos);
 
         KeyValue second = Keys.get(cluster.member(2), next);

@@ -1,12 +1,13 @@
 package io.leasehold.cluster;
 
+import static io.leasehold.cluster.Keys.bytes;
+import static io.leasehold.cluster.Keys.op;
+import static io.leasehold.cluster.Keys.putRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.api.etcdserverpb.CompactionRequest;
 import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.PutResponse;
-import io.leasehold.api.etcdserverpb.RequestOp;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.WatchCancelRequest;
 import io.leasehold.api.etcdserverpb.WatchCreateRequest;
@@ -24,29 +25,13 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests watches (behaviours 86 to 100 of the wire contract) on each member. */
-final class WatchIT extends OnEachMember {
-  private static final long TTL_SECONDS = 600;
-
-  /** How long a watcher that requested progress notifications is idle before it gets one. */
-  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
-
-  @BeforeAll
-  static void start() {
-    cluster =
-        LoopbackCluster.start(
-            home, "--watch-progress-notify-interval", PROGRESS_INTERVAL.toMillis() + "ms");
-  }
+/** Tests watches (behaviours 86 to 100 of the wire contract) on the leader and on a follower. */
+final class WatchIT extends OnSharedCluster {
 
   private WatchCreateRequest.Builder watcherOf(String name, long startRevision) {
-    return WatchCreateRequest.newBuilder()
-        .setKey(Keys.bytes(key(name)))
-        .setStartRevision(startRevision);
+    return WatchCreateRequest.newBuilder().setKey(bytes(key(name))).setStartRevision(startRevision);
   }
 
   private WatchCreateRequest.Builder watcherOfAll(long startRevision) {
@@ -76,13 +61,17 @@ final class WatchIT extends OnEachMember {
   /** Has one key put so many times without waiting for the answers. */
   private List<Future<PutResponse>> putsLater(String name, int count) {
     KVGrpc.KVFutureStub writer = KVGrpc.newFutureStub(member.channel());
-    PutRequest put =
-        PutRequest.newBuilder().setKey(Keys.bytes(key(name))).setValue(Keys.bytes("v")).build();
+    PutRequest put = putRequest(key(name), "v").build();
     List<Future<PutResponse>> answers = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       answers.add(writer.put(put));
     }
     return answers;
+  }
+
+  private static void watch(
+      GrpcStream<WatchRequest, WatchResponse> stream, WatchCreateRequest.Builder watcher) {
+    assertThat(stream.ask(create(watcher)).getCreated()).isTrue();
   }
 
   private static void assertCreated(WatchResponse response, long watchId, long revision) {
@@ -117,7 +106,7 @@ final class WatchIT extends OnEachMember {
   }
 
   /** Takes answers until so many events have come. */
-  private List<String> nextTexts(Conversation<WatchRequest, WatchResponse> watchers, int count) {
+  private List<String> nextTexts(GrpcStream<WatchRequest, WatchResponse> watchers, int count) {
     List<String> texts = new ArrayList<>();
     while (texts.size() < count) {
       WatchResponse response = watchers.next();
@@ -127,13 +116,11 @@ final class WatchIT extends OnEachMember {
     return texts;
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c86_aWatcherIsCreatedFirstWithIdsFromZeroAndTheCurrentRevision(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c86_aWatcherIsCreatedFirstWithIdsFromZeroAndTheCurrentRevision() {
     long first = put("a", "1");
     long current = put("a", "2");
-    try (var watchers = Conversation.watchers(member)) {
+    try (var watchers = GrpcStream.watchers(member)) {
       assertCreated(watchers.ask(create(watcherOf("a", first))), 0, current);
       assertThat(nextTexts(watchers, 2))
           .containsExactly("PUT a=1 @" + first, "PUT a=2 @" + current);
@@ -148,16 +135,14 @@ final class WatchIT extends OnEachMember {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c87_theStartSaysWhatIsToldFirst(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c87_theStartSaysWhatIsToldFirst() {
     long first = put("a", "1");
     long second = put("a", "2");
     long third = put("a", "3");
-    try (var fromNow = Conversation.watchers(member);
-        var fromThePast = Conversation.watchers(member);
-        var fromTheFuture = Conversation.watchers(member)) {
+    try (var fromNow = GrpcStream.watchers(member);
+        var fromThePast = GrpcStream.watchers(member);
+        var fromTheFuture = GrpcStream.watchers(member)) {
       assertCreated(fromNow.ask(create(watcherOf("a", 0))), 0, third);
       assertCreated(fromThePast.ask(create(watcherOf("a", second))), 0, third);
       assertCreated(fromTheFuture.ask(create(watcherOf("a", third + 2))), 0, third);
@@ -172,21 +157,12 @@ final class WatchIT extends OnEachMember {
     }
   }
 
-  private void compact(long revision) {
-    var unused =
-        Keys.of(member)
-            .compact(
-                CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c88_aStartThatIsCompactedIsCreatedAndCanceledWithTheRevisionThatIsLeft(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c88_aStartThatIsCompactedIsCreatedAndCanceledWithTheRevisionThatIsLeft() {
     long first = put("a", "1");
     long second = put("a", "2");
-    compact(second);
-    try (var watchers = Conversation.watchers(member)) {
+    member.compact(second);
+    try (var watchers = GrpcStream.watchers(member)) {
       assertCreated(watchers.ask(create(watcherOf("a", first).setWatchId(5))), 5, second);
       WatchResponse canceled = watchers.next();
       assertThat(canceled.getWatchId()).isEqualTo(5);
@@ -199,12 +175,10 @@ final class WatchIT extends OnEachMember {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c89And90_whatCannotBeWatchedIsRefusedWithEtcdsTextsAndTheStreamGoesOn(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c89And90_whatCannotBeWatchedIsRefusedWithEtcdsTextsAndTheStreamGoesOn() {
     long current = put("a", "1");
-    try (var watchers = Conversation.watchers(member)) {
+    try (var watchers = GrpcStream.watchers(member)) {
       assertNotCreated(
           watchers.ask(create(watcherOf("a", -1))),
           "etcdserver: mvcc: required revision has been compacted");
@@ -213,22 +187,20 @@ final class WatchIT extends OnEachMember {
           watchers.ask(create(watcherOf("b", 0).setWatchId(7))),
           "mvcc: duplicate watch ID provided on the WatchStream");
       assertNotCreated(
-          watchers.ask(create(watcherOf("b", 0).setRangeEnd(Keys.bytes(key("a"))))),
+          watchers.ask(create(watcherOf("b", 0).setRangeEnd(bytes(key("a"))))),
           "mvcc: watcher range is empty");
       assertNotCreated(
-          watchers.ask(create(watcherOf("b", 0).setRangeEnd(Keys.bytes(key("b"))))),
+          watchers.ask(create(watcherOf("b", 0).setRangeEnd(bytes(key("b"))))),
           "mvcc: watcher range is empty");
       long next = put("a", "2");
       assertThat(nextTexts(watchers, 1)).containsExactly("PUT a=2 @" + next);
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c91_aCancelIsAnsweredOnceAndNothingFollows(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c91_aCancelIsAnsweredOnceAndNothingFollows() {
     long current = put("a", "1");
-    try (var watchers = Conversation.watchers(member)) {
+    try (var watchers = GrpcStream.watchers(member)) {
       assertCreated(watchers.ask(create(watcherOf("a", 0))), 0, current);
       assertCreated(watchers.ask(create(watcherOf("a", 0))), 1, current);
       watchers.send(cancel(404));
@@ -248,25 +220,18 @@ final class WatchIT extends OnEachMember {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c92_eventsOfOneRevisionComeInOneAnswer(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c92_eventsOfOneRevisionComeInOneAnswer() {
     int transactions = 20;
     int putsOfEach = 50;
-    try (var watchers = Conversation.watchers(member)) {
-      assertThat(watchers.ask(create(watcherOfAll(0))).getCreated()).isTrue();
+    try (var watchers = GrpcStream.watchers(member)) {
+      watch(watchers, watcherOfAll(0));
       for (int i = 0; i < transactions; i++) {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         for (int j = 0; j < putsOfEach; j++) {
-          txn.addSuccess(
-              RequestOp.newBuilder()
-                  .setRequestPut(
-                      PutRequest.newBuilder()
-                          .setKey(Keys.bytes(key("k" + (100 + j))))
-                          .setValue(Keys.bytes(String.valueOf(i)))));
+          txn.addSuccess(op(putRequest(key("k" + (100 + j))).setValue(bytes(String.valueOf(i)))));
         }
-        assertThat(Keys.of(member).txn(txn.build()).getSucceeded()).isTrue();
+        assertThat(member.keys().txn(txn.build()).getSucceeded()).isTrue();
       }
       for (int done = 0; done < transactions; ) {
         List<Event> events = watchers.next().getEventsList();
@@ -287,21 +252,18 @@ final class WatchIT extends OnEachMember {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c92_aLargeAnswerIsCutOnlyForWhoAskedForFragments(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c92_aLargeAnswerIsCutOnlyForWhoAskedForFragments() {
     long lease = LoopbackCluster.grant(member, TTL_SECONDS);
     String value = "0123456789".repeat(60_000);
     for (int i = 0; i < 4; i++) {
-      long unused = Keys.put(member, key("k" + i), value, lease);
+      Keys.put(member, key("k" + i), value, lease);
     }
-    try (var whole = Conversation.watchers(member);
-        var parts = Conversation.watchers(member)) {
-      assertThat(whole.ask(create(watcherOfAll(0).setPrevKv(true))).getCreated()).isTrue();
-      assertThat(parts.ask(create(watcherOfAll(0).setPrevKv(true).setFragment(true))).getCreated())
-          .isTrue();
-      long ended = revoke(member, lease);
+    try (var whole = GrpcStream.watchers(member);
+        var parts = GrpcStream.watchers(member)) {
+      watch(whole, watcherOfAll(0).setPrevKv(true));
+      watch(parts, watcherOfAll(0).setPrevKv(true).setFragment(true));
+      long ended = member.revoke(lease);
       List<String> deletes =
           IntStream.range(0, 4).mapToObj(i -> "DELETE k" + i + "= @" + ended).toList();
       WatchResponse all = whole.next();
@@ -318,16 +280,12 @@ final class WatchIT extends OnEachMember {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c93_whatIsFilteredOutSendsNothing(int index) {
-    through(index);
-    try (var deletes = Conversation.watchers(member);
-        var puts = Conversation.watchers(member)) {
-      assertThat(deletes.ask(create(watcherOf("a", 0).addFilters(FilterType.NOPUT))).getCreated())
-          .isTrue();
-      assertThat(puts.ask(create(watcherOf("a", 0).addFilters(FilterType.NODELETE))).getCreated())
-          .isTrue();
+  @ThroughLeaderAndFollower
+  void c93_whatIsFilteredOutSendsNothing() {
+    try (var deletes = GrpcStream.watchers(member);
+        var puts = GrpcStream.watchers(member)) {
+      watch(deletes, watcherOf("a", 0).addFilters(FilterType.NOPUT));
+      watch(puts, watcherOf("a", 0).addFilters(FilterType.NODELETE));
       long first = put("a", "1");
       long second = Keys.delete(member, key("a"));
       long third = put("a", "2");
@@ -338,28 +296,25 @@ final class WatchIT extends OnEachMember {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c94_previousIsAbsentForNewKeysAndWhereHistoryIsGone(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c94_previousIsAbsentForNewKeysAndWhereHistoryIsGone() {
     long first = put("a", "1");
     long second = put("a", "2");
-    try (var watchers = Conversation.watchers(member)) {
-      assertThat(watchers.ask(create(watcherOf("a", first).setPrevKv(true))).getCreated()).isTrue();
+    try (var watchers = GrpcStream.watchers(member)) {
+      watch(watchers, watcherOf("a", first).setPrevKv(true));
       assertThat(nextPrevious(watchers, 2)).containsExactly("none", "1");
     }
-    compact(second);
-    long unused = put("a", "3");
-    try (var watchers = Conversation.watchers(member)) {
-      assertThat(watchers.ask(create(watcherOf("a", second).setPrevKv(true))).getCreated())
-          .isTrue();
+    member.compact(second);
+    put("a", "3");
+    try (var watchers = GrpcStream.watchers(member)) {
+      watch(watchers, watcherOf("a", second).setPrevKv(true));
       assertThat(nextPrevious(watchers, 2)).containsExactly("none", "2");
     }
   }
 
   /** Takes answers until so many events have come, and returns the values that were before. */
   private static List<String> nextPrevious(
-      Conversation<WatchRequest, WatchResponse> watchers, int count) {
+      GrpcStream<WatchRequest, WatchResponse> watchers, int count) {
     List<String> values = new ArrayList<>();
     while (values.size() < count) {
       for (Event event : watchers.next().getEventsList()) {
@@ -369,15 +324,13 @@ final class WatchIT extends OnEachMember {
     return values;
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c95_progressIsToldOnceForAllWatchersAndAfterWhatTheyStillHadToBeTold(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c95_progressIsToldOnceForAllWatchersAndAfterWhatTheyStillHadToBeTold() {
     int changes = 200;
     long first = put("a", "0");
-    putsLater("a", changes - 1).forEach(OnEachMember::answerOf);
+    putsLater("a", changes - 1).forEach(OnSharedCluster::answerOf);
     long current = Keys.revision(member);
-    try (var watchers = Conversation.watchers(member)) {
+    try (var watchers = GrpcStream.watchers(member)) {
       watchers.send(progress()); // none without a watcher
       assertCreated(watchers.ask(create(watcherOf("b", 0))), 0, current);
       watchers.send(create(watcherOf("a", first)));
@@ -399,14 +352,13 @@ final class WatchIT extends OnEachMember {
   /** All members at once, for the sake of time. */
   @Test
   void c96_anIdleWatcherGetsProgressNotifications() {
-    through(0);
-    List<Conversation<WatchRequest, WatchResponse>> all = new ArrayList<>();
+    member = cluster.member(0);
+    List<GrpcStream<WatchRequest, WatchResponse>> all = new ArrayList<>();
     try {
       for (MemberProcess each : cluster.members()) {
-        var watchers = Conversation.watchers(each);
+        var watchers = GrpcStream.watchers(each);
         all.add(watchers);
-        assertThat(watchers.ask(create(watcherOf("a", 0).setProgressNotify(true))).getCreated())
-            .isTrue();
+        watch(watchers, watcherOf("a", 0).setProgressNotify(true));
       }
       long last = 0;
       long untilNanos =
@@ -427,12 +379,12 @@ final class WatchIT extends OnEachMember {
         }
       }
     } finally {
-      all.forEach(Conversation::close);
+      all.forEach(GrpcStream::close);
     }
   }
 
   private static void assertOnlyEventsUntil(
-      Conversation<WatchRequest, WatchResponse> watchers, long revision) {
+      GrpcStream<WatchRequest, WatchResponse> watchers, long revision) {
     long told = 0;
     while (told < revision) {
       WatchResponse response = watchers.next();
@@ -442,47 +394,44 @@ final class WatchIT extends OnEachMember {
     assertThat(told).isEqualTo(revision);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c98_aDeletionBetweenTheReadAndTheWatchIsTold(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c98_aDeletionBetweenTheReadAndTheWatchIsTold() {
     for (MemberProcess deleter : cluster.members()) {
-      long unused = put("before", "holder");
+      put("before", "holder");
       long read = put("own", "waiter");
       assertThat(Keys.revision(member)).isEqualTo(read);
       long deleted = Keys.delete(deleter, key("before"));
       assertThat(deleted).isEqualTo(read + 1);
-      try (var watchers = Conversation.watchers(member)) {
-        assertThat(watchers.ask(create(watcherOf("before", read))).getCreated()).isTrue();
+      try (var watchers = GrpcStream.watchers(member)) {
+        watch(watchers, watcherOf("before", read));
         assertThat(nextTexts(watchers, 1)).containsExactly("DELETE before= @" + deleted);
       }
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void c100_aWatchThatGoesOnElsewhereAfterWhatItHeardLastHasNoGapAndNoDuplicate(int index) {
-    through(index);
+  @ThroughLeaderAndFollower
+  void c100_aWatchThatGoesOnElsewhereAfterWhatItHeardLastHasNoGapAndNoDuplicate() {
     int puts = 300;
     long before = put("first", "1");
     List<Future<PutResponse>> written = putsLater("k", puts);
-    List<Long> heard = new ArrayList<>();
+    List<Long> received = new ArrayList<>();
     long last = before;
-    for (int reader = index; heard.size() < puts; reader++) {
+    for (int reader = cluster.members().indexOf(member); received.size() < puts; reader++) {
       // Two answers of each member, and then the next.
-      try (var watchers = Conversation.watchers(cluster.member(reader % 3))) {
-        assertThat(watchers.ask(create(watcherOfAll(last + 1))).getCreated()).isTrue();
-        for (int i = 0; i < 2 && heard.size() < puts; i++) {
+      try (var watchers = GrpcStream.watchers(cluster.member(reader % 3))) {
+        watch(watchers, watcherOfAll(last + 1));
+        for (int i = 0; i < 2 && received.size() < puts; i++) {
           for (Event event : watchers.next().getEventsList()) {
             last = event.getKv().getModRevision();
-            heard.add(last);
+            received.add(last);
           }
         }
       }
     }
-    assertThat(heard).isEqualTo(LongStream.rangeClosed(before + 1, before + puts).boxed().toList());
+    assertThat(received)
+        .isEqualTo(LongStream.rangeClosed(before + 1, before + puts).boxed().toList());
     assertThat(
             written.stream().map(put -> answerOf(put).getHeader().getRevision()).sorted().toList())
-        .isEqualTo(heard);
+        .isEqualTo(received);
   }
 }

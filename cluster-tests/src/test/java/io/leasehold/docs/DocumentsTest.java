@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/** Tests that the classes, methods and files that the documents name exist. */
 final class DocumentsTest {
   private static final Path ROOT =
       Path.of(System.getProperty("leasehold.root", "..")).toAbsolutePath();
@@ -29,10 +30,9 @@ final class DocumentsTest {
 
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)(?:#[^)]*)?\\)");
 
-  private final JavaClasses classes = new ClassFileImporter().importPackages("io.leasehold");
-
   @Test
   void everyClassAndMethodThatTheDocumentsNameExists() throws IOException {
+    JavaClasses classes = new ClassFileImporter().importPackages("io.leasehold");
     Map<String, List<JavaClass>> byName =
         classes.stream().collect(Collectors.groupingBy(JavaClass::getSimpleName));
     Set<String> missing = new TreeSet<>();

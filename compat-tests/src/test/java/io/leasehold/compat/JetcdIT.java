@@ -33,11 +33,9 @@ import io.etcd.jetcd.support.CloseableClient;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.grpc.stub.StreamObserver;
 import io.leasehold.harness.Conditions;
-import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
-import io.leasehold.harness.Server;
+import io.leasehold.harness.OnEachServer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,50 +47,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.AfterParameterizedClassInvocation;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests jetcd's lease, key, watch, lock and election clients. Each test uses its own keys. */
-@ParameterizedClass(name = "{0}")
-@MethodSource("io.leasehold.harness.Server#present")
-@Timeout(120)
-final class JetcdIT {
+final class JetcdIT extends OnEachServer {
   private static final Duration MAX = Duration.ofSeconds(15);
   private static final long TTL_SECONDS = 60;
 
-  @TempDir static Path home;
-  static LoopbackCluster cluster;
-
-  @Parameter Server server;
-  private Client client;
-
-  @BeforeParameterizedClassInvocation
-  static void startCluster(Server chosen) {
-    cluster = LoopbackCluster.start(chosen, home.resolve(chosen.name()));
-  }
-
-  @AfterParameterizedClassInvocation
-  static void stopCluster() {
-    cluster.close();
-  }
-
-  @BeforeEach
-  void connect() {
-    client = JetcdClients.of(cluster.members());
-  }
-
-  @AfterEach
-  void disconnect() {
-    client.close();
-  }
+  @AutoClose private final Client client = clientOf(cluster.members());
 
   @Test
   void leaseIsGrantedRenewedLookedAtAndRevoked() throws Exception {
@@ -234,7 +197,7 @@ final class JetcdIT {
   @Test
   void watchTellsOfChangesSinceRevisionWithWhatWasBefore() throws Exception {
     long first = put("watch/a", "1", 0);
-    try (Seen seen = new Seen(client, "watch/", first)) {
+    try (RecordingWatch seen = new RecordingWatch(client, "watch/", first)) {
       put("watch/a", "2", 0);
       get(client.getKVClient().delete(bytes("watch/a")));
 
@@ -278,11 +241,9 @@ final class JetcdIT {
   @Test
   void watchGoesOnWithoutGapAfterItsMemberWasKilled() throws Exception {
     MemberProcess victim = cluster.follower();
-    try (Client watching = JetcdClients.of(List.of(victim));
-        Client writing =
-            JetcdClients.of(
-                cluster.members().stream().filter(member -> member != victim).toList());
-        Seen seen = new Seen(watching, "gap/", 0)) {
+    try (Client watching = clientOf(List.of(victim));
+        Client writing = clientOf(cluster.othersThan(victim));
+        RecordingWatch seen = new RecordingWatch(watching, "gap/", 0)) {
       // A watch without a start revision is known to be active once it delivers an event.
       Conditions.await(
           "the watch has begun",
@@ -395,11 +356,11 @@ final class JetcdIT {
   }
 
   /** Records everything that one watcher receives. */
-  private static final class Seen implements AutoCloseable {
+  private static final class RecordingWatch implements AutoCloseable {
     private final List<WatchEvent> events = new CopyOnWriteArrayList<>();
     private final Watch.Watcher watcher;
 
-    Seen(Client client, String prefix, long revision) {
+    RecordingWatch(Client client, String prefix, long revision) {
       watcher =
           client
               .getWatchClient()
@@ -457,7 +418,7 @@ final class JetcdIT {
     return GetOption.builder().isPrefix(true).build();
   }
 
-  private static ByteSequence bytes(String text) {
+  static ByteSequence bytes(String text) {
     return ByteSequence.from(text, StandardCharsets.UTF_8);
   }
 
@@ -471,5 +432,12 @@ final class JetcdIT {
       }
       throw e;
     }
+  }
+
+  static Client clientOf(List<MemberProcess> members) {
+    return Client.builder()
+        .endpoints(
+            members.stream().map(member -> "http://" + member.endpoint()).toArray(String[]::new))
+        .build();
   }
 }

@@ -1,8 +1,8 @@
 package io.leasehold.compat;
 
+import static io.leasehold.compat.JetcdIT.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.Lock;
 import io.etcd.jetcd.lock.LockResponse;
@@ -13,60 +13,20 @@ import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.Session;
 import io.leasehold.harness.Conditions;
-import io.leasehold.harness.LoopbackCluster;
-import io.leasehold.harness.Server;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import io.leasehold.harness.OnEachServer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.AfterParameterizedClassInvocation;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that jetcd and Leasehold's client exclude each other on locks of the same name. */
-@ParameterizedClass(name = "{0}")
-@MethodSource("io.leasehold.harness.Server#present")
-@Timeout(120)
-final class LocksOfBothIT {
+final class LocksOfBothIT extends OnEachServer {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final Duration TTL = Duration.ofSeconds(30);
 
-  @TempDir static Path home;
-  static LoopbackCluster cluster;
-
-  @Parameter Server server;
-  private Client jetcd;
-  private LeaseClient client;
-
-  @BeforeParameterizedClassInvocation
-  static void startCluster(Server chosen) {
-    cluster = LoopbackCluster.start(chosen, home.resolve(chosen.name()));
-  }
-
-  @AfterParameterizedClassInvocation
-  static void stopCluster() {
-    cluster.close();
-  }
-
-  @BeforeEach
-  void connect() {
-    jetcd = JetcdClients.of(cluster.members());
-    client = LeaseClient.connect(cluster.endpoints());
-  }
-
-  @AfterEach
-  void disconnect() {
-    client.close();
-    jetcd.close();
-  }
+  @AutoClose private final Client jetcd = JetcdIT.clientOf(cluster.members());
+  @AutoClose private final LeaseClient client = LeaseClient.connect(cluster.endpoints());
 
   @Test
   void jetcdWaitsForOurs() throws Exception {
@@ -77,7 +37,7 @@ final class LocksOfBothIT {
       DistributedLock ours = session.lock(name);
       assertThat(ours.tryLock(SOON)).isTrue();
       CompletableFuture<LockResponse> waiting = theirs.lock(bytes(name), leaseId);
-      awaitInLine(name, 2);
+      awaitQueue(name, 2);
       assertThat(waiting).isNotDone();
 
       ours.unlock();
@@ -109,7 +69,7 @@ final class LocksOfBothIT {
                   ours.unlock();
                 }
               });
-      awaitInLine(name, 2);
+      awaitQueue(name, 2);
       assertThat(waiting).isNotDone();
 
       // The lease's end is what a holder that died leaves behind.
@@ -120,13 +80,11 @@ final class LocksOfBothIT {
     }
   }
 
-  private void awaitInLine(String name, int count) {
+  private void awaitQueue(String name, int count) {
     Read line = Read.of(KeyRange.prefix(Bytes.of(name + "/")));
     Conditions.await(
-        count + " in line", SOON, () -> client.keys().read(line).entries().size() == count);
-  }
-
-  private static ByteSequence bytes(String text) {
-    return ByteSequence.from(text, StandardCharsets.UTF_8);
+        count + " entries in the queue",
+        SOON,
+        () -> client.keys().read(line).entries().size() == count);
   }
 }

@@ -1,10 +1,8 @@
 package io.leasehold.harness;
 
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.api.etcdserverpb.LeaseLeasesRequest;
 import io.leasehold.api.etcdserverpb.LeaseStatus;
-import io.leasehold.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.harness.MemberProcess.StateAt;
 import java.io.IOException;
@@ -38,11 +36,6 @@ public final class LoopbackCluster implements AutoCloseable {
   private final String heap;
   private final List<String> flags;
   private final String token;
-
-  private LoopbackCluster(
-      Server server, String host, Path home, String heap, int size, List<String> flags) {
-    this(server, "http://", host, home, heap, size, flags);
-  }
 
   private LoopbackCluster(
       Server server,
@@ -134,12 +127,14 @@ public final class LoopbackCluster implements AutoCloseable {
 
   public static LoopbackCluster start(
       Server server, Path home, String heap, int size, String... flags) {
-    return start(new LoopbackCluster(server, LOOPBACK, home, heap, size, List.of(flags)), home);
+    return start(
+        new LoopbackCluster(server, "http://", LOOPBACK, home, heap, size, List.of(flags)), home);
   }
 
   /** Starts three members on another address of this machine, an IPv6 address in brackets. */
   public static LoopbackCluster startAt(String host, Path home) {
-    return start(new LoopbackCluster(Server.LEASEHOLD, host, home, "384m", 3, List.of()), home);
+    return start(
+        new LoopbackCluster(Server.LEASEHOLD, "http://", host, home, "384m", 3, List.of()), home);
   }
 
   /** Starts three members that speak TLS, as the flags say, and connects with the given one. */
@@ -239,6 +234,22 @@ public final class LoopbackCluster implements AutoCloseable {
     return running().stream().filter(member -> member != leader).findFirst().orElseThrow();
   }
 
+  /** Returns one member of each role, since the two roles serve requests in different ways. */
+  public List<MemberProcess> leaderAndFollower() {
+    return List.of(leader(), follower());
+  }
+
+  public List<MemberProcess> othersThan(MemberProcess member) {
+    return members.stream().filter(other -> other != member).toList();
+  }
+
+  /** Kills all members, starts them again, and waits until they serve. */
+  public void crashAndRestart() {
+    members.forEach(MemberProcess::kill);
+    members.forEach(MemberProcess::start);
+    awaitReady();
+  }
+
   /** Waits until all members hold the same state at the same index, and returns it. */
   public StateAt awaitEqualStates(Duration max) {
     return Conditions.awaitValue(
@@ -258,17 +269,11 @@ public final class LoopbackCluster implements AutoCloseable {
   }
 
   public static long grant(MemberProcess member, long ttlSeconds) {
-    return member
-        .leases()
-        .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build())
-        .getID();
+    return member.grant(0, ttlSeconds).getID();
   }
 
   public static long remainingSeconds(MemberProcess member, long leaseId) {
-    return member
-        .leases()
-        .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(leaseId).build())
-        .getTTL();
+    return member.timeToLive(leaseId, false).getTTL();
   }
 
   public static Set<Long> leaseIds(MemberProcess member) {

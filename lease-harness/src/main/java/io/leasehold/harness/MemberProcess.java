@@ -3,9 +3,15 @@ package io.leasehold.harness;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.leasehold.api.etcdserverpb.CompactionRequest;
 import io.leasehold.api.etcdserverpb.HashRequest;
 import io.leasehold.api.etcdserverpb.KVGrpc;
+import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
+import io.leasehold.api.etcdserverpb.LeaseGrantResponse;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
+import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
+import io.leasehold.api.etcdserverpb.LeaseTimeToLiveRequest;
+import io.leasehold.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.etcdserverpb.StatusResponse;
@@ -179,6 +185,34 @@ public final class MemberProcess implements Reachable, AutoCloseable {
 
   public KVGrpc.KVBlockingStub keys() {
     return KVGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS);
+  }
+
+  /** Grants a lease; the ID 0 lets the member choose one. */
+  public LeaseGrantResponse grant(long leaseId, long ttlSeconds) {
+    return leases()
+        .leaseGrant(LeaseGrantRequest.newBuilder().setID(leaseId).setTTL(ttlSeconds).build());
+  }
+
+  /** Revokes a lease and returns the revision. */
+  public long revoke(long leaseId) {
+    return leases()
+        .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(leaseId).build())
+        .getHeader()
+        .getRevision();
+  }
+
+  public LeaseTimeToLiveResponse timeToLive(long leaseId, boolean withKeys) {
+    return leases()
+        .leaseTimeToLive(
+            LeaseTimeToLiveRequest.newBuilder().setID(leaseId).setKeys(withKeys).build());
+  }
+
+  /** Compacts the history of keys, waits until it is deleted, and returns the current revision. */
+  public long compact(long revision) {
+    return keys()
+        .compact(CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build())
+        .getHeader()
+        .getRevision();
   }
 
   public StatusResponse status() {

@@ -8,6 +8,7 @@ import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.Session;
 import io.leasehold.cluster.Programs;
+import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
@@ -33,7 +34,7 @@ final class BackupIT {
   @TempDir Path home;
 
   private String output(String endpoints, String... words) {
-    try (Program program = Program.start(home, endpoints, words)) {
+    try (ChildProcess program = LeasectlProcess.start(endpoints, words)) {
       int code = program.awaitExit(SOON);
       assertThat(code).as(program.output()).isZero();
       return program.output();
@@ -41,7 +42,7 @@ final class BackupIT {
   }
 
   private String refusal(String... words) {
-    try (Program program = Program.start(home, "127.0.0.1:1", words)) {
+    try (ChildProcess program = LeasectlProcess.start("127.0.0.1:1", words)) {
       int code = program.awaitExit(SOON);
       assertThat(code).as(program.output()).isEqualTo(1);
       return program.output();
@@ -114,8 +115,7 @@ final class BackupIT {
         LeaseClient client = LeaseClient.connect(cluster.endpoints())) {
       client.keys().put(Bytes.of("kept"), Bytes.of("value"));
       MemberProcess survivor = cluster.follower();
-      List<MemberProcess> others =
-          cluster.members().stream().filter(member -> member != survivor).toList();
+      List<MemberProcess> others = cluster.othersThan(survivor);
       String[] dryRun = {"recover", "--data-dir", survivor.dataDirectory().toString()};
       assertThat(survivor.stop()).isZero();
       assertThat(refusal(dryRun)).contains("leads: the cluster has its majority");

@@ -2,12 +2,9 @@ package io.leasehold.cli.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.client.Bytes;
 import io.leasehold.client.KeyEntry;
-import io.leasehold.client.KeyRange;
-import io.leasehold.client.LeaseClient;
-import io.leasehold.client.Operation.Read;
 import io.leasehold.client.Session;
+import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.MemberProcess;
 import java.io.IOException;
@@ -15,45 +12,36 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code leasectl lock} and {@code elect} as separate processes. */
-final class LockCommandIT extends OnEachServer {
+final class LockCommandIT extends WithLeasectl {
   /** Appends the time to a file in a loop, and ignores TERM. */
-  private static final String DEAF =
+  private static final String IGNORES_TERM =
       "trap '' TERM; while :; do date +%s%3N >>FILE; sleep 0.05; done";
 
   private static final String TTL = "4";
 
-  private final List<Program> started = new ArrayList<>();
-  private LeaseClient client;
   private Path marks;
 
   @BeforeEach
-  void connect() throws IOException {
-    client = LeaseClient.connect(cluster.endpoints());
+  void createMarks() throws IOException {
     marks = Files.createTempFile(home, "marks", "");
   }
 
-  @AfterEach
-  void end() {
-    started.forEach(Program::close);
-    client.close();
-  }
-
-  private Program run(String... words) {
-    Program program = Program.start(home, cluster.endpoints(), words);
-    started.add(program);
-    return program;
-  }
-
-  private Program runDeaf(String lock) {
-    Program program =
-        run("lock", lock, "--ttl", TTL, "--", "sh", "-c", DEAF.replace("FILE", marks.toString()));
+  private ChildProcess runIgnoringTerm(String lock) {
+    ChildProcess program =
+        run(
+            "lock",
+            lock,
+            "--ttl",
+            TTL,
+            "--",
+            "sh",
+            "-c",
+            IGNORES_TERM.replace("FILE", marks.toString()));
     Conditions.await("the command runs", SOON, () -> Files.size(marks) > 0);
     return program;
   }
@@ -68,12 +56,12 @@ final class LockCommandIT extends OnEachServer {
   }
 
   private KeyEntry holder(String lock) {
-    return client.keys().read(Read.of(KeyRange.prefix(Bytes.of(lock + "/")))).entries().get(0);
+    return entries(lock + "/").get(0);
   }
 
   @Test
   void theCommandFindsKeyTokenAndDeadlineAndItsExitCodeIsReturned() {
-    Program program =
+    ChildProcess program =
         run(
             "lock",
             "env",
@@ -93,7 +81,7 @@ final class LockCommandIT extends OnEachServer {
             "ETCD_LOCK_KEY=env/")
         .containsPattern("LEASE_LOCK_TOKEN=\\d+\\n")
         .containsPattern("LEASE_LOCK_DEADLINE=\\d{13}\\n");
-    assertThat(client.keys().read(Read.of(KeyRange.prefix(Bytes.of("env/")))).entries()).isEmpty();
+    assertThat(entries("env/")).isEmpty();
     assertThat(run("lock", "env", "--", "nosuchprogram").awaitExit(SOON)).isEqualTo(127);
     assertThat(run("lock", "env", "--", "sh", "-c", "kill -9 $$").awaitExit(SOON)).isEqualTo(137);
   }
@@ -103,16 +91,13 @@ final class LockCommandIT extends OnEachServer {
     try (Session session = client.openSession(Duration.ofSeconds(10))) {
       assertThat(session.lock("busy").tryLock()).isTrue();
       for (String wait : List.of("0", "1s")) {
-        Program program = run("lock", "busy", "--wait", wait, "--", "echo", "ran");
+        ChildProcess program = run("lock", "busy", "--wait", wait, "--", "echo", "ran");
         assertThat(program.awaitExit(SOON)).isEqualTo(124);
         assertThat(program.output())
             .isEqualTo("Error: the lock busy was not free within " + wait + "\n");
       }
-      Program patient = run("lock", "busy", "--", "echo", "ran");
-      Conditions.await(
-          "it stands in line",
-          SOON,
-          () -> client.keys().read(Read.of(KeyRange.prefix(Bytes.of("busy/")))).count() == 2);
+      ChildProcess patient = run("lock", "busy", "--", "echo", "ran");
+      awaitQueue("busy/", 2);
       session.lock("busy").unlock();
       assertThat(patient.awaitExit(SOON)).isZero();
       assertThat(patient.output()).isEqualTo("ran\n");
@@ -121,7 +106,7 @@ final class LockCommandIT extends OnEachServer {
 
   @Test
   void signalsAreForwardedAndTheLockIsReleased() {
-    Program program =
+    ChildProcess program =
         run(
             "lock",
             "signal",
@@ -131,20 +116,19 @@ final class LockCommandIT extends OnEachServer {
             "sh",
             "-c",
             "trap 'echo heard; exit 3' INT; trap 'echo wrong' TERM; echo runs; while :; do sleep 0.1; done");
-    program.awaitOutput("runs", SOON);
+    program.awaitOutput("runs");
     program.signal("INT");
     assertThat(program.awaitExit(SOON)).isEqualTo(3);
     assertThat(program.output()).isEqualTo("runs\nheard\n");
-    assertThat(client.keys().read(Read.of(KeyRange.prefix(Bytes.of("signal/")))).entries())
-        .isEmpty();
+    assertThat(entries("signal/")).isEmpty();
   }
 
   @Test
   void commandDoesNotOutliveTheLockIfTheHolderIsPausedPastTheTtl() throws Exception {
-    Program program = runDeaf("stopped");
-    try (Session heir = client.openSession(Duration.ofSeconds(10))) {
+    ChildProcess program = runIgnoringTerm("stopped");
+    try (Session next = client.openSession(Duration.ofSeconds(10))) {
       program.signal("STOP");
-      assertThat(heir.lock("stopped").tryLock(SOON)).isTrue();
+      assertThat(next.lock("stopped").tryLock(SOON)).isTrue();
       long takenMillis = System.currentTimeMillis();
       Conditions.letPass(Duration.ofMillis(500));
       assertThat(lastMarkMillis()).isLessThan(takenMillis);
@@ -153,13 +137,13 @@ final class LockCommandIT extends OnEachServer {
       assertThat(program.output())
           .isEqualTo("Error: the lock stopped was lost, or about to be: the command was ended\n");
       assertThat(lastMarkMillis()).isLessThan(takenMillis);
-      assertThat(heir.lock("stopped").isHeld()).isTrue();
+      assertThat(next.lock("stopped").isHeld()).isTrue();
     }
   }
 
   @Test
   void brieflyPausedHolderContinues() {
-    Program program = runDeaf("blinked");
+    ChildProcess program = runIgnoringTerm("blinked");
     KeyEntry before = holder("blinked");
     program.signal("STOP");
     Conditions.letPass(Duration.ofMillis(800));
@@ -172,10 +156,10 @@ final class LockCommandIT extends OnEachServer {
 
   @Test
   void killedHolderLeavesNoCommandRunning() throws Exception {
-    Program program = runDeaf("killed");
-    try (Session heir = client.openSession(Duration.ofSeconds(10))) {
+    ChildProcess program = runIgnoringTerm("killed");
+    try (Session next = client.openSession(Duration.ofSeconds(10))) {
       program.signal("KILL");
-      assertThat(heir.lock("killed").tryLock(SOON)).isTrue();
+      assertThat(next.lock("killed").tryLock(SOON)).isTrue();
       long takenMillis = System.currentTimeMillis();
       Conditions.letPass(Duration.ofMillis(500));
       assertThat(lastMarkMillis()).isLessThan(takenMillis);
@@ -184,14 +168,14 @@ final class LockCommandIT extends OnEachServer {
 
   @Test
   void aLockThatIsRevokedEndsItsCommandAtOnce() {
-    Program program = runDeaf("revoked");
+    ChildProcess program = runIgnoringTerm("revoked");
     client.leases().revoke(holder("revoked").leaseId());
     assertThat(program.awaitExit(Duration.ofSeconds(4))).isEqualTo(125);
   }
 
   @Test
   void aClusterThatCannotBeReachedEndsTheCommandInTime() {
-    Program program = runDeaf("unreached");
+    ChildProcess program = runIgnoringTerm("unreached");
     cluster.members().forEach(MemberProcess::freeze);
     long frozenMillis = System.currentTimeMillis();
     try {
@@ -209,29 +193,26 @@ final class LockCommandIT extends OnEachServer {
 
   @Test
   void withoutACommandTheLockIsHeldUntilAnInterrupt() {
-    Program program = run("lock", "bare");
-    program.awaitOutput("bare/", SOON);
+    ChildProcess program = run("lock", "bare");
+    program.awaitOutput("bare/");
     assertThat(program.output()).isEqualTo(holder("bare").key().text() + "\n\n");
     program.signal("INT");
     assertThat(program.awaitExit(SOON)).isZero();
-    assertThat(client.keys().read(Read.of(KeyRange.prefix(Bytes.of("bare/")))).entries()).isEmpty();
+    assertThat(entries("bare/")).isEmpty();
   }
 
   @Test
   void candidatesLeadInTurnAndListenersAreNotified() {
-    Program listener = run("elect", "-l", "race");
-    Program first = run("elect", "race", "one");
-    first.awaitOutput("one", SOON);
-    Program second = run("elect", "race", "two");
-    Conditions.await(
-        "the second stands in line",
-        SOON,
-        () -> client.keys().read(Read.of(KeyRange.prefix(Bytes.of("race/")))).count() == 2);
+    ChildProcess listener = run("elect", "-l", "race");
+    ChildProcess first = run("elect", "race", "one");
+    first.awaitOutput("one");
+    ChildProcess second = run("elect", "race", "two");
+    awaitQueue("race/", 2);
     assertThat(second.output()).isEmpty();
     first.signal("INT");
     assertThat(first.awaitExit(SOON)).isZero();
-    second.awaitOutput("two", SOON);
-    listener.awaitOutput("two", SOON);
+    second.awaitOutput("two");
+    listener.awaitOutput("two");
     assertThat(listener.output()).isEqualTo(first.output() + second.output());
     client.leases().revoke(holder("race").leaseId());
     assertThat(second.awaitExit(SOON)).isEqualTo(125);

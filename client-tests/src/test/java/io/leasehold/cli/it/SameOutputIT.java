@@ -3,7 +3,8 @@ package io.leasehold.cli.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.cli.it.Tool.Result;
-import io.leasehold.cluster.Programs;
+import io.leasehold.cluster.Etcdctl;
+import io.leasehold.harness.OnEachServer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -36,9 +37,7 @@ final class SameOutputIT extends OnEachServer {
 
   @BeforeEach
   void needsEtcdctl() {
-    Programs.assume(
-        Programs.isInstalled("etcdctl", "version"),
-        "etcdctl is not installed (Debian package etcd-client)");
+    Etcdctl.assumeInstalled();
   }
 
   /** Runs lines; {@code $L} in them is the lease granted last. Returns what they printed. */

@@ -16,11 +16,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Runs a command-line tool, either etcd's or Leasehold's. */
-enum Tool {
+public enum Tool {
   /** Debian's {@code etcd-client}, version 3.4. */
   ETCDCTL {
     @Override
-    Result run(String endpoints, String input, List<String> words) {
+    public Result run(String endpoints, String input, List<String> words) {
       List<String> command = new ArrayList<>(List.of("etcdctl", "--endpoints=" + endpoints));
       command.addAll(words);
       ProcessBuilder builder = new ProcessBuilder(command);
@@ -48,7 +48,7 @@ enum Tool {
   /** Ours, in this JVM. */
   LEASECTL {
     @Override
-    Result run(String endpoints, String input, List<String> words) {
+    public Result run(String endpoints, String input, List<String> words) {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       ByteArrayOutputStream err = new ByteArrayOutputStream();
       Terminal terminal =
@@ -70,9 +70,9 @@ enum Tool {
   };
 
   /** What one run came to. */
-  record Result(int code, String out, String err) {}
+  public record Result(int code, String out, String err) {}
 
-  abstract Result run(String endpoints, String input, List<String> words);
+  public abstract Result run(String endpoints, String input, List<String> words);
 
   private static byte[] read(java.io.InputStream in) {
     try {

@@ -5,37 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.cli.it.Tool.Result;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.KeyRange;
-import io.leasehold.client.LeaseClient;
+import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.MemberProcess;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code leasectl watch}, {@code lease keep-alive} and {@code top} as separate processes. */
-final class WatchCommandIT extends OnEachServer {
-  private final List<Program> started = new ArrayList<>();
-  private LeaseClient client;
-
-  @BeforeEach
-  void connect() {
-    client = LeaseClient.connect(cluster.endpoints());
-  }
-
-  @AfterEach
-  void end() {
-    started.forEach(Program::close);
-    client.close();
-  }
-
-  private Program run(String... words) {
-    Program program = Program.start(home, cluster.endpoints(), words);
-    started.add(program);
-    return program;
-  }
+final class WatchCommandIT extends WithLeasectl {
 
   private long put(String key, String value) {
     return client.keys().put(Bytes.of(key), Bytes.of(value));
@@ -46,13 +24,13 @@ final class WatchCommandIT extends OnEachServer {
     long first = put("w/1", "a");
     put("w/1", "b");
     client.keys().delete(KeyRange.of(Bytes.of("w/1")));
-    Program plain = run("watch", "w/", "--prefix", "--rev=" + first, "--prev-kv");
-    plain.awaitOutput("DELETE\nw/1\nb\nw/1\n\n", SOON);
+    ChildProcess plain = run("watch", "w/", "--prefix", "--rev=" + first, "--prev-kv");
+    plain.awaitOutput("DELETE\nw/1\nb\nw/1\n\n");
     assertThat(plain.output())
         .isEqualTo("PUT\nw/1\na\nPUT\nw/1\na\nw/1\nb\nDELETE\nw/1\nb\nw/1\n\n");
-    Program commanding =
+    ChildProcess commanding =
         run("watch", "w/1", "--rev=" + first, "--", "sh", "-c", "env | grep ETCD_WATCH_ | sort");
-    commanding.awaitOutput("ETCD_WATCH_EVENT_TYPE=\"DELETE\"", SOON);
+    commanding.awaitOutput("ETCD_WATCH_EVENT_TYPE=\"DELETE\"");
     assertThat(commanding.output())
         .contains("ETCD_WATCH_EVENT_TYPE=\"PUT\"\nETCD_WATCH_KEY=\"w/1\"\n")
         .contains("ETCD_WATCH_VALUE=\"a\"\n");
@@ -61,16 +39,16 @@ final class WatchCommandIT extends OnEachServer {
   @Test
   void watchesAreTypedOneAfterTheOther() {
     long first = put("i/1", "a");
-    Program typed = Program.startTyping(home, cluster.endpoints(), "watch", "-i");
+    ChildProcess typed = LeasectlProcess.startTyping(cluster.endpoints(), "watch", "-i");
     started.add(typed);
-    typed.type("watch i/1 --rev=" + first);
-    typed.awaitOutput("PUT\ni/1\na\n", SOON);
-    typed.type("watch i/2 i/9 --rev=" + first);
+    typed.type("watch i/1 --rev=" + first + "\n");
+    typed.awaitOutput("PUT\ni/1\na\n");
+    typed.type("watch i/2 i/9 --rev=" + first + "\n");
     put("i/3", "b");
     put("i/1", "c");
-    typed.awaitOutput("PUT\ni/3\nb\n", SOON);
-    typed.awaitOutput("PUT\ni/1\nc\n", SOON);
-    typed.type("get i/1");
+    typed.awaitOutput("PUT\ni/3\nb\n");
+    typed.awaitOutput("PUT\ni/1\nc\n");
+    typed.type("get i/1\n");
     assertThat(typed.awaitExit(SOON)).isEqualTo(3);
     assertThat(typed.output())
         .endsWith("Error: Invalid command get i/1 (command must be 'watch')\n");
@@ -78,7 +56,7 @@ final class WatchCommandIT extends OnEachServer {
 
   @Test
   void aWatchGoesOnWhenItsMemberDies() {
-    Program watching = run("watch", "d/", "--prefix");
+    ChildProcess watching = run("watch", "d/", "--prefix");
     Conditions.await(
         "the watch hears",
         SOON,
@@ -90,7 +68,7 @@ final class WatchCommandIT extends OnEachServer {
       member.kill();
       cluster.leader(member);
       Conditions.await("a put", SOON, () -> put("d/" + member.name(), "x") > 0);
-      watching.awaitOutput("d/" + member.name(), SOON);
+      watching.awaitOutput("d/" + member.name());
       member.start();
       cluster.awaitReady();
     }
@@ -120,8 +98,8 @@ final class WatchCommandIT extends OnEachServer {
   void aLeaseIsKeptAliveUntilItIsRevoked() {
     long id = client.leases().grant(Duration.ofSeconds(3)).id();
     String line = "lease %016x keepalived with TTL(3)\n".formatted(id);
-    Program keeping = run("lease", "keep-alive", Long.toHexString(id));
-    keeping.awaitOutput(line.repeat(4), SOON);
+    ChildProcess keeping = run("lease", "keep-alive", Long.toHexString(id));
+    keeping.awaitOutput(line.repeat(4));
     client.leases().revoke(id);
     assertThat(keeping.awaitExit(SOON)).isEqualTo(2);
     assertThat(keeping.output()).endsWith("lease %016x expired or revoked.\n".formatted(id));
@@ -136,7 +114,7 @@ final class WatchCommandIT extends OnEachServer {
     assertThat(once.code()).isZero();
     assertThat(once.out()).contains("3 of 3 members answer, leader http://");
     assertThat(once.out()).containsSubsequence("%016x".formatted(soon), "%016x".formatted(late));
-    Program live = run("top", "--interval", "500ms");
+    ChildProcess live = run("top", "--interval", "500ms");
     Conditions.await(
         "three frames",
         SOON,

@@ -31,7 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Tests a client's leases and locks during member failures. */
-final class ClientFailoverIT extends OnEachServer {
+final class ClientFailoverIT extends WithClient {
   private static final int LEASES = 10_000;
   private static final int GRANTS_AT_ONCE = 250;
   private static final Duration TTL = Duration.ofSeconds(10);

@@ -28,7 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 /** Tests keys, transactions and watches through the client. */
-final class ClientKeysIT extends OnEachServer {
+final class ClientKeysIT extends WithClient {
   private static Bytes key(String text) {
     return Bytes.of(text);
   }
@@ -143,7 +143,7 @@ final class ClientKeysIT extends OnEachServer {
     } finally {
       watcher.close();
     }
-    List<KeyEntry> kept = client.keys().read(Read.of(KeyRange.prefix(key("w/")))).entries();
+    List<KeyEntry> kept = entries("w/");
     assertThat(seen).isSorted().doesNotHaveDuplicates().hasSizeGreaterThanOrEqualTo(62);
     assertThat(seen).containsAll(kept.stream().map(KeyEntry::modRevision).toList());
   }
@@ -160,7 +160,7 @@ final class ClientKeysIT extends OnEachServer {
     long first = put("c/1", "1");
     long second = put("c/1", "2");
     long third = put("c/1", "3");
-    Compaction.compact(cluster.members().get(0), third);
+    cluster.member(0).compact(third);
     List<WatchEvent> events = new CopyOnWriteArrayList<>();
     Watcher watcher = client.watches().watch(KeyRange.of(key("c/1")), first, events::add);
     try {

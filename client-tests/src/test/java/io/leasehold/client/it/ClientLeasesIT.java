@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Tests granting, renewing and ending leases through the client. */
-final class ClientLeasesIT extends OnEachServer {
+final class ClientLeasesIT extends WithClient {
   private static final Duration TTL = Duration.ofMinutes(1);
 
   @Test

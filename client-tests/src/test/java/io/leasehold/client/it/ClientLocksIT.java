@@ -7,7 +7,8 @@ import io.leasehold.client.DistributedLock;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.Session;
-import io.leasehold.cluster.Programs;
+import io.leasehold.cluster.Etcdctl;
+import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests locks through the client. */
 @SuppressWarnings("LockNotBeforeTry") // the sessions end with the test, and their locks with them
-final class ClientLocksIT extends OnEachServer {
+final class ClientLocksIT extends WithClient {
   private static final Duration TTL = Duration.ofSeconds(5);
 
   @Test
@@ -41,7 +42,7 @@ final class ClientLocksIT extends OnEachServer {
                 theirs.lock();
                 return theirs.fencingToken();
               });
-      Conditions.letPass(Duration.ofMillis(300));
+      awaitQueue("l/pass/", 2);
       assertThat(next).isNotDone();
       mine.unlock();
       assertThat(next.get(10, TimeUnit.SECONDS)).isGreaterThan(first);
@@ -189,15 +190,14 @@ final class ClientLocksIT extends OnEachServer {
 
   @Test
   void aLockOfEtcdctlExcludesOursAndTheOtherWayRound() throws Exception {
-    Programs.assume(
-        Programs.isInstalled("etcdctl", "version"),
-        "etcdctl is not installed (Debian package etcd-client)");
+    Etcdctl.assumeInstalled();
     try (Session session = client.openSession(TTL)) {
       DistributedLock lock = session.lock("l/etcdctl");
       lock.lock();
-      Process waiting = etcdctl("lock", "l/etcdctl", "--ttl=5", "sleep", "2");
-      try {
-        assertThat(waiting.waitFor(1500, TimeUnit.MILLISECONDS)).isFalse();
+      try (ChildProcess waiting =
+          Etcdctl.start(cluster.endpoints(), "lock", "l/etcdctl", "--ttl=5", "sleep", "2")) {
+        awaitQueue("l/etcdctl/", 2);
+        assertThat(waiting.isRunning()).isTrue();
         lock.unlock();
         Conditions.await(
             "etcdctl has the lock",
@@ -209,26 +209,10 @@ final class ClientLocksIT extends OnEachServer {
               }
               return !isMine;
             });
-        assertThat(waiting.isAlive()).isTrue();
+        assertThat(waiting.isRunning()).isTrue();
         assertThat(lock.tryLock(SOON)).isTrue();
-        assertThat(waiting.waitFor(10, TimeUnit.SECONDS)).isTrue();
-        assertThat(waiting.exitValue()).isZero();
-      } finally {
-        waiting.destroyForcibly();
+        assertThat(waiting.awaitExit(SOON)).isZero();
       }
     }
-  }
-
-  private static Process etcdctl(String... arguments) throws Exception {
-    List<String> command = new ArrayList<>();
-    command.add("etcdctl");
-    command.add("--endpoints=" + cluster.endpoints());
-    command.addAll(List.of(arguments));
-    ProcessBuilder builder = new ProcessBuilder(command);
-    builder.environment().put("ETCDCTL_API", "3");
-    return builder
-        .redirectErrorStream(true)
-        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-        .start();
   }
 }

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests the client's queries for cluster status. */
-final class ClusterIT extends OnEachServer {
+final class ClusterIT extends WithClient {
   @Test
   void membersAgreeOnWhoTheyAreAndWhoLeads() {
     List<ClusterMember> members = client.cluster().members();

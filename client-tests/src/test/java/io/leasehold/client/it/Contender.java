@@ -4,7 +4,11 @@ import io.leasehold.client.DistributedLock;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseholdException;
 import io.leasehold.client.Session;
+import io.leasehold.harness.ChildProcess;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -17,6 +21,16 @@ final class Contender {
   private static final long STEP_NANOS = Duration.ofMillis(1).toNanos();
 
   private Contender() {}
+
+  /** Starts a contender as a process of its own, so that a test can pause all of it. */
+  static ChildProcess start(String... arguments) {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String classPath = System.getProperty("java.class.path");
+    return ChildProcess.start(
+        Map.of(),
+        List.of(java, "-Xmx128m", "-cp", classPath, Contender.class.getName()),
+        arguments);
+  }
 
   /** Arguments: endpoints, name of the lock, TTL in seconds, {@code once} to hold it for ever. */
   public static void main(String[] arguments) {

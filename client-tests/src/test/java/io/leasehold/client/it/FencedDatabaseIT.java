@@ -13,18 +13,18 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests the example in docs/client.md: a database that rejects writes from earlier lock holders.
  */
-final class FencedDatabaseIT extends OnEachServer {
+final class FencedDatabaseIT extends WithClient {
   private static final Duration TTL = Duration.ofSeconds(5);
   private static final String LOCK = "fenced/account";
 
-  private Connection database;
+  @AutoClose private Connection database;
 
   @BeforeEach
   void createTable() throws SQLException {
@@ -33,11 +33,6 @@ final class FencedDatabaseIT extends OnEachServer {
       statement.execute("CREATE TABLE account (id INT PRIMARY KEY, balance INT, fence BIGINT)");
       statement.execute("INSERT INTO account VALUES (1, 100, 0)");
     }
-  }
-
-  @AfterEach
-  void closeDatabase() throws SQLException {
-    database.close();
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Session;
+import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
@@ -14,7 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,37 +33,24 @@ final class PausedClientIT {
   private static final long TTL_SECONDS = 3;
 
   @TempDir Path home;
-  private LoopbackCluster cluster;
+  @AutoClose private LoopbackCluster cluster;
 
   @BeforeEach
   void start() {
     cluster = LoopbackCluster.start(Server.present().get(0), home.resolve("cluster"));
   }
 
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
-
   @Test
   void aHolderStoppedPastItsTtlFindsItsLockLostBeforeItActs() throws Exception {
     try (LeaseClient client = LeaseClient.connect(cluster.endpoints());
         Session heir = client.openSession(Duration.ofSeconds(10));
-        Children holder =
-            Children.start(
-                Contender.class,
-                cluster.endpoints(),
-                "paused",
-                Long.toString(TTL_SECONDS),
-                "once")) {
-      Conditions.await(
-          "the child holds the lock",
-          SOON,
-          () -> holder.lines().stream().anyMatch(line -> line.startsWith("begins")));
-      holder.freeze();
+        ChildProcess holder =
+            Contender.start(cluster.endpoints(), "paused", Long.toString(TTL_SECONDS), "once")) {
+      holder.awaitOutput("begins ");
+      holder.signal("STOP");
       assertThat(heir.lock("paused").tryLock(SOON)).isTrue();
       long takenNanos = System.nanoTime();
-      holder.thaw();
+      holder.signal("CONT");
       Conditions.await(
           "the child finds its lock lost",
           SOON,
@@ -99,8 +87,8 @@ final class PausedClientIT {
     SplittableRandom random = new SplittableRandom(seed);
     List<Hold> holds = new ArrayList<>();
     int lost = 0;
-    Children one = contender();
-    Children other = contender();
+    ChildProcess one = contender();
+    ChildProcess other = contender();
     try {
       Conditions.await(
           "both have held the lock",
@@ -115,10 +103,10 @@ final class PausedClientIT {
           Conditions.letPass(Duration.ofMillis(random.nextInt(2000)));
           leader.start();
         } else {
-          Children paused = random.nextBoolean() ? one : other;
-          paused.freeze();
+          ChildProcess paused = random.nextBoolean() ? one : other;
+          paused.signal("STOP");
           Conditions.letPass(Duration.ofMillis(random.nextLong(500, 2 * TTL_SECONDS * 1000)));
-          paused.thaw();
+          paused.signal("CONT");
         }
       }
       int before = holds(0, one.lines()).size() + holds(1, other.lines()).size();
@@ -132,7 +120,7 @@ final class PausedClientIT {
     }
     holds.addAll(holds(0, one.lines()));
     holds.addAll(holds(1, other.lines()));
-    for (Children each : List.of(one, other)) {
+    for (ChildProcess each : List.of(one, other)) {
       lost += (int) each.lines().stream().filter(line -> line.startsWith("lost")).count();
     }
     holds.sort(Comparator.comparingLong(Hold::fromNanos));
@@ -148,8 +136,7 @@ final class PausedClientIT {
     assertThat(holds.stream().map(Hold::holder).distinct()).hasSize(2);
   }
 
-  private Children contender() {
-    return Children.start(
-        Contender.class, cluster.endpoints(), "contended", Long.toString(TTL_SECONDS));
+  private ChildProcess contender() {
+    return Contender.start(cluster.endpoints(), "contended", Long.toString(TTL_SECONDS));
   }
 }

@@ -13,7 +13,6 @@ import io.leasehold.client.LeaderView;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseEvent;
 import io.leasehold.client.OnLoss;
-import io.leasehold.client.Operation.Read;
 import io.leasehold.client.Registration;
 import io.leasehold.client.ServiceInstance;
 import io.leasehold.client.ServiceRegistry;
@@ -27,7 +26,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 /** Tests sessions, elections and the service registry through the client. */
-final class RecipesIT extends OnEachServer {
+final class RecipesIT extends WithClient {
   private static final Duration TTL = Duration.ofSeconds(5);
 
   @Test
@@ -40,9 +39,7 @@ final class RecipesIT extends OnEachServer {
       Conditions.await("the first leads", SOON, first::isLeader);
       long token = first.fencingToken();
       LeaderElection second = other.campaign("e/pass", "second", TTL, event -> {});
-      Read line = Read.of(KeyRange.prefix(Bytes.of("e/pass/")));
-      Conditions.await(
-          "the second stands in line", SOON, () -> client.keys().read(line).count() == 2);
+      awaitQueue("e/pass/", 2);
       assertThat(second.isLeader()).isFalse();
       first.resign();
       Conditions.await("the second leads", SOON, second::isLeader);
@@ -74,13 +71,7 @@ final class RecipesIT extends OnEachServer {
     try (LeaderElection candidate = client.campaign("e/revoked", "me", TTL, heard::add)) {
       Conditions.await("it leads", SOON, candidate::isLeader);
       long token = candidate.fencingToken();
-      long lease =
-          client
-              .keys()
-              .read(Read.of(KeyRange.prefix(Bytes.of("e/revoked/"))))
-              .entries()
-              .get(0)
-              .leaseId();
+      long lease = entries("e/revoked/").get(0).leaseId();
       client.leases().revoke(lease);
       Conditions.await("it leads again", SOON, () -> heard.size() == 3 && candidate.isLeader());
       assertThat(heard.get(1)).isInstanceOf(Deposed.class);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a program compiled against the last release runs with the current jar. */
-final class ReleasedProgramIT extends OnEachServer {
+final class ReleasedProgramIT extends WithClient {
   private static final String PROGRAM = "ReleasedProgram";
 
   @TempDir Path classes;

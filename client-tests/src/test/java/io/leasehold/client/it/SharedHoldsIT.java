@@ -2,44 +2,29 @@ package io.leasehold.client.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.client.Bytes;
 import io.leasehold.client.DistributedReadWriteLock;
 import io.leasehold.client.DistributedSemaphore;
 import io.leasehold.client.Hold;
-import io.leasehold.client.KeyRange;
 import io.leasehold.client.LeaseClient;
-import io.leasehold.client.Operation.Read;
 import io.leasehold.client.Session;
-import io.leasehold.harness.Conditions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Tests read-write locks and semaphores through the client. */
-final class SharedHoldsIT extends OnEachServer {
+final class SharedHoldsIT extends WithClient {
   private static final Duration TTL = Duration.ofSeconds(5);
   private static final Duration NOW = Duration.ZERO;
 
-  private void awaitInLine(String prefix, int places) {
-    Read line = Read.of(KeyRange.prefix(Bytes.of(prefix)));
-    Conditions.await("all stand in line", SOON, () -> client.keys().read(line).count() == places);
-  }
-
-  private static CompletableFuture<Hold> start(java.util.concurrent.Callable<Hold> taking) {
-    CompletableFuture<Hold> result = new CompletableFuture<>();
-    Thread thread =
-        new Thread(
-            () -> {
-              try {
-                boolean unused = result.complete(taking.call());
-              } catch (Exception e) {
-                boolean unused = result.completeExceptionally(e);
-              }
-            });
+  private static Future<Hold> start(Callable<Hold> acquire) {
+    FutureTask<Hold> result = new FutureTask<>(acquire);
+    Thread thread = new Thread(result);
     thread.setDaemon(true);
     thread.start();
     return result;
@@ -54,8 +39,8 @@ final class SharedHoldsIT extends OnEachServer {
       Hold first = mine.read();
       Hold second = theirs.read();
       assertThat(theirs.tryWrite(NOW)).isEmpty();
-      CompletableFuture<Hold> writing = start(theirs::write);
-      awaitInLine("rw/share/", 3);
+      Future<Hold> writing = start(theirs::write);
+      awaitQueue("rw/share/", 3);
       // A reader that comes later does not overtake the writer.
       assertThat(mine.tryRead(Duration.ofMillis(200))).isEmpty();
       first.close();
@@ -75,7 +60,7 @@ final class SharedHoldsIT extends OnEachServer {
     AtomicInteger readers = new AtomicInteger();
     AtomicInteger writers = new AtomicInteger();
     AtomicInteger meetings = new AtomicInteger();
-    List<CompletableFuture<Hold>> all = new ArrayList<>();
+    List<Future<Hold>> all = new ArrayList<>();
     try (Session one = client.openSession(TTL);
         Session two = client.openSession(TTL)) {
       for (int i = 0; i < 6; i++) {
@@ -100,7 +85,7 @@ final class SharedHoldsIT extends OnEachServer {
                   return hold;
                 }));
       }
-      for (CompletableFuture<Hold> each : all) {
+      for (Future<Hold> each : all) {
         assertThat(each.get(60, TimeUnit.SECONDS).isHeld()).isFalse();
       }
     }
@@ -117,10 +102,10 @@ final class SharedHoldsIT extends OnEachServer {
       Hold second = theirs.acquire();
       assertThat(mine.tryAcquire(NOW)).isEmpty();
       assertThat(mine.tryAcquire(Duration.ofMillis(200))).isEmpty();
-      CompletableFuture<Hold> third = start(mine::acquire);
-      awaitInLine("s/two/", 3);
-      CompletableFuture<Hold> fourth = start(theirs::acquire);
-      awaitInLine("s/two/", 4);
+      Future<Hold> third = start(mine::acquire);
+      awaitQueue("s/two/", 3);
+      Future<Hold> fourth = start(theirs::acquire);
+      awaitQueue("s/two/", 4);
       second.close();
       assertThat(third.get(20, TimeUnit.SECONDS).isHeld()).isTrue();
       assertThat(fourth).isNotDone();

@@ -3,29 +3,24 @@ package io.leasehold.client.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
-import io.leasehold.cli.Leasectl;
-import io.leasehold.cli.command.Terminal;
-import io.leasehold.cli.time.Clocks;
+import io.leasehold.cli.it.Tool;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Session;
 import io.leasehold.cluster.Programs;
+import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.Server;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -55,44 +50,23 @@ final class WhyIT {
           "cut-off", new Cause("it is cut off", "UNREACHABLE"));
 
   @TempDir Path home;
-  private LoopbackCluster cluster;
+  @AutoClose private LoopbackCluster cluster;
 
   @BeforeEach
   void start() {
     cluster = LoopbackCluster.start(Server.LEASEHOLD, home.resolve("cluster"));
   }
 
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
-
-  private static Children holder(String lock, String endpoints) {
-    Children holder = Children.start(Contender.class, endpoints, lock, TTL_SECONDS, "once");
-    Conditions.await(
-        "the child holds the lock",
-        SOON,
-        () -> holder.lines().stream().anyMatch(line -> line.startsWith("begins")));
+  private static ChildProcess holder(String lock, String endpoints) {
+    ChildProcess holder = Contender.start(endpoints, lock, TTL_SECONDS, "once");
+    holder.awaitOutput("begins ");
     return holder;
   }
 
   private String why(String lock) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    Terminal terminal =
-        new Terminal(
-            new ByteArrayInputStream(new byte[0]),
-            new PrintStream(out, true, StandardCharsets.UTF_8),
-            new PrintStream(out, true, StandardCharsets.UTF_8));
-    try {
-      int code =
-          new Leasectl(Map.of("ETCDCTL_ENDPOINTS", cluster.endpoints()), terminal, Clocks.system())
-              .run(List.of("why", lock));
-      assertThat(code).as("%s", out).isZero();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new AssertionError(e);
-    }
-    return out.toString(StandardCharsets.UTF_8);
+    Tool.Result result = Tool.LEASECTL.run(cluster.endpoints(), "", List.of("why", lock));
+    assertThat(result.code()).as("%s", result).isZero();
+    return result.out();
   }
 
   /** Returns what the console's page about a lock gets from a member. */
@@ -134,12 +108,12 @@ final class WhyIT {
     try (LeaseClient client = LeaseClient.builder(cluster.endpoints()).name("heir-of-all").build();
         Session heir = client.openSession(Duration.ofSeconds(20));
         NetworkLink link = new NetworkLink(cluster.leader().clientPort());
-        Children cutOff = holder("cut-off", link.endpoint());
-        Children frozen = holder("frozen", cluster.endpoints());
-        Children killed = holder("killed", cluster.endpoints())) {
+        ChildProcess cutOff = holder("cut-off", link.endpoint());
+        ChildProcess frozen = holder("frozen", cluster.endpoints());
+        ChildProcess killed = holder("killed", cluster.endpoints())) {
       assertThat(why("killed")).contains("holds it since");
       link.cut();
-      frozen.freeze();
+      frozen.signal("STOP");
       killed.close();
       for (String lock : CAUSES.keySet()) {
         assertThat(heir.lock(lock).tryLock(SOON)).isTrue();

@@ -20,15 +20,20 @@ import java.util.concurrent.TimeoutException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs a suite of wire contract tests through each member of one cluster. Each test has its own key
- * prefix and leaves no lease behind; nothing else writes while it runs.
+ * Runs a suite of tests against one cluster. Each test has its own key prefix and leaves no lease
+ * behind; nothing else writes while it runs.
  */
 @Timeout(180)
-abstract class OnEachMember {
+abstract class OnSharedCluster {
+  /** How long a watcher that requested progress notifications is idle before it gets one. */
+  static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
+
+  static final long TTL_SECONDS = 600;
   private static final long ANSWER_SECONDS_MAX = 10;
 
   @TempDir static Path home;
@@ -37,8 +42,15 @@ abstract class OnEachMember {
 
   final String prefix = "test" + ++tests + "/";
 
-  /** The member that the test goes through. */
+  /** The member that the test goes through: see {@link ThroughLeaderAndFollower}. */
   MemberProcess member;
+
+  @BeforeAll
+  static void start() {
+    cluster =
+        LoopbackCluster.start(
+            home, "--watch-progress-notify-interval", PROGRESS_INTERVAL.toMillis() + "ms");
+  }
 
   @AfterAll
   static void stop() {
@@ -53,7 +65,7 @@ abstract class OnEachMember {
         LoopbackCluster.leaseIds(cluster.leader()).stream()
             .map(lease -> revokeLater(cluster.member(0), lease))
             .toList();
-    revokes.forEach(OnEachMember::assertEndedByNow);
+    revokes.forEach(OnSharedCluster::assertEndedByNow);
     assertThat(cluster.awaitEqualStates(Duration.ofSeconds(30))).isNotNull();
   }
 
@@ -66,25 +78,18 @@ abstract class OnEachMember {
     }
   }
 
-  final void through(int index) {
-    member = cluster.member(index);
+  /** Returns a member other than the one that the test goes through. */
+  final MemberProcess anotherMember() {
+    return cluster.othersThan(member).get(0);
   }
 
-  static List<MemberProcess> othersThan(MemberProcess member) {
-    return cluster.members().stream().filter(other -> other != member).toList();
+  /** Grants a lease that outlives the test. */
+  final long grant() {
+    return LoopbackCluster.grant(member, TTL_SECONDS);
   }
 
   final String key(String name) {
     return prefix + name;
-  }
-
-  /** Ends a lease and returns the revision. */
-  static long revoke(MemberProcess through, long lease) {
-    return through
-        .leases()
-        .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build())
-        .getHeader()
-        .getRevision();
   }
 
   static Future<LeaseRevokeResponse> revokeLater(MemberProcess through, long lease) {

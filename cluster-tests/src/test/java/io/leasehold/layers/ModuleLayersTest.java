@@ -11,11 +11,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-final class LayersTest {
+/** Tests the dependencies between the modules of the product. */
+final class ModuleLayersTest {
   private static final String[] JRAFT = {"com.alipay.."};
   private static final String[] ROCKSDB = {"org.rocksdb.."};
 
-  private final JavaClasses product =
+  private static final JavaClasses PRODUCT =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.leasehold");
@@ -30,7 +31,7 @@ final class LayersTest {
         .resideInAnyPackage("io.leasehold.core..", "java..", "org.jspecify..")
         .because(
             "the domain takes storage, time and the log as interfaces, so that it can be simulated")
-        .check(product);
+        .check(PRODUCT);
   }
 
   @Test
@@ -45,7 +46,7 @@ final class LayersTest {
         .dependOnClassesThat()
         .areAssignableTo(Thread.class)
         .because("whoever uses the domain decides on which thread, and with what, it runs")
-        .check(product);
+        .check(PRODUCT);
   }
 
   @Test
@@ -57,7 +58,7 @@ final class LayersTest {
         .onlyDependOnClassesThat()
         .resideInAnyPackage("io.leasehold.tls..", "java..", "javax..", "org.jspecify..")
         .because("clients carry it too, whatever they speak gRPC with")
-        .check(product);
+        .check(PRODUCT);
   }
 
   @Test
@@ -69,7 +70,7 @@ final class LayersTest {
         .dependOnClassesThat()
         .resideInAnyPackage(JRAFT)
         .because("the Raft library reads clocks and owns threads as it likes, and may be replaced")
-        .check(product);
+        .check(PRODUCT);
   }
 
   @Test
@@ -81,7 +82,7 @@ final class LayersTest {
         .dependOnClassesThat()
         .resideInAnyPackage(ROCKSDB)
         .because("only the state store, and the options of the Raft log, are about RocksDB")
-        .check(product);
+        .check(PRODUCT);
   }
 
   @Test
@@ -97,7 +98,7 @@ final class LayersTest {
             "io.leasehold.raft.jraft..",
             "io.leasehold.raft.storage..")
         .because("Replica is all that services need to know of the engine")
-        .check(product);
+        .check(PRODUCT);
   }
 
   @Test
@@ -109,7 +110,7 @@ final class LayersTest {
         .dependOnClassesThat()
         .resideInAnyPackage("io.leasehold.server..", "io.leasehold.api..", "io.leasehold.launch..")
         .because("dependencies run one way: core, raft, server")
-        .check(product);
+        .check(PRODUCT);
   }
 
   @Test
@@ -121,7 +122,7 @@ final class LayersTest {
         .dependOnClassesThat()
         .resideInAnyPackage("io.leasehold.core..", "io.leasehold.server..", "io.leasehold.launch..")
         .because("what is on the wire is a promise of its own")
-        .check(product);
+        .check(PRODUCT);
   }
 
   @Test
@@ -133,13 +134,13 @@ final class LayersTest {
         .dependOnClassesThat()
         .resideInAnyPackage("io.leasehold.core..", "io.leasehold.raft..", "io.leasehold.server..")
         .because("it proves the cluster as any client would")
-        .check(product);
+        .check(PRODUCT);
   }
 
   @Test
   void everyPackageSaysWhatItIsFor() {
     Set<String> undocumented = new TreeSet<>();
-    product.stream()
+    PRODUCT.stream()
         .map(type -> type.getPackage())
         .filter(p -> !p.getName().startsWith("io.leasehold.api"))
         .filter(p -> !p.getName().startsWith("io.leasehold.raft.proto"))

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param <Q> the request type
  * @param <A> the response type
  */
-final class Conversation<Q, A> implements AutoCloseable {
+final class GrpcStream<Q, A> implements AutoCloseable {
   private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
 
   private static final Metadata.Key<String> HAS_LEADER =
@@ -40,32 +40,42 @@ final class Conversation<Q, A> implements AutoCloseable {
   private final Answers<A> answers = new Answers<>();
   private final ClientCallStreamObserver<Q> requests;
 
-  private Conversation(Function<StreamObserver<A>, StreamObserver<Q>> method) {
+  private GrpcStream(Function<StreamObserver<A>, StreamObserver<Q>> method) {
     this.requests = (ClientCallStreamObserver<Q>) method.apply(answers);
   }
 
-  static Conversation<LeaseKeepAliveRequest, LeaseKeepAliveResponse> renewals(
-      MemberProcess member) {
-    return new Conversation<>(LeaseGrpc.newStub(member.channel())::leaseKeepAlive);
+  static GrpcStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> renewals(MemberProcess member) {
+    return new GrpcStream<>(LeaseGrpc.newStub(member.channel())::leaseKeepAlive);
   }
 
   /** Renews through a member that is to say so when it knows no leader. */
-  static Conversation<LeaseKeepAliveRequest, LeaseKeepAliveResponse> renewalsRequiringLeader(
+  static GrpcStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> renewalsRequiringLeader(
       MemberProcess member) {
     Metadata metadata = new Metadata();
     metadata.put(HAS_LEADER, "true");
-    return new Conversation<>(
+    return new GrpcStream<>(
         LeaseGrpc.newStub(member.channel())
                 .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(metadata))
             ::leaseKeepAlive);
   }
 
-  static Conversation<RenewBatchRequest, RenewBatchResponse> batches(MemberProcess member) {
-    return new Conversation<>(RenewalsGrpc.newStub(member.channel())::renewBatch);
+  static LeaseKeepAliveRequest renewal(long lease) {
+    return LeaseKeepAliveRequest.newBuilder().setID(lease).build();
   }
 
-  static Conversation<WatchRequest, WatchResponse> watchers(MemberProcess member) {
-    return new Conversation<>(WatchGrpc.newStub(member.channel())::watch);
+  /** Renews a lease on a stream of its own. */
+  static LeaseKeepAliveResponse renew(MemberProcess through, long lease) {
+    try (var renewals = renewals(through)) {
+      return renewals.ask(renewal(lease));
+    }
+  }
+
+  static GrpcStream<RenewBatchRequest, RenewBatchResponse> batches(MemberProcess member) {
+    return new GrpcStream<>(RenewalsGrpc.newStub(member.channel())::renewBatch);
+  }
+
+  static GrpcStream<WatchRequest, WatchResponse> watchers(MemberProcess member) {
+    return new GrpcStream<>(WatchGrpc.newStub(member.channel())::watch);
   }
 
   void send(Q request) {

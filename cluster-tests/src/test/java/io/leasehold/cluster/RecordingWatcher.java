@@ -1,5 +1,7 @@
 package io.leasehold.cluster;
 
+import static io.leasehold.cluster.Keys.bytes;
+
 import io.grpc.stub.StreamObserver;
 import io.leasehold.api.etcdserverpb.WatchCreateRequest;
 import io.leasehold.api.etcdserverpb.WatchGrpc;
@@ -18,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs one watcher on one member and records everything it receives. Closing it ends its stream.
  */
-final class Watching implements AutoCloseable {
+final class RecordingWatcher implements AutoCloseable {
   private static final Duration CREATED_MAX = Duration.ofSeconds(10);
 
-  private final List<Told> told = Collections.synchronizedList(new ArrayList<>());
+  private final List<Received> received = Collections.synchronizedList(new ArrayList<>());
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
   private final StreamObserver<WatchRequest> requests;
   private final MemberProcess member;
@@ -31,9 +33,9 @@ final class Watching implements AutoCloseable {
    *
    * @param atNanos on this machine's monotonic clock
    */
-  record Told(WatchResponse response, long atNanos) {}
+  record Received(WatchResponse response, long atNanos) {}
 
-  private Watching(MemberProcess member) {
+  private RecordingWatcher(MemberProcess member) {
     this.member = member;
     this.requests =
         WatchGrpc.newStub(member.channel())
@@ -41,7 +43,7 @@ final class Watching implements AutoCloseable {
                 new StreamObserver<>() {
                   @Override
                   public void onNext(WatchResponse response) {
-                    told.add(new Told(response, System.nanoTime()));
+                    received.add(new Received(response, System.nanoTime()));
                   }
 
                   @Override
@@ -55,45 +57,45 @@ final class Watching implements AutoCloseable {
   }
 
   /** Watches all keys with the prefix, with what they were before, once the watcher is created. */
-  static Watching prefix(MemberProcess member, String prefix, long startRevision) {
+  static RecordingWatcher prefix(MemberProcess member, String prefix, long startRevision) {
     return create(
         member,
         WatchCreateRequest.newBuilder()
-            .setKey(Keys.bytes(prefix))
+            .setKey(bytes(prefix))
             .setRangeEnd(Keys.endOf(prefix))
             .setStartRevision(startRevision)
             .setPrevKv(true)
             .build());
   }
 
-  static Watching create(MemberProcess member, WatchCreateRequest request) {
-    Watching watching = new Watching(member);
+  static RecordingWatcher create(MemberProcess member, WatchCreateRequest request) {
+    RecordingWatcher watching = new RecordingWatcher(member);
     watching.requests.onNext(WatchRequest.newBuilder().setCreateRequest(request).build());
     Conditions.await(
         "a watcher is created on " + member.name(),
         CREATED_MAX,
         () -> {
           watching.failOnError();
-          return !watching.told.isEmpty();
+          return !watching.received.isEmpty();
         });
     return watching;
   }
 
   /** Returns what arrived so far, the word that the watcher is created included. */
-  List<Told> told() {
+  List<Received> received() {
     failOnError();
-    synchronized (told) {
-      return List.copyOf(told);
+    synchronized (received) {
+      return List.copyOf(received);
     }
   }
 
   /** Returns the answers with events so far. */
-  List<Told> batches() {
-    return told().stream().filter(one -> one.response().getEventsCount() > 0).toList();
+  List<Received> batches() {
+    return received().stream().filter(one -> one.response().getEventsCount() > 0).toList();
   }
 
   List<Event> events() {
-    return told().stream().flatMap(one -> one.response().getEventsList().stream()).toList();
+    return received().stream().flatMap(one -> one.response().getEventsList().stream()).toList();
   }
 
   /** Waits until so many events have come, and returns all there are. */

@@ -1,9 +1,6 @@
-package io.leasehold.cli.it;
+package io.leasehold.harness;
 
-import io.leasehold.harness.LoopbackCluster;
-import io.leasehold.harness.Server;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
@@ -13,27 +10,28 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs a test suite against a Leasehold cluster and, if installed, an etcd cluster. All tests of a
- * suite share the cluster.
+ * Runs a suite against a Leasehold cluster and, if installed, an etcd cluster. All tests of a suite
+ * share the cluster, so each uses its own keys.
  */
 @ParameterizedClass(name = "{0}")
 @MethodSource("io.leasehold.harness.Server#present")
 @Timeout(180)
-abstract class OnEachServer {
-  static final Duration SOON = Duration.ofSeconds(30);
+@SuppressWarnings("NullAway.Init") // JUnit sets the fields
+public abstract class OnEachServer {
+  @TempDir protected static Path home;
+  protected static LoopbackCluster cluster;
 
-  @TempDir static Path home;
-  static LoopbackCluster cluster;
+  @Parameter protected Server server;
 
-  @Parameter Server server;
+  protected OnEachServer() {}
 
   @BeforeParameterizedClassInvocation
-  static void startCluster(Server chosen) {
+  protected static void startCluster(Server chosen) {
     cluster = LoopbackCluster.start(chosen, home.resolve(chosen.name()));
   }
 
   @AfterParameterizedClassInvocation
-  static void stopCluster() {
+  protected static void stopCluster() {
     cluster.close();
   }
 }
