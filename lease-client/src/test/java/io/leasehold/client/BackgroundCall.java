@@ -48,6 +48,13 @@ final class BackgroundCall<T> {
         });
   }
 
+  /** Counts a latch down, and then blocks until the thread is interrupted. */
+  static boolean beginAndBlock(CountDownLatch begun) throws InterruptedException {
+    begun.countDown();
+    new CountDownLatch(1).await();
+    return true;
+  }
+
   /** What may throw. */
   @FunctionalInterface
   interface Action {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,6 +35,25 @@ final class DistributedLockTest {
     boolean unused = BackgroundCall.run(lock::lockInterruptibly).get();
   }
 
+  /** Takes a lock, and begins to unlock it while the cluster does not answer. */
+  private BackgroundCall<Boolean> unlockWithoutAnswer(DistributedLock lock) {
+    BackgroundCall<Boolean> unlocking =
+        BackgroundCall.run(
+            () -> {
+              lock.lock();
+              cluster.fallSilent();
+              lock.unlock();
+            });
+    cluster.awaitThat("the release is requested", () -> cluster.asked(Kind.COMMIT) == 2);
+    return unlocking;
+  }
+
+  static void assertLost(LossReason reason, ThrowingCallable call) {
+    assertThatThrownBy(call)
+        .isInstanceOfSatisfying(
+            LeaseLostException.class, lost -> assertThat(lost.reason()).isEqualTo(reason));
+  }
+
   /** Returns the holder's key for the lock "l". */
   private Bytes holdersKey() {
     return cluster.queue("l/").get(0).key();
@@ -48,24 +68,14 @@ final class DistributedLockTest {
   @Test
   void unlockOnASilentClusterReturnsWhenTheLeaseIsLost() throws Exception {
     DistributedLock lock = session(TTL).lock("l");
-    BackgroundCall<Boolean> unlocking =
-        BackgroundCall.run(
-            () -> {
-              lock.lock();
-              cluster.fallSilent();
-              lock.unlock();
-            });
-    cluster.awaitThat("it is asked to", () -> cluster.asked(Kind.COMMIT) == 2);
+    BackgroundCall<Boolean> unlocking = unlockWithoutAnswer(lock);
     cluster.pass(Duration.ofMillis(4900));
     assertThat(unlocking.isDone()).isFalse();
     cluster.pass(Duration.ofMillis(100));
     // Half of the request's time has passed.
     assertThat(unlocking.get()).isTrue();
     assertThat(lock.isHeld()).isFalse();
-    assertThatThrownBy(lock::lock)
-        .isInstanceOfSatisfying(
-            LeaseLostException.class,
-            lost -> assertThat(lost.reason()).isEqualTo(LossReason.UNREACHABLE));
+    assertLost(LossReason.UNREACHABLE, lock::lock);
   }
 
   /** As after a pause of the whole guest, which no clock of its own has noticed. */
@@ -94,10 +104,7 @@ final class DistributedLockTest {
     cluster.pass(Duration.ofSeconds(1));
     assertThat(lock.isHeld()).isFalse();
     cluster.awaitThat("others can have it", () -> cluster.queue("l/").isEmpty());
-    assertThatThrownBy(() -> lock.atMost(TTL))
-        .isInstanceOfSatisfying(
-            LeaseLostException.class,
-            lost -> assertThat(lost.reason()).isEqualTo(LossReason.EXPIRED));
+    assertLost(LossReason.EXPIRED, () -> lock.atMost(TTL));
     assertThat(lock.holdCount()).isEqualTo(1);
     assertThat(lock.release()).isFalse();
     assertThat(lock.holdCount()).isZero();
@@ -108,14 +115,7 @@ final class DistributedLockTest {
     DistributedLock lock = session(TTL).lock("l");
     CountDownLatch begun = new CountDownLatch(1);
     BackgroundCall<Boolean> working =
-        BackgroundCall.run(
-            () ->
-                lock.runWhileHeld(
-                    () -> {
-                      begun.countDown();
-                      new CountDownLatch(1).await();
-                      return true;
-                    }));
+        BackgroundCall.run(() -> lock.runWhileHeld(() -> BackgroundCall.beginAndBlock(begun)));
     begun.await();
     cluster.fallSilent();
     cluster.pass(Duration.ofMillis(3400));
@@ -128,14 +128,7 @@ final class DistributedLockTest {
   @Test
   void anUnansweredReleaseIsRetriedInTheBackground() throws Exception {
     DistributedLock lock = session(LONG).lock("l");
-    BackgroundCall<Boolean> unlocking =
-        BackgroundCall.run(
-            () -> {
-              lock.lock();
-              cluster.fallSilent();
-              lock.unlock();
-            });
-    cluster.awaitThat("it is asked to", () -> cluster.asked(Kind.COMMIT) == 2);
+    BackgroundCall<Boolean> unlocking = unlockWithoutAnswer(lock);
     cluster.pass(SimulatedCluster.REQUEST_TIMEOUT);
     assertThat(unlocking.get()).isTrue();
     assertThat(cluster.queue("l/")).hasSize(1);
@@ -148,14 +141,7 @@ final class DistributedLockTest {
   @Test
   void aLockIsNotTakenAgainBeforeItsReleaseIsConfirmed() throws Exception {
     DistributedLock lock = session(LONG).lock("l");
-    BackgroundCall<Boolean> unlocking =
-        BackgroundCall.run(
-            () -> {
-              lock.lock();
-              cluster.fallSilent();
-              lock.unlock();
-            });
-    cluster.awaitThat("it is asked to", () -> cluster.asked(Kind.COMMIT) == 2);
+    BackgroundCall<Boolean> unlocking = unlockWithoutAnswer(lock);
     cluster.pass(SimulatedCluster.REQUEST_TIMEOUT);
     assertThat(unlocking.get()).isTrue();
     assertThat(lock.tryLock()).isFalse();
@@ -167,7 +153,7 @@ final class DistributedLockTest {
   }
 
   @Test
-  void aPlaceWhoseAnswerWasLostStandsInNobodysWay() throws Exception {
+  void aQueueEntryWhoseAnswerWasLostBlocksNoWaiter() throws Exception {
     DistributedLock lock = session(TTL).lock("l");
     cluster.loseAnswer(Kind.COMMIT);
     assertThatThrownBy(lock::lock).isInstanceOf(OutcomeUnknownException.class);
@@ -176,7 +162,7 @@ final class DistributedLockTest {
   }
 
   @Test
-  void aRefusalDoesNotHideAPlaceWhoseAnswerWasLost() {
+  void aRefusalDoesNotHideAQueueEntryWhoseAnswerWasLost() {
     DistributedLock lock = session(LONG).lock("l");
     cluster.loseAnswer(Kind.COMMIT);
     cluster.refuse(Kind.COMMIT);
@@ -185,27 +171,27 @@ final class DistributedLockTest {
   }
 
   @Test
-  void aPlaceThatIsThereAlreadyIsTheSamePlace() throws Exception {
+  void aQueueEntryThatIsThereAlreadyIsTheSameEntry() throws Exception {
     Session session = session(TTL);
-    WaitQueue line = WaitQueue.of("l");
-    Bytes key = line.key(session.leaseId());
-    QueueEntry first = QueueEntry.take(cluster, line, key, session.lease(), Bytes.empty());
+    WaitQueue queue = WaitQueue.of("l");
+    Bytes key = queue.key(session.leaseId());
+    QueueEntry first = QueueEntry.take(cluster, queue, key, session.lease(), Bytes.empty());
     cluster.put("elsewhere", "x");
     // Writing the key, as a leader does to proclaim, does not change the queue order.
     cluster.put(key.text(), "x");
-    QueueEntry again = QueueEntry.take(cluster, line, key, session.lease(), Bytes.empty());
+    QueueEntry again = QueueEntry.take(cluster, queue, key, session.lease(), Bytes.empty());
     assertThat(again.createRevision()).isEqualTo(first.createRevision());
     assertThat(again.isFirst()).isTrue();
   }
 
   @Test
-  void givingAPlaceUpTakesNoLaterOneWithIt() throws Exception {
+  void givingAQueueEntryUpTakesNoLaterOneWithIt() throws Exception {
     Session session = session(TTL);
-    WaitQueue line = WaitQueue.of("l");
-    Bytes key = line.key(session.leaseId());
-    QueueEntry first = QueueEntry.take(cluster, line, key, session.lease(), Bytes.empty());
+    WaitQueue queue = WaitQueue.of("l");
+    Bytes key = queue.key(session.leaseId());
+    QueueEntry first = QueueEntry.take(cluster, queue, key, session.lease(), Bytes.empty());
     cluster.delete(key.text());
-    QueueEntry later = QueueEntry.take(cluster, line, key, session.lease(), Bytes.empty());
+    QueueEntry later = QueueEntry.take(cluster, queue, key, session.lease(), Bytes.empty());
     TxnResult unused = first.leave().get(20, TimeUnit.SECONDS);
     assertThat(cluster.entry(key.text())).isPresent();
     TxnResult unusedEnd = later.leave().get(20, TimeUnit.SECONDS);
@@ -213,7 +199,7 @@ final class DistributedLockTest {
   }
 
   @Test
-  void aLeaseThatEndsBetweenItsPlaceAndItsTurnDoesNotHoldTheLock() throws Exception {
+  void aLeaseThatEndsBetweenItsEntryAndItsTurnDoesNotHoldTheLock() throws Exception {
     Session holder = session(TTL);
     Session unlucky = session(TTL);
     hold(holder.lock("l"));
@@ -229,13 +215,10 @@ final class DistributedLockTest {
   }
 
   @Test
-  void aLeaseThatIsGoneTakesNoPlace() {
+  void aLeaseThatIsGoneTakesNoEntry() {
     Session session = session(TTL);
     cluster.endLease(session.leaseId());
-    assertThatThrownBy(() -> session.lock("l").lock())
-        .isInstanceOfSatisfying(
-            LeaseLostException.class,
-            lost -> assertThat(lost.reason()).isEqualTo(LossReason.REVOKED));
+    assertLost(LossReason.REVOKED, () -> session.lock("l").lock());
     assertThat(cluster.queue("l/")).isEmpty();
   }
 
@@ -302,7 +285,7 @@ final class DistributedLockTest {
   }
 
   @Test
-  void closingTheSessionEndsTheWaitAndLeavesNoPlace() throws Exception {
+  void closingTheSessionEndsTheWaitAndLeavesNoEntry() throws Exception {
     DistributedLock held = session(TTL).lock("l");
     hold(held);
     Session session = session(TTL);
@@ -326,7 +309,7 @@ final class DistributedLockTest {
   }
 
   @Test
-  void anInterruptEndsTheWaitAndGivesThePlaceUp() throws Exception {
+  void anInterruptEndsTheWaitAndGivesTheEntryUp() throws Exception {
     DistributedLock held = session(TTL).lock("l");
     hold(held);
     BackgroundCall<Boolean> waiting = BackgroundCall.run(session(TTL).lock("l")::lockInterruptibly);
@@ -353,7 +336,7 @@ final class DistributedLockTest {
   }
 
   @Test
-  void aLockThatIsNotFreeLeavesNoPlaceBehind() throws Exception {
+  void aLockThatIsNotFreeLeavesNoEntryBehind() throws Exception {
     hold(session(TTL).lock("l"));
     DistributedLock other = session(TTL).lock("l");
     assertThat(other.tryLock()).isFalse();
@@ -372,10 +355,7 @@ final class DistributedLockTest {
     cluster.pause(Duration.ofSeconds(6));
     assertThat(lock.isHeld()).isFalse();
     assertThat(lock.remaining()).isZero();
-    assertThatThrownBy(lock::tryLock)
-        .isInstanceOfSatisfying(
-            LeaseLostException.class,
-            lost -> assertThat(lost.reason()).isEqualTo(LossReason.EXPIRED));
+    assertLost(LossReason.EXPIRED, lock::tryLock);
     int asked = cluster.asked(Kind.COMMIT);
     lock.unlock();
     assertThat(cluster.asked(Kind.COMMIT)).isEqualTo(asked);

@@ -1,7 +1,7 @@
 package io.leasehold.client;
 
+import static io.leasehold.client.DistributedLockTest.assertLost;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.client.ElectionEvent.Deposed;
 import io.leasehold.client.ElectionEvent.Elected;
@@ -46,10 +46,7 @@ final class HeldKeyTest {
     cluster.settle();
     assertThat(lock.isHeld()).isFalse();
     assertThat(lock.remaining()).isZero();
-    assertThatThrownBy(lock::tryLock)
-        .isInstanceOfSatisfying(
-            LeaseLostException.class,
-            lost -> assertThat(lost.reason()).isEqualTo(LossReason.REVOKED));
+    assertLost(LossReason.REVOKED, lock::tryLock);
     lock.unlock();
     lock.lock();
     assertThat(lock.isHeld()).isTrue();
@@ -78,14 +75,7 @@ final class HeldKeyTest {
     DistributedLock lock = session.lock("l");
     CountDownLatch begun = new CountDownLatch(1);
     BackgroundCall<Boolean> working =
-        BackgroundCall.run(
-            () ->
-                lock.runWhileHeld(
-                    () -> {
-                      begun.countDown();
-                      new CountDownLatch(1).await();
-                      return true;
-                    }));
+        BackgroundCall.run(() -> lock.runWhileHeld(() -> BackgroundCall.beginAndBlock(begun)));
     begun.await();
     cluster.delete(cluster.queue("l/").get(0).key().text());
     cluster.pass(SOON);

@@ -1,5 +1,6 @@
 package io.leasehold.client;
 
+import static io.leasehold.client.DistributedLockTest.assertLost;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -61,10 +62,7 @@ final class LeasedLocksTest {
     cluster.pass(Duration.ofSeconds(10));
     assertThat(hold.isHeld()).isFalse();
     awaitFree();
-    assertThatThrownBy(() -> hold.atMost(TTL))
-        .isInstanceOfSatisfying(
-            LeaseLostException.class,
-            lost -> assertThat(lost.reason()).isEqualTo(LossReason.EXPIRED));
+    assertLost(LossReason.EXPIRED, () -> hold.atMost(TTL));
     assertThat(hold.release()).isFalse();
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.client;
 
+import static io.leasehold.client.DistributedLockTest.assertLost;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -153,10 +154,7 @@ final class SharedHoldsTest {
     cluster.pass(TTL);
     cluster.speak();
     int asked = cluster.asked(Kind.COMMIT);
-    assertThatThrownBy(() -> doomed.semaphore("s", 1).acquire())
-        .isInstanceOfSatisfying(
-            LeaseLostException.class,
-            lost -> assertThat(lost.reason()).isEqualTo(LossReason.UNREACHABLE));
+    assertLost(LossReason.UNREACHABLE, () -> doomed.semaphore("s", 1).acquire());
     assertThat(cluster.asked(Kind.COMMIT)).isEqualTo(asked);
   }
 

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ChildProcess implements AutoCloseable {
   private static final Duration OUTPUT_MAX = Duration.ofSeconds(40);
-  private static final Duration EXIT_MAX = Duration.ofSeconds(120);
+  private static final Duration EXIT_MAX = Duration.ofMinutes(2);
 
   private final Process process;
   private final Path output;

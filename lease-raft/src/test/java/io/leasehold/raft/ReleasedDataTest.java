@@ -14,9 +14,8 @@ import io.leasehold.core.key.Bytes;
 import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.key.KeyReading;
 import io.leasehold.core.key.VersionedKeyValue;
-import io.leasehold.core.lease.Lease;
+import io.leasehold.core.lessor.LessorListener;
 import io.leasehold.core.state.AlarmRecord;
-import io.leasehold.core.state.LeaseChangeListener;
 import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.raft.cluster.EarlierMember;
 import io.leasehold.raft.cluster.LinkProbe;
@@ -76,7 +75,7 @@ class ReleasedDataTest {
     for (String name : NAMES) {
       try (RocksStateStore store = RocksStateStore.open(root.resolve(name).resolve("state"))) {
         LeaseStateMachine machine =
-            new LeaseStateMachine(store, store.keys(), new NoListener(), KeyListener.NONE);
+            new LeaseStateMachine(store, store.keys(), LessorListener.NONE, KeyListener.NONE);
         machine.reload();
         assertThat(Long.toHexString(machine.stateHash()))
             .as(name)
@@ -192,16 +191,5 @@ class ReleasedDataTest {
     VersionedKeyValue found = keys.get(Bytes.utf8(key), revision);
     assertThat(found).as(key).isNotNull();
     return found.value();
-  }
-
-  private static final class NoListener implements LeaseChangeListener {
-    @Override
-    public void granted(Lease lease) {}
-
-    @Override
-    public void revoked(List<Lease> leases) {}
-
-    @Override
-    public void checkpointed(List<Lease> leases) {}
   }
 }

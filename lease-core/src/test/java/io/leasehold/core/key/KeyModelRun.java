@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.core.command.Alarm;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
-import io.leasehold.core.lease.Lease;
-import io.leasehold.core.state.LeaseChangeListener;
+import io.leasehold.core.lessor.LessorListener;
 import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.core.state.MemoryStore;
 import io.leasehold.core.state.StateStore;
@@ -50,7 +49,11 @@ public final class KeyModelRun {
   private final MemoryStore otherStore = new MemoryStore();
   private final LeaseStateMachine other =
       new LeaseStateMachine(
-          otherStore, otherStore.keys(), new Deaf(), KeyListener.NONE, DELETED_ONE_BY_ONE_MAX);
+          otherStore,
+          otherStore.keys(),
+          LessorListener.NONE,
+          KeyListener.NONE,
+          DELETED_ONE_BY_ONE_MAX);
   private final Heard heard = new Heard();
   private LeaseStateMachine machine;
   private int sinceCommit;
@@ -88,7 +91,7 @@ public final class KeyModelRun {
   private LeaseStateMachine newMachine() {
     LeaseStateMachine fresh =
         new LeaseStateMachine(
-            tested.state(), tested.keys(), new Deaf(), heard, DELETED_ONE_BY_ONE_MAX);
+            tested.state(), tested.keys(), LessorListener.NONE, heard, DELETED_ONE_BY_ONE_MAX);
     fresh.reload();
     return fresh;
   }
@@ -221,16 +224,5 @@ public final class KeyModelRun {
       assertThat(toRevision).isGreaterThan(compactedRevision);
       compactedRevision = toRevision;
     }
-  }
-
-  private static final class Deaf implements LeaseChangeListener {
-    @Override
-    public void granted(Lease lease) {}
-
-    @Override
-    public void revoked(List<Lease> leases) {}
-
-    @Override
-    public void checkpointed(List<Lease> leases) {}
   }
 }

@@ -264,20 +264,10 @@ class RangeQueriesTest {
   }
 
   /** Counts the keys that were looked at. */
-  private final class Counting implements RangeView {
+  private final class Counting extends ForwardingKeyView {
     @Override
-    public long revision() {
-      return store.revision();
-    }
-
-    @Override
-    public long compactedRevision() {
-      return store.compactedRevision();
-    }
-
-    @Override
-    public @Nullable VersionedKeyValue get(Bytes key, long revision) {
-      return store.get(key, revision);
+    protected KeyView delegate() {
+      return store;
     }
 
     @Override
@@ -289,11 +279,6 @@ class RangeQueriesTest {
             visited++;
             return visitor.visit(keyValue);
           });
-    }
-
-    @Override
-    public long count(KeyRange range, long revision) {
-      return store.count(range, revision);
     }
   }
 }

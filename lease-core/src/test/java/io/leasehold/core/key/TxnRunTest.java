@@ -17,7 +17,7 @@ class TxnRunTest {
   private final VersionedKeyValue before =
       new VersionedKeyValue(KEY, Bytes.utf8("old"), PUT, PUT, 1, 0);
   private final MemoryKeyStore store = new MemoryKeyStore();
-  private final Watched view = new Watched();
+  private final CountingView view = new CountingView();
   private int valuesRead;
 
   @Test
@@ -57,15 +57,10 @@ class TxnRunTest {
   }
 
   /** The store, which counts the values that are asked for. */
-  private final class Watched implements RangeView {
+  private final class CountingView extends ForwardingKeyView {
     @Override
-    public long revision() {
-      return store.revision();
-    }
-
-    @Override
-    public long compactedRevision() {
-      return store.compactedRevision();
+    protected KeyView delegate() {
+      return store;
     }
 
     @Override
@@ -77,16 +72,6 @@ class TxnRunTest {
     @Override
     public @Nullable VersionedKeyValue getWithoutValue(Bytes key, long revision) {
       return store.getWithoutValue(key, revision);
-    }
-
-    @Override
-    public void forEach(KeyRange range, long revision, KeyView.Visitor<VersionedKeyValue> visitor) {
-      store.forEach(range, revision, visitor);
-    }
-
-    @Override
-    public long count(KeyRange range, long revision) {
-      return store.count(range, revision);
     }
   }
 }

@@ -6,10 +6,8 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.key.MemoryKeyStore;
 import io.leasehold.core.lease.Holder;
-import io.leasehold.core.lease.Lease;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.AlarmRecord;
-import io.leasehold.core.state.LeaseChangeListener;
 import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.StateStore;
@@ -17,6 +15,7 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
@@ -60,9 +59,13 @@ public final class LeaseMemory {
    */
   static List<Figures> measure(int clusterVersion, int... counts) {
     long before = usedHeap();
-    LessorHolder holder = new LessorHolder();
+    AtomicReference<Lessor> current = new AtomicReference<>();
     LeaseStateMachine machine =
-        new LeaseStateMachine(new Discard(), new MemoryKeyStore(), holder, KeyListener.NONE);
+        new LeaseStateMachine(
+            new Discard(),
+            new MemoryKeyStore(),
+            new LessorListener(current::get),
+            KeyListener.NONE);
     FakeClock clock = new FakeClock(0);
     Lessor lessor =
         new Lessor(
@@ -73,7 +76,7 @@ public final class LeaseMemory {
             (command, term, callback) -> {},
             LessorObserver.NONE,
             () -> {});
-    holder.lessor = lessor;
+    current.set(lessor);
     if (clusterVersion != ClusterVersion.NONE) {
       machine.apply(1, new Command.SetClusterVersion(clusterVersion));
     }
@@ -103,25 +106,6 @@ public final class LeaseMemory {
       System.gc();
     }
     return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
-  }
-
-  private static final class LessorHolder implements LeaseChangeListener {
-    private Lessor lessor;
-
-    @Override
-    public void granted(Lease lease) {
-      lessor.granted(lease);
-    }
-
-    @Override
-    public void revoked(List<Lease> leases) {
-      lessor.revoked(leases);
-    }
-
-    @Override
-    public void checkpointed(List<Lease> leases) {
-      lessor.checkpointed(leases);
-    }
   }
 
   private static final class Discard implements StateStore {

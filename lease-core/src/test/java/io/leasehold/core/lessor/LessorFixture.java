@@ -3,10 +3,8 @@ package io.leasehold.core.lessor;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.lease.Lease;
 import io.leasehold.core.log.CommandLog;
 import io.leasehold.core.log.ProposalResult;
-import io.leasehold.core.state.LeaseChangeListener;
 import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.core.state.MemoryStore;
 import java.time.Duration;
@@ -56,7 +54,9 @@ final class LessorFixture implements LessorObserver {
   LessorFixture(LessorConfig config) {
     this.config = config;
     MemoryStore store = new MemoryStore();
-    machine = new LeaseStateMachine(store, store.keys(), new Forward(), KeyListener.NONE);
+    machine =
+        new LeaseStateMachine(
+            store, store.keys(), new LessorListener(() -> lessor), KeyListener.NONE);
     lessor = newLessor(1);
     lessor.promote();
   }
@@ -187,21 +187,4 @@ final class LessorFixture implements LessorObserver {
 
   @Override
   public void fencedOff(int count) {}
-
-  private final class Forward implements LeaseChangeListener {
-    @Override
-    public void granted(Lease lease) {
-      lessor.granted(lease);
-    }
-
-    @Override
-    public void revoked(List<Lease> leases) {
-      lessor.revoked(leases);
-    }
-
-    @Override
-    public void checkpointed(List<Lease> leases) {
-      lessor.checkpointed(leases);
-    }
-  }
 }

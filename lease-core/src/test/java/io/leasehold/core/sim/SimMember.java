@@ -3,12 +3,11 @@ package io.leasehold.core.sim;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lessor.Lessor;
 import io.leasehold.core.lessor.LessorConfig;
+import io.leasehold.core.lessor.LessorListener;
 import io.leasehold.core.lessor.LessorObserver;
 import io.leasehold.core.log.ProposalResult;
-import io.leasehold.core.state.LeaseChangeListener;
 import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.core.state.MemoryStore;
 import java.util.ArrayDeque;
@@ -72,7 +71,8 @@ final class SimMember {
 
   private LeaseStateMachine newMachine() {
     LeaseStateMachine fresh =
-        new LeaseStateMachine(store, store.keys(), new Listener(), KeyListener.NONE);
+        new LeaseStateMachine(
+            store, store.keys(), new LessorListener(() -> lessor), KeyListener.NONE);
     fresh.reload();
     return fresh;
   }
@@ -318,29 +318,6 @@ final class SimMember {
     flushedIndex = applied;
     machine = newMachine();
     ledger.checkHash(this, applied, machine.stateHash());
-  }
-
-  private final class Listener implements LeaseChangeListener {
-    @Override
-    public void granted(Lease lease) {
-      if (lessor != null) {
-        lessor.granted(lease);
-      }
-    }
-
-    @Override
-    public void revoked(List<Lease> leases) {
-      if (lessor != null) {
-        lessor.revoked(leases);
-      }
-    }
-
-    @Override
-    public void checkpointed(List<Lease> leases) {
-      if (lessor != null) {
-        lessor.checkpointed(leases);
-      }
-    }
   }
 
   static LessorObserver counting(Runnable fenced, Runnable stalled, Runnable checkpointed) {

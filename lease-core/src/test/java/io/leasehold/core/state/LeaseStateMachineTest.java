@@ -18,6 +18,7 @@ import io.leasehold.core.key.RangeQuery;
 import io.leasehold.core.key.Txn;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.lease.Lease;
+import io.leasehold.core.lessor.LessorListener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -396,7 +397,7 @@ class LeaseStateMachineTest {
   }
 
   private static LeaseStateMachine machine(MemoryStore store) {
-    return new LeaseStateMachine(store, store.keys(), new Deaf(), KeyListener.NONE);
+    return new LeaseStateMachine(store, store.keys(), LessorListener.NONE, KeyListener.NONE);
   }
 
   private static Command randomCommand(Random random) {
@@ -414,16 +415,5 @@ class LeaseStateMachineTest {
 
   private static Command.Revoke requested(long... ids) {
     return new Command.Revoke(LeaseIds.of(ids), RevokeCause.REQUESTED, Command.NOT_FENCED);
-  }
-
-  private static final class Deaf implements LeaseChangeListener {
-    @Override
-    public void granted(Lease lease) {}
-
-    @Override
-    public void revoked(List<Lease> leases) {}
-
-    @Override
-    public void checkpointed(List<Lease> leases) {}
   }
 }

@@ -6,7 +6,7 @@ import io.leasehold.core.command.Alarm;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.lease.Lease;
+import io.leasehold.core.lessor.LessorListener;
 import io.leasehold.core.member.MemberChange;
 import io.leasehold.core.member.MemberRefusal;
 import io.leasehold.core.member.Membership;
@@ -40,7 +40,7 @@ class MemberTableTest {
   }
 
   private static LeaseStateMachine machine(MemoryStore store) {
-    return new LeaseStateMachine(store, store.keys(), new Deaf(), KeyListener.NONE);
+    return new LeaseStateMachine(store, store.keys(), LessorListener.NONE, KeyListener.NONE);
   }
 
   private Outcome change(MemberChange change) {
@@ -165,16 +165,5 @@ class MemberTableTest {
     assertThat(other.stateHash()).isEqualTo(machine.stateHash());
     change(new MemberChange.Remove(A));
     assertThat(other.stateHash()).isNotEqualTo(machine.stateHash());
-  }
-
-  private static final class Deaf implements LeaseChangeListener {
-    @Override
-    public void granted(Lease lease) {}
-
-    @Override
-    public void revoked(List<Lease> leases) {}
-
-    @Override
-    public void checkpointed(List<Lease> leases) {}
   }
 }

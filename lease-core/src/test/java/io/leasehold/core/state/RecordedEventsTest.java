@@ -24,7 +24,7 @@ import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.Txn;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.lease.Holder;
-import io.leasehold.core.lease.Lease;
+import io.leasehold.core.lessor.LessorListener;
 import io.leasehold.core.member.MemberChange;
 import io.leasehold.core.member.Membership;
 import java.util.ArrayList;
@@ -53,20 +53,7 @@ class RecordedEventsTest {
 
   private static LeaseStateMachine machine(MemoryStore store) {
     LeaseStateMachine machine =
-        new LeaseStateMachine(
-            store,
-            store.keys(),
-            new LeaseChangeListener() {
-              @Override
-              public void granted(Lease lease) {}
-
-              @Override
-              public void revoked(List<Lease> leases) {}
-
-              @Override
-              public void checkpointed(List<Lease> leases) {}
-            },
-            KeyListener.NONE);
+        new LeaseStateMachine(store, store.keys(), LessorListener.NONE, KeyListener.NONE);
     machine.reload();
     return machine;
   }

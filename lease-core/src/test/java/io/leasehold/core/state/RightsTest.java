@@ -22,31 +22,20 @@ import io.leasehold.core.key.KeyRefusal;
 import io.leasehold.core.key.RangeQuery;
 import io.leasehold.core.key.Txn;
 import io.leasehold.core.key.TxnOp;
-import io.leasehold.core.lease.Lease;
+import io.leasehold.core.lessor.LessorListener;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests that permissions are enforced when a client's command is applied, however it arrived. */
 final class RightsTest {
-  private static final LeaseChangeListener NOBODY =
-      new LeaseChangeListener() {
-        @Override
-        public void granted(Lease lease) {}
-
-        @Override
-        public void revoked(List<Lease> leases) {}
-
-        @Override
-        public void checkpointed(List<Lease> leases) {}
-      };
 
   private final MemoryStore store = new MemoryStore();
   private final LeaseStateMachine machine = machine(store);
 
   private static LeaseStateMachine machine(MemoryStore store) {
     LeaseStateMachine machine =
-        new LeaseStateMachine(store, store.keys(), NOBODY, KeyListener.NONE);
+        new LeaseStateMachine(store, store.keys(), LessorListener.NONE, KeyListener.NONE);
     machine.reload();
     return machine;
   }

@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.PeerId;
-import java.lang.reflect.Proxy;
+import com.google.common.reflect.Reflection;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,37 +29,35 @@ final class FakeNode {
   List<PeerId> learners = List.of();
 
   Node node() {
-    return (Node)
-        Proxy.newProxyInstance(
-            Node.class.getClassLoader(),
-            new Class<?>[] {Node.class},
-            (proxy, method, arguments) -> {
-              switch (method.getName()) {
-                case "isLeader" -> {
-                  return isLeader;
-                }
-                case "listAlivePeers" -> {
-                  if (!isLeader) {
-                    throw new IllegalStateException("Not leader");
-                  }
-                  return alive;
-                }
-                case "transferLeadershipTo" -> {
-                  asked.add(method.getName() + " " + (PeerId) arguments[0]);
-                  return Status.OK();
-                }
-                case "listPeers", "listLearners" -> {
-                  if (!isLeader) {
-                    throw new IllegalStateException("Not leader");
-                  }
-                  return method.getName().equals("listPeers") ? peers : learners;
-                }
-                case "changePeers" -> asked.add(String.valueOf(arguments[0]));
-                case "snapshot" -> asked.add(method.getName());
-                default -> throw new UnsupportedOperationException(method.getName());
+    return Reflection.newProxy(
+        Node.class,
+        (proxy, method, arguments) -> {
+          switch (method.getName()) {
+            case "isLeader" -> {
+              return isLeader;
+            }
+            case "listAlivePeers" -> {
+              if (!isLeader) {
+                throw new IllegalStateException("Not leader");
               }
-              done.add((Closure) arguments[arguments.length - 1]);
-              return null;
-            });
+              return alive;
+            }
+            case "transferLeadershipTo" -> {
+              asked.add(method.getName() + " " + (PeerId) arguments[0]);
+              return Status.OK();
+            }
+            case "listPeers", "listLearners" -> {
+              if (!isLeader) {
+                throw new IllegalStateException("Not leader");
+              }
+              return method.getName().equals("listPeers") ? peers : learners;
+            }
+            case "changePeers" -> asked.add(String.valueOf(arguments[0]));
+            case "snapshot" -> asked.add(method.getName());
+            default -> throw new UnsupportedOperationException(method.getName());
+          }
+          done.add((Closure) arguments[arguments.length - 1]);
+          return null;
+        });
   }
 }

@@ -5,8 +5,8 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
+import com.google.common.reflect.Reflection;
 import io.leasehold.raft.jraft.rpc.Replicators;
-import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,20 +20,18 @@ final class FakeReplicatorGroup {
 
   Replicators replicators() {
     return new Replicators(
-        (ReplicatorGroup)
-            Proxy.newProxyInstance(
-                ReplicatorGroup.class.getClassLoader(),
-                new Class<?>[] {ReplicatorGroup.class},
-                (self, method, arguments) -> {
-                  if (!method.getName().equals("sendHeartbeat")) {
-                    throw new UnsupportedOperationException(method.getName());
-                  }
-                  @SuppressWarnings("unchecked") // the method's own parameter type
-                  RpcResponseClosure<AppendEntriesResponse> answer =
-                      (RpcResponseClosure<AppendEntriesResponse>) arguments[1];
-                  heartbeat((PeerId) arguments[0], answer);
-                  return null;
-                }),
+        Reflection.newProxy(
+            ReplicatorGroup.class,
+            (self, method, arguments) -> {
+              if (!method.getName().equals("sendHeartbeat")) {
+                throw new UnsupportedOperationException(method.getName());
+              }
+              @SuppressWarnings("unchecked") // the method's own parameter type
+              RpcResponseClosure<AppendEntriesResponse> answer =
+                  (RpcResponseClosure<AppendEntriesResponse>) arguments[1];
+              heartbeat((PeerId) arguments[0], answer);
+              return null;
+            }),
         (follower, request) -> notice(request));
   }
 

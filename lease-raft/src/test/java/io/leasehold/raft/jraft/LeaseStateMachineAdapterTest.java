@@ -22,8 +22,7 @@ import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.key.KeyReading;
 import io.leasehold.core.key.Txn;
 import io.leasehold.core.key.TxnOp;
-import io.leasehold.core.lease.Lease;
-import io.leasehold.core.state.LeaseChangeListener;
+import io.leasehold.core.lessor.LessorListener;
 import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.raft.CountingObserver;
 import io.leasehold.raft.EntryListener;
@@ -55,7 +54,7 @@ class LeaseStateMachineAdapterTest {
   @BeforeEach
   void open() {
     store = RocksStateStore.open(root.resolve("state"));
-    machine = new LeaseStateMachine(store, store.keys(), new NoListener(), keyChanges);
+    machine = new LeaseStateMachine(store, store.keys(), LessorListener.NONE, keyChanges);
     log =
         new LeaseStateMachineAdapter(
             System::nanoTime,
@@ -166,7 +165,7 @@ class LeaseStateMachineAdapterTest {
     storage.setServerAddr(new Endpoint("localhost", 1));
     try (RocksStateStore other = RocksStateStore.open(root.resolve("other"))) {
       LeaseStateMachine source =
-          new LeaseStateMachine(other, other.keys(), new NoListener(), KeyListener.NONE);
+          new LeaseStateMachine(other, other.keys(), LessorListener.NONE, KeyListener.NONE);
       for (int i = 0; i < 5; i++) {
         source.apply(TERM, put(Bytes.utf8("k"), new byte[1]));
       }
@@ -321,17 +320,6 @@ class LeaseStateMachineAdapterTest {
     public void reset(long revision) {
       told.add("reset " + revision);
     }
-  }
-
-  private static final class NoListener implements LeaseChangeListener {
-    @Override
-    public void granted(Lease lease) {}
-
-    @Override
-    public void revoked(List<Lease> leases) {}
-
-    @Override
-    public void checkpointed(List<Lease> leases) {}
   }
 
   private static final class NoRoles implements LeaseStateMachineAdapter.Roles {

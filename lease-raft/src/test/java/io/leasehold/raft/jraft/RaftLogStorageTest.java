@@ -100,9 +100,7 @@ class RaftLogStorageTest {
       try (DataDirectory directory =
           DataDirectory.open(root.resolve("n1"), "n1", CLUSTER, () -> 7)) {
         directory.establish();
-        RaftLogStorage storage =
-            new RaftLogStorage(
-                directory.raftLog().toString(), new RaftOptions(), directory.logReset(), fault);
+        RaftLogStorage storage = storage(directory, fault);
         assertThat(storage.init(options())).isTrue();
         String self = String.valueOf(ProcessHandle.current().pid());
         assertThat(
@@ -128,9 +126,7 @@ class RaftLogStorageTest {
       opened(directory).shutdown();
       Path current = directory.raftLog().resolve("CURRENT");
       Files.writeString(current, "MANIFEST-777777\n");
-      RaftLogStorage storage =
-          new RaftLogStorage(
-              directory.raftLog().toString(), new RaftOptions(), directory.logReset(), fault);
+      RaftLogStorage storage = storage(directory, fault);
       assertThat(storage.init(options())).isFalse();
     }
     assertThat(fault.describe("no reason", "")).contains("MANIFEST-777777", "No such file");
@@ -172,14 +168,14 @@ class RaftLogStorageTest {
   }
 
   private static RaftLogStorage opened(DataDirectory directory) {
-    RaftLogStorage storage =
-        new RaftLogStorage(
-            directory.raftLog().toString(),
-            new RaftOptions(),
-            directory.logReset(),
-            new StorageFault(directory.root()));
+    RaftLogStorage storage = storage(directory, new StorageFault(directory.root()));
     assertThat(storage.init(options())).isTrue();
     return storage;
+  }
+
+  private static RaftLogStorage storage(DataDirectory directory, StorageFault fault) {
+    return new RaftLogStorage(
+        directory.raftLog().toString(), new RaftOptions(), directory.logReset(), fault);
   }
 
   private static LogStorageOptions options() {

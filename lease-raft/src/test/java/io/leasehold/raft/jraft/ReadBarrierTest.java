@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
+import com.google.common.reflect.Reflection;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.lessor.Lessor;
 import io.leasehold.core.lessor.LessorConfig;
@@ -19,7 +20,6 @@ import io.leasehold.raft.jraft.lead.LeaderLease;
 import io.leasehold.raft.jraft.lead.VoteGate;
 import io.leasehold.raft.jraft.lead.VoteWindow;
 import io.leasehold.raft.jraft.rpc.ReadIndexSource;
-import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -223,19 +223,17 @@ class ReadBarrierTest {
   }
 
   private RaftClientService client() {
-    return (RaftClientService)
-        Proxy.newProxyInstance(
-            RaftClientService.class.getClassLoader(),
-            new Class<?>[] {RaftClientService.class},
-            (self, method, arguments) -> {
-              assertThat(method.getName()).isEqualTo("readIndex");
-              assertThat(arguments[0]).isEqualTo(OTHER.getEndpoint());
-              assertThat(((ReadIndexRequest) arguments[1]).getPeerId()).isEqualTo(OTHER.toString());
-              @SuppressWarnings("unchecked") // the method's own parameter type
-              RpcResponseClosure<ReadIndexResponse> answer =
-                  (RpcResponseClosure<ReadIndexResponse>) arguments[3];
-              questions.add(answer);
-              return null;
-            });
+    return Reflection.newProxy(
+        RaftClientService.class,
+        (self, method, arguments) -> {
+          assertThat(method.getName()).isEqualTo("readIndex");
+          assertThat(arguments[0]).isEqualTo(OTHER.getEndpoint());
+          assertThat(((ReadIndexRequest) arguments[1]).getPeerId()).isEqualTo(OTHER.toString());
+          @SuppressWarnings("unchecked") // the method's own parameter type
+          RpcResponseClosure<ReadIndexResponse> answer =
+              (RpcResponseClosure<ReadIndexResponse>) arguments[3];
+          questions.add(answer);
+          return null;
+        });
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
-import java.lang.reflect.Proxy;
+import com.google.common.reflect.Reflection;
 import org.junit.jupiter.api.Test;
 
 class SnapshotTriggerTest {
@@ -48,13 +48,11 @@ class SnapshotTriggerTest {
   @Test
   void nextIsTakenAfterOneThatCouldNotBegin() {
     node =
-        (Node)
-            Proxy.newProxyInstance(
-                Node.class.getClassLoader(),
-                new Class<?>[] {Node.class},
-                (proxy, method, arguments) -> {
-                  throw new IllegalStateException("a test says so");
-                });
+        Reflection.newProxy(
+            Node.class,
+            (proxy, method, arguments) -> {
+              throw new IllegalStateException("a test says so");
+            });
     turns.applied(110);
     node = fake.node();
     turns.applied(120);

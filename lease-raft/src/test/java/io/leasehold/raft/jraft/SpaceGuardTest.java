@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.common.reflect.Reflection;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LeaseIds;
 import io.leasehold.core.command.RevokeCause;
@@ -18,7 +19,6 @@ import io.leasehold.core.key.Txn;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.raft.jraft.rpc.Replicators;
 import io.leasehold.raft.member.DataDirectory;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -78,13 +78,11 @@ class SpaceGuardTest {
           new SpaceGuard(directory.space(), () -> List.of(one, two), () -> leads, Runnable::run);
       guard.askBy(
           new Replicators(
-              (ReplicatorGroup)
-                  Proxy.newProxyInstance(
-                      ReplicatorGroup.class.getClassLoader(),
-                      new Class<?>[] {ReplicatorGroup.class},
-                      (self, method, arguments) -> {
-                        throw new UnsupportedOperationException(method.getName());
-                      }),
+              Reflection.newProxy(
+                  ReplicatorGroup.class,
+                  (self, method, arguments) -> {
+                    throw new UnsupportedOperationException(method.getName());
+                  }),
               new Replicators.Links() {
                 @Override
                 public void sendOneWay(Endpoint follower, AppendEntriesRequest request) {

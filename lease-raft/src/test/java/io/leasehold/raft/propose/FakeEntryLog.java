@@ -3,7 +3,6 @@ package io.leasehold.raft.propose;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.Outcome;
-import io.leasehold.core.log.ProposalResult.Rejection;
 import io.leasehold.raft.codec.CorruptEntryException;
 import io.leasehold.raft.codec.EntryCodec;
 import java.nio.ByteBuffer;
@@ -84,12 +83,6 @@ final class FakeEntryLog implements EntryLog {
   void applyAll() {
     for (Appended entry = poll(); entry != null; entry = poll()) {
       entry.apply();
-    }
-  }
-
-  void rejectAll(Rejection reason) {
-    for (Appended entry = poll(); entry != null; entry = poll()) {
-      entry.done().rejected(reason);
     }
   }
 

@@ -4,6 +4,7 @@ import static io.leasehold.raft.storage.Stores.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ForwardingKeyView;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyView;
@@ -14,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class RangeCounterTest {
@@ -48,7 +48,7 @@ class RangeCounterTest {
         long oldest = Math.max(1, store.compactedRevision());
         long revision = oldest + random.nextLong(store.revision() - oldest + 1);
         KeyRange range = range(random);
-        assertThat(new RangeCounter(new Watched(), counted, pages).count(range, revision))
+        assertThat(new RangeCounter(new CountingView(), counted, pages).count(range, revision))
             .as("%s at %d, seed %d, change %d", range, revision, seed, i)
             .isEqualTo(store.count(range, revision));
       }
@@ -70,7 +70,7 @@ class RangeCounterTest {
       }
       read = 0;
       KeyRange rest = new KeyRange(key(at), null);
-      assertThat(new RangeCounter(new Watched(), counted, pages).count(rest, revision))
+      assertThat(new RangeCounter(new CountingView(), counted, pages).count(rest, revision))
           .isEqualTo(keys - at);
       assertThat(read).as("read for the page at %d", at).isLessThanOrEqualTo(2L * pageKeys);
     }
@@ -84,7 +84,7 @@ class RangeCounterTest {
     }
     long revision = store.revision();
     Counted counted = counted();
-    assertThat(new RangeCounter(new Watched(), counted, pages).count(ALL, revision))
+    assertThat(new RangeCounter(new CountingView(), counted, pages).count(ALL, revision))
         .isEqualTo(keys);
     for (int i = 0; i < keys; i++) {
       change(key(i), 0); // so many that it would take too long to look at them
@@ -93,7 +93,7 @@ class RangeCounterTest {
     for (int at = 300; at < keys; at += 300) {
       read = 0;
       KeyRange rest = new KeyRange(key(at), null);
-      assertThat(new RangeCounter(new Watched(), counted, pages).count(rest, revision))
+      assertThat(new RangeCounter(new CountingView(), counted, pages).count(rest, revision))
           .isEqualTo(keys - at);
       assertThat(read).as("read for the page at %d", at).isEqualTo(300);
     }
@@ -150,20 +150,10 @@ class RangeCounterTest {
   }
 
   /** The store, and what is read of it. */
-  private final class Watched implements KeyView {
+  private final class CountingView extends ForwardingKeyView {
     @Override
-    public long revision() {
-      return store.revision();
-    }
-
-    @Override
-    public long compactedRevision() {
-      return store.compactedRevision();
-    }
-
-    @Override
-    public @Nullable VersionedKeyValue get(Bytes key, long revision) {
-      return store.get(key, revision);
+    protected KeyView delegate() {
+      return store;
     }
 
     @Override
@@ -176,16 +166,6 @@ class RangeCounterTest {
       long count = store.count(range, revision);
       read += count;
       return count;
-    }
-
-    @Override
-    public void forEachEvent(long first, long last, Visitor<KeyEvent> visitor) {
-      store.forEachEvent(first, last, visitor);
-    }
-
-    @Override
-    public void forEachAttached(long leaseId, Visitor<Bytes> visitor) {
-      store.forEachAttached(leaseId, visitor);
     }
   }
 }

@@ -33,10 +33,9 @@ import io.leasehold.core.key.Txn;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.lease.Holder;
-import io.leasehold.core.lease.Lease;
+import io.leasehold.core.lessor.LessorListener;
 import io.leasehold.core.member.MemberChange;
 import io.leasehold.core.member.Membership;
-import io.leasehold.core.state.LeaseChangeListener;
 import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.raft.state.StateCopy;
@@ -67,20 +66,9 @@ class RestoredStateWriterTest {
   @TempDir Path temp;
 
   private static LeaseStateMachine machine(RocksStateStore store) {
-    LeaseChangeListener nobody =
-        new LeaseChangeListener() {
-          @Override
-          public void granted(Lease lease) {}
-
-          @Override
-          public void revoked(List<Lease> leases) {}
-
-          @Override
-          public void checkpointed(List<Lease> leases) {}
-        };
     LeaseStateMachine machine =
         new LeaseStateMachine(
-            store, store.keys(), nobody, KeyListener.NONE, DELETED_ONE_BY_ONE_MAX);
+            store, store.keys(), LessorListener.NONE, KeyListener.NONE, DELETED_ONE_BY_ONE_MAX);
     machine.reload();
     return machine;
   }

@@ -18,8 +18,7 @@ import io.leasehold.core.key.RandomCommands;
 import io.leasehold.core.key.Txn;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.VersionedKeyValue;
-import io.leasehold.core.lease.Lease;
-import io.leasehold.core.state.LeaseChangeListener;
+import io.leasehold.core.lessor.LessorListener;
 import io.leasehold.core.state.LeaseStateMachine;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -107,7 +106,7 @@ class SweepCrashModelTest {
 
     private static LeaseStateMachine machine(RocksStateStore store, int max) {
       LeaseStateMachine machine =
-          new LeaseStateMachine(store, store.keys(), new Deaf(), KeyListener.NONE, max);
+          new LeaseStateMachine(store, store.keys(), LessorListener.NONE, KeyListener.NONE, max);
       machine.reload();
       return machine;
     }
@@ -309,16 +308,5 @@ class SweepCrashModelTest {
       swept.close();
       named.close();
     }
-  }
-
-  private static final class Deaf implements LeaseChangeListener {
-    @Override
-    public void granted(Lease lease) {}
-
-    @Override
-    public void revoked(List<Lease> leases) {}
-
-    @Override
-    public void checkpointed(List<Lease> leases) {}
   }
 }

@@ -32,7 +32,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -50,7 +49,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class TlsPortTest {
   private static final String NOBODY = "nobody";
   private static final long CALL_SECONDS = 10;
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   @TempDir Path home;
   private final AtomicReference<String> caller = new AtomicReference<>("");

@@ -1,6 +1,7 @@
 package io.leasehold.server.fake;
 
 import static io.leasehold.core.Polling.await;
+import static io.leasehold.core.Polling.holdsSoon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ClientInterceptor;
@@ -62,12 +63,20 @@ public class ClientStream<Q, A> implements ClientResponseObserver<Q, A> {
     requests.onNext(request);
   }
 
-  public boolean isReady() {
-    return requests.isReady();
-  }
-
   public void read(int count) {
     requests.request(count);
+  }
+
+  /** Sends requests until the member reads no more, and returns how many it has sent. */
+  public int sendUntilBlocked(Runnable send) {
+    int limit = 2_000_000;
+    int sent = 0;
+    while (sent < limit && holdsSoon(requests::isReady)) {
+      send.run();
+      sent++;
+    }
+    assertThat(sent).isLessThan(limit);
+    return sent;
   }
 
   public void halfClose() {

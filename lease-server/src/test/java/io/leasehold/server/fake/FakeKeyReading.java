@@ -2,16 +2,16 @@ package io.leasehold.server.fake;
 
 import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ForwardingKeyView;
 import io.leasehold.core.key.HistoryHash;
-import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.MemoryKeyStore;
-import io.leasehold.core.key.VersionedKeyValue;
-import org.jspecify.annotations.Nullable;
 
 /** Holds a reader's private copy of the keys. */
-final class FakeKeyReading implements KeyReading {
+final class FakeKeyReading extends ForwardingKeyView implements KeyReading {
+
   private final MemoryKeyStore keys;
 
   FakeKeyReading(MemoryKeyStore keys) {
@@ -19,38 +19,8 @@ final class FakeKeyReading implements KeyReading {
   }
 
   @Override
-  public long revision() {
-    return keys.revision();
-  }
-
-  @Override
-  public long compactedRevision() {
-    return keys.compactedRevision();
-  }
-
-  @Override
-  public @Nullable VersionedKeyValue get(Bytes key, long revision) {
-    return keys.get(key, revision);
-  }
-
-  @Override
-  public void forEach(KeyRange range, long revision, Visitor<VersionedKeyValue> visitor) {
-    keys.forEach(range, revision, visitor);
-  }
-
-  @Override
-  public long count(KeyRange range, long revision) {
-    return keys.count(range, revision);
-  }
-
-  @Override
-  public void forEachEvent(long first, long last, Visitor<KeyEvent> visitor) {
-    keys.forEachEvent(first, last, visitor);
-  }
-
-  @Override
-  public void forEachAttached(long leaseId, Visitor<Bytes> visitor) {
-    keys.forEachAttached(leaseId, visitor);
+  protected KeyView delegate() {
+    return keys;
   }
 
   @Override

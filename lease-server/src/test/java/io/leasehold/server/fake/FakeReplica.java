@@ -12,15 +12,14 @@ import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyReading;
 import io.leasehold.core.key.MemoryKeyStore;
-import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.lessor.Lessor;
 import io.leasehold.core.lessor.LessorConfig;
+import io.leasehold.core.lessor.LessorListener;
 import io.leasehold.core.lessor.LessorObserver;
 import io.leasehold.core.log.CommandLog;
 import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.state.AlarmRecord;
-import io.leasehold.core.state.LeaseChangeListener;
 import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.MemoryStore;
@@ -87,7 +86,8 @@ public final class FakeReplica implements Replica {
   FakeReplica(FakeCluster cluster, String name) {
     this.cluster = cluster;
     this.name = name;
-    this.state = new LeaseStateMachine(store, keys, new Listener(), new KeyChanges());
+    this.state =
+        new LeaseStateMachine(store, keys, new LessorListener(() -> lessor), new KeyChanges());
     this.thread =
         Executors.newSingleThreadScheduledExecutor(
             task -> {
@@ -599,32 +599,6 @@ public final class FakeReplica implements Replica {
     @Override
     public void compacted(long revision) {
       keyListener.compacted(revision);
-    }
-  }
-
-  private final class Listener implements LeaseChangeListener {
-    @Override
-    public void granted(Lease lease) {
-      Lessor now = lessor;
-      if (now != null) {
-        now.granted(lease);
-      }
-    }
-
-    @Override
-    public void revoked(List<Lease> leases) {
-      Lessor now = lessor;
-      if (now != null) {
-        now.revoked(leases);
-      }
-    }
-
-    @Override
-    public void checkpointed(List<Lease> leases) {
-      Lessor now = lessor;
-      if (now != null) {
-        now.checkpointed(leases);
-      }
     }
   }
 }

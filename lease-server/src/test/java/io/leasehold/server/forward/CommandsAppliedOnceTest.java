@@ -20,14 +20,12 @@ import io.leasehold.raft.proto.v1.CommandRefusals;
 import io.leasehold.server.fake.FakeCall;
 import io.leasehold.server.fake.FakeCluster;
 import io.leasehold.server.fake.FakeCluster.Commits;
-import io.leasehold.server.route.LeaderOperations;
+import io.leasehold.server.fake.StubLeader;
 import io.leasehold.server.route.LocalLeader;
 import io.leasehold.server.route.PendingCommands;
-import io.leasehold.server.route.RenewalReply;
 import io.leasehold.server.route.Reply;
 import io.leasehold.server.route.RequestFailure;
 import io.leasehold.server.route.RequestRouter;
-import io.leasehold.server.route.TimeLeft;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -198,7 +196,7 @@ final class CommandsAppliedOnceTest {
   }
 
   /** Carries one command, well or badly. When it loses anything, the stream is over. */
-  private final class BadLink extends FakeCall<CommandRefusals> implements LeaderOperations {
+  private final class BadLink extends FakeCall<CommandRefusals> implements StubLeader {
     private final Member from;
     private final Member to;
     private volatile long lastTerm;
@@ -236,16 +234,6 @@ final class CommandsAppliedOnceTest {
       } else {
         refused.getNotNowList().forEach(n -> from.pending.refused(n, Rejection.NOT_LEADER));
       }
-    }
-
-    @Override
-    public void renew(long[] leaseIds, RenewalReply reply) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void remaining(long leaseId, Reply<TimeLeft> reply) {
-      throw new UnsupportedOperationException();
     }
   }
 }

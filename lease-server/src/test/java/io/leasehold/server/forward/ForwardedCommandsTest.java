@@ -12,10 +12,7 @@ import io.leasehold.raft.codec.EntryCodec;
 import io.leasehold.raft.proto.v1.CommandBatch;
 import io.leasehold.raft.proto.v1.CommandRefusals;
 import io.leasehold.server.fake.FakeCall;
-import io.leasehold.server.route.LeaderOperations;
-import io.leasehold.server.route.RenewalReply;
-import io.leasehold.server.route.Reply;
-import io.leasehold.server.route.TimeLeft;
+import io.leasehold.server.fake.StubLeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -99,21 +96,11 @@ final class ForwardedCommandsTest {
   }
 
   /** Takes all commands. */
-  private final class Appending implements LeaderOperations {
+  private final class Appending implements StubLeader {
     @Override
     public void append(LoggedCommand command, long term) {
       assertThat(term).isEqualTo(TERM);
       appended.add(command.request().number());
-    }
-
-    @Override
-    public void renew(long[] leaseIds, RenewalReply reply) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void remaining(long leaseId, Reply<TimeLeft> reply) {
-      throw new UnsupportedOperationException();
     }
   }
 

@@ -1,7 +1,6 @@
 package io.leasehold.server.lease;
 
 import static io.leasehold.core.Polling.await;
-import static io.leasehold.core.Polling.holdsSoon;
 import static io.leasehold.server.fake.ClientStream.requiringLeader;
 import static io.leasehold.server.fake.LeaseCalls.assertRefused;
 import static io.leasehold.server.fake.LeaseCalls.grant;
@@ -277,18 +276,12 @@ final class KeepAliveTest {
   void clientThatDoesNotReadGetsBackpressureWithoutAffectingOthers() throws Exception {
     grant(cluster.leases("n1"), 1, 30);
     KeepAliveClient lazy = KeepAliveClient.openUnread(stub("n1"));
-    int sent = 0;
-    int limit = 2_000_000;
-    while (sent < limit && holdsSoon(lazy::isReady)) {
-      lazy.send(1);
-      sent++;
-    }
-    assertThat(sent).isLessThan(limit);
+    int sent = lazy.sendUntilBlocked(() -> lazy.send(1));
     KeepAliveClient other = KeepAliveClient.open(stub("n1"));
     assertThat(other.renew(1)).isEqualTo(30);
-    int expected = sent;
-    lazy.read(expected);
-    await().until(() -> lazy.answered() == expected);
+
+    lazy.read(sent);
+    await().until(() -> lazy.answered() == sent);
   }
 
   @Test

@@ -1,7 +1,6 @@
 package io.leasehold.server.lease;
 
 import static io.leasehold.core.Polling.await;
-import static io.leasehold.core.Polling.holdsSoon;
 import static io.leasehold.server.fake.LeaseCalls.grant;
 import static io.leasehold.server.fake.LeaseCalls.revoke;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -276,17 +275,11 @@ final class RenewBatchTest {
   void clientThatDoesNotReadGetsBackpressureWithoutAffectingOthers() throws Exception {
     grantAll(1, 1, 30);
     RenewBatchClient lazy = RenewBatchClient.openUnread(cluster.renewals("n1"));
-    int sent = 0;
-    int limit = 2_000_000;
-    while (sent < limit && holdsSoon(lazy::isReady)) {
-      lazy.send(1);
-      sent++;
-    }
-    assertThat(sent).isLessThan(limit);
+    int sent = lazy.sendUntilBlocked(() -> lazy.send(1));
     assertRenewed(open("n1").renew(1), 30_000);
-    int expected = sent;
-    lazy.read(expected);
-    await().until(() -> lazy.answered() == expected);
+
+    lazy.read(sent);
+    await().until(() -> lazy.answered() == sent);
   }
 
   @Test

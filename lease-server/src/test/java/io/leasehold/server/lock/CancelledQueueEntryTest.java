@@ -42,23 +42,23 @@ class CancelledQueueEntryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"lock", "campaign"})
-  void clientThatGetsItsAnswerKeepsThePlace(String what) {
+  void clientThatGetsItsAnswerKeepsTheEntry(String what) {
     Call<Object> call = new Call<>();
     begin(what, LEASE, call);
     keys.run();
     assertThat(call.answered).isTrue();
-    assertThat(places()).isEqualTo(1);
+    assertThat(entries()).isEqualTo(1);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"lock", "campaign"})
-  void clientThatGivesUpBeforeItsPlaceIsTakenKeepsNone(String what) {
+  void clientThatGivesUpBeforeItsEntryIsTakenKeepsNone(String what) {
     Call<Object> call = new Call<>();
     begin(what, LEASE, call);
     call.giveUp();
     keys.run();
     assertThat(call.answered).isFalse();
-    assertThat(places()).isZero();
+    assertThat(entries()).isZero();
   }
 
   @ParameterizedTest
@@ -69,7 +69,7 @@ class CancelledQueueEntryTest {
     begin(what, LEASE, call);
     keys.run();
     assertThat(call.answered).isTrue();
-    assertThat(places()).isZero();
+    assertThat(entries()).isZero();
   }
 
   @ParameterizedTest
@@ -79,12 +79,12 @@ class CancelledQueueEntryTest {
     begin(what, 0, call);
     call.giveUp();
     keys.run();
-    assertThat(places()).isZero();
+    assertThat(entries()).isZero();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"lock", "campaign"})
-  void nextInLineIsNotKeptWaitingByOneWhoGaveUp(String what) {
+  void nextWaiterIsNotKeptWaitingByOneWhoGaveUp(String what) {
     Call<Object> first = new Call<>();
     Call<Object> second = new Call<>();
     first.givesUpAtTheAnswer = true;
@@ -93,7 +93,7 @@ class CancelledQueueEntryTest {
     begin(what, LEASE + 1, second);
     keys.run();
     assertThat(second.answered).isTrue();
-    assertThat(places()).isEqualTo(1);
+    assertThat(entries()).isEqualTo(1);
   }
 
   @SuppressWarnings({"unchecked", "rawtypes"})
@@ -106,7 +106,7 @@ class CancelledQueueEntryTest {
     }
   }
 
-  private long places() {
+  private long entries() {
     return keys.view().count(new KeyRange(Bytes.EMPTY, null), keys.view().revision());
   }
 

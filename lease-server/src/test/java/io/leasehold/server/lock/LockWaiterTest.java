@@ -18,9 +18,9 @@ class LockWaiterTest {
 
   @Test
   void c67_freeLockIsTakenAtOnceAndItsTokenIsTheRevision() {
-    QueueHead place = settled(enter(0xabc)).join();
-    assertThat(place.key()).isEqualTo(Bytes.utf8("lock/abc"));
-    assertThat(place.createRevision()).isEqualTo(place.revision()).isEqualTo(2);
+    QueueHead entry = settled(enter(0xabc)).join();
+    assertThat(entry.key()).isEqualTo(Bytes.utf8("lock/abc"));
+    assertThat(entry.createRevision()).isEqualTo(entry.revision()).isEqualTo(2);
     assertThat(keys.watches()).isZero();
   }
 
@@ -163,10 +163,10 @@ class LockWaiterTest {
 
   @Test
   void unknownLeaseIsRefused() {
-    CompletableFuture<QueueHead> place =
+    CompletableFuture<QueueHead> entry =
         new LockWaiter(keys, Bytes.utf8("lock"), 77, Bytes.EMPTY, EXPIRED).enter();
-    settle(place);
-    assertThatThrownBy(place::join).hasMessageContaining("requested lease not found");
+    settle(entry);
+    assertThatThrownBy(entry::join).hasMessageContaining("requested lease not found");
   }
 
   @Test
@@ -191,10 +191,10 @@ class LockWaiterTest {
   void leavingBeforeTheEntryIsConfirmedRemovesIt() {
     keys.lease(2);
     LockWaiter leaver = new LockWaiter(keys, Bytes.utf8("lock"), 2, Bytes.EMPTY, EXPIRED);
-    CompletableFuture<QueueHead> place = leaver.enter();
+    CompletableFuture<QueueHead> entry = leaver.enter();
     leaver.leave();
     keys.run();
-    assertThat(place).isCancelled();
+    assertThat(entry).isCancelled();
     assertThat(keys.view().get(Bytes.utf8("lock/2"), keys.view().revision())).isNull();
   }
 
@@ -208,19 +208,19 @@ class LockWaiterTest {
 
   /** Any order of arrivals, ends and departures: never two holders, and no waiter starves. */
   @Test
-  void lineHasOneHolderAtATimeWhateverHappens() {
+  void queueHasOneHolderAtATimeWhateverHappens() {
     for (long seed = 1; seed <= 200; seed++) {
       Random random = new Random(seed);
       FakeKeys space = new FakeKeys();
-      List<CompletableFuture<QueueHead>> places = new ArrayList<>();
+      List<CompletableFuture<QueueHead>> entries = new ArrayList<>();
       List<Long> leases = new ArrayList<>();
       for (int step = 0; step < 60; step++) {
         int choice = random.nextInt(10);
         if (choice < 4) {
-          long lease = places.size() + 1L;
+          long lease = entries.size() + 1L;
           space.lease(lease);
           leases.add(lease);
-          places.add(
+          entries.add(
               new LockWaiter(space, Bytes.utf8("lock"), lease, Bytes.EMPTY, EXPIRED).enter());
         } else if (choice < 6 && !leases.isEmpty()) {
           space.end(leases.remove(random.nextInt(leases.size())));
@@ -238,11 +238,11 @@ class LockWaiterTest {
         space.run();
         List<Long> holders = new ArrayList<>();
         for (long lease : leases) {
-          CompletableFuture<QueueHead> place = places.get((int) lease - 1);
-          assertThat(place.isCompletedExceptionally())
+          CompletableFuture<QueueHead> entry = entries.get((int) lease - 1);
+          assertThat(entry.isCompletedExceptionally())
               .as("seed %d, lease %d", seed, lease)
               .isFalse();
-          if (place.isDone()) {
+          if (entry.isDone()) {
             holders.add(lease);
           }
         }
@@ -253,7 +253,7 @@ class LockWaiterTest {
         leases.remove(holders.get(0));
         space.end(holders.get(0));
       }
-      assertThat(places).as("seed %d", seed).allSatisfy(place -> assertThat(place).isDone());
+      assertThat(entries).as("seed %d", seed).allSatisfy(entry -> assertThat(entry).isDone());
       assertThat(space.watches()).as("seed %d", seed).isZero();
     }
   }
@@ -261,30 +261,30 @@ class LockWaiterTest {
   @Test
   void leavingBeforeEnteringCreatesNoEntry() {
     keys.lease(1);
-    LockWaiter contender = new LockWaiter(keys, Bytes.utf8("lock"), 1, Bytes.EMPTY, EXPIRED);
-    contender.leave();
-    settle(contender.enter());
+    LockWaiter waiter = new LockWaiter(keys, Bytes.utf8("lock"), 1, Bytes.EMPTY, EXPIRED);
+    waiter.leave();
+    settle(waiter.enter());
     assertThat(keys.view().get(Bytes.utf8("lock/1"), keys.view().revision())).isNull();
   }
 
   @Test
   void releasedEntryPassesTheLockToTheNextWaiter() {
     keys.lease(1);
-    LockWaiter contender = new LockWaiter(keys, Bytes.utf8("lock"), 1, Bytes.EMPTY, EXPIRED);
-    settle(contender.enter());
+    LockWaiter waiter = new LockWaiter(keys, Bytes.utf8("lock"), 1, Bytes.EMPTY, EXPIRED);
+    settle(waiter.enter());
     CompletableFuture<QueueHead> second = settled(enter(2));
-    contender.giveBack();
+    waiter.giveBack();
     assertThat(settled(second)).isDone();
   }
 
   @Test
   void recreatedEntryIsNotReleased() {
     keys.lease(1);
-    LockWaiter contender = new LockWaiter(keys, Bytes.utf8("lock"), 1, Bytes.EMPTY, EXPIRED);
-    settle(contender.enter());
+    LockWaiter waiter = new LockWaiter(keys, Bytes.utf8("lock"), 1, Bytes.EMPTY, EXPIRED);
+    settle(waiter.enter());
     keys.delete("lock/1");
     QueueHead later = settled(enter(1)).join();
-    contender.giveBack();
+    waiter.giveBack();
     keys.run();
     assertThat(keys.view().get(later.key(), keys.view().revision())).isNotNull();
   }
@@ -298,14 +298,14 @@ class LockWaiterTest {
     return new LockWaiter(keys, Bytes.utf8("lock"), leaseId, Bytes.utf8(value), EXPIRED).enter();
   }
 
-  private CompletableFuture<QueueHead> settled(CompletableFuture<QueueHead> place) {
-    settle(place);
-    return place;
+  private CompletableFuture<QueueHead> settled(CompletableFuture<QueueHead> entry) {
+    settle(entry);
+    return entry;
   }
 
   /** Answers all requests; the queue entry's outcome is irrelevant or checked later. */
-  private void settle(CompletableFuture<QueueHead> place) {
-    assertThat(place).isNotNull();
+  private void settle(CompletableFuture<QueueHead> entry) {
+    assertThat(entry).isNotNull();
     keys.run();
   }
 }

@@ -35,9 +35,9 @@ class SharedQueueEntryTest {
   }
 
   @Test
-  void deleteOfAWaitThatIsOverSparesThePlaceThatALaterCallTookOver() {
+  void deleteOfAWaitThatIsOverSparesTheEntryThatALaterCallTookOver() {
     assertThat(enter(OTHER)).isCompleted();
-    LockWaiter leaver = contender(LEASE);
+    LockWaiter leaver = waiter(LEASE);
     settle(leaver.enter());
     keys.parks(true);
     leaver.leave();
@@ -48,13 +48,13 @@ class SharedQueueEntryTest {
     assertThat(later).isCompleted();
     keys.unpark();
     keys.run();
-    assertThat(place()).isNotNull();
+    assertThat(entry()).isNotNull();
     assertThat(enter(OTHER)).isNotDone();
   }
 
   @Test
-  void deleteOfAMissedAnswerSparesThePlaceThatALaterCallTookOver() {
-    LockWaiter missed = contender(LEASE);
+  void deleteOfAMissedAnswerSparesTheEntryThatALaterCallTookOver() {
+    LockWaiter missed = waiter(LEASE);
     settle(missed.enter());
     keys.parks(true);
     missed.giveBack();
@@ -62,24 +62,24 @@ class SharedQueueEntryTest {
     assertThat(enter(LEASE)).isCompleted();
     keys.unpark();
     keys.run();
-    assertThat(place()).isNotNull();
+    assertThat(entry()).isNotNull();
   }
 
   @Test
-  void callThatFindsTheFirstPlaceTakenAndMissesItsAnswerLeavesItToTheHolder() {
+  void callThatFindsTheFirstEntryTakenAndMissesItsAnswerLeavesItToTheHolder() {
     assertThat(enter(LEASE)).isCompleted();
-    LockWaiter missed = contender(LEASE);
+    LockWaiter missed = waiter(LEASE);
     settle(missed.enter());
     missed.giveBack();
     keys.run();
-    assertThat(place()).isNotNull();
+    assertThat(entry()).isNotNull();
   }
 
   @Test
-  void callThatCameLaterAndLeavesWhenTheTurnComesLeavesThePlaceToTheHolder() {
+  void callThatCameLaterAndLeavesWhenTheTurnComesLeavesTheEntryToTheHolder() {
     assertThat(enter(OTHER)).isCompleted();
     CompletableFuture<QueueHead> holder = enter(LEASE);
-    LockWaiter later = contender(LEASE);
+    LockWaiter later = waiter(LEASE);
     CompletableFuture<QueueHead> missed = later.enter();
     keys.run();
     keys.delete("lock/9");
@@ -88,54 +88,54 @@ class SharedQueueEntryTest {
     assertThat(missed).isCompleted();
     later.giveBack();
     keys.run();
-    assertThat(place()).isNotNull();
+    assertThat(entry()).isNotNull();
   }
 
   @Test
-  void placeIsGivenUpByTheCallThatWroteItLast() {
+  void entryIsGivenUpByTheCallThatWroteItLast() {
     assertThat(enter(OTHER)).isCompleted();
-    LockWaiter earlier = contender(LEASE);
+    LockWaiter earlier = waiter(LEASE);
     settle(earlier.enter());
-    LockWaiter later = contender(LEASE);
+    LockWaiter later = waiter(LEASE);
     settle(later.enter());
     earlier.leave();
     keys.run();
-    assertThat(place()).isNotNull();
+    assertThat(entry()).isNotNull();
     later.leave();
     keys.run();
-    assertThat(place()).isNull();
+    assertThat(entry()).isNull();
     assertThat(keys.watches()).isZero();
   }
 
   @Test
   void callsOfOneLeaseHaveOneTokenAndTheLastOnesValue() {
     assertThat(enter(OTHER)).isCompleted();
-    CompletableFuture<QueueHead> one = contender(LEASE, "one").enter();
+    CompletableFuture<QueueHead> one = waiter(LEASE, "one").enter();
     keys.run();
-    VersionedKeyValue taken = place();
-    CompletableFuture<QueueHead> two = contender(LEASE, "two").enter();
+    VersionedKeyValue taken = entry();
+    CompletableFuture<QueueHead> two = waiter(LEASE, "two").enter();
     keys.run();
     keys.delete("lock/9");
     keys.run();
     assertThat(one.join().createRevision())
         .isEqualTo(two.join().createRevision())
         .isEqualTo(taken.createRevision());
-    assertThat(place().value()).isEqualTo(Bytes.utf8("two"));
+    assertThat(entry().value()).isEqualTo(Bytes.utf8("two"));
   }
 
   @Test
   void entryCreatedAfterCancellationIsRemoved() {
     assertThat(enter(OTHER)).isCompleted();
-    LockWaiter leaver = contender(LEASE);
+    LockWaiter leaver = waiter(LEASE);
     keys.parks(true);
-    CompletableFuture<QueueHead> place = leaver.enter();
+    CompletableFuture<QueueHead> entry = leaver.enter();
     keys.parks(false);
     leaver.leave();
     keys.run();
     keys.unpark();
     keys.run();
-    assertThat(place).isCancelled();
-    assertThat(place()).isNull();
+    assertThat(entry).isCancelled();
+    assertThat(entry()).isNull();
   }
 
   /**
@@ -145,7 +145,7 @@ class SharedQueueEntryTest {
    */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void holderKeepsItsPlaceWhateverOthersGiveUp(boolean areLeasesShared) {
+  void holderKeepsItsEntryWhateverOthersGiveUp(boolean areLeasesShared) {
     int held = 0;
     for (long seed = 1; seed <= RUNS; seed++) {
       held += new Run(seed, areLeasesShared).all();
@@ -192,7 +192,7 @@ class SharedQueueEntryTest {
       check();
       if (!areLeasesShared) {
         assertThat(space.view().count(KeyRange.prefix(Bytes.EMPTY), space.view().revision()))
-            .as("places left with seed %d", seed)
+            .as("entries left with seed %d", seed)
             .isEqualTo(holders.size());
       }
       assertThat(space.watches()).as("seed %d", seed).isZero();
@@ -202,20 +202,20 @@ class SharedQueueEntryTest {
     private void call() {
       long lease = areLeasesShared ? 1 + random.nextInt(SHARED_LEASES) : calls.size() + 1;
       space.lease(lease);
-      LockWaiter contender =
+      LockWaiter waiter =
           new LockWaiter(space, Bytes.utf8("lock"), lease, Bytes.EMPTY, Status.ABORTED);
       boolean isThere = random.nextInt(3) > 0;
-      calls.add(contender);
+      calls.add(waiter);
       CompletableFuture<Void> unused =
-          contender
+          waiter
               .enter()
               .thenAccept(
-                  place -> {
+                  entry -> {
                     if (isThere) {
                       holders.add(lease);
                       held++;
                     } else {
-                      contender.giveBack();
+                      waiter.giveBack();
                     }
                   });
     }
@@ -244,27 +244,27 @@ class SharedQueueEntryTest {
     }
   }
 
-  private LockWaiter contender(long leaseId) {
-    return contender(leaseId, "");
+  private LockWaiter waiter(long leaseId) {
+    return waiter(leaseId, "");
   }
 
-  private LockWaiter contender(long leaseId, String value) {
+  private LockWaiter waiter(long leaseId, String value) {
     return new LockWaiter(keys, Bytes.utf8("lock"), leaseId, Bytes.utf8(value), Status.ABORTED);
   }
 
   private CompletableFuture<QueueHead> enter(long leaseId) {
-    CompletableFuture<QueueHead> place = contender(leaseId).enter();
+    CompletableFuture<QueueHead> entry = waiter(leaseId).enter();
     keys.run();
-    return place;
+    return entry;
   }
 
   /** Answers all requests; the queue entry's outcome is checked later. */
-  private void settle(CompletableFuture<QueueHead> place) {
-    assertThat(place).isNotNull();
+  private void settle(CompletableFuture<QueueHead> entry) {
+    assertThat(entry).isNotNull();
     keys.run();
   }
 
-  private @Nullable VersionedKeyValue place() {
+  private @Nullable VersionedKeyValue entry() {
     return keys.view().get(Bytes.utf8("lock/1"), keys.view().revision());
   }
 }

@@ -11,6 +11,7 @@ import io.leasehold.core.command.RequestId;
 import io.leasehold.core.key.KeyRefusal;
 import io.leasehold.core.log.ProposalResult.Rejection;
 import io.leasehold.server.fake.FakeCluster;
+import io.leasehold.server.fake.StubLeader;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -342,16 +343,7 @@ final class PendingCommandsTest {
   }
 
   /** The leader. */
-  private final class Remote implements LeaderOperations {
-    @Override
-    public void renew(long[] leaseIds, RenewalReply reply) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void remaining(long leaseId, Reply<TimeLeft> reply) {
-      throw new UnsupportedOperationException();
-    }
+  private final class Remote implements StubLeader {
 
     @Override
     public void append(LoggedCommand command, long term) {

@@ -3,8 +3,8 @@ package io.leasehold.server.route;
 import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.server.fake.FakeCluster;
+import io.leasehold.server.fake.StubLeader;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -49,7 +49,7 @@ final class RenewalRequestTest {
   }
 
   /** What the client receives: position and TTL, or position and failure. */
-  private static final class Told implements RenewalReply {
+  private static final class Results implements RenewalReply {
     private final List<String> answers = new CopyOnWriteArrayList<>();
     private Runnable giveUp;
 
@@ -93,10 +93,10 @@ final class RenewalRequestTest {
     replicas.close();
   }
 
-  private Told renew(long... leaseIds) {
-    Told told = new Told();
-    told.giveUp = router.renew(leaseIds, told);
-    return told;
+  private Results renew(long... leaseIds) {
+    Results results = new Results();
+    results.giveUp = router.renew(leaseIds, results);
+    return results;
   }
 
   private Asked nextAttempt() throws InterruptedException {
@@ -107,66 +107,66 @@ final class RenewalRequestTest {
 
   @Test
   void partialResultsAreDeliveredAsTheyArrive() throws Exception {
-    Told told = renew(10, 11, 12, 13);
+    Results results = renew(10, 11, 12, 13);
     Asked attempt = nextAttempt();
     assertThat(attempt.leaseIds()).containsExactly(10L, 11L, 12L, 13L);
     attempt.renewed(30_000, 0, 2);
-    assertThat(told.answers).containsExactly("0: 30000", "2: 30000");
+    assertThat(results.answers).containsExactly("0: 30000", "2: 30000");
     attempt.notFound(3);
     assertThat(router.waiting()).isEqualTo(4);
     attempt.renewed(20_000, 1);
-    assertThat(told.answers).containsExactly("0: 30000", "2: 30000", "3: 0", "1: 20000");
+    assertThat(results.answers).containsExactly("0: 30000", "2: 30000", "3: 0", "1: 20000");
     assertThat(router.waiting()).isZero();
   }
 
   @Test
   void onlyWhatWasNotDecidedIsAskedForAgain() throws Exception {
-    Told told = renew(10, 11, 12, 13);
+    Results results = renew(10, 11, 12, 13);
     nextAttempt().tryAgain(0, 1, 2, 3);
     Asked second = nextAttempt();
     assertThat(second.leaseIds()).containsExactly(10L, 11L, 12L, 13L);
     second.reply().answered(new int[] {1, 2}, new long[] {30_000, 0});
     second.tryAgain(3, 0);
-    assertThat(told.answers).containsExactly("1: 30000", "2: 0");
+    assertThat(results.answers).containsExactly("1: 30000", "2: 0");
     Asked third = nextAttempt();
     assertThat(third.leaseIds()).containsExactly(10L, 13L);
     third.renewed(40_000, 1);
     third.notFound(0);
-    assertThat(told.answers).containsExactly("1: 30000", "2: 0", "3: 40000", "0: 0");
+    assertThat(results.answers).containsExactly("1: 30000", "2: 0", "3: 40000", "0: 0");
   }
 
   @Test
   void leaseThatWaitsHoldsUpNoOtherThatIsAskedForAgain() throws Exception {
-    Told told = renew(10, 11, 12);
+    Results results = renew(10, 11, 12);
     Asked first = nextAttempt();
     first.tryAgain(2);
     Asked second = nextAttempt();
     assertThat(second.leaseIds()).containsExactly(12L);
     second.renewed(30_000, 0);
-    assertThat(told.answers).containsExactly("2: 30000");
+    assertThat(results.answers).containsExactly("2: 30000");
     // Positions are those of the attempt that is answered.
     first.renewed(20_000, 0, 1);
-    assertThat(told.answers).containsExactly("2: 30000", "0: 20000", "1: 20000");
+    assertThat(results.answers).containsExactly("2: 30000", "0: 20000", "1: 20000");
     assertThat(router.waiting()).isZero();
   }
 
   @Test
   void leasesWithoutAnAnswerFailAtTheDeadline() throws Exception {
-    Told told = renew(10, 11, 12);
+    Results results = renew(10, 11, 12);
     Asked attempt = nextAttempt();
     attempt.renewed(30_000, 1);
     aheadNanos.set(RequestRouter.DEADLINE_NANOS);
-    await().until(() -> told.answers.size() == 3);
-    assertThat(told.answers).containsExactly("1: 30000", "0: TIMED_OUT", "2: TIMED_OUT");
+    await().until(() -> results.answers.size() == 3);
+    assertThat(results.answers).containsExactly("1: 30000", "0: TIMED_OUT", "2: TIMED_OUT");
     // Arrives too late and is discarded.
     attempt.renewed(30_000, 0, 2);
-    assertThat(told.answers).hasSize(3);
+    assertThat(results.answers).hasSize(3);
     assertThat(router.waiting()).isZero();
   }
 
   @Test
   void cancelledRenewalsAreNotRetried() throws Exception {
-    Told givenUp = renew(10);
+    Results givenUp = renew(10);
     Asked attempt = nextAttempt();
     givenUp.giveUp.run();
     assertThat(router.waiting()).isZero();
@@ -210,20 +210,10 @@ final class RenewalRequestTest {
   }
 
   /** The leader. */
-  private final class Remote implements LeaderOperations {
+  private final class Remote implements StubLeader {
     @Override
     public void renew(long[] leaseIds, RenewalReply reply) {
       asked.add(new Asked(LongStream.of(leaseIds).boxed().toList(), reply));
-    }
-
-    @Override
-    public void remaining(long leaseId, Reply<TimeLeft> reply) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void append(LoggedCommand command, long term) {
-      throw new UnsupportedOperationException();
     }
   }
 }

@@ -5,8 +5,10 @@ import static io.leasehold.server.watch.WatchBench.prefix;
 import static io.leasehold.server.watch.WatchBench.withPrevious;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.reflect.Reflection;
 import io.leasehold.core.key.Bytes;
 import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.KeyReading;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Supplier;
@@ -547,7 +549,7 @@ final class WatchHubTest {
               () -> {
                 if (isBroken[0]) {
                   isBroken[0] = false;
-                  return new BrokenReading(failure);
+                  return failingReading(failure);
                 }
                 return keys.open();
               },
@@ -653,5 +655,17 @@ final class WatchHubTest {
     assertThat(sink.take())
         .containsExactlyInAnyOrder(
             "0@2: k1=v@2", "1@2: k1=v@2", "2@2: k1=v@2", "3@2: k1=v@2", "4@2: k1=v@2");
+  }
+
+  /** Returns a view whose reads all fail. */
+  private static KeyReading failingReading(Supplier<Throwable> failure) {
+    return Reflection.newProxy(
+        KeyReading.class,
+        (self, method, arguments) -> {
+          if (method.getName().equals("close")) {
+            return null;
+          }
+          throw failure.get();
+        });
   }
 }

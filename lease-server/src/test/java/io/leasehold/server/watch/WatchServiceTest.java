@@ -1,7 +1,6 @@
 package io.leasehold.server.watch;
 
 import static io.leasehold.core.Polling.await;
-import static io.leasehold.core.Polling.holdsSoon;
 import static io.leasehold.server.fake.KeyCalls.bytes;
 import static io.leasehold.server.fake.KeyCalls.deleteRequest;
 import static io.leasehold.server.fake.KeyCalls.putRequest;
@@ -300,14 +299,9 @@ final class WatchServiceTest {
   @Test
   void clientThatAsksAndDoesNotReadIsNotReadFrom() throws Exception {
     WatchClient client = WatchClient.openUnread(cluster.channel("n1"));
-    int sent = 0;
-    int limit = 2_000_000;
-    while (sent < limit && holdsSoon(client::isReady)) {
-      // All but the first are refused, with an answer each.
-      client.create(key("k", 0).setWatchId(1));
-      sent++;
-    }
-    assertThat(sent).isGreaterThan(WatchStream.WINDOW).isLessThan(limit);
+    // All but the first are refused, with an answer each.
+    int sent = client.sendUntilBlocked(() -> client.create(key("k", 0).setWatchId(1)));
+    assertThat(sent).isGreaterThan(WatchStream.WINDOW);
     client.read(Integer.MAX_VALUE);
     for (int i = 0; i < sent; i++) {
       assertThat(client.next().getCreated()).isTrue();

@@ -18,10 +18,7 @@ import io.leasehold.api.etcdserverpb.AuthenticateResponse;
 import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.PutResponse;
-import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.api.etcdserverpb.WatchGrpc;
-import io.leasehold.api.etcdserverpb.WatchRequest;
-import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.KeyRange;
 import io.leasehold.client.LeaseClient;
@@ -94,36 +91,6 @@ final class LoginTest {
     }
   }
 
-  /** Refuses watchers, not calls, as members do. */
-  private final class Watches extends WatchGrpc.WatchImplBase {
-    @Override
-    public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> answers) {
-      boolean isRefused = isEnabled && tokens.get(tokens.size() - 1).equals("null");
-      return new StreamObserver<>() {
-        @Override
-        public void onNext(WatchRequest request) {
-          answers.onNext(
-              WatchResponse.newBuilder()
-                  .setHeader(ResponseHeader.newBuilder().setRevision(5))
-                  .setCreated(true)
-                  .setCanceled(isRefused)
-                  .setCancelReason(isRefused ? "etcdserver: user name is empty" : "")
-                  .build());
-        }
-
-        @Override
-        public void onError(Throwable cause) {
-          // The client is gone.
-        }
-
-        @Override
-        public void onCompleted() {
-          answers.onCompleted();
-        }
-      };
-    }
-  }
-
   /** Refuses what etcd refuses: no token, and one that is not good any more. */
   private final class Checks implements ServerInterceptor {
     @Override
@@ -172,7 +139,8 @@ final class LoginTest {
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(new Users())
             .addService(new Keys())
-            .addService(new Watches())
+            .addService(
+                new FakeWatches(() -> isEnabled && tokens.get(tokens.size() - 1).equals("null")))
             .intercept(new Checks())
             .build()
             .start();

@@ -1,5 +1,6 @@
 package io.leasehold.raft.jraft.rpc;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -50,6 +51,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -217,17 +219,7 @@ class PeerLinksTest {
     links.call(
         ENTRIES,
         false,
-        new InvokeCallback() {
-          @Override
-          public void complete(@Nullable Object result, @Nullable Throwable error) {
-            failure.complete(error);
-          }
-
-          @Override
-          public Executor executor() {
-            return handed::set;
-          }
-        },
+        new Callback((result, error) -> failure.complete(error), handed::set),
         1000);
     nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
     links.lookAfter();
@@ -257,12 +249,12 @@ class PeerLinksTest {
         };
     PeerLinks moved = new PeerLinks(known, transport(routes, new CountDownLatch(0)), () -> {});
     try {
-      boolean isConnected = false;
-      for (int tries = 0; tries < 1000 && !isConnected; tries++) {
-        moved.lookAfter();
-        isConnected = moved.awaitConnected(10);
-      }
-      assertThat(isConnected).isTrue();
+      await()
+          .until(
+              () -> {
+                moved.lookAfter();
+                return moved.awaitConnected(10);
+              });
     } finally {
       moved.close();
     }
@@ -310,6 +302,14 @@ class PeerLinksTest {
     return received.poll(WAIT_SECONDS, TimeUnit.SECONDS);
   }
 
+  /** Handles the end of a call, on the executor if the link asks for one. */
+  record Callback(BiConsumer<Object, Throwable> done, Executor executor) implements InvokeCallback {
+    @Override
+    public void complete(@Nullable Object result, @Nullable Throwable error) {
+      done.accept(result, error);
+    }
+  }
+
   private static InvokeCallback onAnswer(Runnable then) {
     return new InvokeCallback() {
       @Override
@@ -319,24 +319,14 @@ class PeerLinksTest {
 
       @Override
       public Executor executor() {
-        throw new AssertionError("nobody is to be asked for a thread");
+        throw new AssertionError("no executor is to be asked for");
       }
     };
   }
 
   /** Notes the thread that an answer is handled on. */
   private static InvokeCallback onAnswerBy(Executor executor, BlockingQueue<String> threads) {
-    return new InvokeCallback() {
-      @Override
-      public void complete(@Nullable Object result, @Nullable Throwable error) {
-        threads.add(Thread.currentThread().getName());
-      }
-
-      @Override
-      public Executor executor() {
-        return executor;
-      }
-    };
+    return new Callback((result, error) -> threads.add(Thread.currentThread().getName()), executor);
   }
 
   private static Message entries(int count, int bytes) {
@@ -365,21 +355,15 @@ class PeerLinksTest {
     links.call(
         request,
         false,
-        new InvokeCallback() {
-          @Override
-          public void complete(@Nullable Object result, @Nullable Throwable error) {
-            if (error == null) {
-              answer.complete(result);
-            } else {
-              answer.completeExceptionally(error);
-            }
-          }
-
-          @Override
-          public Executor executor() {
-            return Runnable::run;
-          }
-        },
+        new Callback(
+            (result, error) -> {
+              if (error == null) {
+                answer.complete(result);
+              } else {
+                answer.completeExceptionally(error);
+              }
+            },
+            Runnable::run),
         LONG_MILLIS);
     return answer;
   }
@@ -410,7 +394,7 @@ class PeerLinksTest {
         new VoteGate(nanos::get, SILENCE_NANOS, SILENCE_NANOS),
         new LeaderLease(nanos::get, () -> 1, true, new VoteWindow(1000)),
         replicators -> {},
-        new NobodyListens(),
+        new IgnoredAppends(),
         nanos::get,
         timer,
         Runnable::run,
@@ -432,7 +416,7 @@ class PeerLinksTest {
     }
   }
 
-  private static final class NobodyListens implements AppendListener {
+  static final class IgnoredAppends implements AppendListener {
     @Override
     public void sent(Endpoint follower, long committedIndex) {}
 

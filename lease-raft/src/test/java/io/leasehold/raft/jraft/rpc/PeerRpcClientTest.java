@@ -2,17 +2,15 @@ package io.leasehold.raft.jraft.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.MethodDescriptor;
+import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.stub.MetadataUtils;
 import io.leasehold.raft.NativeLoops;
 import io.leasehold.raft.PeerRoutes;
 import io.leasehold.raft.jraft.lead.LeaderLease;
@@ -20,10 +18,8 @@ import io.leasehold.raft.jraft.lead.VoteGate;
 import io.leasehold.raft.jraft.lead.VoteWindow;
 import io.leasehold.raft.tls.PeerTls;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -58,7 +54,9 @@ class PeerRpcClientTest {
             .setPeerId("b")
             .setTerm(TERM)
             .build();
-    assertThatThrownBy(() -> client.invokeAsync(DOWN, request, null, new NoAnswer(), 1))
+    InvokeCallback noAnswer =
+        new PeerLinksTest.Callback((result, error) -> fail("nothing was sent"), Runnable::run);
+    assertThatThrownBy(() -> client.invokeAsync(DOWN, request, null, noAnswer, 1))
         .isInstanceOf(RemotingException.class);
     lease.confirm(new LeaderLease.Round(TERM, 0, LENGTH));
     assertThat(lease.isCertain(TERM)).isTrue();
@@ -66,13 +64,7 @@ class PeerRpcClientTest {
 
   private RaftTransport transport() {
     return new RaftTransport(
-        new ClientInterceptor() {
-          @Override
-          public <Q, A> ClientCall<Q, A> interceptCall(
-              MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-            return next.newCall(method, options);
-          }
-        },
+        MetadataUtils.newAttachHeadersInterceptor(new Metadata()),
         PeerTls.plainText(),
         List.of(),
         loops,
@@ -80,31 +72,10 @@ class PeerRpcClientTest {
         new VoteGate(() -> 0, LENGTH, LENGTH),
         lease,
         replicators -> {},
-        new AppendListener() {
-          @Override
-          public void sent(Endpoint follower, long committed) {}
-
-          @Override
-          public void stored(Endpoint follower, long lastIndex) {}
-
-          @Override
-          public void lost(Endpoint follower) {}
-        },
+        new PeerLinksTest.IgnoredAppends(),
         () -> 0,
         timer,
         Runnable::run,
         LENGTH);
-  }
-
-  private static final class NoAnswer implements InvokeCallback {
-    @Override
-    public void complete(@Nullable Object result, @Nullable Throwable error) {
-      throw new AssertionError("nothing was sent");
-    }
-
-    @Override
-    public Executor executor() {
-      return Runnable::run;
-    }
   }
 }

@@ -13,7 +13,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.ReplicatorGroupOptions;
 import com.alipay.sofa.jraft.rpc.RaftClientService;
 import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
-import java.lang.reflect.Proxy;
+import com.google.common.reflect.Reflection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -51,17 +51,15 @@ class ReplicatorsTest {
     options.setBallotBox(new BallotBox());
     options.setRaftOptions(new RaftOptions());
     options.setRaftRpcClientService(
-        (RaftClientService)
-            Proxy.newProxyInstance(
-                RaftClientService.class.getClassLoader(),
-                new Class<?>[] {RaftClientService.class},
-                (self, method, arguments) -> {
-                  if (method.getName().equals("checkConnection")) {
-                    return !restoring.get().isRestoring();
-                  }
-                  connects.add(method.getName());
-                  return false;
-                }));
+        Reflection.newProxy(
+            RaftClientService.class,
+            (self, method, arguments) -> {
+              if (method.getName().equals("checkConnection")) {
+                return !restoring.get().isRestoring();
+              }
+              connects.add(method.getName());
+              return false;
+            }));
     ReplicatorGroupImpl group = new ReplicatorGroupImpl();
     assertThat(group.init(new NodeId("test", new PeerId("127.0.0.1", 2)), options)).isTrue();
     group.resetTerm(1);
@@ -74,11 +72,9 @@ class ReplicatorsTest {
     if (replicators == null) {
       replicators =
           new Replicators(
-              (ReplicatorGroup)
-                  Proxy.newProxyInstance(
-                      ReplicatorGroup.class.getClassLoader(),
-                      new Class<?>[] {ReplicatorGroup.class},
-                      (self, method, arguments) -> answer(method.getName(), arguments)),
+              Reflection.newProxy(
+                  ReplicatorGroup.class,
+                  (self, method, arguments) -> answer(method.getName(), arguments)),
               (follower, request) -> {
                 throw new AssertionError("nothing is to be sent");
               });

@@ -19,11 +19,11 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.common.reflect.Reflection;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.leasehold.core.state.StateStoreException;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -221,17 +221,15 @@ class ResumingCopierTest {
   private SnapshotCopier started(SnapshotReader reader) {
     SnapshotCopierOptions options = new SnapshotCopierOptions();
     options.setRaftClientService(
-        (RaftClientService)
-            Proxy.newProxyInstance(
-                RaftClientService.class.getClassLoader(),
-                new Class<?>[] {RaftClientService.class},
-                (self, method, arguments) -> {
-                  assertThat(method.getName()).isEqualTo("getFile");
-                  @SuppressWarnings("unchecked") // the method's own parameter type
-                  RpcResponseClosure<GetFileResponse> done =
-                      (RpcResponseClosure<GetFileResponse>) arguments[3];
-                  return getFile((GetFileRequest) arguments[1], done);
-                }));
+        Reflection.newProxy(
+            RaftClientService.class,
+            (self, method, arguments) -> {
+              assertThat(method.getName()).isEqualTo("getFile");
+              @SuppressWarnings("unchecked") // the method's own parameter type
+              RpcResponseClosure<GetFileResponse> done =
+                  (RpcResponseClosure<GetFileResponse>) arguments[3];
+              return getFile((GetFileRequest) arguments[1], done);
+            }));
     return follower.startToCopyFrom(reader.generateURIForCopy(), options);
   }
 
