@@ -32,6 +32,8 @@ final class LeasectlProcess {
   static ChildProcess startTyping(String endpoints, String... words) {
     List<String> command = new ArrayList<>(RESET_SIGNALS);
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    // Without it, JDK 24 and newer print a warning into the output.
+    command.add("--enable-native-access=ALL-UNNAMED");
     command.addAll(List.of("-XX:TieredStopAtLevel=1", "-Xmx128m", "-cp"));
     command.add(Distribution.ROOT.resolve("lease-cli/target/dist/lib") + "/*");
     command.add("io.leasehold.cli.Main");
