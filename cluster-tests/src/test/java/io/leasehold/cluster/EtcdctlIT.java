@@ -51,8 +51,8 @@ final class EtcdctlIT extends OnSharedCluster {
   @Test
   void keepAliveGoesOnUntilTheLeaseIsRevoked() {
     String endpoint = cluster.follower().endpoint();
-    String id = Etcdctl.grant(endpoint, 10);
-    String line = "lease " + id + " keepalived with TTL(10)";
+    String id = Etcdctl.grant(endpoint, 5);
+    String line = "lease " + id + " keepalived with TTL(5)";
     try (ChildProcess keepAlive = Etcdctl.start(endpoint, "lease", "keep-alive", id)) {
       assertThat(keepAlive.awaitLines(2)).containsOnly(line);
 

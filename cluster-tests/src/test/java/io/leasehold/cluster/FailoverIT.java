@@ -37,7 +37,8 @@ final class FailoverIT {
         long gapMillis = load.longestLeaseGapMillis();
         killed.start();
         cluster.awaitReady();
-        load.awaitAnswers(8000);
+        // Longer than the TTL, so that a lease that the return of the member harmed would end.
+        load.awaitAnswers(5000);
 
         System.out.printf(
             "Leader killed under 1 000 leases of %d s: longest pause in acknowledged renewals %d ms,"

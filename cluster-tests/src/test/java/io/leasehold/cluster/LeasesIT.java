@@ -229,7 +229,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c16To18_keysOfARevokedLeaseAreDeletedAtOneRevisionAndToldInOneAnswer() {
+  void c16To18_keysOfARevokedLeaseAreDeletedAtOneRevisionAndSentInOneResponse() {
     long lease = grant();
     for (String name : List.of("c", "a", "e", "b", "d")) {
       Keys.put(member, key(name), "value of " + name, lease);
@@ -252,8 +252,8 @@ final class LeasesIT extends OnSharedCluster {
       assertThat(Keys.put(member, key("after"), "1")).isEqualTo(before + 2);
 
       assertThat(deletedAtOnce(plain, before + 1)).noneMatch(Event::hasPrevKv);
-      for (RecordingWatcher watching : withPrevious) {
-        assertThat(deletedAtOnce(watching, before + 1))
+      for (RecordingWatcher watcher : withPrevious) {
+        assertThat(deletedAtOnce(watcher, before + 1))
             .allSatisfy(
                 event -> {
                   String name = event.getKv().getKey().toStringUtf8().substring(prefix.length());
@@ -268,9 +268,9 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   /** Checks that the keys a to e, and then one more event, are all that came, and how. */
-  private List<Event> deletedAtOnce(RecordingWatcher watching, long revision) {
-    assertThat(watching.awaitEvents(6, SETTLED_MAX)).hasSize(6);
-    List<Event> deletes = watching.batches().get(0).response().getEventsList().subList(0, 5);
+  private List<Event> deletedAtOnce(RecordingWatcher watcher, long revision) {
+    assertThat(watcher.awaitEvents(6, SETTLED_MAX)).hasSize(6);
+    List<Event> deletes = watcher.batches().get(0).response().getEventsList().subList(0, 5);
     assertThat(deletes)
         .allMatch(event -> event.getType() == EventType.DELETE)
         .extracting(Event::getKv)
@@ -572,7 +572,7 @@ final class LeasesIT extends OnSharedCluster {
     Duration ttl = Duration.ofSeconds(2);
     Map<MemberProcess, Renewed> withKeys = new HashMap<>();
     Map<MemberProcess, Renewed> withoutKeys = new HashMap<>();
-    List<RecordingWatcher> watchings = new ArrayList<>();
+    List<RecordingWatcher> watchers = new ArrayList<>();
     try {
       Map<MemberProcess, Long> leases = new HashMap<>();
       Map<MemberProcess, Long> bare = new HashMap<>();
@@ -585,20 +585,20 @@ final class LeasesIT extends OnSharedCluster {
       }
       long start = Keys.revision(cluster.member(0)) + 1;
       for (MemberProcess each : cluster.members()) {
-        watchings.add(RecordingWatcher.prefix(each, prefix, start));
+        watchers.add(RecordingWatcher.prefix(each, prefix, start));
       }
       for (MemberProcess each : cluster.members()) {
         withKeys.put(each, Renewed.through(each, leases.get(each), ttl.toSeconds()));
         withoutKeys.put(each, Renewed.through(each, bare.get(each), ttl.toSeconds()));
       }
       assertDisappearInTime(withoutKeys, ttl);
-      for (RecordingWatcher watching : watchings) {
-        assertThat(watching.awaitEvents(6, SETTLED_MAX)).hasSize(6);
-        withKeys.forEach((each, renewed) -> assertToldInTime(watching, each, renewed, ttl));
+      for (RecordingWatcher watcher : watchers) {
+        assertThat(watcher.awaitEvents(6, SETTLED_MAX)).hasSize(6);
+        withKeys.forEach((each, renewed) -> assertReceivedInTime(watcher, each, renewed, ttl));
       }
       withKeys.values().forEach(renewed -> assertGone(renewed.lease()));
     } finally {
-      watchings.forEach(RecordingWatcher::close);
+      watchers.forEach(RecordingWatcher::close);
     }
   }
 
@@ -622,18 +622,18 @@ final class LeasesIT extends OnSharedCluster {
         });
   }
 
-  private void assertToldInTime(
-      RecordingWatcher watching, MemberProcess holder, Renewed renewed, Duration ttl) {
-    List<RecordingWatcher.Received> told =
-        watching.batches().stream()
+  private void assertReceivedInTime(
+      RecordingWatcher watcher, MemberProcess holder, Renewed renewed, Duration ttl) {
+    List<RecordingWatcher.Received> received =
+        watcher.batches().stream()
             .filter(
                 batch ->
                     batch.response().getEventsList().stream()
                         .anyMatch(event -> event.getPrevKv().getLease() == renewed.lease()))
             .toList();
-    assertThat(told).hasSize(1);
+    assertThat(received).hasSize(1);
     List<Event> ended =
-        told.get(0).response().getEventsList().stream()
+        received.get(0).response().getEventsList().stream()
             .filter(event -> event.getPrevKv().getLease() == renewed.lease())
             .toList();
     long revision = ended.get(0).getKv().getModRevision();
@@ -642,7 +642,7 @@ final class LeasesIT extends OnSharedCluster {
         .extracting(Event::getKv)
         .containsExactly(
             deletedKey(holder.name() + "/a", revision), deletedKey(holder.name() + "/b", revision));
-    renewed.assertEndedInTime(told.get(0).atNanos(), ttl);
+    renewed.assertEndedInTime(received.get(0).atNanos(), ttl);
   }
 
   /**

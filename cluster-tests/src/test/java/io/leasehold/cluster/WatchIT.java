@@ -136,7 +136,7 @@ final class WatchIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c87_theStartSaysWhatIsToldFirst() {
+  void c87_theStartSaysWhatIsSentFirst() {
     long first = put("a", "1");
     long second = put("a", "2");
     long third = put("a", "3");
@@ -325,7 +325,7 @@ final class WatchIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c95_progressIsToldOnceForAllWatchersAndAfterWhatTheyStillHadToBeTold() {
+  void c95_progressIsSentOnceForAllWatchersAndAfterTheirPendingEvents() {
     int changes = 200;
     long first = put("a", "0");
     putsLater("a", changes - 1).forEach(OnSharedCluster::answerOf);
@@ -395,7 +395,7 @@ final class WatchIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c98_aDeletionBetweenTheReadAndTheWatchIsTold() {
+  void c98_aDeletionBetweenTheReadAndTheWatchIsSent() {
     for (MemberProcess deleter : cluster.members()) {
       put("before", "holder");
       long read = put("own", "waiter");
@@ -410,7 +410,7 @@ final class WatchIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c100_aWatchThatGoesOnElsewhereAfterWhatItHeardLastHasNoGapAndNoDuplicate() {
+  void c100_aWatchThatGoesOnElsewhereAfterItsLastEventHasNoGapAndNoDuplicate() {
     int puts = 300;
     long before = put("first", "1");
     List<Future<PutResponse>> written = putsLater("k", puts);

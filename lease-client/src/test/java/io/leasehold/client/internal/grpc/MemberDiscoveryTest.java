@@ -41,13 +41,13 @@ final class MemberDiscoveryTest {
 
   private final List<Server> servers = new ArrayList<>();
   private final List<Member> listed = new CopyOnWriteArrayList<>();
-  private final StepByStep owner = new StepByStep();
+  private final ManualOwner owner = new ManualOwner();
   private final OwnerThread timers = new OwnerThread("timers", SystemMonotonicClock.shared());
   private String first;
   private Endpoints endpoints;
 
   /** Runs what is handed to it when the test says so, whenever it was to run. */
-  private static final class StepByStep implements ClientContext.Owner {
+  private static final class ManualOwner implements ClientContext.Owner {
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     private final List<Runnable> looks = new ArrayList<>();
 
@@ -109,8 +109,8 @@ final class MemberDiscoveryTest {
         ResponseHeader.newBuilder().setClusterId(cluster).setMemberId(id).build();
     Server server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .addService(new Lists(header))
-            .addService(new Says(header))
+            .addService(new MemberListService(header))
+            .addService(new StatusService(header))
             .build()
             .start();
     servers.add(server);
@@ -124,10 +124,10 @@ final class MemberDiscoveryTest {
     return address;
   }
 
-  private final class Lists extends ClusterGrpc.ClusterImplBase {
+  private final class MemberListService extends ClusterGrpc.ClusterImplBase {
     private final ResponseHeader header;
 
-    Lists(ResponseHeader header) {
+    MemberListService(ResponseHeader header) {
       this.header = header;
     }
 
@@ -139,10 +139,10 @@ final class MemberDiscoveryTest {
     }
   }
 
-  private static final class Says extends MaintenanceGrpc.MaintenanceImplBase {
+  private static final class StatusService extends MaintenanceGrpc.MaintenanceImplBase {
     private final ResponseHeader header;
 
-    Says(ResponseHeader header) {
+    StatusService(ResponseHeader header) {
       this.header = header;
     }
 

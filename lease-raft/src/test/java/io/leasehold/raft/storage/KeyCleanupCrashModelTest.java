@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and so must the final contents of the rows. {@code -Dkeys.seed} repeats a run, {@code
  * -Dkeys.runs} makes it longer.
  */
-class SweepCrashModelTest {
+class KeyCleanupCrashModelTest {
   private static final int RUNS = Integer.getInteger("keys.runs", 10);
   private static final int COMMANDS = 250;
 
@@ -60,7 +60,7 @@ class SweepCrashModelTest {
         looks += run.unsweptSeen;
         crashes += run.crashes;
       } catch (AssertionError | RuntimeException e) {
-        throw new AssertionError("replay: -Dtest=SweepCrashModelTest -Dkeys.seed=" + seed, e);
+        throw new AssertionError("replay: -Dtest=KeyCleanupCrashModelTest -Dkeys.seed=" + seed, e);
       }
     }
     // Otherwise the runs would have shown nothing.
