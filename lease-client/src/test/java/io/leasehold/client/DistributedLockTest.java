@@ -8,7 +8,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.event.Level;
@@ -23,12 +24,7 @@ final class DistributedLockTest {
   private static final Duration TTL = Duration.ofSeconds(5);
   private static final Duration LONG = Duration.ofSeconds(60);
 
-  private final SimulatedCluster cluster = new SimulatedCluster();
-
-  @AfterEach
-  void end() {
-    cluster.close();
-  }
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
 
   private Session session(Duration ttl) {
     return Session.open(cluster, ttl, OnLoss.STAY_LOST);
@@ -39,9 +35,28 @@ final class DistributedLockTest {
     boolean unused = BackgroundCall.run(lock::lockInterruptibly).get();
   }
 
+  /** Takes a lock, and begins to unlock it while the cluster does not answer. */
+  private BackgroundCall<Boolean> unlockWithoutAnswer(DistributedLock lock) {
+    BackgroundCall<Boolean> unlocking =
+        BackgroundCall.run(
+            () -> {
+              lock.lock();
+              cluster.fallSilent();
+              lock.unlock();
+            });
+    cluster.awaitThat("the release is requested", () -> cluster.asked(Kind.COMMIT) == 2);
+    return unlocking;
+  }
+
+  static void assertLost(LossReason reason, ThrowingCallable call) {
+    assertThatThrownBy(call)
+        .isInstanceOfSatisfying(
+            LeaseLostException.class, lost -> assertThat(lost.reason()).isEqualTo(reason));
+  }
+
   /** Returns the holder's key for the lock "l". */
   private Bytes holdersKey() {
-    return cluster.line("l/").get(0).key();
+    return cluster.queue("l/").get(0).key();
   }
 
   /** Waits until the lock "l" has a waiter. */
@@ -53,24 +68,14 @@ final class DistributedLockTest {
   @Test
   void unlockOnASilentClusterReturnsWhenTheLeaseIsLost() throws Exception {
     DistributedLock lock = session(TTL).lock("l");
-    BackgroundCall<Boolean> unlocking =
-        BackgroundCall.run(
-            () -> {
-              lock.lock();
-              cluster.fallSilent();
-              lock.unlock();
-            });
-    cluster.awaitThat("it is asked to", () -> cluster.asked(Kind.COMMIT) == 2);
+    BackgroundCall<Boolean> unlocking = unlockWithoutAnswer(lock);
     cluster.pass(Duration.ofMillis(4900));
     assertThat(unlocking.isDone()).isFalse();
     cluster.pass(Duration.ofMillis(100));
     // Half of the request's time has passed.
     assertThat(unlocking.get()).isTrue();
     assertThat(lock.isHeld()).isFalse();
-    assertThatThrownBy(lock::lock)
-        .isInstanceOfSatisfying(
-            LeaseLostException.class,
-            lost -> assertThat(lost.reason()).isEqualTo(LossReason.UNREACHABLE));
+    assertLost(LossReason.UNREACHABLE, lock::lock);
   }
 
   /** As after a pause of the whole guest, which no clock of its own has noticed. */
@@ -80,7 +85,7 @@ final class DistributedLockTest {
     assertThat(lock.confirmHeld()).isFalse();
     lock.lock();
     assertThat(lock.confirmHeld()).isTrue();
-    cluster.endLease(cluster.line("l/").get(0).leaseId());
+    cluster.endLease(cluster.queue("l/").get(0).leaseId());
     assertThat(lock.isHeld()).isTrue();
     assertThat(lock.confirmHeld()).isFalse();
   }
@@ -98,11 +103,8 @@ final class DistributedLockTest {
     assertThat(lock.isHeld()).isTrue();
     cluster.pass(Duration.ofSeconds(1));
     assertThat(lock.isHeld()).isFalse();
-    cluster.awaitThat("others can have it", () -> cluster.line("l/").isEmpty());
-    assertThatThrownBy(() -> lock.atMost(TTL))
-        .isInstanceOfSatisfying(
-            LeaseLostException.class,
-            lost -> assertThat(lost.reason()).isEqualTo(LossReason.EXPIRED));
+    cluster.awaitThat("others can have it", () -> cluster.queue("l/").isEmpty());
+    assertLost(LossReason.EXPIRED, () -> lock.atMost(TTL));
     assertThat(lock.holdCount()).isEqualTo(1);
     assertThat(lock.release()).isFalse();
     assertThat(lock.holdCount()).isZero();
@@ -113,14 +115,7 @@ final class DistributedLockTest {
     DistributedLock lock = session(TTL).lock("l");
     CountDownLatch begun = new CountDownLatch(1);
     BackgroundCall<Boolean> working =
-        BackgroundCall.run(
-            () ->
-                lock.runWhileHeld(
-                    () -> {
-                      begun.countDown();
-                      new CountDownLatch(1).await();
-                      return true;
-                    }));
+        BackgroundCall.run(() -> lock.runWhileHeld(() -> BackgroundCall.beginAndBlock(begun)));
     begun.await();
     cluster.fallSilent();
     cluster.pass(Duration.ofMillis(3400));
@@ -133,34 +128,20 @@ final class DistributedLockTest {
   @Test
   void anUnansweredReleaseIsRetriedInTheBackground() throws Exception {
     DistributedLock lock = session(LONG).lock("l");
-    BackgroundCall<Boolean> unlocking =
-        BackgroundCall.run(
-            () -> {
-              lock.lock();
-              cluster.fallSilent();
-              lock.unlock();
-            });
-    cluster.awaitThat("it is asked to", () -> cluster.asked(Kind.COMMIT) == 2);
+    BackgroundCall<Boolean> unlocking = unlockWithoutAnswer(lock);
     cluster.pass(SimulatedCluster.REQUEST_TIMEOUT);
     assertThat(unlocking.get()).isTrue();
-    assertThat(cluster.line("l/")).hasSize(1);
+    assertThat(cluster.queue("l/")).hasSize(1);
     cluster.speak();
     cluster.pass(Duration.ofSeconds(1));
-    assertThat(cluster.line("l/")).isEmpty();
+    assertThat(cluster.queue("l/")).isEmpty();
     hold(lock);
   }
 
   @Test
   void aLockIsNotTakenAgainBeforeItsReleaseIsConfirmed() throws Exception {
     DistributedLock lock = session(LONG).lock("l");
-    BackgroundCall<Boolean> unlocking =
-        BackgroundCall.run(
-            () -> {
-              lock.lock();
-              cluster.fallSilent();
-              lock.unlock();
-            });
-    cluster.awaitThat("it is asked to", () -> cluster.asked(Kind.COMMIT) == 2);
+    BackgroundCall<Boolean> unlocking = unlockWithoutAnswer(lock);
     cluster.pass(SimulatedCluster.REQUEST_TIMEOUT);
     assertThat(unlocking.get()).isTrue();
     assertThat(lock.tryLock()).isFalse();
@@ -172,45 +153,45 @@ final class DistributedLockTest {
   }
 
   @Test
-  void aPlaceWhoseAnswerWasLostStandsInNobodysWay() throws Exception {
+  void aQueueEntryWhoseAnswerWasLostBlocksNoWaiter() throws Exception {
     DistributedLock lock = session(TTL).lock("l");
     cluster.loseAnswer(Kind.COMMIT);
     assertThatThrownBy(lock::lock).isInstanceOf(OutcomeUnknownException.class);
-    assertThat(cluster.line("l/")).isEmpty();
+    assertThat(cluster.queue("l/")).isEmpty();
     assertThat(session(TTL).lock("l").tryLock()).isTrue();
   }
 
   @Test
-  void aRefusalDoesNotHideAPlaceWhoseAnswerWasLost() {
+  void aRefusalDoesNotHideAQueueEntryWhoseAnswerWasLost() {
     DistributedLock lock = session(LONG).lock("l");
     cluster.loseAnswer(Kind.COMMIT);
     cluster.refuse(Kind.COMMIT);
     assertThatThrownBy(() -> lock.tryLock(TTL)).isInstanceOf(RefusedException.class);
-    assertThat(cluster.line("l/")).isEmpty();
+    assertThat(cluster.queue("l/")).isEmpty();
   }
 
   @Test
-  void aPlaceThatIsThereAlreadyIsTheSamePlace() throws Exception {
+  void aQueueEntryThatIsThereAlreadyIsTheSameEntry() throws Exception {
     Session session = session(TTL);
-    WaitQueue line = WaitQueue.of("l");
-    Bytes key = line.key(session.leaseId());
-    QueueEntry first = QueueEntry.take(cluster, line, key, session.lease(), Bytes.empty());
+    WaitQueue queue = WaitQueue.of("l");
+    Bytes key = queue.key(session.leaseId());
+    QueueEntry first = QueueEntry.take(cluster, queue, key, session.lease(), Bytes.empty());
     cluster.put("elsewhere", "x");
     // Writing the key, as a leader does to proclaim, does not change the queue order.
     cluster.put(key.text(), "x");
-    QueueEntry again = QueueEntry.take(cluster, line, key, session.lease(), Bytes.empty());
+    QueueEntry again = QueueEntry.take(cluster, queue, key, session.lease(), Bytes.empty());
     assertThat(again.createRevision()).isEqualTo(first.createRevision());
     assertThat(again.isFirst()).isTrue();
   }
 
   @Test
-  void givingAPlaceUpTakesNoLaterOneWithIt() throws Exception {
+  void givingAQueueEntryUpTakesNoLaterOneWithIt() throws Exception {
     Session session = session(TTL);
-    WaitQueue line = WaitQueue.of("l");
-    Bytes key = line.key(session.leaseId());
-    QueueEntry first = QueueEntry.take(cluster, line, key, session.lease(), Bytes.empty());
+    WaitQueue queue = WaitQueue.of("l");
+    Bytes key = queue.key(session.leaseId());
+    QueueEntry first = QueueEntry.take(cluster, queue, key, session.lease(), Bytes.empty());
     cluster.delete(key.text());
-    QueueEntry later = QueueEntry.take(cluster, line, key, session.lease(), Bytes.empty());
+    QueueEntry later = QueueEntry.take(cluster, queue, key, session.lease(), Bytes.empty());
     TxnResult unused = first.leave().get(20, TimeUnit.SECONDS);
     assertThat(cluster.entry(key.text())).isPresent();
     TxnResult unusedEnd = later.leave().get(20, TimeUnit.SECONDS);
@@ -218,7 +199,7 @@ final class DistributedLockTest {
   }
 
   @Test
-  void aLeaseThatEndsBetweenItsPlaceAndItsTurnDoesNotHoldTheLock() throws Exception {
+  void aLeaseThatEndsBetweenItsEntryAndItsTurnDoesNotHoldTheLock() throws Exception {
     Session holder = session(TTL);
     Session unlucky = session(TTL);
     hold(holder.lock("l"));
@@ -234,14 +215,11 @@ final class DistributedLockTest {
   }
 
   @Test
-  void aLeaseThatIsGoneTakesNoPlace() {
+  void aLeaseThatIsGoneTakesNoEntry() {
     Session session = session(TTL);
     cluster.endLease(session.leaseId());
-    assertThatThrownBy(() -> session.lock("l").lock())
-        .isInstanceOfSatisfying(
-            LeaseLostException.class,
-            lost -> assertThat(lost.reason()).isEqualTo(LossReason.REVOKED));
-    assertThat(cluster.line("l/")).isEmpty();
+    assertLost(LossReason.REVOKED, () -> session.lock("l").lock());
+    assertThat(cluster.queue("l/")).isEmpty();
   }
 
   @Test
@@ -259,7 +237,7 @@ final class DistributedLockTest {
   void compactionWhileWaitingPreservesQueueOrder() throws Exception {
     DistributedLock held = session(TTL).lock("l");
     hold(held);
-    long token = cluster.line("l/").get(0).createRevision();
+    long token = cluster.queue("l/").get(0).createRevision();
     DistributedLock next = session(TTL).lock("l");
     BackgroundCall<Long> waiting =
         BackgroundCall.start(
@@ -307,7 +285,7 @@ final class DistributedLockTest {
   }
 
   @Test
-  void closingTheSessionEndsTheWaitAndLeavesNoPlace() throws Exception {
+  void closingTheSessionEndsTheWaitAndLeavesNoEntry() throws Exception {
     DistributedLock held = session(TTL).lock("l");
     hold(held);
     Session session = session(TTL);
@@ -315,7 +293,7 @@ final class DistributedLockTest {
     awaitWaiting();
     session.close();
     assertThat(waiting.failure(LeaseLostException.class).reason()).isEqualTo(LossReason.CLOSED);
-    assertThat(cluster.line("l/")).hasSize(1);
+    assertThat(cluster.queue("l/")).hasSize(1);
     assertThat(cluster.hasLease(session.leaseId())).isFalse();
   }
 
@@ -331,15 +309,15 @@ final class DistributedLockTest {
   }
 
   @Test
-  void anInterruptEndsTheWaitAndGivesThePlaceUp() throws Exception {
+  void anInterruptEndsTheWaitAndGivesTheEntryUp() throws Exception {
     DistributedLock held = session(TTL).lock("l");
     hold(held);
     BackgroundCall<Boolean> waiting = BackgroundCall.run(session(TTL).lock("l")::lockInterruptibly);
     awaitWaiting();
-    assertThat(cluster.line("l/")).hasSize(2);
+    assertThat(cluster.queue("l/")).hasSize(2);
     waiting.interrupt();
     InterruptedException unused = waiting.failure(InterruptedException.class);
-    assertThat(cluster.line("l/")).hasSize(1);
+    assertThat(cluster.queue("l/")).hasSize(1);
     assertThat(waiting.wasInterrupted()).isFalse();
   }
 
@@ -354,17 +332,17 @@ final class DistributedLockTest {
     // The request was under way, and takes effect yet.
     cluster.speak();
     cluster.awaitThat("the place is given up", () -> cluster.asked(Kind.COMMIT) == 2);
-    assertThat(cluster.line("l/")).isEmpty();
+    assertThat(cluster.queue("l/")).isEmpty();
   }
 
   @Test
-  void aLockThatIsNotFreeLeavesNoPlaceBehind() throws Exception {
+  void aLockThatIsNotFreeLeavesNoEntryBehind() throws Exception {
     hold(session(TTL).lock("l"));
     DistributedLock other = session(TTL).lock("l");
     assertThat(other.tryLock()).isFalse();
     assertThat(other.tryLock(Duration.ofMillis(1))).isFalse();
     assertThat(other.tryLock(Duration.ZERO)).isFalse();
-    assertThat(cluster.line("l/")).hasSize(1);
+    assertThat(cluster.queue("l/")).hasSize(1);
     assertThat(session(TTL).lock("free").tryLock(0, TimeUnit.SECONDS)).isTrue();
     assertThat(session(TTL).lock("too").tryLock(Long.MAX_VALUE, TimeUnit.DAYS)).isTrue();
   }
@@ -377,10 +355,7 @@ final class DistributedLockTest {
     cluster.pause(Duration.ofSeconds(6));
     assertThat(lock.isHeld()).isFalse();
     assertThat(lock.remaining()).isZero();
-    assertThatThrownBy(lock::tryLock)
-        .isInstanceOfSatisfying(
-            LeaseLostException.class,
-            lost -> assertThat(lost.reason()).isEqualTo(LossReason.EXPIRED));
+    assertLost(LossReason.EXPIRED, lock::tryLock);
     int asked = cluster.asked(Kind.COMMIT);
     lock.unlock();
     assertThat(cluster.asked(Kind.COMMIT)).isEqualTo(asked);
@@ -456,7 +431,7 @@ final class DistributedLockTest {
     lock.lock();
     cluster.pass(Duration.ofMinutes(10));
     assertThat(lock.isHeld()).isTrue();
-    assertThat(cluster.line("l/")).hasSize(1);
+    assertThat(cluster.queue("l/")).hasSize(1);
   }
 
   @Test
@@ -489,7 +464,7 @@ final class DistributedLockTest {
               return second.fencingToken();
             });
     awaitWaiting();
-    long position = cluster.line("l/").get(1).createRevision();
+    long position = cluster.queue("l/").get(1).createRevision();
     thread.join().interrupt();
     cluster.awaitThat("it has noticed", () -> !thread.join().isInterrupted());
     first.unlock();

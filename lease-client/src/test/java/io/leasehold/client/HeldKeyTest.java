@@ -1,7 +1,7 @@
 package io.leasehold.client;
 
+import static io.leasehold.client.DistributedLockTest.assertLost;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.client.ElectionEvent.Deposed;
 import io.leasehold.client.ElectionEvent.Elected;
@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -25,13 +25,8 @@ final class HeldKeyTest {
   /** Far less than the time between two renewals. */
   private static final Duration SOON = Duration.ofMillis(200);
 
-  private final SimulatedCluster cluster = new SimulatedCluster();
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
   private final Session session = session();
-
-  @AfterEach
-  void end() {
-    cluster.close();
-  }
 
   private Session session() {
     return Session.open(cluster, TTL, OnLoss.STAY_LOST);
@@ -51,10 +46,7 @@ final class HeldKeyTest {
     cluster.settle();
     assertThat(lock.isHeld()).isFalse();
     assertThat(lock.remaining()).isZero();
-    assertThatThrownBy(lock::tryLock)
-        .isInstanceOfSatisfying(
-            LeaseLostException.class,
-            lost -> assertThat(lost.reason()).isEqualTo(LossReason.REVOKED));
+    assertLost(LossReason.REVOKED, lock::tryLock);
     lock.unlock();
     lock.lock();
     assertThat(lock.isHeld()).isTrue();
@@ -83,16 +75,9 @@ final class HeldKeyTest {
     DistributedLock lock = session.lock("l");
     CountDownLatch begun = new CountDownLatch(1);
     BackgroundCall<Boolean> working =
-        BackgroundCall.run(
-            () ->
-                lock.runWhileHeld(
-                    () -> {
-                      begun.countDown();
-                      new CountDownLatch(1).await();
-                      return true;
-                    }));
+        BackgroundCall.run(() -> lock.runWhileHeld(() -> BackgroundCall.beginAndBlock(begun)));
     begun.await();
-    cluster.delete(cluster.line("l/").get(0).key().text());
+    cluster.delete(cluster.queue("l/").get(0).key().text());
     cluster.pass(SOON);
     assertThat(working.failure(LeaseLostException.class).reason()).isEqualTo(LossReason.REVOKED);
   }
@@ -172,7 +157,7 @@ final class HeldKeyTest {
               return Thread.currentThread().isInterrupted();
             });
     assertThat(wasInterrupted).isFalse();
-    assertThat(cluster.line("s/")).isEmpty();
+    assertThat(cluster.queue("s/")).isEmpty();
   }
 
   /** The next holder would begin beside it otherwise. */
@@ -207,7 +192,7 @@ final class HeldKeyTest {
         });
     assertThat(permit.release()).isTrue();
     assertThat(hadStopped).isTrue();
-    assertThat(cluster.line("s/")).isEmpty();
+    assertThat(cluster.queue("s/")).isEmpty();
     assertThat(working.failure(LeaseLostException.class)).hasMessageContaining("was released");
   }
 
@@ -231,7 +216,7 @@ final class HeldKeyTest {
     while (!closing.isDone()) {
       cluster.pass(Duration.ofSeconds(1));
     }
-    assertThat(cluster.line("s/")).isEmpty();
+    assertThat(cluster.queue("s/")).isEmpty();
     assertThat(end.complete(true)).isTrue();
     assertThat(working.failure(LeaseLostException.class)).isNotNull();
   }
@@ -242,7 +227,7 @@ final class HeldKeyTest {
     LeaderElection leader = LeaderElection.start(cluster, "e", Bytes.of("me"), TTL, heard::add);
     cluster.awaitThat("it leads", leader::isLeader);
     long token = leader.fencingToken();
-    cluster.delete(cluster.line("e/").get(0).key().text());
+    cluster.delete(cluster.queue("e/").get(0).key().text());
     cluster.pass(SOON);
     cluster.awaitThat("it leads again", () -> heard.size() == 3);
     assertThat(heard.get(1)).isInstanceOf(Deposed.class);

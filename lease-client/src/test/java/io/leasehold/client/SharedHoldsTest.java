@@ -1,5 +1,6 @@
 package io.leasehold.client;
 
+import static io.leasehold.client.DistributedLockTest.assertLost;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -19,20 +20,15 @@ final class SharedHoldsTest {
   private static final Duration TTL = Duration.ofSeconds(5);
   private static final Duration NOW = Duration.ZERO;
 
-  private final SimulatedCluster cluster = new SimulatedCluster();
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
   private final Session session = session();
-
-  @AfterEach
-  void end() {
-    cluster.close();
-  }
 
   private Session session() {
     return Session.open(cluster, TTL, OnLoss.STAY_LOST);
   }
 
-  private void awaitInLine(String prefix, int places) {
-    cluster.awaitThat("all stand in line", () -> cluster.line(prefix).size() == places);
+  private void awaitQueue(String prefix, int size) {
+    cluster.awaitThat("all are in the queue", () -> cluster.queue(prefix).size() == size);
   }
 
   private void awaitWatches(int count) {
@@ -58,7 +54,7 @@ final class SharedHoldsTest {
     assertThat(lock.tryRead(NOW)).isEmpty();
     assertThat(lock.tryWrite(NOW)).isEmpty();
     writer.close();
-    assertThat(cluster.line("rw/")).isEmpty();
+    assertThat(cluster.queue("rw/")).isEmpty();
   }
 
   @Test
@@ -123,7 +119,7 @@ final class SharedHoldsTest {
     awaitWatches(1);
     int reads = cluster.asked(Kind.READ);
     BackgroundCall<Hold> later = BackgroundCall.start(semaphore::acquire);
-    awaitInLine("s/", 4);
+    awaitQueue("s/", 4);
     awaitWatches(2);
     later.interrupt();
     InterruptedException unused = later.failure(InterruptedException.class);
@@ -158,10 +154,7 @@ final class SharedHoldsTest {
     cluster.pass(TTL);
     cluster.speak();
     int asked = cluster.asked(Kind.COMMIT);
-    assertThatThrownBy(() -> doomed.semaphore("s", 1).acquire())
-        .isInstanceOfSatisfying(
-            LeaseLostException.class,
-            lost -> assertThat(lost.reason()).isEqualTo(LossReason.UNREACHABLE));
+    assertLost(LossReason.UNREACHABLE, () -> doomed.semaphore("s", 1).acquire());
     assertThat(cluster.asked(Kind.COMMIT)).isEqualTo(asked);
   }
 
@@ -186,7 +179,7 @@ final class SharedHoldsTest {
     DistributedSemaphore semaphore = session.semaphore("s", 1);
     cluster.loseAnswer(Kind.COMMIT);
     assertThatThrownBy(semaphore::acquire).isInstanceOf(OutcomeUnknownException.class);
-    assertThat(cluster.line("s/")).isEmpty();
+    assertThat(cluster.queue("s/")).isEmpty();
     assertThat(semaphore.tryAcquire(NOW)).isPresent();
   }
 

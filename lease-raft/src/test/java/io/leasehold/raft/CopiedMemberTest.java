@@ -1,11 +1,11 @@
 package io.leasehold.raft;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.state.MemberRecord;
-import io.leasehold.raft.cluster.Await;
 import io.leasehold.raft.cluster.LinkProbe;
 import io.leasehold.raft.cluster.LocalCluster;
 import io.leasehold.raft.jraft.rpc.PeerChannel;
@@ -32,13 +32,12 @@ class CopiedMemberTest {
   void aCopyOfARunningMemberIsRefusedUntilTheMemberHasStopped() throws IOException {
     // Once the copy is accepted as the member, other members connect to its announced address.
     try (ServerSocket elsewhere = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+        LocalCluster cluster = LocalCluster.started(root, 3)) {
       PeerAddress copy = new PeerAddress("localhost", elsewhere.getLocalPort());
       cluster.names().forEach(cluster::awaitMembersOnRecord);
       String leader = cluster.awaitLeader();
-      String copied =
-          cluster.names().stream().filter(name -> !name.equals(leader)).findFirst().orElseThrow();
-      MemberRecord record = record(cluster.replica(leader), copied);
+      String copied = cluster.follower();
+      MemberRecord record = cluster.recordOf(copied, leader);
       long clusterId = cluster.member(leader).clusterId();
       PeerIdentity identity =
           new PeerIdentity(
@@ -55,10 +54,8 @@ class CopiedMemberTest {
               PeerTls.plainText());
       try {
         // The member itself may not have opened its link yet.
-        Await.until(
-            "the copy refused",
-            LocalCluster.PATIENCE,
-            () -> LinkProbe.open(channel).contains("runs at http://localhost:"));
+        await("the copy refused")
+            .until(() -> LinkProbe.open(channel).contains("runs at http://localhost:"));
         RegisterRequest request =
             RegisterRequest.newBuilder()
                 .setClusterId(clusterId)
@@ -72,30 +69,20 @@ class CopiedMemberTest {
         RegisterReply refusal = MembershipGrpc.newBlockingStub(channel).register(request);
         assertThat(refusal.getResult()).isEqualTo(Result.TRY_AGAIN);
         assertThat(refusal.getDetail()).contains("a copy of its data directory");
-        assertThat(record(cluster.replica(leader), copied)).isEqualTo(record);
+        assertThat(cluster.recordOf(copied, leader)).isEqualTo(record);
 
         // Then it is a member that has moved.
         cluster.stop(copied);
-        Await.until(
-            "the moved member accepted",
-            LocalCluster.PATIENCE,
-            () -> LinkProbe.open(channel).equals(LinkProbe.ACCEPTED));
-        Await.until(
-            "the moved member on record",
-            LocalCluster.PATIENCE,
-            () ->
-                MembershipGrpc.newBlockingStub(channel).register(request).getResult()
-                    == Result.DONE);
+        await("the moved member accepted")
+            .until(() -> LinkProbe.open(channel).equals(LinkProbe.ACCEPTED));
+        await("the moved member on record")
+            .until(
+                () ->
+                    MembershipGrpc.newBlockingStub(channel).register(request).getResult()
+                        == Result.DONE);
       } finally {
         channel.shutdownNow();
       }
     }
-  }
-
-  private static MemberRecord record(Replica replica, String name) {
-    return replica.members().stream()
-        .filter(member -> member.name().equals(name))
-        .findFirst()
-        .orElseThrow();
   }
 }

@@ -1,5 +1,7 @@
 package io.leasehold.raft;
 
+import static io.leasehold.core.Polling.await;
+import static io.leasehold.raft.cluster.LocalCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.Command;
@@ -14,7 +16,6 @@ import io.leasehold.core.key.Txn;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.log.ProposalResult;
-import io.leasehold.raft.cluster.Await;
 import io.leasehold.raft.cluster.LocalCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,12 +42,12 @@ class KeysTest {
 
   @Test
   void membersHoldTheSameKeysAndTellOfEachChangeOnceItCanBeRead() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
-      List<Heard> heard = new ArrayList<>();
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
+      List<RecordingListener> listeners = new ArrayList<>();
       for (String name : cluster.names()) {
-        Heard listener = new Heard(cluster.replica(name));
+        RecordingListener listener = new RecordingListener(cluster.replica(name));
         cluster.replica(name).onKeyChange(listener);
-        heard.add(listener);
+        listeners.add(listener);
       }
       cluster.grant(1);
       for (int i = 2; i <= 10; i++) {
@@ -57,9 +58,9 @@ class KeysTest {
       assertThat(revoked).isEqualTo(new Outcome.Revoked(1, 11));
       cluster.apply(new Command.Compact(11));
       cluster.awaitSameState();
-      for (Heard listener : heard) {
-        Await.until("all told", LocalCluster.PATIENCE, () -> listener.told.size() == 11);
-        assertThat(listener.told)
+      for (RecordingListener listener : listeners) {
+        await("all notifications").until(() -> listener.notified.size() == 11);
+        assertThat(listener.notified)
             .containsExactly(
                 "2: k2",
                 "3: k3",
@@ -78,7 +79,7 @@ class KeysTest {
         Replica replica = cluster.replica(name);
         CompletableFuture<Boolean> scrubbed = new CompletableFuture<>();
         replica.whenScrubbed(11, scrubbed::complete);
-        assertThat(LocalCluster.await(scrubbed)).isTrue();
+        assertThat(resultOf(scrubbed)).isTrue();
         assertThat(replica.revision()).isEqualTo(11);
       }
       assertThat(cluster.fatalLines()).isEmpty();
@@ -87,7 +88,7 @@ class KeysTest {
 
   @Test
   void theLongestValuesPassSeveralAtOnce() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       String leader = cluster.awaitLeader();
       Map<Command, CompletableFuture<ProposalResult>> proposals = new LinkedHashMap<>();
       for (int i = 0; i < LONGEST_VALUES; i++) {
@@ -98,7 +99,7 @@ class KeysTest {
       proposals.forEach(
           (put, proposal) -> {
             // On a slow disk the members may elect another leader meanwhile.
-            if (!(LocalCluster.await(proposal) instanceof ProposalResult.Applied)) {
+            if (!(resultOf(proposal) instanceof ProposalResult.Applied)) {
               cluster.apply(put);
             }
           });
@@ -128,7 +129,7 @@ class KeysTest {
       cluster.start(follower);
       cluster.awaitLeader();
       Replica replica = cluster.replica(follower);
-      Await.until("a snapshot", LocalCluster.PATIENCE, () -> replica.revision() == 152);
+      await("a snapshot").until(() -> replica.revision() == 152);
       cluster.apply(put("last", 10, 0));
       cluster.awaitSameState();
       try (KeyReading reading = replica.openKeys();
@@ -147,18 +148,18 @@ class KeysTest {
   }
 
   /** Records notifications, and whether any arrived before its change was readable. */
-  private static final class Heard implements KeyListener {
+  private static final class RecordingListener implements KeyListener {
     private final Replica replica;
-    private final ConcurrentLinkedQueue<String> told = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<String> notified = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<String> unread = new ConcurrentLinkedQueue<>();
 
-    Heard(Replica replica) {
+    RecordingListener(Replica replica) {
       this.replica = replica;
     }
 
     @Override
     public void changed(long revision, List<KeyEvent> events) {
-      told.add(
+      notified.add(
           revision
               + ": "
               + String.join(" ", events.stream().map(event -> event.key().toString()).toList()));
@@ -171,12 +172,12 @@ class KeysTest {
 
     @Override
     public void deletedAttached(long revision, long leaseId) {
-      told.add(revision + ": all of " + leaseId);
+      notified.add(revision + ": all of " + leaseId);
     }
 
     @Override
     public void compacted(long revision) {
-      told.add("compacted " + revision);
+      notified.add("compacted " + revision);
     }
   }
 }

@@ -1,11 +1,12 @@
 package io.leasehold.raft;
 
+import static io.leasehold.core.Polling.await;
+import static io.leasehold.raft.cluster.LocalCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.log.ProposalResult;
-import io.leasehold.raft.cluster.Await;
 import io.leasehold.raft.cluster.LocalCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,9 +18,12 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests peer links that break, stall and recover. */
 @Timeout(120)
+@Execution(ExecutionMode.CONCURRENT)
 class LinkFaultsTest {
   private static final int FAULTS = 24;
   private static final long FAULT_NANOS_MAX = 900_000_000;
@@ -28,7 +32,7 @@ class LinkFaultsTest {
 
   @Test
   void unreachableLeaderIsReplacedAndFollowsOnceHealed() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       String former = cluster.awaitLeader();
       Replica replica = cluster.replica(former);
       long term = replica.leadership().term();
@@ -38,14 +42,11 @@ class LinkFaultsTest {
           .filter(name -> !name.equals(former))
           .forEach(name -> cluster.link(name).stall());
       cluster.link(former).stall();
-      Await.until(
-          "the former leader gives up",
-          LocalCluster.PATIENCE,
-          () -> !replica.leadership().isLeader());
+      await("the former leader gives up").until(() -> !replica.leadership().isLeader());
       assertThat(replica.isCertainlyLeader(term)).isFalse();
       cluster.names().forEach(name -> cluster.link(name).heal());
       cluster.awaitLeader();
-      assertThat(cluster.grant(1)).isEqualTo(new Outcome.Granted(1, 600_000));
+      cluster.assertGrants(1);
       cluster.awaitSameState();
       assertThat(cluster.fatalLines()).isEmpty();
     }
@@ -53,12 +54,11 @@ class LinkFaultsTest {
 
   @Test
   void leaderKeepsLeadingAfterOneElectionTimeoutOfSilence() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       Replica replica = cluster.replica(cluster.awaitLeader());
       long stalledNanos = System.nanoTime();
       cluster.names().forEach(name -> cluster.link(name).stall());
-      Await.until(
-          "the leader gives up", LocalCluster.PATIENCE, () -> !replica.leadership().isLeader());
+      await("the leader gives up").until(() -> !replica.leadership().isLeader());
       assertThat(Duration.ofNanos(System.nanoTime() - stalledNanos))
           .isGreaterThan(Duration.ofMillis(LocalCluster.ELECTION_TIMEOUT_MILLIS));
     }
@@ -83,9 +83,7 @@ class LinkFaultsTest {
         while (System.nanoTime() - until < 0) {
           for (String name : cluster.runningNames()) {
             if (cluster.replica(name).leadership().isLeader()) {
-              grants.add(
-                  cluster.propose(
-                      name, new io.leasehold.core.command.Command.Grant(nextLease++, 600_000)));
+              grants.add(cluster.propose(name, new Command.Grant(nextLease++, 600_000)));
             }
           }
           LockSupport.parkNanos(2_000_000);
@@ -121,7 +119,7 @@ class LinkFaultsTest {
       LocalCluster cluster, List<CompletableFuture<ProposalResult>> grants, long seed) {
     int acknowledged = 0;
     for (CompletableFuture<ProposalResult> grant : grants) {
-      ProposalResult result = LocalCluster.await(grant);
+      ProposalResult result = resultOf(grant);
       if (result instanceof ProposalResult.Applied applied
           && applied.outcome() instanceof Outcome.Granted granted) {
         acknowledged++;
@@ -137,20 +135,19 @@ class LinkFaultsTest {
 
   @Test
   void aHealedFollowerIsBackWithinAFewElectionTimeouts() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       String follower = cluster.follower();
       String leader = cluster.awaitLeader();
       cluster.link(follower).refuse();
       // Straight to the leader: the follower will soon not know of any.
       for (int id = 1; id <= 3; id++) {
-        assertThat(LocalCluster.await(cluster.propose(leader, new Command.Grant(id, 600_000))))
+        assertThat(resultOf(cluster.propose(leader, new Command.Grant(id, 600_000))))
             .isInstanceOf(ProposalResult.Applied.class);
       }
       cluster.link(follower).heal();
-      Await.until(
-          "the follower applies again",
-          Duration.ofSeconds(5),
-          () -> cluster.replica(follower).leases().size() == 3);
+      await("the follower applies again")
+          .atMost(Duration.ofSeconds(5))
+          .until(() -> cluster.replica(follower).leases().size() == 3);
     }
   }
 }

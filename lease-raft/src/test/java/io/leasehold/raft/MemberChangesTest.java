@@ -1,14 +1,13 @@
 package io.leasehold.raft;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.core.command.Outcome;
 import io.leasehold.core.member.MemberChange;
 import io.leasehold.raft.ClusterMembers.Answer;
 import io.leasehold.raft.ClusterMembers.ChangeResult;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
-import io.leasehold.raft.cluster.Await;
 import io.leasehold.raft.cluster.LocalCluster;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,19 +15,22 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests adding, removing and replacing members in a running cluster. */
 @Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
 class MemberChangesTest {
   @TempDir Path root;
 
   private static void awaitStopped(LocalCluster cluster, String name) {
-    Await.until(
-        name + " stops since it was removed",
-        LocalCluster.PATIENCE,
-        () ->
-            cluster.fatalLines().stream()
-                .anyMatch(line -> line.startsWith(name + ": ") && line.contains("was removed")));
+    await(name + " stops since it was removed")
+        .until(
+            () ->
+                cluster.fatalLines().stream()
+                    .anyMatch(
+                        line -> line.startsWith(name + ": ") && line.contains("was removed")));
     cluster.stop(name);
   }
 
@@ -49,7 +51,7 @@ class MemberChangesTest {
       // Five members go on without any two.
       cluster.stop("n2");
       cluster.stop("n3");
-      assertThat(cluster.grant(100)).isEqualTo(new Outcome.Granted(100, 600_000));
+      cluster.assertGrants(100);
       cluster.start("n2");
       cluster.start("n3");
       cluster.awaitSameState();
@@ -71,21 +73,18 @@ class MemberChangesTest {
       for (String name : left) {
         var unused = cluster.startInBackground(name, ClusterState.NEW, false);
       }
-      Await.until("all run", LocalCluster.PATIENCE, () -> cluster.runningNames().equals(left));
-      assertThat(cluster.grant(102)).isEqualTo(new Outcome.Granted(102, 600_000));
+      await("all run").until(() -> cluster.runningNames().equals(left));
+      cluster.assertGrants(102);
       int lines = cluster.fatalLines().size();
       cluster.start(other);
-      Await.until(
-          "the removed member stops again",
-          LocalCluster.PATIENCE,
-          () -> cluster.fatalLines().size() > lines);
+      await("the removed member stops again").until(() -> cluster.fatalLines().size() > lines);
       assertThat(cluster.fatalLines()).last().asString().contains("was removed");
     }
   }
 
   @Test
   void eachMemberIsReplacedByAnother() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       long clusterId = cluster.member("n1").clusterId();
       for (int i = 1; i <= 3; i++) {
         String former = "n" + i;
@@ -100,63 +99,56 @@ class MemberChangesTest {
       for (String name : List.of("n4", "n5", "n6")) {
         var unused = cluster.startInBackground(name, ClusterState.NEW, false);
       }
-      assertThat(cluster.grant(7)).isEqualTo(new Outcome.Granted(7, 600_000));
+      cluster.assertGrants(7);
       assertThat(cluster.member(cluster.awaitLeader()).clusterId()).isEqualTo(clusterId);
     }
   }
 
   @Test
   void memberThatIsGoneForGoodIsReplaced() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);
       String gone = cluster.follower();
       long goneId = cluster.memberId(gone);
       cluster.stop(gone);
       Replica leader = cluster.replica(cluster.awaitLeader());
-      Await.until(
-          "the leader misses " + gone,
-          LocalCluster.PATIENCE,
-          () -> !leader.answeringVoters().contains(gone));
+      await("the leader misses " + gone).until(() -> !leader.answeringVoters().contains(gone));
       // To remove another one would leave two members of which one answers.
       String healthy = cluster.follower();
       ChangeResult refused = cluster.change(new MemberChange.Remove(cluster.memberId(healthy)));
       assertThat(refused.answer()).isEqualTo(Answer.UNHEALTHY);
       assertThat(refused.detail()).contains("without " + healthy).contains(gone + " does not");
       cluster.join("n4", false, gone);
-      Await.until(
-          "the new member votes in its place",
-          LocalCluster.PATIENCE,
-          () ->
-              cluster.replica("n4").voters().contains("n4")
-                  && !cluster.replica("n4").voters().contains(gone));
+      await("the new member votes in its place")
+          .until(
+              () ->
+                  cluster.replica("n4").voters().contains("n4")
+                      && !cluster.replica("n4").voters().contains(gone));
       // Its vote goes first, its record a moment later.
-      Await.until(
-          "the former member is off the record",
-          LocalCluster.PATIENCE,
-          () -> cluster.change(new MemberChange.Remove(goneId)).answer() == Answer.NOT_FOUND);
+      await("the former member is off the record")
+          .until(
+              () -> cluster.change(new MemberChange.Remove(goneId)).answer() == Answer.NOT_FOUND);
       cluster.stop(healthy);
-      assertThat(cluster.grant(1)).isEqualTo(new Outcome.Granted(1, 600_000));
+      cluster.assertGrants(1);
     }
   }
 
   /** JRaft starts no election timer in a learner: without one no member would lead here. */
   @Test
   void learnerThatRestartedStandsForElectionOnceItVotes() {
-    try (LocalCluster cluster = LocalCluster.started(root, 2, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 2)) {
       cluster.join("n3", true, null);
       cluster.stop("n3");
       MemberChange promote = new MemberChange.Promote(cluster.memberId("n3"));
       // The leader detects a moment later that it has stopped.
-      Await.until(
-          "the learner is missed",
-          LocalCluster.PATIENCE,
-          () -> cluster.change(promote).answer() == Answer.NOT_LEVEL);
+      await("the learner is missed")
+          .until(() -> cluster.change(promote).answer() == Answer.NOT_LEVEL);
       cluster.start("n3");
-      Await.until(
-          "the learner is promoted",
-          LocalCluster.PATIENCE,
-          () ->
-              Set.of(Answer.DONE, Answer.NOT_A_LEARNER).contains(cluster.change(promote).answer()));
+      await("the learner is promoted")
+          .until(
+              () ->
+                  Set.of(Answer.DONE, Answer.NOT_A_LEARNER)
+                      .contains(cluster.change(promote).answer()));
       cluster.awaitVoters("n1", "n2", "n3");
       assertThat(cluster.change(promote).answer()).isEqualTo(Answer.NOT_A_LEARNER);
 
@@ -172,24 +164,22 @@ class MemberChangesTest {
       cluster.stop(leader);
       cluster.start(stale);
       assertThat(cluster.awaitLeader()).isEqualTo("n3");
-      assertThat(cluster.grant(2)).isEqualTo(new Outcome.Granted(2, 600_000));
+      cluster.assertGrants(2);
     }
   }
 
   @Test
   void addedMemberThatLostItsDataIsReplacedLikeAnyOther() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.join("n4", false, null);
       cluster.awaitVoters("n1", "n2", "n3", "n4");
       long memberId = cluster.memberId("n4");
       cluster.stop("n4");
       cluster.wipe("n4");
       cluster.grant(1);
-      assertThatThrownBy(
-              () ->
-                  LocalCluster.await(cluster.startInBackground("n4", ClusterState.EXISTING, false)))
+      assertThatThrownBy(() -> cluster.start("n4", ClusterState.EXISTING, false))
           .hasMessageContaining("may not vote again");
-      LocalCluster.await(cluster.startInBackground("n4", ClusterState.EXISTING, true));
+      cluster.start("n4", ClusterState.EXISTING, true);
       cluster.awaitVoters("n1", "n2", "n3", "n4");
       cluster.awaitSameState();
       assertThat(cluster.member("n4").memberId("n4")).isEqualTo(memberId);
@@ -198,11 +188,9 @@ class MemberChangesTest {
 
   @Test
   void memberThatWasNotAddedGetsInstructions() {
-    try (LocalCluster cluster = LocalCluster.started(root, 1, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 1)) {
       cluster.giveAddress("n2");
-      assertThatThrownBy(
-              () ->
-                  LocalCluster.await(cluster.startInBackground("n2", ClusterState.EXISTING, false)))
+      assertThatThrownBy(() -> cluster.start("n2", ClusterState.EXISTING, false))
           .hasMessageContaining("has no member at http://localhost:")
           .hasMessageContaining("etcdctl member add n2 --peer-urls=http://localhost:");
     }

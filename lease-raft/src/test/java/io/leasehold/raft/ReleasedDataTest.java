@@ -1,5 +1,6 @@
 package io.leasehold.raft;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
@@ -13,11 +14,9 @@ import io.leasehold.core.key.Bytes;
 import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.key.KeyReading;
 import io.leasehold.core.key.VersionedKeyValue;
-import io.leasehold.core.lease.Lease;
+import io.leasehold.core.lessor.LessorListener;
 import io.leasehold.core.state.AlarmRecord;
-import io.leasehold.core.state.LeaseChangeListener;
 import io.leasehold.core.state.LeaseStateMachine;
-import io.leasehold.raft.cluster.Await;
 import io.leasehold.raft.cluster.EarlierMember;
 import io.leasehold.raft.cluster.LinkProbe;
 import io.leasehold.raft.cluster.LocalCluster;
@@ -76,7 +75,7 @@ class ReleasedDataTest {
     for (String name : NAMES) {
       try (RocksStateStore store = RocksStateStore.open(root.resolve(name).resolve("state"))) {
         LeaseStateMachine machine =
-            new LeaseStateMachine(store, store.keys(), new NoListener(), KeyListener.NONE);
+            new LeaseStateMachine(store, store.keys(), LessorListener.NONE, KeyListener.NONE);
         machine.reload();
         assertThat(Long.toHexString(machine.stateHash()))
             .as(name)
@@ -92,16 +91,14 @@ class ReleasedDataTest {
       rememberFirstAddresses();
       cluster.startAll();
       for (String name : NAMES) {
-        Await.until(
-            "the newest cluster version at " + name,
-            LocalCluster.PATIENCE,
-            () -> cluster.replica(name).clusterVersion() == ClusterVersion.NEWEST);
+        await("the newest cluster version at " + name)
+            .until(() -> cluster.replica(name).clusterVersion() == ClusterVersion.NEWEST);
       }
       cluster.awaitSameState();
       NAMES.forEach(name -> assertHoldsWhatItHeld(cluster.replica(name)));
 
       cluster.apply(new Command.SetAlarm(7, Alarm.NO_SPACE, false));
-      assertThat(cluster.grant(6)).isEqualTo(new Outcome.Granted(6, 600_000));
+      cluster.assertGrants(6);
       Command revoke =
           new Command.Revoke(LeaseIds.of(1), RevokeCause.REQUESTED, Command.NOT_FENCED);
       assertThat(cluster.apply(revoke)).isEqualTo(new Outcome.Revoked(1, revision() + 1));
@@ -194,16 +191,5 @@ class ReleasedDataTest {
     VersionedKeyValue found = keys.get(Bytes.utf8(key), revision);
     assertThat(found).as(key).isNotNull();
     return found.value();
-  }
-
-  private static final class NoListener implements LeaseChangeListener {
-    @Override
-    public void granted(Lease lease) {}
-
-    @Override
-    public void revoked(List<Lease> leases) {}
-
-    @Override
-    public void checkpointed(List<Lease> leases) {}
   }
 }

@@ -1,10 +1,11 @@
 package io.leasehold.raft;
 
+import static io.leasehold.core.Polling.await;
+import static io.leasehold.raft.cluster.LocalCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.event.StoredEvents;
-import io.leasehold.raft.cluster.Await;
 import io.leasehold.raft.cluster.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,22 +16,25 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests members that stop, restart, fall behind and move. */
 @Timeout(90)
+@Execution(ExecutionMode.CONCURRENT)
 class RestartTest {
   @TempDir Path root;
 
   @Test
   void aClosingLeaderHandsOverFirst() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       String former = cluster.awaitLeader();
       long begun = System.nanoTime();
       cluster.stop(former, Duration.ofSeconds(10));
       assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(10));
       String next = cluster.awaitLeader();
       assertThat(next).isNotEqualTo(former);
-      assertThat(cluster.grant(1)).isEqualTo(new Outcome.Granted(1, 600_000));
+      cluster.assertGrants(1);
       assertThat(cluster.fatalLines()).isEmpty();
     }
   }
@@ -69,7 +73,7 @@ class RestartTest {
 
   @Test
   void memberKnowsItsTermBeforeItKnowsALeader() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.grant(1);
       cluster.awaitSameState();
       long term = cluster.replica("n1").status().term();
@@ -114,18 +118,14 @@ class RestartTest {
         while (leading.status().snapshotIndex() == before) {
           cluster.grant(++leases);
         }
-        Await.until(
-            "the snapshot is in place",
-            LocalCluster.PATIENCE,
-            () -> holdsOnlyTheLast(snapshots, leading.status().snapshotIndex()));
+        await("the snapshot is in place")
+            .until(() -> holdsOnlyTheLast(snapshots, leading.status().snapshotIndex()));
       }
       damageTables(snapshots);
       cluster.start(follower);
       long granted = leases;
-      Await.until(
-          "the follower has everything",
-          LocalCluster.PATIENCE,
-          () -> cluster.replica(follower).leases().size() == granted);
+      await("the follower has everything")
+          .until(() -> cluster.replica(follower).leases().size() == granted);
       assertThat(leading.figures().get("snapshot_files_damaged")).isPositive();
       assertThat(cluster.awaitLeader()).isNotEqualTo(leader);
       assertThat(cluster.fatalLines()).isEmpty();
@@ -158,7 +158,7 @@ class RestartTest {
 
   @Test
   void aMemberThatMovedIsFoundAgain() {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       String follower = cluster.follower();
       cluster.stop(follower);
       cluster.move(follower);
@@ -176,8 +176,8 @@ class RestartTest {
       cluster.grantEach(1, 30);
       Replica replica = cluster.replica("n1");
       long term = replica.leadership().term();
-      assertThat(LocalCluster.await(LocalCluster.readBarrier(replica))).isTrue();
-      assertThat(LocalCluster.await(LocalCluster.leaderBarrier(replica, term))).isTrue();
+      assertThat(resultOf(LocalCluster.readBarrier(replica))).isTrue();
+      assertThat(resultOf(LocalCluster.leaderBarrier(replica, term))).isTrue();
       cluster.stop("n1", Duration.ofSeconds(5));
       cluster.start("n1");
       cluster.awaitLeader();

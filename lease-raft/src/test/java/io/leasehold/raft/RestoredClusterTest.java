@@ -1,5 +1,6 @@
 package io.leasehold.raft;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,7 +14,6 @@ import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.core.time.RandomSource;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
-import io.leasehold.raft.cluster.Await;
 import io.leasehold.raft.cluster.LocalCluster;
 import io.leasehold.raft.state.StateCopy;
 import java.io.IOException;
@@ -25,9 +25,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests clusters restored from the state of another cluster. */
 @Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
 class RestoredClusterTest {
   private static final RandomSource RANDOM = new Random(7)::nextLong;
   private static final long LEASE = 7;
@@ -56,7 +59,7 @@ class RestoredClusterTest {
 
   @Test
   void wholeClusterIsRestoredAndNeverGoesBack() throws RaftStartException {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.grant(LEASE);
       long token = put(cluster, LOCK, LEASE);
       long clusterId = cluster.member("n1").clusterId();
@@ -92,19 +95,19 @@ class RestoredClusterTest {
       String wiped = cluster.follower();
       cluster.stop(wiped);
       cluster.wipe(wiped);
-      LocalCluster.await(cluster.startInBackground(wiped, ClusterState.NEW, true));
+      cluster.start(wiped, ClusterState.NEW, true);
       cluster.awaitSameState();
       assertThat(key(cluster.replica(wiped), LOCK).createRevision()).isEqualTo(token);
       cluster.stopAll();
       cluster.startAll();
-      assertThat(cluster.grant(100)).isEqualTo(new Outcome.Granted(100, 600_000));
+      cluster.assertGrants(100);
       assertThat(cluster.fatalLines()).isEmpty();
     }
   }
 
   @Test
   void survivorStartsANewClusterWithItsWholeLogAndOtherMembersJoinEmpty() throws Exception {
-    try (LocalCluster cluster = LocalCluster.started(root, 3, 100_000)) {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);
       cluster.grant(LEASE);
       long token = put(cluster, LOCK, LEASE);
@@ -139,26 +142,23 @@ class RestoredClusterTest {
       // cluster.
       long term = cluster.replica("n1").leadership().term();
       cluster.start("n2");
-      Await.until(
-          "the former member stops",
-          LocalCluster.PATIENCE,
-          () ->
-              cluster.fatalLines().stream().anyMatch(line -> line.contains("belongs to cluster")));
+      await("the former member stops")
+          .until(
+              () ->
+                  cluster.fatalLines().stream()
+                      .anyMatch(line -> line.contains("belongs to cluster")));
       cluster.stop("n2");
       assertThat(cluster.replica("n1").leadership().term()).isEqualTo(term);
 
       for (String name : new String[] {"n2", "n3"}) {
         cluster.wipe(name);
-        LocalCluster.await(cluster.startInBackground(name, ClusterState.NEW, true));
-        Await.until(
-            name + " votes",
-            LocalCluster.PATIENCE,
-            () -> cluster.replica("n1").voters().contains(name));
+        cluster.start(name, ClusterState.NEW, true);
+        await(name + " votes").until(() -> cluster.replica("n1").voters().contains(name));
       }
       cluster.awaitSameState();
       assertThat(key(cluster.replica("n3"), LOCK).createRevision()).isEqualTo(token);
       cluster.stop("n1");
-      assertThat(cluster.grant(100)).isEqualTo(new Outcome.Granted(100, 600_000));
+      cluster.assertGrants(100);
     }
   }
 
@@ -166,7 +166,7 @@ class RestoredClusterTest {
   void directoryThatIsInUseIsLeftAlone() throws Exception {
     Path directory = root.resolve("n1");
     Files.createDirectories(directory.resolve("something"));
-    try (LocalCluster cluster = LocalCluster.started(root.resolve("cluster"), 1, 100_000);
+    try (LocalCluster cluster = LocalCluster.started(root.resolve("cluster"), 1);
         StateCopy copy = cluster.replica("n1").copyState()) {
       RestoredMember member =
           new RestoredMember(directory, "n1", cluster.addresses(), "t", "5f0c", Set.of("n1"));

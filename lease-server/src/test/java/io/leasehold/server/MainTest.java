@@ -1,5 +1,7 @@
 package io.leasehold.server;
 
+import static io.leasehold.core.Polling.await;
+import static io.leasehold.server.fake.KeyCalls.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -13,7 +15,6 @@ import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.etcdserverpb.StatusResponse;
-import io.leasehold.server.fake.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -155,7 +156,7 @@ final class MainTest {
     int clientPort = freePort();
     Process process = run(member(clientPort, freePort()));
     try {
-      Await.until(() -> isReady(process));
+      await().until(() -> isReady(process));
       ManagedChannel channel =
           NettyChannelBuilder.forAddress("127.0.0.1", clientPort).usePlaintext().build();
       assertThat(
@@ -190,12 +191,12 @@ final class MainTest {
     Process process = start(command);
     List<Socket> clients = new ArrayList<>();
     try {
-      Await.until(() -> isReady(process));
+      await().until(() -> isReady(process));
       ManagedChannel channel =
           NettyChannelBuilder.forAddress("127.0.0.1", clientPort).usePlaintext().build();
       KVGrpc.KVBlockingStub keys =
           KVGrpc.newBlockingStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS);
-      ByteString name = ByteString.copyFromUtf8("a");
+      ByteString name = bytes("a");
       PutRequest put = PutRequest.newBuilder().setKey(name).setValue(name).build();
       assertThat(keys.put(put).hasHeader()).isTrue();
       for (int i = 0; i < 1_100; i++) {
@@ -203,7 +204,7 @@ final class MainTest {
         clients.add(client);
         client.getOutputStream().write(PREFACE);
       }
-      Await.until(() -> hasSaid(process, "the files left are kept for storage"));
+      await().until(() -> hasSaid(process, "the files left are kept for storage"));
       // Opens new tables in both databases.
       for (int i = 0; i < 3; i++) {
         assertThat(keys.put(put).hasHeader()).isTrue();
@@ -224,16 +225,12 @@ final class MainTest {
     }
   }
 
-  private boolean isReady(Process process) {
+  private boolean isReady(Process process) throws IOException {
     return hasSaid(process, " ready name=");
   }
 
-  private boolean hasSaid(Process process, String text) {
-    try {
-      assertThat(process.isAlive()).as(errors()).isTrue();
-      return errors().contains(text);
-    } catch (IOException e) {
-      throw new AssertionError(e);
-    }
+  private boolean hasSaid(Process process, String text) throws IOException {
+    assertThat(process.isAlive()).as(errors()).isTrue();
+    return errors().contains(text);
   }
 }

@@ -1,10 +1,14 @@
 package io.leasehold.raft.cluster;
 
+import static io.leasehold.core.Polling.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.member.MemberChange;
+import io.leasehold.core.state.MemberRecord;
 import io.leasehold.raft.ClusterMembers;
 import io.leasehold.raft.ClusterMembers.Answer;
 import io.leasehold.raft.ClusterMembers.ChangeResult;
@@ -20,6 +24,7 @@ import io.leasehold.raft.jraft.JraftReplica;
 import io.leasehold.raft.tls.PeerTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -29,14 +34,17 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +59,8 @@ public final class LocalCluster implements AutoCloseable {
   private static final int HEARTBEAT_MILLIS = 50;
   public static final int ELECTION_TIMEOUT_MILLIS = 500;
   private static final long CHECKPOINT_INTERVAL_MILLIS = 60_000;
+  private static final AtomicInteger NEXT_PORT =
+      new AtomicInteger(ThreadLocalRandom.current().nextInt(12_000, 31_000));
 
   private final Path root;
   private final int snapshotEntries;
@@ -102,7 +112,7 @@ public final class LocalCluster implements AutoCloseable {
     if (result.answer() != Answer.DONE) {
       throw new AssertionError(name + " is not added: " + result);
     }
-    await(startInBackground(name, ClusterState.EXISTING, false));
+    start(name, ClusterState.EXISTING, false);
   }
 
   /** Returns the ID of a member. */
@@ -117,17 +127,21 @@ public final class LocalCluster implements AutoCloseable {
         runningNames().stream().filter(name -> !name.equals(leader)).findFirst().orElse(leader);
     CompletableFuture<ChangeResult> result = new CompletableFuture<>();
     member(asked).members().change(change, ClientIdentity.MEMBER, false, result::complete);
-    return await(result);
+    return resultOf(result);
   }
 
   /** Waits until all running members report exactly these voters. */
   public void awaitVoters(String... names) {
-    Await.until(
-        "voters " + List.of(names),
-        PATIENCE,
-        () ->
-            runningNames().stream()
-                .allMatch(name -> replica(name).voters().equals(List.of(names))));
+    await("voters " + List.of(names))
+        .until(
+            () ->
+                runningNames().stream()
+                    .allMatch(name -> replica(name).voters().equals(List.of(names))));
+  }
+
+  /** Starts members that take no snapshot during a test, and waits for a leader. */
+  public static LocalCluster started(Path root, int members) {
+    return started(root, members, 100_000);
   }
 
   /** Starts all members at once and waits for a leader. */
@@ -180,11 +194,15 @@ public final class LocalCluster implements AutoCloseable {
         starts.add(startInBackground(name, ClusterState.NEW, false));
       }
     }
-    starts.forEach(LocalCluster::await);
+    starts.forEach(LocalCluster::resultOf);
   }
 
   public void start(String name) {
-    await(startInBackground(name, ClusterState.NEW, false));
+    start(name, ClusterState.NEW, false);
+  }
+
+  public void start(String name, ClusterState state, boolean replace) {
+    resultOf(startInBackground(name, state, replace));
   }
 
   /** Starts a member on another thread, since a member new to a cluster waits for the others. */
@@ -315,18 +333,19 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Waits until one running member leads with a lessor and the others follow it. */
   public String awaitLeader() {
-    return Await.value("a leader that all running members follow", PATIENCE, this::agreedLeader);
+    return await("a leader that all running members follow")
+        .until(this::agreedLeader, Objects::nonNull);
   }
 
   /** Waits until a running member other than {@code former} leads. */
   public String awaitLeaderOtherThan(String former) {
-    return Await.value(
-        "another leader than " + former,
-        PATIENCE,
-        () -> {
-          String leader = agreedLeader();
-          return former.equals(leader) ? null : leader;
-        });
+    return await("another leader than " + former)
+        .until(
+            () -> {
+              String leader = agreedLeader();
+              return former.equals(leader) ? null : leader;
+            },
+            Objects::nonNull);
   }
 
   private String agreedLeader() {
@@ -345,8 +364,21 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   public String follower() {
+    return followers().get(0);
+  }
+
+  /** Waits for a leader, and returns the other running members. */
+  public List<String> followers() {
     String leader = awaitLeader();
-    return runningNames().stream().filter(name -> !name.equals(leader)).findFirst().orElseThrow();
+    return runningNames().stream().filter(name -> !name.equals(leader)).toList();
+  }
+
+  /** Returns what one member has on record of another. */
+  public MemberRecord recordOf(String name, String at) {
+    return replica(at).members().stream()
+        .filter(member -> member.name().equals(name))
+        .findFirst()
+        .orElseThrow();
   }
 
   /** Proposes through the given member for the term it leads now; completes with what came back. */
@@ -362,18 +394,23 @@ public final class LocalCluster implements AutoCloseable {
     return apply(new Command.Grant(leaseId, 600_000));
   }
 
+  /** Grants a lease as {@link #grant} does, and checks that it is new. */
+  public void assertGrants(long leaseId) {
+    assertThat(grant(leaseId)).isEqualTo(new Outcome.Granted(leaseId, 600_000));
+  }
+
   public Outcome apply(Command command) {
-    return Await.value(
-        "applied: " + command,
-        PATIENCE,
-        () -> {
-          String leader = agreedLeader();
-          if (leader == null) {
-            return null;
-          }
-          ProposalResult result = await(propose(leader, command));
-          return result instanceof ProposalResult.Applied applied ? applied.outcome() : null;
-        });
+    return await("applied: " + command)
+        .until(
+            () -> {
+              String leader = agreedLeader();
+              if (leader == null) {
+                return null;
+              }
+              ProposalResult result = resultOf(propose(leader, command));
+              return result instanceof ProposalResult.Applied applied ? applied.outcome() : null;
+            },
+            Objects::nonNull);
   }
 
   /** Grants leases with these IDs, each in an entry of its own. */
@@ -388,30 +425,26 @@ public final class LocalCluster implements AutoCloseable {
    * entries that change no state.
    */
   public void awaitSameState() {
-    Await.until(
-        "the same state on " + runningNames(),
-        PATIENCE,
-        () ->
-            runningNames().stream().map(name -> replica(name).stateHash()).distinct().count() == 1);
+    await("the same state on " + runningNames())
+        .until(
+            () ->
+                runningNames().stream().map(name -> replica(name).stateHash()).distinct().count()
+                    == 1);
   }
 
   /** Waits until a member sees that all members have registered, which they do after startup. */
   public void awaitMembersOnRecord(String name) {
-    Await.until(
-        "all members on record at " + name,
-        PATIENCE,
-        () -> replica(name).members().size() == names().size());
+    await("all members on record at " + name)
+        .until(() -> replica(name).members().size() == names().size());
   }
 
   /** Waits until a member has the membership list, which the first leader records. */
   public void awaitMembershipsOnRecord(String name) {
-    Await.until(
-        "who the members are, on record at " + name,
-        PATIENCE,
-        () -> ((JraftReplica) replica(name)).memberships().size() == names().size());
+    await("who the members are, on record at " + name)
+        .until(() -> ((JraftReplica) replica(name)).memberships().size() == names().size());
   }
 
-  public static <T> T await(CompletableFuture<T> future) {
+  public static <T> T resultOf(CompletableFuture<T> future) {
     try {
       return future.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException | TimeoutException e) {
@@ -440,9 +473,16 @@ public final class LocalCluster implements AutoCloseable {
     links.values().forEach(FaultyLink::close);
   }
 
+  /**
+   * Returns a port below the range for outgoing connections, so that it stays free for restarts.
+   */
   private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
+    for (int port = NEXT_PORT.getAndIncrement(); ; port = NEXT_PORT.getAndIncrement()) {
+      try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+        return socket.getLocalPort();
+      } catch (BindException taken) {
+        // The next one may be free.
+      }
     }
   }
 }

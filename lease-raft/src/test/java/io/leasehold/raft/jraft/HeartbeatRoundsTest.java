@@ -1,5 +1,6 @@
 package io.leasehold.raft.jraft;
 
+import static io.leasehold.core.Polling.await;
 import static io.leasehold.raft.jraft.HeartbeatRounds.UNPROVEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,8 +9,6 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
-import io.leasehold.raft.cluster.Await;
-import io.leasehold.raft.cluster.LocalCluster;
 import io.leasehold.raft.jraft.HeartbeatRounds.Electorate;
 import io.leasehold.raft.jraft.lead.LeaderLease.Round;
 import java.util.ArrayDeque;
@@ -18,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class HeartbeatRoundsTest {
@@ -26,7 +25,9 @@ class HeartbeatRoundsTest {
 
   private static final int LONG_MILLIS = 3_600_000;
 
+  @AutoClose("shutdownNow")
   private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
+
   private final FakeReplicatorGroup group = new FakeReplicatorGroup();
   private final List<Long> results = new ArrayList<>();
   private final ArrayDeque<Runnable> held = new ArrayDeque<>();
@@ -36,11 +37,6 @@ class HeartbeatRoundsTest {
   private final HeartbeatRounds rounds =
       new HeartbeatRounds(this::beginning, this::execute, timer, LONG_MILLIS);
 
-  @AfterEach
-  void stop() {
-    timer.shutdownNow();
-  }
-
   @Test
   void answerThatNeverComesDoesNotKeepTheNextRoundFromBeginning() {
     HeartbeatRounds impatient = new HeartbeatRounds(this::beginning, this::execute, timer, 1);
@@ -48,7 +44,7 @@ class HeartbeatRoundsTest {
     impatient.votersAre(List.of(new PeerId("127.0.0.1", 1)), true);
     AtomicLong result = new AtomicLong();
     impatient.join(round -> result.set(round.term()));
-    Await.until("the round is over", LocalCluster.PATIENCE, () -> result.get() == UNPROVEN);
+    await("the round is over").until(() -> result.get() == UNPROVEN);
     impatient.join(round -> result.set(round.term()));
     assertThat(group.sent()).hasSize(2);
   }

@@ -22,8 +22,7 @@ import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.key.KeyReading;
 import io.leasehold.core.key.Txn;
 import io.leasehold.core.key.TxnOp;
-import io.leasehold.core.lease.Lease;
-import io.leasehold.core.state.LeaseChangeListener;
+import io.leasehold.core.lessor.LessorListener;
 import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.raft.CountingObserver;
 import io.leasehold.raft.EntryListener;
@@ -35,7 +34,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,14 +47,14 @@ class LeaseStateMachineAdapterTest {
   private final CountingObserver observer = new CountingObserver();
   private final ObservableCommitIndex observableIndex = new ObservableCommitIndex();
   private final CommittedKeyChanges keyChanges = new CommittedKeyChanges();
-  private RocksStateStore store;
+  @AutoClose private RocksStateStore store;
   private LeaseStateMachine machine;
   private LeaseStateMachineAdapter log;
 
   @BeforeEach
   void open() {
     store = RocksStateStore.open(root.resolve("state"));
-    machine = new LeaseStateMachine(store, store.keys(), new NoListener(), keyChanges);
+    machine = new LeaseStateMachine(store, store.keys(), LessorListener.NONE, keyChanges);
     log =
         new LeaseStateMachineAdapter(
             System::nanoTime,
@@ -69,11 +68,6 @@ class LeaseStateMachineAdapterTest {
             observer,
             fatalLines::add,
             new StorageFault(root));
-  }
-
-  @AfterEach
-  void close() {
-    store.close();
   }
 
   @Test
@@ -171,7 +165,7 @@ class LeaseStateMachineAdapterTest {
     storage.setServerAddr(new Endpoint("localhost", 1));
     try (RocksStateStore other = RocksStateStore.open(root.resolve("other"))) {
       LeaseStateMachine source =
-          new LeaseStateMachine(other, other.keys(), new NoListener(), KeyListener.NONE);
+          new LeaseStateMachine(other, other.keys(), LessorListener.NONE, KeyListener.NONE);
       for (int i = 0; i < 5; i++) {
         source.apply(TERM, put(Bytes.utf8("k"), new byte[1]));
       }
@@ -326,17 +320,6 @@ class LeaseStateMachineAdapterTest {
     public void reset(long revision) {
       told.add("reset " + revision);
     }
-  }
-
-  private static final class NoListener implements LeaseChangeListener {
-    @Override
-    public void granted(Lease lease) {}
-
-    @Override
-    public void revoked(List<Lease> leases) {}
-
-    @Override
-    public void checkpointed(List<Lease> leases) {}
   }
 
   private static final class NoRoles implements LeaseStateMachineAdapter.Roles {

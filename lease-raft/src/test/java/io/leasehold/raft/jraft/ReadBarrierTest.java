@@ -1,5 +1,6 @@
 package io.leasehold.raft.jraft;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.Status;
@@ -10,17 +11,15 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
+import com.google.common.reflect.Reflection;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.lessor.Lessor;
 import io.leasehold.core.lessor.LessorConfig;
 import io.leasehold.core.lessor.LessorObserver;
-import io.leasehold.raft.cluster.Await;
-import io.leasehold.raft.cluster.LocalCluster;
 import io.leasehold.raft.jraft.lead.LeaderLease;
 import io.leasehold.raft.jraft.lead.VoteGate;
 import io.leasehold.raft.jraft.lead.VoteWindow;
 import io.leasehold.raft.jraft.rpc.ReadIndexSource;
-import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +27,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class ReadBarrierTest {
@@ -36,7 +35,9 @@ class ReadBarrierTest {
   private static final int ELECTION_MILLIS = 1000;
   private static final PeerId OTHER = new PeerId("127.0.0.1", 2);
 
+  @AutoClose("shutdownNow")
   private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
+
   private final AtomicInteger marks = new AtomicInteger();
   private final FakeReplicatorGroup group = new FakeReplicatorGroup();
   private final ObservableCommitIndex observableIndex = new ObservableCommitIndex();
@@ -77,11 +78,6 @@ class ReadBarrierTest {
     }
   }
 
-  @AfterEach
-  void stop() {
-    timer.shutdownNow();
-  }
-
   @Test
   void leaderWithItsLeaseSendsNoRequests() {
     leadWithLease();
@@ -108,7 +104,7 @@ class ReadBarrierTest {
     waiters.applied(7);
     observableIndex.reaches(8);
     barrier.pass(passed::add);
-    Await.until("a mark", LocalCluster.PATIENCE, () -> marks.get() > 0);
+    await("a mark").until(() -> marks.get() > 0);
     assertThat(passed).isEmpty();
     waiters.applied(9);
     assertThat(passed).containsExactly(true);
@@ -227,19 +223,17 @@ class ReadBarrierTest {
   }
 
   private RaftClientService client() {
-    return (RaftClientService)
-        Proxy.newProxyInstance(
-            RaftClientService.class.getClassLoader(),
-            new Class<?>[] {RaftClientService.class},
-            (self, method, arguments) -> {
-              assertThat(method.getName()).isEqualTo("readIndex");
-              assertThat(arguments[0]).isEqualTo(OTHER.getEndpoint());
-              assertThat(((ReadIndexRequest) arguments[1]).getPeerId()).isEqualTo(OTHER.toString());
-              @SuppressWarnings("unchecked") // the method's own parameter type
-              RpcResponseClosure<ReadIndexResponse> answer =
-                  (RpcResponseClosure<ReadIndexResponse>) arguments[3];
-              questions.add(answer);
-              return null;
-            });
+    return Reflection.newProxy(
+        RaftClientService.class,
+        (self, method, arguments) -> {
+          assertThat(method.getName()).isEqualTo("readIndex");
+          assertThat(arguments[0]).isEqualTo(OTHER.getEndpoint());
+          assertThat(((ReadIndexRequest) arguments[1]).getPeerId()).isEqualTo(OTHER.toString());
+          @SuppressWarnings("unchecked") // the method's own parameter type
+          RpcResponseClosure<ReadIndexResponse> answer =
+              (RpcResponseClosure<ReadIndexResponse>) arguments[3];
+          questions.add(answer);
+          return null;
+        });
   }
 }

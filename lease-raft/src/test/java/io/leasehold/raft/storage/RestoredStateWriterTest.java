@@ -1,5 +1,7 @@
 package io.leasehold.raft.storage;
 
+import static io.leasehold.raft.storage.Stores.ALL;
+import static io.leasehold.raft.storage.Stores.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.auth.AuthChange;
@@ -31,10 +33,9 @@ import io.leasehold.core.key.Txn;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.lease.Holder;
-import io.leasehold.core.lease.Lease;
+import io.leasehold.core.lessor.LessorListener;
 import io.leasehold.core.member.MemberChange;
 import io.leasehold.core.member.Membership;
-import io.leasehold.core.state.LeaseChangeListener;
 import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.raft.state.StateCopy;
@@ -54,7 +55,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
 class RestoredStateWriterTest {
-  private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
   private static final RestoreMarker RESTORATION = new RestoreMarker(1_700_000_000_000L, 0);
 
   private static final long CLUSTER_ID = 5;
@@ -66,26 +66,11 @@ class RestoredStateWriterTest {
   @TempDir Path temp;
 
   private static LeaseStateMachine machine(RocksStateStore store) {
-    LeaseChangeListener nobody =
-        new LeaseChangeListener() {
-          @Override
-          public void granted(Lease lease) {}
-
-          @Override
-          public void revoked(List<Lease> leases) {}
-
-          @Override
-          public void checkpointed(List<Lease> leases) {}
-        };
     LeaseStateMachine machine =
         new LeaseStateMachine(
-            store, store.keys(), nobody, KeyListener.NONE, DELETED_ONE_BY_ONE_MAX);
+            store, store.keys(), LessorListener.NONE, KeyListener.NONE, DELETED_ONE_BY_ONE_MAX);
     machine.reload();
     return machine;
-  }
-
-  private static void commit(RocksStateStore store) {
-    store.commit(store.appliedIndex() + 1, 1);
   }
 
   private static List<VersionedKeyValue> keys(RocksStateStore store) {

@@ -1,5 +1,6 @@
 package io.leasehold.raft.tls;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,7 +16,6 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.stub.StreamObserver;
-import io.leasehold.raft.cluster.Await;
 import io.leasehold.raft.proto.v1.HelloReply;
 import io.leasehold.raft.proto.v1.HelloRequest;
 import io.leasehold.raft.proto.v1.MembershipGrpc;
@@ -32,7 +32,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -50,7 +49,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class TlsPortTest {
   private static final String NOBODY = "nobody";
   private static final long CALL_SECONDS = 10;
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   @TempDir Path home;
   private final AtomicReference<String> caller = new AtomicReference<>("");
@@ -234,7 +232,7 @@ final class TlsPortTest {
     files.revoke(revoked);
     lookTwice();
     // The last answers on the connection may still have been on their way.
-    Await.until("the revoked client is refused", PATIENCE, () -> isRefused(of));
+    await("the revoked client is refused").until(() -> isRefused(of));
     call(beside);
     assertThat(port.handshakes()).as("the other connection is the same").isEqualTo(2);
     of.shutdownNow();

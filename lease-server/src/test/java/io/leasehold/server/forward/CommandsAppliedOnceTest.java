@@ -1,5 +1,6 @@
 package io.leasehold.server.forward;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -16,18 +17,15 @@ import io.leasehold.core.log.ProposalResult.Rejection;
 import io.leasehold.raft.codec.EntryCodec;
 import io.leasehold.raft.proto.v1.CommandBatch;
 import io.leasehold.raft.proto.v1.CommandRefusals;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.FakeCall;
 import io.leasehold.server.fake.FakeCluster;
 import io.leasehold.server.fake.FakeCluster.Commits;
-import io.leasehold.server.route.LeaderOperations;
+import io.leasehold.server.fake.StubLeader;
 import io.leasehold.server.route.LocalLeader;
 import io.leasehold.server.route.PendingCommands;
-import io.leasehold.server.route.RenewalReply;
 import io.leasehold.server.route.Reply;
 import io.leasehold.server.route.RequestFailure;
 import io.leasehold.server.route.RequestRouter;
-import io.leasehold.server.route.TimeLeft;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -88,16 +86,16 @@ final class CommandsAppliedOnceTest {
     for (int i = 0; i < UNDER_WAY; i++) {
       putNext();
     }
-    Await.until(() -> results.size() >= PUTS / 2);
+    await().until(() -> results.size() >= PUTS / 2);
     chaos.shutdown();
-    Await.until(chaos::isTerminated);
+    await().until(chaos::isTerminated);
     replicas.commits(Commits.AT_ONCE);
     replicas.elect("n2");
-    Await.until(() -> results.size() == PUTS);
+    await().until(() -> results.size() == PUTS);
     deliverDelayed();
     replicas.elect("n3");
     long revision = replicas.replica("n3").revision();
-    Await.until(() -> replicas.replica("n1").revision() >= revision);
+    await().until(() -> replicas.replica("n1").revision() >= revision);
 
     int applied = 0;
     try (KeyReading keys = replicas.replica("n1").openKeys()) {
@@ -198,7 +196,7 @@ final class CommandsAppliedOnceTest {
   }
 
   /** Carries one command, well or badly. When it loses anything, the stream is over. */
-  private final class BadLink extends FakeCall<CommandRefusals> implements LeaderOperations {
+  private final class BadLink extends FakeCall<CommandRefusals> implements StubLeader {
     private final Member from;
     private final Member to;
     private volatile long lastTerm;
@@ -236,16 +234,6 @@ final class CommandsAppliedOnceTest {
       } else {
         refused.getNotNowList().forEach(n -> from.pending.refused(n, Rejection.NOT_LEADER));
       }
-    }
-
-    @Override
-    public void renew(long[] leaseIds, RenewalReply reply) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void remaining(long leaseId, Reply<TimeLeft> reply) {
-      throw new UnsupportedOperationException();
     }
   }
 }

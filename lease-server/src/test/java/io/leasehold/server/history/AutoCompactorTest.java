@@ -1,15 +1,15 @@
 package io.leasehold.server.history;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.server.config.HistoryRetention;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.RoutedReplicas;
 import io.leasehold.server.quota.SpaceQuota;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -18,13 +18,8 @@ import org.junit.jupiter.api.Timeout;
 final class AutoCompactorTest {
   private static final HistoryRetention TEN_SECONDS = new HistoryRetention(10_000, 0, 10_000);
 
-  private final RoutedReplicas members = new RoutedReplicas("n1", "n2");
+  @AutoClose private final RoutedReplicas members = new RoutedReplicas("n1", "n2");
   private final AtomicLong nanos = new AtomicLong();
-
-  @AfterEach
-  void stop() {
-    members.close();
-  }
 
   private AutoCompactor compactor(String name, HistoryRetention retention) {
     SpaceQuota quota =
@@ -53,11 +48,12 @@ final class AutoCompactorTest {
   /** Checks until that has led to a compaction, which must be at this revision. */
   private void awaitCompaction(AutoCompactor compactor, long revision) {
     long before = members.compactedRevision("n1");
-    Await.until(
-        () -> {
-          compactor.check();
-          return members.compactedRevision("n1") > before;
-        });
+    await()
+        .until(
+            () -> {
+              compactor.check();
+              return members.compactedRevision("n1") > before;
+            });
     assertThat(members.compactedRevision("n1")).isEqualTo(revision);
   }
 

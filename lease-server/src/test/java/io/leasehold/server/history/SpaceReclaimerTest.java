@@ -1,5 +1,6 @@
 package io.leasehold.server.history;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.Alarm;
@@ -8,13 +9,12 @@ import io.leasehold.core.key.Bytes;
 import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.Txn;
 import io.leasehold.core.key.TxnOp;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.RoutedReplicas;
 import io.leasehold.server.quota.SpaceQuota;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -28,13 +28,8 @@ final class SpaceReclaimerTest {
   /** An eighth of the quota, where each value is written twice. */
   private static final long PUTS_KEPT = QUOTA_BYTES / 8 / (2 * VALUE_BYTES);
 
-  private final RoutedReplicas members = new RoutedReplicas("n1", "n2");
+  @AutoClose private final RoutedReplicas members = new RoutedReplicas("n1", "n2");
   private final AtomicLong nanos = new AtomicLong();
-
-  @AfterEach
-  void stop() {
-    members.close();
-  }
 
   /** What a member has of its own. */
   private record Member(SpaceQuota quota, SpaceReclaimer reclaimer) {}
@@ -107,7 +102,7 @@ final class SpaceReclaimerTest {
     members.replica("n1").defragmentedBytes(QUOTA_BYTES / 4);
     takes("n1", member, QUOTA_BYTES / 2);
     checkUntilTurn("n1", member);
-    Await.until(() -> member.quota().usedBytes() == QUOTA_BYTES / 4);
+    await().until(() -> member.quota().usedBytes() == QUOTA_BYTES / 4);
     assertThat(members.compactedRevision("n1"))
         .isBetween(newest - 2 * PUTS_KEPT, newest - PUTS_KEPT + 1);
 
@@ -124,7 +119,7 @@ final class SpaceReclaimerTest {
     members.replica("n2").defragmentedBytes(1000);
     takes("n2", follower, QUOTA_BYTES / 2);
     check("n2", follower);
-    Await.until(() -> members.replica("n2").defragmentations() == 1);
+    await().until(() -> members.replica("n2").defragmentations() == 1);
     assertThat(members.compactedRevision("n2")).isGreaterThan(newest - 2 * PUTS_KEPT);
     assertThat(members.replica("n1").defragmentations()).isZero();
   }
@@ -133,7 +128,7 @@ final class SpaceReclaimerTest {
   void membersTakeTurnsAndTheLeaderIsLast() {
     Member leader = member("n1", 1);
     Member follower = member("n2", 2);
-    long unused = write("n1", leader);
+    write("n1", leader);
     check("n2", follower);
     for (String name : List.of("n1", "n2")) {
       members.replica(name).defragmentedBytes(1000);
@@ -142,24 +137,24 @@ final class SpaceReclaimerTest {
     takes("n2", follower, QUOTA_BYTES / 2);
     check("n1", leader);
     check("n2", follower);
-    Await.until(() -> members.replica("n2").defragmentations() == 1);
+    await().until(() -> members.replica("n2").defragmentations() == 1);
     check("n1", leader);
     assertThat(members.replica("n1").defragmentations()).isZero();
     nanos.addAndGet(SpaceReclaimer.TURN_NANOS);
     check("n1", leader);
-    Await.until(() -> members.replica("n1").defragmentations() == 1);
+    await().until(() -> members.replica("n1").defragmentations() == 1);
   }
 
   @Test
   void aMemberThatFillsUpFastDoesNotWaitForItsTurn() {
     Member leader = member("n1", 1);
-    long unused = write("n1", leader);
+    write("n1", leader);
     members.replica("n1").defragmentedBytes(1000);
     takes("n1", leader, QUOTA_BYTES / 2);
     check("n1", leader);
     takes("n1", leader, QUOTA_BYTES / 2 + QUOTA_BYTES / SpaceReclaimer.GROWTH_PART_PER_TURN);
     check("n1", leader);
-    Await.until(() -> members.replica("n1").defragmentations() == 1);
+    await().until(() -> members.replica("n1").defragmentations() == 1);
   }
 
   /** It is then unknown whether discarding more history would help. */
@@ -171,33 +166,33 @@ final class SpaceReclaimerTest {
     members.replica("n1").defragmentedBytes(1000);
     members.replica("n1").diskFull(true);
     takes("n1", member, QUOTA_BYTES + 1);
-    Await.until(() -> members.replica("n1").alarms().size() == 1);
+    await().until(() -> members.replica("n1").alarms().size() == 1);
     check("n1", member);
-    Await.until(() -> members.compactedRevision("n1") > first);
+    await().until(() -> members.compactedRevision("n1") > first);
     for (int i = 0; i < 3; i++) {
       nanos.addAndGet(SpaceReclaimer.REST_NANOS_MIN);
       check("n1", member);
       // Had there been another compaction, it would stand before this in the log.
-      var unused = members.apply("n1", new Command.SetAlarm(100, Alarm.NO_SPACE, false));
+      members.apply("n1", new Command.SetAlarm(100, Alarm.NO_SPACE, false));
     }
     assertThat(members.compactedRevision("n1")).isLessThan(newest);
     members.replica("n1").diskFull(false);
     nanos.addAndGet(TimeUnit.HOURS.toNanos(1));
     check("n1", member);
-    Await.until(() -> members.replica("n1").alarms().isEmpty());
+    await().until(() -> members.replica("n1").alarms().isEmpty());
   }
 
   @Test
   void restartsAboveHalfOfTheQuotaCostNoHistory() {
     long first = members.compactedRevision("n1");
-    long unused = write("n1", member("n1", 1));
+    write("n1", member("n1", 1));
     long atStart = QUOTA_BYTES / 8 * 5;
     for (int restarts = 0; restarts < 3; restarts++) {
       Member crashing = member("n1", 1);
       takes("n1", crashing, atStart);
       check("n1", crashing);
       // Had there been a compaction, it would stand before this put in the log.
-      unused = members.put("n1", "a", 1);
+      members.put("n1", "a", 1);
       check("n1", crashing);
     }
     Member restarted = member("n1", 1);
@@ -207,11 +202,11 @@ final class SpaceReclaimerTest {
     assertThat(members.replica("n1").defragmentations()).isZero();
 
     // Once half of what was free is used, it is time.
-    unused = write("n1", restarted);
+    write("n1", restarted);
     members.replica("n1").defragmentedBytes(1000);
     takes("n1", restarted, atStart + (QUOTA_BYTES - atStart) / 2);
     checkUntilTurn("n1", restarted);
-    Await.until(() -> members.replica("n1").defragmentations() == 1);
+    await().until(() -> members.replica("n1").defragmentations() == 1);
     assertThat(members.compactedRevision("n1")).isGreaterThan(first);
   }
 
@@ -224,39 +219,40 @@ final class SpaceReclaimerTest {
     check("n1", restarted);
     members.replica("n1").defragmentedBytes(1000);
     takes("n1", restarted, QUOTA_BYTES + 1);
-    Await.until(() -> members.replica("n1").alarms().size() == 1);
+    await().until(() -> members.replica("n1").alarms().size() == 1);
     check("n1", restarted);
-    Await.until(() -> members.replica("n1").defragmentations() == 1);
+    await().until(() -> members.replica("n1").defragmentations() == 1);
     assertThat(members.compactedRevision("n1")).isEqualTo(first + (atStart - first) / 2);
   }
 
   /** Or the next write would be refused again as soon as the alarm has ended. */
   @Test
   void underTheAlarmOfAnotherMemberAMemberWithoutRoomFreesSpaceToo() {
-    long unused = write("n1", member("n1", 1));
+    write("n1", member("n1", 1));
     Member member = member("n1", 1);
     takes("n1", member, QUOTA_BYTES / 16 * 15);
     check("n1", member);
     assertThat(members.replica("n1").defragmentations()).isZero();
     members.replica("n1").defragmentedBytes(1000);
-    var unusedOutcome = members.apply("n1", new Command.SetAlarm(2, Alarm.NO_SPACE, true));
+    members.apply("n1", new Command.SetAlarm(2, Alarm.NO_SPACE, true));
     checkUntilTurn("n1", member);
-    Await.until(() -> member.quota().usedBytes() == 1000);
+    await().until(() -> member.quota().usedBytes() == 1000);
     assertThat(members.replica("n1").alarms()).hasSize(1);
   }
 
   @Test
   void aFullMemberWhoseKeysDoNotChangeRewritesItsStateLessAndLessOften() {
     Member member = member("n1", 1);
-    long unused = write("n1", member);
+    write("n1", member);
     members.replica("n1").defragmentedBytes(QUOTA_BYTES + 1);
     takes("n1", member, QUOTA_BYTES + 1);
-    Await.until(() -> members.replica("n1").alarms().size() == 1);
-    Await.until(
-        () -> {
-          check("n1", member);
-          return members.replica("n1").defragmentations() == 2;
-        });
+    await().until(() -> members.replica("n1").alarms().size() == 1);
+    await()
+        .until(
+            () -> {
+              check("n1", member);
+              return members.replica("n1").defragmentations() == 2;
+            });
     int pauses = 360;
     for (int i = 0; i < pauses; i++) {
       nanos.addAndGet(SpaceReclaimer.REST_NANOS_MIN);
@@ -266,14 +262,13 @@ final class SpaceReclaimerTest {
     assertThat(rewritten).isBetween(3, 12);
 
     // A change may have made room, so it is not slept through.
-    var unusedOutcome =
-        members.apply(
-            "n1",
-            new Command.Transact(
-                Txn.of(new TxnOp.DeleteRange(KeyRange.single(Bytes.utf8("a")), false))));
+    members.apply(
+        "n1",
+        new Command.Transact(
+            Txn.of(new TxnOp.DeleteRange(KeyRange.single(Bytes.utf8("a")), false))));
     nanos.addAndGet(SpaceReclaimer.REST_NANOS_MIN);
     check("n1", member);
-    Await.until(() -> members.replica("n1").defragmentations() == rewritten + 1);
+    await().until(() -> members.replica("n1").defragmentations() == rewritten + 1);
   }
 
   @Test
@@ -282,12 +277,13 @@ final class SpaceReclaimerTest {
     long newest = write("n1", member);
     members.replica("n1").defragmentedBytes(QUOTA_BYTES + 1);
     takes("n1", member, QUOTA_BYTES + 1);
-    Await.until(() -> members.replica("n1").alarms().size() == 1);
-    Await.until(
-        () -> {
-          check("n1", member);
-          return members.replica("n1").defragmentations() == 2;
-        });
+    await().until(() -> members.replica("n1").alarms().size() == 1);
+    await()
+        .until(
+            () -> {
+              check("n1", member);
+              return members.replica("n1").defragmentations() == 2;
+            });
     assertThat(members.compactedRevision("n1")).isEqualTo(newest);
 
     // There is nothing more to give up, so it is not tried again at once, but later.
@@ -297,11 +293,12 @@ final class SpaceReclaimerTest {
     assertThat(members.replica("n1").alarms()).hasSize(1);
     members.replica("n1").defragmentedBytes(QUOTA_BYTES / 4);
     nanos.addAndGet(TimeUnit.HOURS.toNanos(1));
-    Await.until(
-        () -> {
-          check("n1", member);
-          return members.replica("n2").alarms().isEmpty();
-        });
+    await()
+        .until(
+            () -> {
+              check("n1", member);
+              return members.replica("n2").alarms().isEmpty();
+            });
     assertThat(members.put("n1", "a", 1)).isGreaterThan(newest);
   }
 }

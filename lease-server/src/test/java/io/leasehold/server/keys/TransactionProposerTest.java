@@ -1,5 +1,6 @@
 package io.leasehold.server.keys;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.ClientIdentity;
@@ -10,7 +11,6 @@ import io.leasehold.core.key.Comparison;
 import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.Txn;
 import io.leasehold.core.key.TxnOp;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.FakeCluster.Commits;
 import io.leasehold.server.fake.FakeReplica;
 import io.leasehold.server.fake.RoutedReplicas;
@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,7 +38,7 @@ final class TransactionProposerTest {
       new TxnOp.DeleteRange(KeyRange.single(Bytes.utf8("wide/1")), false);
 
   private final AtomicLong nanos = new AtomicLong();
-  private final RoutedReplicas replicas = new RoutedReplicas(nanos::get, MEMBER);
+  @AutoClose private final RoutedReplicas replicas = new RoutedReplicas(nanos::get, MEMBER);
   private final FakeReplica replica = replicas.replica(MEMBER);
   private final RequestRouter router = replicas.router(MEMBER);
   private final TransactionProposer deletions = new TransactionProposer(replica, router);
@@ -51,11 +51,6 @@ final class TransactionProposerTest {
     }
     replicas.apply(MEMBER, new Command.Transact(new Txn(List.of(), puts, List.of())));
     assertThat(replica.keysAbout(WIDE)).isEqualTo(TransactionProposer.KEYS_MIN);
-  }
-
-  @AfterEach
-  void stop() {
-    replicas.close();
   }
 
   @Test
@@ -93,7 +88,7 @@ final class TransactionProposerTest {
     replica.loseLeader();
     CompletableFuture<Object> later = propose(Txn.of(ONE_KEY));
     replicas.commits(Commits.AT_ONCE);
-    Await.until(() -> !replica.readAhead().isEmpty() && router.waiting() == 2);
+    await().until(() -> !replica.readAhead().isEmpty() && router.waiting() == 2);
     nanos.addAndGet(RequestRouter.DEADLINE_NANOS - RequestRouter.DEADLINE_NANOS / 2);
     assertThat(outcome(deletion)).isEqualTo(RequestFailure.NO_LEADER);
     assertThat(later).as("what came later").isNotDone();

@@ -1,13 +1,13 @@
 package io.leasehold.server.quota;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.Alarm;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.state.AlarmRecord;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.RoutedReplicas;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -18,12 +18,7 @@ final class NoSpaceAlarmTest {
   private static final long QUOTA_BYTES = 1 << 20;
   private static final AlarmRecord ALARM = new AlarmRecord(MEMBER_ID, Alarm.NO_SPACE);
 
-  private final RoutedReplicas members = new RoutedReplicas("n1");
-
-  @AfterEach
-  void stop() {
-    members.close();
-  }
+  @AutoClose private final RoutedReplicas members = new RoutedReplicas("n1");
 
   private SpaceQuota quota(boolean endsAlarm) {
     return new SpaceQuota(
@@ -46,27 +41,28 @@ final class NoSpaceAlarmTest {
 
   /** What a client asks for. */
   private void set(boolean isRaised) {
-    var unused = members.apply("n1", new Command.SetAlarm(MEMBER_ID, Alarm.NO_SPACE, isRaised));
+    members.apply("n1", new Command.SetAlarm(MEMBER_ID, Alarm.NO_SPACE, isRaised));
   }
 
   /** Whatever was proposed before stands before this in the log. */
   private void awaitApplied() {
-    var unused = members.apply("n1", new Command.SetAlarm(MEMBER_ID + 1, Alarm.NO_SPACE, false));
+    members.apply("n1", new Command.SetAlarm(MEMBER_ID + 1, Alarm.NO_SPACE, false));
   }
 
   @Test
   void endsWhenThereIsRoomAgain() {
     SpaceQuota quota = quota(true);
     takes(quota, QUOTA_BYTES + 1);
-    Await.until(this::isRaised);
+    await().until(this::isRaised);
     takes(quota, QUOTA_BYTES - 1);
     awaitApplied();
     assertThat(isRaised()).as("there is hardly any room").isTrue();
-    Await.until(
-        () -> {
-          takes(quota, QUOTA_BYTES / 2);
-          return !isRaised();
-        });
+    await()
+        .until(
+            () -> {
+              takes(quota, QUOTA_BYTES / 2);
+              return !isRaised();
+            });
   }
 
   @Test
@@ -83,7 +79,7 @@ final class NoSpaceAlarmTest {
   void staysWhenAClientRaisedItAfterOneOfTheMembersOwn() {
     SpaceQuota quota = quota(true);
     takes(quota, QUOTA_BYTES + 1);
-    Await.until(this::isRaised);
+    await().until(this::isRaised);
     takes(quota, QUOTA_BYTES);
     set(false);
     takes(quota, QUOTA_BYTES);
@@ -118,14 +114,14 @@ final class NoSpaceAlarmTest {
     assertThat(isRaised()).as("this member may not know yet that it was ended").isTrue();
     restarted.caughtUp();
     takes(restarted, 1000);
-    Await.until(() -> !isRaised());
+    await().until(() -> !isRaised());
   }
 
   @Test
   void staysWhereHistoryIsCompactedByRequestOnly() {
     SpaceQuota quota = quota(false);
     takes(quota, QUOTA_BYTES + 1);
-    Await.until(this::isRaised);
+    await().until(this::isRaised);
     takes(quota, 1000);
     awaitApplied();
     assertThat(isRaised()).isTrue();

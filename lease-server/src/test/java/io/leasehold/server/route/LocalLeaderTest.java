@@ -1,14 +1,14 @@
 package io.leasehold.server.route;
 
+import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.Command;
-import io.leasehold.server.fake.Await;
 import io.leasehold.server.fake.FakeCluster;
 import io.leasehold.server.fake.FakeReplica;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -16,8 +16,10 @@ import org.junit.jupiter.api.Timeout;
 /** Tests renewals served from memory. Leases 1 and 2 exist. */
 @Timeout(60)
 final class LocalLeaderTest {
+  @AutoClose
   private final FakeCluster replicas =
       new FakeCluster(System::nanoTime, TimeUnit.SECONDS.toNanos(1), "n1", "n2");
+
   private final FakeReplica replica = replicas.replica("n1");
   private final LocalLeader leader =
       new LocalLeader(replica, System::nanoTime, result -> {}, (request, why) -> {});
@@ -25,16 +27,11 @@ final class LocalLeaderTest {
   @BeforeEach
   void start() {
     replicas.elect("n1");
-    Await.until(() -> replica.lessor() != null);
+    await().until(() -> replica.lessor() != null);
     long term = replica.lessor().term();
     replica.propose(new Command.Grant(1, 30_000), term, result -> {});
     replica.propose(new Command.Grant(2, 20_000), term, result -> {});
-    Await.until(() -> replica.leases().size() == 2);
-  }
-
-  @AfterEach
-  void stop() {
-    replicas.close();
+    await().until(() -> replica.leases().size() == 2);
   }
 
   @Test
@@ -68,7 +65,7 @@ final class LocalLeaderTest {
   @Test
   void memberThatDoesNotLeadRenewsNothing() {
     replicas.elect("n2");
-    Await.until(() -> replica.lessor() == null);
+    await().until(() -> replica.lessor() == null);
     long[] answers = new long[2];
     assertThat(leader.renew(new long[] {1, 2}, 2, answers)).isZero();
     assertThat(Arrays.stream(answers)).allMatch(answer -> answer < 0);

@@ -18,10 +18,7 @@ import io.leasehold.api.etcdserverpb.AuthenticateResponse;
 import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.PutResponse;
-import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.api.etcdserverpb.WatchGrpc;
-import io.leasehold.api.etcdserverpb.WatchRequest;
-import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.KeyRange;
 import io.leasehold.client.LeaseClient;
@@ -34,7 +31,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -57,6 +54,7 @@ final class LoginTest {
   /** What is said of requests without a token. */
   private volatile String refusal = "etcdserver: user name is empty";
 
+  @AutoClose("shutdownNow")
   private Server server;
 
   /** Takes the password {@code right}, and issues a token that replaces the one before. */
@@ -90,36 +88,6 @@ final class LoginTest {
     public void put(PutRequest request, StreamObserver<PutResponse> observer) {
       observer.onNext(PutResponse.getDefaultInstance());
       observer.onCompleted();
-    }
-  }
-
-  /** Refuses watchers, not calls, as members do. */
-  private final class Watches extends WatchGrpc.WatchImplBase {
-    @Override
-    public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> answers) {
-      boolean isRefused = isEnabled && tokens.get(tokens.size() - 1).equals("null");
-      return new StreamObserver<>() {
-        @Override
-        public void onNext(WatchRequest request) {
-          answers.onNext(
-              WatchResponse.newBuilder()
-                  .setHeader(ResponseHeader.newBuilder().setRevision(5))
-                  .setCreated(true)
-                  .setCanceled(isRefused)
-                  .setCancelReason(isRefused ? "etcdserver: user name is empty" : "")
-                  .build());
-        }
-
-        @Override
-        public void onError(Throwable cause) {
-          // The client is gone.
-        }
-
-        @Override
-        public void onCompleted() {
-          answers.onCompleted();
-        }
-      };
     }
   }
 
@@ -171,15 +139,11 @@ final class LoginTest {
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(new Users())
             .addService(new Keys())
-            .addService(new Watches())
+            .addService(
+                new FakeWatches(() -> isEnabled && tokens.get(tokens.size() - 1).equals("null")))
             .intercept(new Checks())
             .build()
             .start();
-  }
-
-  @AfterEach
-  void stop() {
-    server.shutdownNow();
   }
 
   private LeaseClient client(String password) {

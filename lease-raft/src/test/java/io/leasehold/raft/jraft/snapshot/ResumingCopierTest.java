@@ -19,11 +19,11 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.common.reflect.Reflection;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.leasehold.core.state.StateStoreException;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -50,7 +50,10 @@ class ResumingCopierTest {
   private static final int LARGE_BYTES = 10 * SnapshotSource.PIECE_BYTES + 17;
 
   @TempDir Path root;
+
+  @AutoClose("shutdownNow")
   private final ExecutorService executor = Executors.newCachedThreadPool();
+
   private final List<GetFileRequest> requests = new ArrayList<>();
   private MemberSnapshotStorage leader;
   private MemberSnapshotStorage follower;
@@ -74,11 +77,6 @@ class ResumingCopierTest {
     byte[] large = new byte[LARGE_BYTES];
     new Random(7).nextBytes(large);
     save(leader, INDEX, large);
-  }
-
-  @AfterEach
-  void stop() {
-    executor.shutdownNow();
   }
 
   @Test
@@ -223,17 +221,15 @@ class ResumingCopierTest {
   private SnapshotCopier started(SnapshotReader reader) {
     SnapshotCopierOptions options = new SnapshotCopierOptions();
     options.setRaftClientService(
-        (RaftClientService)
-            Proxy.newProxyInstance(
-                RaftClientService.class.getClassLoader(),
-                new Class<?>[] {RaftClientService.class},
-                (self, method, arguments) -> {
-                  assertThat(method.getName()).isEqualTo("getFile");
-                  @SuppressWarnings("unchecked") // the method's own parameter type
-                  RpcResponseClosure<GetFileResponse> done =
-                      (RpcResponseClosure<GetFileResponse>) arguments[3];
-                  return getFile((GetFileRequest) arguments[1], done);
-                }));
+        Reflection.newProxy(
+            RaftClientService.class,
+            (self, method, arguments) -> {
+              assertThat(method.getName()).isEqualTo("getFile");
+              @SuppressWarnings("unchecked") // the method's own parameter type
+              RpcResponseClosure<GetFileResponse> done =
+                  (RpcResponseClosure<GetFileResponse>) arguments[3];
+              return getFile((GetFileRequest) arguments[1], done);
+            }));
     return follower.startToCopyFrom(reader.generateURIForCopy(), options);
   }
 

@@ -1,5 +1,7 @@
 package io.leasehold.raft.storage;
 
+import static io.leasehold.raft.storage.Stores.ALL;
+import static io.leasehold.raft.storage.Stores.awaitCleanedUp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.Command;
@@ -16,8 +18,7 @@ import io.leasehold.core.key.RandomCommands;
 import io.leasehold.core.key.Txn;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.VersionedKeyValue;
-import io.leasehold.core.lease.Lease;
-import io.leasehold.core.state.LeaseChangeListener;
+import io.leasehold.core.lessor.LessorListener;
 import io.leasehold.core.state.LeaseStateMachine;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,14 +39,12 @@ import org.junit.jupiter.api.io.TempDir;
  * and so must the final contents of the rows. {@code -Dkeys.seed} repeats a run, {@code
  * -Dkeys.runs} makes it longer.
  */
-class SweepCrashModelTest {
+class KeyCleanupCrashModelTest {
   private static final int RUNS = Integer.getInteger("keys.runs", 10);
   private static final int COMMANDS = 250;
 
   private static final List<Integer> REPEATED_BYTES_MAX =
       List.of(0, 1, CurrentRows.REPEATED_BYTES_MAX);
-
-  private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
 
   @TempDir Path root;
 
@@ -61,7 +60,7 @@ class SweepCrashModelTest {
         looks += run.unsweptSeen;
         crashes += run.crashes;
       } catch (AssertionError | RuntimeException e) {
-        throw new AssertionError("replay: -Dtest=SweepCrashModelTest -Dkeys.seed=" + seed, e);
+        throw new AssertionError("replay: -Dtest=KeyCleanupCrashModelTest -Dkeys.seed=" + seed, e);
       }
     }
     // Otherwise the runs would have shown nothing.
@@ -107,7 +106,7 @@ class SweepCrashModelTest {
 
     private static LeaseStateMachine machine(RocksStateStore store, int max) {
       LeaseStateMachine machine =
-          new LeaseStateMachine(store, store.keys(), new Deaf(), KeyListener.NONE, max);
+          new LeaseStateMachine(store, store.keys(), LessorListener.NONE, KeyListener.NONE, max);
       machine.reload();
       return machine;
     }
@@ -152,9 +151,7 @@ class SweepCrashModelTest {
         compareViews(named.keys().pending(), swept.keys().pending(), false);
       }
       commit();
-      while (swept.figures().get("unswept_leases") != 0) {
-        Thread.onSpinWait();
-      }
+      awaitCleanedUp(swept);
       swept.commit(swept.appliedIndex(), RandomCommands.TERM);
       long compacted = named.keys().pending().compactedRevision();
       awaitScrubbed(named, compacted);
@@ -311,16 +308,5 @@ class SweepCrashModelTest {
       swept.close();
       named.close();
     }
-  }
-
-  private static final class Deaf implements LeaseChangeListener {
-    @Override
-    public void granted(Lease lease) {}
-
-    @Override
-    public void revoked(List<Lease> leases) {}
-
-    @Override
-    public void checkpointed(List<Lease> leases) {}
   }
 }
