@@ -72,6 +72,33 @@ class RaftLogStorageTest {
   }
 
   @Test
+  void lastEntryComesFromMemoryOnlyWhileItIsInTheLog() throws Exception {
+    try (DataDirectory directory = member(SNAPSHOT)) {
+      RaftLogStorage storage = opened(directory);
+      storage.appendEntries(List.of(entry(1), entry(2)));
+      assertThat(storage.getEntry(2)).isSameAs(storage.getEntry(2));
+      assertThat(storage.getEntry(2).getData()).isEqualTo(entry(2).getData());
+      assertThat(storage.getEntry(1).getId()).isEqualTo(entry(1).getId());
+
+      storage.truncateSuffix(1);
+      assertThat(storage.getEntry(2)).isNull();
+
+      LogEntry ofLaterTerm = entry(2);
+      ofLaterTerm.setId(new LogId(2, 5));
+      storage.appendEntries(List.of(ofLaterTerm));
+      assertThat(storage.getTerm(2)).isEqualTo(5);
+
+      storage.truncatePrefix(3);
+      assertThat(storage.getEntry(2)).isNull();
+
+      storage.appendEntries(List.of(entry(3)));
+      storage.reset(SNAPSHOT + 1);
+      assertThat(storage.getEntry(3)).isNull();
+      storage.shutdown();
+    }
+  }
+
+  @Test
   void reasonOfAWriteThatFailedIsTheSystemsOwn() throws Exception {
     Process process =
         new ProcessBuilder(
