@@ -82,7 +82,7 @@ final class CertificateEncoder {
     return new BigInteger(1, Arrays.copyOf(digest.digest(), SERIAL_BYTES)).setBit(0);
   }
 
-  private static byte[] extensions(
+  private static List<byte[]> extensions(
       CertificateOrder order, PublicKey holder, @Nullable X509Certificate issuer)
       throws GeneralSecurityException {
     boolean isAuthority = order.usage() == Usage.AUTHORITY;
@@ -109,7 +109,7 @@ final class CertificateEncoder {
     if (authorityKey.length > 0) {
       extensions.add(extension(AUTHORITY_KEY, false, authorityKey(authorityKey)));
     }
-    return joined(extensions);
+    return extensions;
   }
 
   private static byte[] extension(String identifier, boolean isCritical, byte[] value) {
@@ -128,7 +128,7 @@ final class CertificateEncoder {
                   HostNames.DNS_NAME, false, IDN.toASCII(host).getBytes(StandardCharsets.US_ASCII))
               : Der.numbered(HostNames.IP_ADDRESS, false, address.getAddress()));
     }
-    return Der.sequence(joined(names));
+    return Der.sequence(names);
   }
 
   private static byte[] authorityKey(byte[] identifier) {
@@ -175,8 +175,8 @@ final class CertificateEncoder {
             issuer.getSubjectX500Principal().getEncoded(),
             Der.time(thisUpdate),
             Der.time(nextUpdate),
-            entries.isEmpty() ? new byte[0] : Der.sequence(joined(entries)),
-            Der.numbered(0, true, Der.sequence(joined(extensions))));
+            entries.isEmpty() ? new byte[0] : Der.sequence(entries),
+            Der.numbered(0, true, Der.sequence(extensions)));
     return signed(content, signer);
   }
 
@@ -194,16 +194,5 @@ final class CertificateEncoder {
     signature.initSign(signer);
     signature.update(content);
     return Der.sequence(content, algorithm(signer), Der.bits(0, signature.sign()));
-  }
-
-  private static byte[] joined(List<byte[]> parts) {
-    int length = parts.stream().mapToInt(part -> part.length).sum();
-    byte[] all = new byte[length];
-    int at = 0;
-    for (byte[] part : parts) {
-      System.arraycopy(part, 0, all, at, part.length);
-      at += part.length;
-    }
-    return all;
   }
 }

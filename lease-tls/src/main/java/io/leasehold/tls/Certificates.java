@@ -1,7 +1,6 @@
 package io.leasehold.tls;
 
 import java.io.ByteArrayInputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
@@ -37,14 +36,8 @@ public final class Certificates {
    */
   static List<X509Certificate> parse(Path file, String text) throws TlsException {
     List<X509Certificate> certificates = new ArrayList<>();
-    List<PemBlock> blocks = PemBlock.listOf(file, text);
-    for (PemBlock block : blocks) {
-      if (block.type().endsWith(TYPE_SUFFIX)) {
-        certificates.add(decode(file, block.content()));
-      }
-    }
-    if (blocks.isEmpty() && !text.isEmpty() && text.charAt(0) == Der.SEQUENCE) {
-      certificates.add(decode(file, text.getBytes(StandardCharsets.ISO_8859_1)));
+    for (byte[] encoded : PemBlock.contents(file, text, type -> type.endsWith(TYPE_SUFFIX))) {
+      certificates.add(decode(file, encoded));
     }
     if (certificates.isEmpty()) {
       throw new TlsException("no certificate in " + file + "; check the path");

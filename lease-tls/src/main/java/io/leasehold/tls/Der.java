@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -68,6 +69,10 @@ final class Der {
     return value(SEQUENCE, parts);
   }
 
+  static byte[] sequence(List<byte[]> parts) {
+    return value(SEQUENCE, parts.toArray(byte[][]::new));
+  }
+
   static byte[] integer(BigInteger number) {
     return value(INTEGER, number.toByteArray());
   }
@@ -105,14 +110,12 @@ final class Der {
    */
   static byte[] identifier(String dotted) {
     String[] arcs = dotted.split("\\.", -1);
-    byte[] content = base128(Integer.parseInt(arcs[0]) * 40 + Integer.parseInt(arcs[1]));
+    byte[][] parts = new byte[arcs.length - 1][];
+    parts[0] = base128(Integer.parseInt(arcs[0]) * 40 + Integer.parseInt(arcs[1]));
     for (int i = 2; i < arcs.length; i++) {
-      byte[] arc = base128(Integer.parseInt(arcs[i]));
-      int length = content.length;
-      content = Arrays.copyOf(content, length + arc.length);
-      System.arraycopy(arc, 0, content, length, arc.length);
+      parts[i - 1] = base128(Integer.parseInt(arcs[i]));
     }
-    return value(OBJECT_IDENTIFIER, content);
+    return value(OBJECT_IDENTIFIER, parts);
   }
 
   private static byte[] base128(long arc) {

@@ -1,32 +1,28 @@
 package io.leasehold.tls;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Holds one block of a PEM file, from its BEGIN line to its END line.
  *
  * <p>Files are accepted as editors and tools leave them: with a byte-order mark, in UTF-16, with
  * any line ends, and with text before, between and after the blocks.
+ *
+ * @param type the label of the BEGIN line, such as CERTIFICATE
+ * @param isEncrypted whether the block is password-protected
  */
-final class PemBlock {
+@SuppressWarnings("ArrayRecordComponent") // blocks are neither compared nor changed
+record PemBlock(String type, boolean isEncrypted, byte[] content) {
   private static final String BEGIN = "-----BEGIN ";
   private static final String DASHES = "-----";
 
   /** Heads the block of a key that an old OpenSSL has encrypted. */
   private static final String ENCRYPTED = "ENCRYPTED";
-
-  private final String type;
-  private final boolean isEncrypted;
-  private final byte[] content;
-
-  private PemBlock(String type, boolean isEncrypted, byte[] content) {
-    this.type = type;
-    this.isEncrypted = isEncrypted;
-    this.content = content;
-  }
 
   /**
    * Returns the blocks of a file in their order; none if it is not PEM.
@@ -53,6 +49,19 @@ final class PemBlock {
     return blocks;
   }
 
+  /** Returns the content of the blocks with a matching type, or the whole file if it is DER. */
+  static List<byte[]> contents(Path file, String text, Predicate<String> isWanted)
+      throws TlsException {
+    List<PemBlock> blocks = listOf(file, text);
+    if (blocks.isEmpty() && !text.isEmpty() && text.charAt(0) == Der.SEQUENCE) {
+      return List.of(text.getBytes(StandardCharsets.ISO_8859_1));
+    }
+    return blocks.stream()
+        .filter(block -> isWanted.test(block.type()))
+        .map(PemBlock::content)
+        .toList();
+  }
+
   private static PemBlock of(Path file, String type, String body) throws TlsException {
     StringBuilder encoded = new StringBuilder(body.length());
     boolean isEncrypted = type.startsWith(ENCRYPTED);
@@ -69,20 +78,5 @@ final class PemBlock {
     } catch (IllegalArgumentException e) {
       throw new TlsException(file + ": the block " + type + " is damaged; copy the file again");
     }
-  }
-
-  /** Returns the label of the BEGIN line, such as CERTIFICATE. */
-  String type() {
-    return type;
-  }
-
-  /** Returns whether the block is password-protected. */
-  boolean isEncrypted() {
-    return isEncrypted;
-  }
-
-  /** Returns the bytes that it stands for. */
-  byte[] content() {
-    return content;
   }
 }

@@ -1,7 +1,6 @@
 package io.leasehold.tls;
 
 import java.io.ByteArrayInputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.CRLException;
 import java.security.cert.CertificateException;
@@ -9,7 +8,6 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509CRLEntry;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +26,6 @@ public record RevocationList(Map<CertificateId, Instant> revoked, @Nullable Inst
   /** Revokes nothing. */
   public static final RevocationList NONE = new RevocationList(Map.of(), null);
 
-  private static final String TYPE = "X509 CRL";
-
   public RevocationList {
     revoked = Map.copyOf(revoked);
   }
@@ -45,16 +41,7 @@ public record RevocationList(Map<CertificateId, Instant> revoked, @Nullable Inst
    * @param text the file, one character a byte
    */
   static RevocationList parse(Path file, String text) throws TlsException {
-    List<byte[]> encoded = new ArrayList<>();
-    List<PemBlock> blocks = PemBlock.listOf(file, text);
-    for (PemBlock block : blocks) {
-      if (block.type().equals(TYPE)) {
-        encoded.add(block.content());
-      }
-    }
-    if (blocks.isEmpty() && !text.isEmpty() && text.charAt(0) == Der.SEQUENCE) {
-      encoded.add(text.getBytes(StandardCharsets.ISO_8859_1));
-    }
+    List<byte[]> encoded = PemBlock.contents(file, text, PemText.REVOCATION_LIST::equals);
     if (encoded.isEmpty()) {
       throw new TlsException("no certificate revocation list in " + file + "; check the path");
     }

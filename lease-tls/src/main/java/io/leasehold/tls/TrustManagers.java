@@ -38,7 +38,7 @@ public final class TrustManagers {
         store.setCertificateEntry("authority-" + i, authorities.get(i));
       }
       X509ExtendedTrustManager trust = of(store);
-      return new Ruled(() -> trust, rules);
+      return new RuleChecking(() -> trust, rules);
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalStateException("every JDK keeps certificates in memory", e);
     }
@@ -62,20 +62,20 @@ public final class TrustManagers {
 
   /** Returns a trust manager that delegates each call to the current one, which may be replaced. */
   static X509ExtendedTrustManager current(Supplier<X509ExtendedTrustManager> trust) {
-    return new Ruled(trust, CertificateRules.NONE);
+    return new RuleChecking(trust, CertificateRules.NONE);
   }
 
   /** Returns a trust manager that accepts any certificate: encryption without authentication. */
   public static X509ExtendedTrustManager ofEverybody() {
-    return new Everybody();
+    return new AcceptingAll();
   }
 
   /** Verifies a certificate's issuer with the JDK, then checks its content against the rules. */
-  private static final class Ruled extends X509ExtendedTrustManager {
+  private static final class RuleChecking extends X509ExtendedTrustManager {
     private final Supplier<X509ExtendedTrustManager> trust;
     private final CertificateRules rules;
 
-    Ruled(Supplier<X509ExtendedTrustManager> trust, CertificateRules rules) {
+    RuleChecking(Supplier<X509ExtendedTrustManager> trust, CertificateRules rules) {
       this.trust = trust;
       this.rules = rules;
     }
@@ -128,7 +128,7 @@ public final class TrustManagers {
     }
   }
 
-  private static final class Everybody extends X509ExtendedTrustManager {
+  private static final class AcceptingAll extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) {}
 

@@ -1,2 +1,0 @@
-/** Tests on files that the tests write themselves. */
-package io.leasehold.tls;
