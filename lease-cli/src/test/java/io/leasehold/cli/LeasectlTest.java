@@ -5,13 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.cli.command.CliCommand;
 import io.leasehold.cli.command.CommandTable;
-import io.leasehold.cli.command.Terminal;
-import io.leasehold.cli.start.StubMemberServer;
-import io.leasehold.cli.time.Clocks;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
+import io.leasehold.cli.start.StubMember;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +14,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,45 +21,27 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests command lines and their results against a server that accepts every request. */
 @Timeout(60)
 final class LeasectlTest {
-  private static StubMemberServer stage;
-
-  /** What one run came to. */
-  private record Result(int code, String out, String err) {}
-
-  @BeforeAll
-  static void open() throws IOException {
-    stage = StubMemberServer.open();
-  }
+  private static final StubMember MEMBER = new StubMember().acceptingAll();
 
   @AfterAll
   static void close() {
-    stage.close();
+    MEMBER.close();
   }
 
-  private static Result runIn(Map<String, String> environment, String input, String... words)
+  private static CommandResult runIn(Map<String, String> environment, String input, String... words)
       throws InterruptedException {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    ByteArrayOutputStream err = new ByteArrayOutputStream();
-    Terminal terminal =
-        new Terminal(
-            new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
-            new PrintStream(out, false, StandardCharsets.UTF_8),
-            new PrintStream(err, true, StandardCharsets.UTF_8));
-    int code = new Leasectl(environment, terminal, Clocks.system()).run(List.of(words));
-    terminal.out().flush();
-    return new Result(
-        code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+    return CommandResult.of(environment, input, List.of(words));
   }
 
-  private static Result run(String line) throws InterruptedException {
+  private static CommandResult run(String line) throws InterruptedException {
     return runIn(
-        Map.of("ETCDCTL_ENDPOINTS", stage.endpoint()),
+        Map.of("ETCDCTL_ENDPOINTS", MEMBER.endpoint()),
         "",
         Arrays.stream(line.split(" ", -1)).filter(word -> !word.isEmpty()).toArray(String[]::new));
   }
 
   private static void assertFails(String line, int code, String error) throws InterruptedException {
-    Result result = run(line);
+    CommandResult result = run(line);
     assertThat(result.err()).as(line).isEqualTo("Error: " + error + "\n");
     assertThat(result.code()).as(line).isEqualTo(code);
     assertThat(result.out()).as(line).isEmpty();
@@ -138,7 +114,7 @@ final class LeasectlTest {
   }
 
   @Test
-  void aMemberThatIsNotThereIsNamedInTime() throws Exception {
+  void anUnreachableMemberIsReportedWithinTheTimeout() throws Exception {
     long begun = System.nanoTime();
     assertFails(
         "get a --endpoints=127.0.0.1:1 --command-timeout=500ms",
@@ -148,7 +124,7 @@ final class LeasectlTest {
   }
 
   @Test
-  void aNameWithoutAnAddressIsCalledThat() throws Exception {
+  void anUnresolvableHostIsReported() throws Exception {
     assertFails(
         "get a --endpoints=no-such-member.invalid:2379 --command-timeout=500ms",
         1,
@@ -158,18 +134,18 @@ final class LeasectlTest {
 
   @Test
   void oneMemberThatAnswersIsEnough() throws Exception {
-    assertThat(run("put a b --endpoints=127.0.0.1:1," + stage.endpoint()))
-        .isEqualTo(new Result(0, "OK\n", ""));
-    Result status = run("endpoint status --endpoints=127.0.0.1:1," + stage.endpoint());
+    assertThat(run("put a b --endpoints=127.0.0.1:1," + MEMBER.endpoint()))
+        .isEqualTo(new CommandResult(0, "OK\n", ""));
+    CommandResult status = run("endpoint status --endpoints=127.0.0.1:1," + MEMBER.endpoint());
     assertThat(status.code()).isEqualTo(1);
-    assertThat(status.out()).startsWith(stage.endpoint() + ", 1, 3.5.0, 0 B, true, false, 1, ");
+    assertThat(status.out()).startsWith(MEMBER.endpoint() + ", 1, 3.5.0, 0 B, true, false, 1, ");
     assertThat(status.err())
         .isEqualTo("Failed to get the status of endpoint 127.0.0.1:1 (Connection refused)\n");
-    Result health = run("endpoint health --endpoints=127.0.0.1:1," + stage.endpoint());
+    CommandResult health = run("endpoint health --endpoints=127.0.0.1:1," + MEMBER.endpoint());
     assertThat(health.code()).isEqualTo(1);
     assertThat(health.err())
         .contains("127.0.0.1:1 is unhealthy: failed to commit proposal: Connection refused\n")
-        .contains(stage.endpoint() + " is healthy: ");
+        .contains(MEMBER.endpoint() + " is healthy: ");
     assertThat(health.err()).endsWith("\nError: unhealthy cluster\n");
   }
 
@@ -177,7 +153,7 @@ final class LeasectlTest {
   void settingsComeFromTheEnvironmentOursBeforeEtcdctls() throws Exception {
     Map<String, String> environment =
         Map.of(
-            "LEASECTL_ENDPOINTS", stage.endpoint(),
+            "LEASECTL_ENDPOINTS", MEMBER.endpoint(),
             "ETCDCTL_ENDPOINTS", "127.0.0.1:1",
             "ETCDCTL_WRITE_OUT", "json");
     assertThat(runIn(environment, "", "lease", "list").out())
@@ -200,7 +176,7 @@ final class LeasectlTest {
     assertThat(run("--user root:secret get a")).isEqualTo(run("get a"));
     Map<String, String> environment =
         Map.of(
-            "ETCDCTL_ENDPOINTS", stage.endpoint(),
+            "ETCDCTL_ENDPOINTS", MEMBER.endpoint(),
             "ETCDCTL_USER", "root",
             "ETCDCTL_PASSWORD", "secret",
             "ETCDCTL_INSECURE_TRANSPORT", "1",
@@ -210,14 +186,14 @@ final class LeasectlTest {
 
   @Test
   void aValueIsReadFromStandardInputAsItIs() throws Exception {
-    assertThat(runIn(Map.of("ETCDCTL_ENDPOINTS", stage.endpoint()), "x\n", "put", "a").code())
+    assertThat(runIn(Map.of("ETCDCTL_ENDPOINTS", MEMBER.endpoint()), "x\n", "put", "a").code())
         .isZero();
   }
 
   @Test
-  void everyCommandTellsWhatItTakes() throws Exception {
+  void everyCommandHasHelp() throws Exception {
     for (CliCommand command : CommandTable.all()) {
-      Result help = run(command.name() + " --help");
+      CommandResult help = run(command.name() + " --help");
       assertThat(help.code()).isZero();
       assertThat(help.out())
           .startsWith("Usage: leasectl " + command.name())
@@ -245,8 +221,7 @@ final class LeasectlTest {
   }
 
   @Test
-  void zshCompletesCommandsAndFlagsThoughItsOwnCompletionWasNotBegun(@TempDir Path home)
-      throws Exception {
+  void zshCompletesCommandsAndFlagsWithoutPriorCompinit(@TempDir Path home) throws Exception {
     assumeTrue(isInstalled("zsh"), "zsh is not installed");
     // Arrays are zero-based, as when zsh calls bash functions. All candidates are returned, because
     // zsh filters them itself.
@@ -282,7 +257,7 @@ final class LeasectlTest {
   }
 
   @Test
-  void theDocumentListsWhatThereIs() throws Exception {
+  void theReferencePageListsAllCommands() throws Exception {
     Path root = Path.of(System.getProperty("leasehold.root", "..")).toAbsolutePath();
     assertThat(root.resolve("docs/leasectl.md")).content().contains(Reference.markdown());
   }

@@ -6,23 +6,18 @@ import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
-import io.leasehold.cli.command.Terminal;
-import io.leasehold.cli.start.StubMemberServer;
-import io.leasehold.cli.time.Clocks;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
+import io.leasehold.cli.start.StubMember;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -38,26 +33,26 @@ final class LeasectlTlsTest {
   @TempDir static Path home;
   private static Pair server;
   private static Pair user;
-  private static StubMemberServer open;
-  private static StubMemberServer guarded;
+  private static StubMember open;
+  private static StubMember guarded;
 
   /** A certificate signed by itself and its key, in PEM files. */
   private record Pair(Path certificate, Path key) {}
-
-  /** What one run came to. */
-  private record Result(int code, String out, String err) {}
 
   @BeforeAll
   static void start() throws Exception {
     server = pair("server");
     user = pair("user");
-    open = StubMemberServer.open(GrpcSslContexts.configure(builder(), SslProvider.JDK).build());
+    open =
+        new StubMember(GrpcSslContexts.configure(builder(), SslProvider.JDK).build())
+            .acceptingAll();
     guarded =
-        StubMemberServer.open(
-            GrpcSslContexts.configure(builder(), SslProvider.JDK)
-                .trustManager(user.certificate.toFile())
-                .clientAuth(ClientAuth.REQUIRE)
-                .build());
+        new StubMember(
+                GrpcSslContexts.configure(builder(), SslProvider.JDK)
+                    .trustManager(user.certificate.toFile())
+                    .clientAuth(ClientAuth.REQUIRE)
+                    .build())
+            .acceptingAll();
   }
 
   private static SslContextBuilder builder() {
@@ -113,27 +108,13 @@ final class LeasectlTlsTest {
         "-----BEGIN " + what + "-----\n" + text + "\n-----END " + what + "-----\n");
   }
 
-  private static Result run(String endpoint, Object... words) throws InterruptedException {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    ByteArrayOutputStream err = new ByteArrayOutputStream();
-    Terminal terminal =
-        new Terminal(
-            new ByteArrayInputStream(new byte[0]),
-            new PrintStream(out, false, StandardCharsets.UTF_8),
-            new PrintStream(err, true, StandardCharsets.UTF_8));
-    List<String> line = new ArrayList<>();
-    line.add("--command-timeout=2s");
-    for (Object word : words) {
-      line.add(word.toString());
-    }
-    int code =
-        new Leasectl(Map.of("ETCDCTL_ENDPOINTS", endpoint), terminal, Clocks.system()).run(line);
-    terminal.out().flush();
-    return new Result(
-        code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+  private static CommandResult run(String endpoint, Object... words) throws InterruptedException {
+    List<String> line = Stream.of(words).map(Object::toString).toList();
+    return CommandResult.of(
+        Map.of("ETCDCTL_ENDPOINTS", endpoint, "ETCDCTL_COMMAND_TIMEOUT", "2s"), "", line);
   }
 
-  private static void assertRefused(Result result) {
+  private static void assertRefused(CommandResult result) {
     assertThat(result.code()).isEqualTo(1);
     assertThat(result.out()).isEmpty();
     assertThat(result.err()).startsWith("Error: ").endsWith("\n").hasLineCount(1);
@@ -142,9 +123,9 @@ final class LeasectlTlsTest {
   @Test
   void aServerIsTrustedByItsCertificate() throws Exception {
     assertThat(run(open.endpoint(), "lease", "list", "--cacert", server.certificate))
-        .isEqualTo(new Result(0, LISTED, ""));
+        .isEqualTo(new CommandResult(0, LISTED, ""));
     assertThat(run("https://" + open.endpoint(), "lease", "list", "--cacert", server.certificate))
-        .isEqualTo(new Result(0, LISTED, ""));
+        .isEqualTo(new CommandResult(0, LISTED, ""));
   }
 
   @Test
@@ -152,7 +133,7 @@ final class LeasectlTlsTest {
     assertRefused(run("https://" + open.endpoint(), "lease", "list"));
     assertRefused(run(open.endpoint(), "lease", "list", "--cacert", user.certificate));
     assertThat(run(open.endpoint(), "lease", "list", "--insecure-skip-tls-verify"))
-        .isEqualTo(new Result(0, LISTED, ""));
+        .isEqualTo(new CommandResult(0, LISTED, ""));
   }
 
   @Test
@@ -166,7 +147,7 @@ final class LeasectlTlsTest {
     Object[] words = {
       "lease", "list", "--cacert", server.certificate, "--cert", user.certificate, "--key", user.key
     };
-    assertThat(run(guarded.endpoint(), words)).isEqualTo(new Result(0, LISTED, ""));
+    assertThat(run(guarded.endpoint(), words)).isEqualTo(new CommandResult(0, LISTED, ""));
   }
 
   @Test
@@ -186,7 +167,7 @@ final class LeasectlTlsTest {
       "--key",
       home.resolve("wide-user.key")
     };
-    assertThat(run(guarded.endpoint(), words)).isEqualTo(new Result(0, LISTED, ""));
+    assertThat(run(guarded.endpoint(), words)).isEqualTo(new CommandResult(0, LISTED, ""));
 
     Path note = Files.writeString(home.resolve("note"), "see the wiki\n");
     assertThat(run(open.endpoint(), "lease", "list", "--cacert", note).err())
@@ -195,7 +176,7 @@ final class LeasectlTlsTest {
 
   @Test
   void locksAreTakenOverTheSameTls() throws Exception {
-    Result locked =
+    CommandResult locked =
         run(
             guarded.endpoint(),
             "lock",
@@ -208,6 +189,6 @@ final class LeasectlTlsTest {
             "l",
             "--",
             "true");
-    assertThat(locked).isEqualTo(new Result(0, "", ""));
+    assertThat(locked).isEqualTo(new CommandResult(0, "", ""));
   }
 }

@@ -3,27 +3,17 @@ package io.leasehold.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Server;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import io.grpc.stub.StreamObserver;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.etcdserverpb.SnapshotRequest;
 import io.leasehold.api.etcdserverpb.SnapshotResponse;
-import io.leasehold.cli.command.Terminal;
-import io.leasehold.cli.time.Clocks;
-import java.io.ByteArrayOutputStream;
+import io.leasehold.cli.start.StubMember;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,62 +31,39 @@ final class SnapshotTest {
   private static final int PART_BYTES = 10_000;
 
   @TempDir private Path temp;
-  private Server server;
+  private final StubMember member =
+      new StubMember().stream(MaintenanceGrpc.getSnapshotMethod(), this::send);
   private byte[] sent;
   private Status end = Status.OK;
-
-  /** What one run came to. */
-  private record Result(int code, String out, String err) {}
 
   @BeforeEach
   void start() throws IOException {
     System.setProperty(EngineProcess.MARK, "true");
     sent = Files.readAllBytes(OF_ETCD);
-    server =
-        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .addService(new Sender())
-            .build()
-            .start();
   }
 
   @AfterEach
   void stop() {
     System.clearProperty(EngineProcess.MARK);
-    Server unused = server.shutdownNow();
+    member.close();
   }
 
-  private final class Sender extends MaintenanceGrpc.MaintenanceImplBase {
-    @Override
-    public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> observer) {
-      for (int from = 0; from < sent.length; from += PART_BYTES) {
-        int length = Math.min(PART_BYTES, sent.length - from);
-        observer.onNext(
-            SnapshotResponse.newBuilder()
-                .setBlob(ByteString.copyFrom(sent, from, length))
-                .setRemainingBytes(sent.length - from - length)
-                .build());
-      }
-      if (end.isOk()) {
-        observer.onCompleted();
-      } else {
-        observer.onError(end.asRuntimeException());
-      }
+  private void send(SnapshotRequest request, Consumer<SnapshotResponse> parts) {
+    for (int from = 0; from < sent.length; from += PART_BYTES) {
+      int length = Math.min(PART_BYTES, sent.length - from);
+      parts.accept(
+          SnapshotResponse.newBuilder()
+              .setBlob(ByteString.copyFrom(sent, from, length))
+              .setRemainingBytes(sent.length - from - length)
+              .build());
+    }
+    if (!end.isOk()) {
+      throw end.asRuntimeException();
     }
   }
 
-  private Result run(String... words) throws InterruptedException {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    ByteArrayOutputStream err = new ByteArrayOutputStream();
-    Terminal terminal =
-        new Terminal(
-            InputStream.nullInputStream(),
-            new PrintStream(out, false, StandardCharsets.UTF_8),
-            new PrintStream(err, true, StandardCharsets.UTF_8));
-    Map<String, String> environment = Map.of("ETCDCTL_ENDPOINTS", "127.0.0.1:" + server.getPort());
-    int code = new Leasectl(environment, terminal, Clocks.system()).run(List.of(words));
-    terminal.out().flush();
-    return new Result(
-        code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+  private CommandResult run(String... words) throws InterruptedException {
+    return CommandResult.at(member.endpoint(), words);
   }
 
   private List<String> files() throws IOException {
@@ -109,7 +76,7 @@ final class SnapshotTest {
   void backupIsSavedWhole() throws Exception {
     Path file = temp.resolve("backup.db");
     assertThat(run("snapshot", "save", file.toString()))
-        .isEqualTo(new Result(0, "Snapshot saved at " + file + "\n", ""));
+        .isEqualTo(new CommandResult(0, "Snapshot saved at " + file + "\n", ""));
     assertThat(file).hasBinaryContent(sent);
     assertThat(run("snapshot", "status", file.toString()).out())
         .isEqualTo("dffd35af, 12, 28, 53 kB\n");
@@ -118,14 +85,14 @@ final class SnapshotTest {
   }
 
   @Test
-  void backupThatDoesNotComeWholeIsNotThere() throws Exception {
+  void incompleteBackupLeavesNoFile() throws Exception {
     Path file = temp.resolve("backup.db");
     end = Status.UNAVAILABLE.withDescription("etcdserver: server stopped");
     assertThat(run("snapshot", "save", file.toString()))
-        .isEqualTo(new Result(1, "", "Error: etcdserver: server stopped\n"));
+        .isEqualTo(new CommandResult(1, "", "Error: etcdserver: server stopped\n"));
     end = Status.OK;
     sent = Arrays.copyOf(sent, 20_000);
-    Result cut = run("snapshot", "save", file.toString());
+    CommandResult cut = run("snapshot", "save", file.toString());
     assertThat(cut.code()).isEqualTo(1);
     assertThat(cut.err()).startsWith("Error: " + file + ": it ");
     assertThat(files()).isEmpty();
@@ -133,7 +100,7 @@ final class SnapshotTest {
 
   @Test
   void oneMemberIsAsked() throws Exception {
-    Result result = run("snapshot", "save", "x", "--endpoints", "127.0.0.1:1,127.0.0.1:2");
+    CommandResult result = run("snapshot", "save", "x", "--endpoints", "127.0.0.1:1,127.0.0.1:2");
     assertThat(result.code()).isEqualTo(128);
     assertThat(result.err()).contains("snapshot must be requested to one selected node");
   }
@@ -155,7 +122,7 @@ final class SnapshotTest {
     };
     assertThat(run(restore))
         .isEqualTo(
-            new Result(
+            new CommandResult(
                 0,
                 "Restored revision 12 into "
                     + data
@@ -165,7 +132,7 @@ final class SnapshotTest {
     String[] recover = {"recover", "--data-dir", data.toString(), "--dry-run=false"};
     assertThat(run(Arrays.copyOf(recover, 3)))
         .isEqualTo(
-            new Result(
+            new CommandResult(
                 0,
                 """
                 n1: last entry 1 of term 1, applied up to 1 (this one)

@@ -2,22 +2,17 @@ package io.leasehold.cli.command;
 
 import com.google.protobuf.ByteString;
 import io.leasehold.api.etcdserverpb.AuthDisableRequest;
-import io.leasehold.api.etcdserverpb.AuthDisableResponse;
 import io.leasehold.api.etcdserverpb.AuthEnableRequest;
-import io.leasehold.api.etcdserverpb.AuthEnableResponse;
 import io.leasehold.api.etcdserverpb.AuthGrpc;
 import io.leasehold.api.etcdserverpb.AuthStatusRequest;
 import io.leasehold.api.etcdserverpb.AuthStatusResponse;
 import io.leasehold.api.etcdserverpb.AuthUserGrantRoleRequest;
-import io.leasehold.api.etcdserverpb.AuthUserGrantRoleResponse;
 import io.leasehold.api.v1.Limit;
 import io.leasehold.api.v1.ReportOnlyRequest;
-import io.leasehold.api.v1.ReportOnlyResponse;
 import io.leasehold.api.v1.RightsGrpc;
 import io.leasehold.api.v1.RightsStatusRequest;
 import io.leasehold.api.v1.RightsStatusResponse;
 import io.leasehold.api.v1.SetLimitRequest;
-import io.leasehold.api.v1.SetLimitResponse;
 import io.leasehold.cli.flag.Flag;
 import io.leasehold.cli.wire.WireException;
 import java.util.List;
@@ -61,8 +56,7 @@ final class AuthCommands {
   private static void enable(Invocation call) throws InterruptedException {
     call.arguments(0, 0, "auth enable command does not accept any arguments");
     if (call.flags().isSet("report-only")) {
-      ReportOnlyResponse unused =
-          call.change(RightsGrpc.getReportOnlyMethod(), ReportOnlyRequest.getDefaultInstance());
+      call.change(RightsGrpc.getReportOnlyMethod(), ReportOnlyRequest.getDefaultInstance());
       call.print("Authentication reports only\n");
       return;
     }
@@ -72,24 +66,21 @@ final class AuthCommands {
       if (!NO_ROOT_ROLE.equals(e.getMessage())) {
         throw e;
       }
-      AuthUserGrantRoleResponse unused =
-          call.change(
-              AuthGrpc.getUserGrantRoleMethod(),
-              AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build());
+      call.change(
+          AuthGrpc.getUserGrantRoleMethod(),
+          AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build());
       enableNow(call);
     }
     call.print("Authentication Enabled\n");
   }
 
   private static void enableNow(Invocation call) throws InterruptedException {
-    AuthEnableResponse unused =
-        call.change(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
+    call.change(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
   }
 
   private static void disable(Invocation call) throws InterruptedException {
     call.arguments(0, 0, "auth disable command does not accept any arguments");
-    AuthDisableResponse unused =
-        call.change(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance());
+    call.change(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance());
     call.print("Authentication Disabled\n");
   }
 
@@ -97,13 +88,10 @@ final class AuthCommands {
     call.arguments(0, 0, "auth status command does not accept any arguments");
     AuthStatusResponse answer =
         call.ask(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
-    call.print(
-        call.printer()
-            .told(
-                answer,
-                "Authentication Status: %s\nAuthRevision: %s\n"
-                    .formatted(
-                        answer.getEnabled(), Long.toUnsignedString(answer.getAuthRevision()))));
+    call.printResponse(
+        answer,
+        "Authentication Status: %s\nAuthRevision: %s\n"
+            .formatted(answer.getEnabled(), Long.toUnsignedString(answer.getAuthRevision())));
   }
 
   // ---------------------------------------------------------------- limits
@@ -111,26 +99,19 @@ final class AuthCommands {
   private static void setLimit(Invocation call) throws InterruptedException {
     List<String> arguments =
         call.arguments(3, 3, "limit set command needs a kind, a user or prefix, and a number");
-    long most;
-    try {
-      most = Numbers.parse(arguments.get(2), 10);
-    } catch (IllegalArgumentException e) {
-      throw CommandException.badArguments(String.valueOf(e.getMessage()));
-    }
+    long most = Numbers.parse(arguments.get(2), 10, CommandException::badArguments);
     Limit limit = limit(arguments).toBuilder().setMost(most).build();
-    SetLimitResponse unused =
-        call.change(
-            RightsGrpc.getSetLimitMethod(), SetLimitRequest.newBuilder().setLimit(limit).build());
+    call.change(
+        RightsGrpc.getSetLimitMethod(), SetLimitRequest.newBuilder().setLimit(limit).build());
     call.print("Limit set\n");
   }
 
   private static void removeLimit(Invocation call) throws InterruptedException {
     List<String> arguments =
         call.arguments(2, 2, "limit remove command needs a kind, and a user or prefix");
-    SetLimitResponse unused =
-        call.change(
-            RightsGrpc.getSetLimitMethod(),
-            SetLimitRequest.newBuilder().setLimit(limit(arguments)).setRemove(true).build());
+    call.change(
+        RightsGrpc.getSetLimitMethod(),
+        SetLimitRequest.newBuilder().setLimit(limit(arguments)).setRemove(true).build());
     call.print("Limit removed\n");
   }
 
@@ -167,6 +148,6 @@ final class AuthCommands {
           .append(limit.getMost())
           .append('\n');
     }
-    call.print(call.printer().told(answer, text.toString()));
+    call.printResponse(answer, text.toString());
   }
 }

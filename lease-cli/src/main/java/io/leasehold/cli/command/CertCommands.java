@@ -1,7 +1,10 @@
 package io.leasehold.cli.command;
 
+import static io.leasehold.tls.CertificateDirectory.AUTHORITY;
+
 import io.leasehold.cli.flag.Flag;
 import io.leasehold.tls.CertificateAuthority;
+import io.leasehold.tls.CertificateDirectory;
 import io.leasehold.tls.CertificateId;
 import io.leasehold.tls.CertificateOrder;
 import io.leasehold.tls.CertificateOrder.Usage;
@@ -27,10 +30,7 @@ import java.util.regex.Pattern;
  * directory. They contact no member.
  */
 final class CertCommands {
-  private static final String AUTHORITY = "ca";
   private static final String REVOCATIONS = "crl.pem";
-  private static final String CERTIFICATE_SUFFIX = ".pem";
-  private static final String KEY_SUFFIX = ".key";
 
   /** Names become names of files. */
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,62}");
@@ -83,17 +83,16 @@ final class CertCommands {
 
   private static void init(Invocation call) {
     call.arguments(0, 0, "cert init command takes no arguments");
-    Path directory = directory(call);
-    if (Files.exists(directory.resolve(AUTHORITY + KEY_SUFFIX))) {
-      throw new CommandException(
-          ExitCode.FAILED,
-          directory.resolve(AUTHORITY + KEY_SUFFIX)
-              + ": there is an authority already; for another one give another --dir");
+    Path key = directory(call).key(AUTHORITY);
+    if (Files.exists(key)) {
+      throw CommandException.failed(
+          key + ": there is an authority already; for another one give another --dir");
     }
-    Credentials made =
-        CertificateAuthority.create("Leasehold CA", notBefore(call), validity(call)).own();
-    write(call, directory, AUTHORITY, made);
-    call.print("Keep " + directory.resolve(AUTHORITY + KEY_SUFFIX) + " away from all members.\n");
+    write(
+        call,
+        AUTHORITY,
+        CertificateAuthority.create("Leasehold CA", notBefore(call), validity(call)).own());
+    call.print("Keep " + key + " away from all members.\n");
   }
 
   private static void issue(Invocation call, Usage usage) {
@@ -110,7 +109,7 @@ final class CertCommands {
         new CertificateOrder(
             name, arguments.subList(1, arguments.size()), usage, notBefore(call), validity(call));
     try {
-      write(call, directory(call), name, authority(call).issue(order));
+      write(call, name, authority(call).issue(order));
     } catch (IllegalArgumentException e) {
       throw CommandException.badArguments(
           "no certificate for " + String.join(" ", arguments) + ": " + e.getMessage());
@@ -119,7 +118,7 @@ final class CertCommands {
 
   private static void revoke(Invocation call) {
     CertificateAuthority authority = authority(call);
-    Path list = directory(call).resolve(REVOCATIONS);
+    Path list = directory(call).path().resolve(REVOCATIONS);
     Instant now = now(call);
     Map<BigInteger, Instant> revoked = new TreeMap<>();
     try {
@@ -130,7 +129,7 @@ final class CertCommands {
         }
       }
       for (String name : call.flags().arguments()) {
-        Path file = directory(call).resolve(name(name) + CERTIFICATE_SUFFIX);
+        Path file = directory(call).certificate(name(name));
         revoked.putIfAbsent(Certificates.read(file).get(0).getSerialNumber(), now);
       }
       PemText.write(list, authority.revocationList(revoked, now, validity(call)));
@@ -138,13 +137,8 @@ final class CertCommands {
       throw failed(e);
     }
     call.print(
-        "wrote "
-            + list
-            + ": "
-            + revoked.size()
-            + " revoked, the next list is due by "
-            + date(now.plus(validity(call)))
-            + "\n");
+        "wrote %s: %s revoked, the next list is due by %s\n"
+            .formatted(list, revoked.size(), date(now.plus(validity(call)))));
   }
 
   private static void show(Invocation call) {
@@ -173,29 +167,29 @@ final class CertCommands {
     return instant.toString().substring(0, DATE_LENGTH);
   }
 
-  private static void write(Invocation call, Path directory, String name, Credentials made) {
-    Path certificate = directory.resolve(name + CERTIFICATE_SUFFIX);
-    Path key = directory.resolve(name + KEY_SUFFIX);
+  private static void write(Invocation call, String name, Credentials made) {
+    CertificateDirectory directory = directory(call);
     try {
-      Files.createDirectories(directory);
-      PemText.write(made, certificate, key);
+      directory.write(name, made);
     } catch (IOException e) {
       throw failed(e);
     }
-    call.print("wrote " + certificate + " and " + key + ": " + line(made.certificate()) + "\n");
+    call.print(
+        "wrote %s and %s: %s\n"
+            .formatted(directory.certificate(name), directory.key(name), line(made.certificate())));
   }
 
   private static CertificateAuthority authority(Invocation call) {
-    Path directory = directory(call);
-    Path key = directory.resolve(AUTHORITY + KEY_SUFFIX);
+    CertificateDirectory directory = directory(call);
+    Path key = directory.key(AUTHORITY);
     if (!Files.exists(key)) {
-      throw new CommandException(
-          ExitCode.FAILED,
-          key + ": no such file; make an authority with leasectl cert init --dir " + directory);
+      throw CommandException.failed(
+          key
+              + ": no such file; make an authority with leasectl cert init --dir "
+              + directory.path());
     }
     try {
-      return new CertificateAuthority(
-          Credentials.read(directory.resolve(AUTHORITY + CERTIFICATE_SUFFIX), key));
+      return directory.authority();
     } catch (TlsException e) {
       throw failed(e);
     }
@@ -210,15 +204,14 @@ final class CertCommands {
   }
 
   private static CommandException failed(Exception e) {
-    return new CommandException(
-        ExitCode.FAILED,
+    return CommandException.failed(
         e instanceof IOException
             ? "cannot write: " + e.getMessage()
             : String.valueOf(e.getMessage()));
   }
 
-  private static Path directory(Invocation call) {
-    return Path.of(call.flags().text("dir"));
+  private static CertificateDirectory directory(Invocation call) {
+    return new CertificateDirectory(Path.of(call.flags().text("dir")));
   }
 
   private static Duration validity(Invocation call) {

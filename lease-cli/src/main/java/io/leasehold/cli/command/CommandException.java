@@ -15,6 +15,10 @@ public final class CommandException extends RuntimeException {
     return new CommandException(ExitCode.BAD_ARGUMENTS, message);
   }
 
+  static CommandException failed(String message) {
+    return new CommandException(ExitCode.FAILED, message);
+  }
+
   public ExitCode code() {
     return code;
   }

@@ -47,7 +47,7 @@ final class CompletionCommand {
   }
 
   private static void run(Invocation call) {
-    String shell = call.arguments(1, 1, "completion command needs a shell: bash or zsh").get(0);
+    String shell = call.argument("completion command needs a shell: bash or zsh");
     switch (shell) {
       case "bash" -> call.print(script());
       case "zsh" -> call.print(ZSH + script());

@@ -50,11 +50,11 @@ final class ElectCommand {
     if (isListening) {
       listen(call, arguments.get(0));
     } else {
-      stand(call, arguments.get(0), arguments.get(1));
+      campaign(call, arguments.get(0), arguments.get(1));
     }
   }
 
-  private static void stand(Invocation call, String name, String proposal)
+  private static void campaign(Invocation call, String name, String proposal)
       throws InterruptedException {
     Duration ttl = call.flags().duration("ttl");
     if (ttl.isZero()) {
@@ -83,7 +83,7 @@ final class ElectCommand {
   }
 
   private static void print(Invocation call, String name, long token) throws InterruptedException {
-    Range range = line(name);
+    Range range = candidates(name);
     RangeRequest own =
         RangeRequest.newBuilder()
             .setKey(range.from())
@@ -96,12 +96,12 @@ final class ElectCommand {
     call.print(call.printer().found(answer.toBuilder().setCount(answer.getKvsCount()).build()));
   }
 
-  private static Range line(String name) {
+  private static Range candidates(String name) {
     return Range.prefix(ByteString.copyFromUtf8(name + "/"));
   }
 
   private static void listen(Invocation call, String name) throws InterruptedException {
-    Range range = line(name);
+    Range range = candidates(name);
     RangeRequest oldest =
         RangeRequest.newBuilder()
             .setKey(range.from())

@@ -81,7 +81,7 @@ final class InsightCommands {
   }
 
   private static void why(Invocation call) throws InterruptedException {
-    String subject = call.arguments(1, 1, "why needs the name of a lock, or a lease").get(0);
+    String subject = call.argument("why needs the name of a lock, or a lease");
     WhyResponse answer =
         call.ask(
             InsightGrpc.getWhyMethod(),

@@ -1,6 +1,7 @@
 package io.leasehold.cli.command;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.leasehold.cli.flag.Flags;
 import io.leasehold.cli.output.JsonPrinter;
@@ -64,6 +65,11 @@ public final class Invocation implements AutoCloseable {
     return arguments;
   }
 
+  /** Returns the only argument. */
+  String argument(String complaint) {
+    return arguments(1, 1, complaint).get(0);
+  }
+
   /** Returns the name of the requested output format. */
   public String format() {
     return flags.text("write-out").toLowerCase(Locale.ROOT);
@@ -107,6 +113,17 @@ public final class Invocation implements AutoCloseable {
 
   <Q, A> A change(MethodDescriptor<Q, A> method, Q request) throws InterruptedException {
     return wire().call(method, request, FailoverClient.Repeat.NEVER);
+  }
+
+  /** Sends a change, and prints the response as JSON or else the given line. */
+  <Q, A extends Message> void changeAndPrint(MethodDescriptor<Q, A> method, Q request, String line)
+      throws InterruptedException {
+    printResponse(change(method, request), line + "\n");
+  }
+
+  /** Prints a response as JSON, or else the given text. */
+  void printResponse(Message response, String simple) {
+    print(printer().response(response, simple));
   }
 
   /** Returns how members are reached. */

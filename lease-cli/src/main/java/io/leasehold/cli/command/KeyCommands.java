@@ -2,7 +2,6 @@ package io.leasehold.cli.command;
 
 import com.google.protobuf.ByteString;
 import io.leasehold.api.etcdserverpb.CompactionRequest;
-import io.leasehold.api.etcdserverpb.CompactionResponse;
 import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.RangeRequest;
 import io.leasehold.api.etcdserverpb.RangeResponse;
@@ -71,20 +70,14 @@ final class KeyCommands {
   }
 
   private static void compact(Invocation call) throws InterruptedException {
-    String revision = call.arguments(1, 1, "compaction command needs 1 argument").get(0);
-    long number;
-    try {
-      number = Numbers.parse(revision, 10);
-    } catch (IllegalArgumentException e) {
-      throw new CommandException(ExitCode.FAILED, String.valueOf(e.getMessage()));
-    }
-    CompactionResponse unused =
-        call.change(
-            KVGrpc.getCompactMethod(),
-            CompactionRequest.newBuilder()
-                .setRevision(number)
-                .setPhysical(call.flags().isSet("physical"))
-                .build());
+    String revision = call.argument("compaction command needs 1 argument");
+    long number = Numbers.parse(revision, 10, CommandException::failed);
+    call.change(
+        KVGrpc.getCompactMethod(),
+        CompactionRequest.newBuilder()
+            .setRevision(number)
+            .setPhysical(call.flags().isSet("physical"))
+            .build());
     call.print("compacted revision " + number + "\n");
   }
 }

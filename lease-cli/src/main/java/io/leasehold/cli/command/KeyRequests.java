@@ -71,19 +71,18 @@ final class KeyRequests {
         throw putNeeds();
       }
     }
-    PutRequest.Builder request =
-        PutRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8(arguments.get(0)))
-            .setValue(value)
-            .setPrevKv(flags.isSet("prev-kv"))
-            .setIgnoreValue(isValueIgnored)
-            .setIgnoreLease(flags.isSet("ignore-lease"));
-    try {
-      return request.setLease(Numbers.parse(flags.text("lease"), HEX)).build();
-    } catch (IllegalArgumentException e) {
-      throw CommandException.badArguments(
-          "bad lease ID (" + e.getMessage() + "), expecting ID in Hex");
-    }
+    return PutRequest.newBuilder()
+        .setKey(ByteString.copyFromUtf8(arguments.get(0)))
+        .setValue(value)
+        .setPrevKv(flags.isSet("prev-kv"))
+        .setIgnoreValue(isValueIgnored)
+        .setIgnoreLease(flags.isSet("ignore-lease"))
+        .setLease(
+            Numbers.parse(
+                flags.text("lease"),
+                HEX,
+                Numbers.badArgument("bad lease ID (%s), expecting ID in Hex")))
+        .build();
   }
 
   private static CommandException putNeeds() {

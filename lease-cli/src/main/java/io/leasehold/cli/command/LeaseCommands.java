@@ -53,30 +53,21 @@ final class LeaseCommands {
   }
 
   private static void grant(Invocation call) throws InterruptedException {
-    String ttl = call.arguments(1, 1, "lease grant command needs TTL argument").get(0);
-    LeaseGrantRequest.Builder request = LeaseGrantRequest.newBuilder();
-    try {
-      request.setTTL(Numbers.parse(ttl, 10));
-    } catch (IllegalArgumentException e) {
-      throw CommandException.badArguments("bad TTL (" + e.getMessage() + ")");
-    }
+    String ttl = call.argument("lease grant command needs TTL argument");
+    long seconds = Numbers.parse(ttl, 10, Numbers.badArgument("bad TTL (%s)"));
+    LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
     try {
       // If the response is lost, the lease simply expires.
-      call.print(
-          call.printer().granted(call.ask(LeaseGrpc.getLeaseGrantMethod(), request.build())));
+      call.print(call.printer().granted(call.ask(LeaseGrpc.getLeaseGrantMethod(), request)));
     } catch (WireException e) {
-      throw new CommandException(ExitCode.FAILED, "failed to grant lease (" + e.getMessage() + ")");
+      throw CommandException.failed("failed to grant lease (" + e.getMessage() + ")");
     }
   }
 
   private static long leaseId(Invocation call, String command) {
-    String id = call.arguments(1, 1, command + " command needs lease ID as argument").get(0);
-    try {
-      return Numbers.parse(id, HEX);
-    } catch (IllegalArgumentException e) {
-      throw CommandException.badArguments(
-          "bad lease ID arg (" + e.getMessage() + "), expecting ID in Hex");
-    }
+    String id = call.argument(command + " command needs lease ID as argument");
+    return Numbers.parse(
+        id, HEX, Numbers.badArgument("bad lease ID arg (%s), expecting ID in Hex"));
   }
 
   private static void revoke(Invocation call) throws InterruptedException {
@@ -86,8 +77,7 @@ final class LeaseCommands {
       call.print(
           call.printer().revoked(id, call.change(LeaseGrpc.getLeaseRevokeMethod(), request)));
     } catch (WireException e) {
-      throw new CommandException(
-          ExitCode.FAILED, "failed to revoke lease (" + e.getMessage() + ")");
+      throw CommandException.failed("failed to revoke lease (" + e.getMessage() + ")");
     }
   }
 

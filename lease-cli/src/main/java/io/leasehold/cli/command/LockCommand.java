@@ -69,8 +69,8 @@ final class LockCommand {
     }
     LockCommand command =
         new LockCommand(call, arguments.get(0), arguments.subList(1, arguments.size()));
-    Duration wait = patience(flags.text("wait"));
-    Signals.hear(command::heard);
+    Duration wait = waitMax(flags.text("wait"));
+    Signals.hear(command::onSignal);
     try (LeaseClient client = call.client();
         Session session = client.openSession(ttl)) {
       return command.held(session, wait);
@@ -85,14 +85,12 @@ final class LockCommand {
     }
   }
 
-  private static @Nullable Duration patience(String wait) {
+  private static @Nullable Duration waitMax(String wait) {
     if (wait.isEmpty()) {
       return null;
     }
     try {
-      return wait.chars().allMatch(Character::isDigit)
-          ? Duration.ofSeconds(Numbers.parse(wait, 10))
-          : Durations.parse(wait);
+      return Durations.parseSeconds(wait);
     } catch (IllegalArgumentException e) {
       throw CommandException.badArguments(
           "--wait " + wait + ": it takes seconds, or a duration such as 1m30s");
@@ -100,7 +98,7 @@ final class LockCommand {
   }
 
   /** Runs on a thread of the JVM's. */
-  private void heard(Signal signal) {
+  private void onSignal(Signal signal) {
     GuardedCommand command = running;
     if (command != null) {
       command.pass(signal);

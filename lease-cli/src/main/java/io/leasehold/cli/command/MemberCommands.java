@@ -1,5 +1,7 @@
 package io.leasehold.cli.command;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.leasehold.api.etcdserverpb.AlarmMember;
 import io.leasehold.api.etcdserverpb.AlarmRequest;
@@ -7,7 +9,6 @@ import io.leasehold.api.etcdserverpb.AlarmRequest.AlarmAction;
 import io.leasehold.api.etcdserverpb.AlarmResponse;
 import io.leasehold.api.etcdserverpb.ClusterGrpc;
 import io.leasehold.api.etcdserverpb.DefragmentRequest;
-import io.leasehold.api.etcdserverpb.DefragmentResponse;
 import io.leasehold.api.etcdserverpb.HashKVRequest;
 import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
@@ -15,21 +16,18 @@ import io.leasehold.api.etcdserverpb.Member;
 import io.leasehold.api.etcdserverpb.MemberListRequest;
 import io.leasehold.api.etcdserverpb.MoveLeaderRequest;
 import io.leasehold.api.etcdserverpb.RangeRequest;
-import io.leasehold.api.etcdserverpb.RangeResponse;
 import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.api.v1.MembersGrpc;
 import io.leasehold.api.v1.VersionRequest;
 import io.leasehold.cli.flag.Flag;
-import io.leasehold.cli.output.Printer.EndpointHash;
+import io.leasehold.cli.output.Printer.EndpointAnswer;
 import io.leasehold.cli.output.Printer.EndpointHealth;
-import io.leasehold.cli.output.Printer.EndpointStatus;
-import io.leasehold.cli.output.Printer.EndpointVersions;
 import io.leasehold.cli.wire.WireException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 
 /** Implements the commands for member lists, status, maintenance and leadership. */
 final class MemberCommands {
@@ -99,99 +97,57 @@ final class MemberCommands {
       return call.settings().endpoints();
     }
     List<String> all = new ArrayList<>();
-    for (Member member :
-        call.ask(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
-            .getMembersList()) {
+    for (Member member : MembershipCommands.list(call)) {
       all.addAll(member.getClientURLsList());
     }
     return all;
   }
 
-  /** Queries the members in turn. A member that does not respond is reported and yields null. */
-  private static <Q, A> List<@Nullable A> askEach(
+  /** Queries the members in turn and prints their responses. Fails if one does not respond. */
+  private static <Q, A extends Message> int askEach(
       Invocation call,
-      List<String> endpoints,
       MethodDescriptor<Q, A> method,
       Q request,
-      String what)
+      String what,
+      Function<List<EndpointAnswer<A>>, ByteString> format)
       throws InterruptedException {
-    List<@Nullable A> answers = new ArrayList<>();
-    for (String endpoint : endpoints) {
+    List<EndpointAnswer<A>> answers = new ArrayList<>();
+    ExitCode code = ExitCode.OK;
+    for (String endpoint : endpoints(call)) {
       try {
-        answers.add(call.wire().callAt(endpoint, method, request));
+        answers.add(new EndpointAnswer<>(endpoint, call.wire().callAt(endpoint, method, request)));
       } catch (WireException e) {
         call.terminal()
             .err()
-            .println(
-                "Failed to get the "
-                    + what
-                    + " of endpoint "
-                    + endpoint
-                    + " ("
-                    + e.getMessage()
-                    + ")");
-        answers.add(null);
+            .printf("Failed to get the %s of endpoint %s (%s)%n", what, endpoint, e.getMessage());
+        code = ExitCode.FAILED;
       }
     }
-    return answers;
+    call.print(format.apply(answers));
+    return code.number();
   }
 
   private static int status(Invocation call) throws InterruptedException {
-    List<String> endpoints = endpoints(call);
     if (call.flags().isSet("versions")) {
-      return versions(call, endpoints);
+      VersionRequest request = VersionRequest.getDefaultInstance();
+      return askEach(
+          call, MembersGrpc.getVersionMethod(), request, "versions", call.printer()::versions);
     }
-    List<@Nullable StatusResponse> answers =
-        askEach(
-            call,
-            endpoints,
-            MaintenanceGrpc.getStatusMethod(),
-            StatusRequest.getDefaultInstance(),
-            "status");
-    List<EndpointStatus> all = new ArrayList<>();
-    for (int i = 0; i < answers.size(); i++) {
-      StatusResponse answer = answers.get(i);
-      if (answer != null) {
-        all.add(new EndpointStatus(endpoints.get(i), answer));
-      }
-    }
-    call.print(call.printer().statuses(all));
-    return (all.size() == endpoints.size() ? ExitCode.OK : ExitCode.FAILED).number();
+    StatusRequest request = StatusRequest.getDefaultInstance();
+    return askEach(
+        call, MaintenanceGrpc.getStatusMethod(), request, "status", call.printer()::statuses);
   }
 
-  private static int versions(Invocation call, List<String> endpoints) throws InterruptedException {
-    var answers =
-        askEach(
-            call,
-            endpoints,
-            MembersGrpc.getVersionMethod(),
-            VersionRequest.getDefaultInstance(),
-            "versions");
-    List<EndpointVersions> all = new ArrayList<>();
-    for (int i = 0; i < answers.size(); i++) {
-      var answer = answers.get(i);
-      if (answer != null) {
-        all.add(new EndpointVersions(endpoints.get(i), answer));
-      }
-    }
-    call.print(call.printer().versions(all));
-    return (all.size() == endpoints.size() ? ExitCode.OK : ExitCode.FAILED).number();
+  static StatusResponse statusAt(Invocation call, String endpoint) throws InterruptedException {
+    return call.wire()
+        .callAt(endpoint, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
   }
 
   private static int hash(Invocation call) throws InterruptedException {
-    List<String> endpoints = endpoints(call);
     HashKVRequest request =
         HashKVRequest.newBuilder().setRevision(call.flags().number("rev")).build();
-    var answers = askEach(call, endpoints, MaintenanceGrpc.getHashKVMethod(), request, "hash");
-    List<EndpointHash> all = new ArrayList<>();
-    for (int i = 0; i < answers.size(); i++) {
-      var answer = answers.get(i);
-      if (answer != null) {
-        all.add(new EndpointHash(endpoints.get(i), answer));
-      }
-    }
-    call.print(call.printer().hashes(all));
-    return (all.size() == endpoints.size() ? ExitCode.OK : ExitCode.FAILED).number();
+    return askEach(
+        call, MaintenanceGrpc.getHashKVMethod(), request, "hash", call.printer()::hashes);
   }
 
   /** Defragments one member at a time, because it degrades that member's service. */
@@ -204,13 +160,12 @@ final class MemberCommands {
     ExitCode code = ExitCode.OK;
     for (String endpoint : endpoints(call)) {
       try {
-        DefragmentResponse unused =
-            call.wire()
-                .callAt(
-                    endpoint,
-                    MaintenanceGrpc.getDefragmentMethod(),
-                    DefragmentRequest.getDefaultInstance(),
-                    most);
+        call.wire()
+            .callAt(
+                endpoint,
+                MaintenanceGrpc.getDefragmentMethod(),
+                DefragmentRequest.getDefaultInstance(),
+                most);
         call.print("Finished defragmenting etcd member[" + endpoint + "]\n");
       } catch (WireException e) {
         call.terminal()
@@ -225,14 +180,12 @@ final class MemberCommands {
   private static void health(Invocation call) throws InterruptedException {
     List<EndpointHealth> all = new ArrayList<>();
     RangeRequest request =
-        RangeRequest.newBuilder()
-            .setKey(com.google.protobuf.ByteString.copyFromUtf8("health"))
-            .build();
+        RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("health")).build();
     for (String endpoint : endpoints(call)) {
       long begunNanos = call.clocks().nanoTime();
       String error = "";
       try {
-        RangeResponse unused = call.wire().callAt(endpoint, KVGrpc.getRangeMethod(), request);
+        call.wire().callAt(endpoint, KVGrpc.getRangeMethod(), request);
       } catch (WireException e) {
         error = String.valueOf(e.getMessage());
       }
@@ -246,28 +199,18 @@ final class MemberCommands {
       call.print(call.printer().healths(all));
     }
     if (!all.stream().allMatch(EndpointHealth::isHealthy)) {
-      throw new CommandException(ExitCode.FAILED, "unhealthy cluster");
+      throw CommandException.failed("unhealthy cluster");
     }
   }
 
   private static void moveLeader(Invocation call) throws InterruptedException {
-    String id = call.arguments(1, 1, "move-leader command needs 1 argument").get(0);
-    long target;
-    try {
-      target = Numbers.parseUnsigned(id, HEX);
-    } catch (IllegalArgumentException e) {
-      throw CommandException.badArguments(String.valueOf(e.getMessage()));
-    }
+    String id = call.argument("move-leader command needs 1 argument");
+    long target = Numbers.parseUnsigned(id, HEX, CommandException::badArguments);
     List<String> endpoints = call.settings().endpoints();
     for (String endpoint : endpoints) {
       StatusResponse status;
       try {
-        status =
-            call.wire()
-                .callAt(
-                    endpoint,
-                    MaintenanceGrpc.getStatusMethod(),
-                    StatusRequest.getDefaultInstance());
+        status = statusAt(call, endpoint);
       } catch (WireException e) {
         continue;
       }
@@ -288,20 +231,17 @@ final class MemberCommands {
 
   private static void listAlarms(Invocation call) throws InterruptedException {
     call.arguments(0, 0, "alarm list command accepts no arguments");
-    call.print(
-        call.printer()
-            .alarms(
-                call.ask(
-                    MaintenanceGrpc.getAlarmMethod(),
-                    AlarmRequest.newBuilder().setAction(AlarmAction.GET).build())));
+    call.print(call.printer().alarms(alarms(call)));
+  }
+
+  private static AlarmResponse alarms(Invocation call) throws InterruptedException {
+    AlarmRequest request = AlarmRequest.newBuilder().setAction(AlarmAction.GET).build();
+    return call.ask(MaintenanceGrpc.getAlarmMethod(), request);
   }
 
   private static void disarm(Invocation call) throws InterruptedException {
     call.arguments(0, 0, "alarm disarm command accepts no arguments");
-    AlarmResponse listed =
-        call.ask(
-            MaintenanceGrpc.getAlarmMethod(),
-            AlarmRequest.newBuilder().setAction(AlarmAction.GET).build());
+    AlarmResponse listed = alarms(call);
     AlarmResponse.Builder ended = AlarmResponse.newBuilder();
     for (AlarmMember alarm : listed.getAlarmsList()) {
       AlarmRequest request =

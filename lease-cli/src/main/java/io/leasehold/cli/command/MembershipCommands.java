@@ -1,7 +1,6 @@
 package io.leasehold.cli.command;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
 import io.leasehold.api.etcdserverpb.ClusterGrpc;
 import io.leasehold.api.etcdserverpb.Member;
 import io.leasehold.api.etcdserverpb.MemberAddRequest;
@@ -16,7 +15,6 @@ import io.leasehold.api.etcdserverpb.MemberUpdateResponse;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.api.v1.ForceAddRequest;
 import io.leasehold.api.v1.ForceRemoveRequest;
-import io.leasehold.api.v1.ForceRemoveResponse;
 import io.leasehold.api.v1.MembersGrpc;
 import io.leasehold.cli.flag.Flag;
 import io.leasehold.cli.output.GoText;
@@ -79,22 +77,13 @@ final class MembershipCommands {
         return member.getID();
       }
     }
-    try {
-      return Numbers.parseUnsigned(text, HEX);
-    } catch (IllegalArgumentException e) {
-      throw CommandException.badArguments(
-          "bad member ID arg (" + e.getMessage() + "), expecting ID in Hex");
-    }
+    return Numbers.parseUnsigned(
+        text, HEX, Numbers.badArgument("bad member ID arg (%s), expecting ID in Hex"));
   }
 
   static List<Member> list(Invocation call) throws InterruptedException {
     return call.ask(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
         .getMembersList();
-  }
-
-  /** Returns the only argument. */
-  private static String onlyArgument(Invocation call, String complaint) {
-    return call.arguments(1, 1, complaint).get(0);
   }
 
   private static List<String> peerUrls(Invocation call) {
@@ -103,10 +92,6 @@ final class MembershipCommands {
       throw CommandException.badArguments("member peer urls not provided");
     }
     return List.of(urls.split(",", -1));
-  }
-
-  private static void print(Invocation call, Message answer, String simple) {
-    call.print(call.printer().told(answer, simple));
   }
 
   /** Returns a line in etcdctl's format, with the member ID padded to 16 characters. */
@@ -139,17 +124,20 @@ final class MembershipCommands {
         cluster.add((member.getID() == memberId ? name : member.getName()) + "=" + url);
       }
     }
-    print(
-        call,
+    call.printResponse(
         answer,
         line(memberId, "added to", answer.getHeader())
-            + "\nETCD_NAME="
-            + quoted(name)
-            + "\nETCD_INITIAL_CLUSTER="
-            + quoted(String.join(",", cluster))
-            + "\nETCD_INITIAL_ADVERTISE_PEER_URLS="
-            + quoted(String.join(",", urls))
-            + "\nETCD_INITIAL_CLUSTER_STATE=\"existing\"\n");
+            + """
+
+            ETCD_NAME=%s
+            ETCD_INITIAL_CLUSTER=%s
+            ETCD_INITIAL_ADVERTISE_PEER_URLS=%s
+            ETCD_INITIAL_CLUSTER_STATE="existing"
+            """
+                .formatted(
+                    quoted(name),
+                    quoted(String.join(",", cluster)),
+                    quoted(String.join(",", urls))));
   }
 
   private static String quoted(String text) {
@@ -167,36 +155,36 @@ final class MembershipCommands {
   }
 
   private static void remove(Invocation call) throws InterruptedException {
-    long id = memberId(call, onlyArgument(call, "member ID is not provided"));
+    long id = memberId(call, call.argument("member ID is not provided"));
     MemberRemoveResponse answer =
         call.change(
             ClusterGrpc.getMemberRemoveMethod(),
             MemberRemoveRequest.newBuilder().setID(id).build());
-    print(call, answer, line(id, "removed from", answer.getHeader()));
+    call.printResponse(answer, line(id, "removed from", answer.getHeader()));
   }
 
   private static void update(Invocation call) throws InterruptedException {
-    String member = onlyArgument(call, "member ID is not provided");
+    String member = call.argument("member ID is not provided");
     List<String> urls = peerUrls(call);
     long id = memberId(call, member);
     MemberUpdateResponse answer =
         call.change(
             ClusterGrpc.getMemberUpdateMethod(),
             MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(urls).build());
-    print(call, answer, line(id, "updated in", answer.getHeader()));
+    call.printResponse(answer, line(id, "updated in", answer.getHeader()));
   }
 
   private static void promote(Invocation call) throws InterruptedException {
-    long id = memberId(call, onlyArgument(call, "member ID is not provided"));
+    long id = memberId(call, call.argument("member ID is not provided"));
     MemberPromoteResponse answer =
         call.change(
             ClusterGrpc.getMemberPromoteMethod(),
             MemberPromoteRequest.newBuilder().setID(id).build());
-    print(call, answer, line(id, "promoted in", answer.getHeader()));
+    call.printResponse(answer, line(id, "promoted in", answer.getHeader()));
   }
 
   private static void forceAdd(Invocation call) throws InterruptedException {
-    String url = onlyArgument(call, "member force-add command needs a peer URL");
+    String url = call.argument("member force-add command needs a peer URL");
     long id =
         call.change(
                 MembersGrpc.getForceAddMethod(),
@@ -209,11 +197,10 @@ final class MembershipCommands {
   }
 
   private static void forceRemove(Invocation call) throws InterruptedException {
-    long id = memberId(call, onlyArgument(call, "member ID is not provided"));
-    ForceRemoveResponse unused =
-        call.change(
-            MembersGrpc.getForceRemoveMethod(),
-            ForceRemoveRequest.newBuilder().setMemberId(id).build());
+    long id = memberId(call, call.argument("member ID is not provided"));
+    call.change(
+        MembersGrpc.getForceRemoveMethod(),
+        ForceRemoveRequest.newBuilder().setMemberId(id).build());
     call.print("Member " + Long.toHexString(id) + " removed\n");
   }
 }

@@ -1,6 +1,7 @@
 package io.leasehold.cli.command;
 
 import java.math.BigInteger;
+import java.util.function.Function;
 
 /** Parses command-line numbers, and rejects invalid ones with Go's error messages. */
 final class Numbers {
@@ -9,30 +10,38 @@ final class Numbers {
   /**
    * Parses a signed number.
    *
-   * @throws IllegalArgumentException with Go's message if it is invalid
+   * @param failure creates the exception for an invalid number from Go's message
    */
-  static long parse(String text, int radix) {
-    return parse(text, radix, "ParseInt", BigInteger.valueOf(Long.MAX_VALUE));
+  static long parse(String text, int radix, Function<String, CommandException> failure) {
+    return parse(text, radix, "ParseInt", Long.SIZE - 1, failure);
   }
 
-  /** Reads a number without a sign, as above. */
-  static long parseUnsigned(String text, int radix) {
-    return parse(
-        text, radix, "ParseUint", BigInteger.ONE.shiftLeft(Long.SIZE).subtract(BigInteger.ONE));
+  /** Parses an unsigned number, as above. */
+  static long parseUnsigned(String text, int radix, Function<String, CommandException> failure) {
+    return parse(text, radix, "ParseUint", Long.SIZE, failure);
   }
 
-  private static long parse(String text, int radix, String function, BigInteger most) {
+  /** Returns a failure for invalid arguments, with Go's message in the place of {@code %s}. */
+  static Function<String, CommandException> badArgument(String format) {
+    return problem -> CommandException.badArguments(format.replace("%s", problem));
+  }
+
+  private static long parse(
+      String text,
+      int radix,
+      String function,
+      int bits,
+      Function<String, CommandException> failure) {
     String problem = "invalid syntax";
     try {
       BigInteger number = new BigInteger(text, radix);
-      if (number.compareTo(most) <= 0 && (number.signum() >= 0 || number.bitLength() < Long.SIZE)) {
+      if (number.bitLength() <= (number.signum() < 0 ? Long.SIZE - 1 : bits)) {
         return number.longValue();
       }
       problem = "value out of range";
     } catch (NumberFormatException e) {
       // Said below.
     }
-    throw new IllegalArgumentException(
-        "strconv." + function + ": parsing \"" + text + "\": " + problem);
+    throw failure.apply("strconv." + function + ": parsing \"" + text + "\": " + problem);
   }
 }

@@ -1,5 +1,7 @@
 package io.leasehold.cli.command;
 
+import static io.leasehold.cli.command.CommandException.failed;
+
 import io.leasehold.api.v1.LogRequest;
 import io.leasehold.api.v1.LogResponse;
 import io.leasehold.api.v1.MembersGrpc;
@@ -75,10 +77,6 @@ final class RecoverCommand {
     } catch (IOException | StateStoreException e) {
       throw failed(data + ": " + e.getMessage());
     }
-  }
-
-  private static CommandException failed(String why) {
-    return new CommandException(ExitCode.FAILED, why);
   }
 
   /** The member could not read files that another user creates in its directory. */

@@ -52,8 +52,7 @@ final class RestoreCommand {
   }
 
   private static void run(Invocation call) {
-    Path file =
-        Path.of(call.arguments(1, 1, "snapshot restore requires exactly one argument").get(0));
+    Path file = Path.of(call.argument("snapshot restore requires exactly one argument"));
     Flags flags = call.flags();
     long bump = flags.number("bump-revision");
     if (bump < 0) {
@@ -75,7 +74,7 @@ final class RestoreCommand {
     } catch (IOException e) {
       throw SnapshotCommands.failure(file, e);
     } catch (RaftStartException e) {
-      throw new CommandException(ExitCode.FAILED, String.valueOf(e.getMessage()));
+      throw CommandException.failed(String.valueOf(e.getMessage()));
     }
     call.print(
         "Restored revision %d into %s\nStart member %s with --initial-cluster-token %s\n"

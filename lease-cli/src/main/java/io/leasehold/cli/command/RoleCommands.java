@@ -49,26 +49,19 @@ final class RoleCommands {
   }
 
   private static String name(Invocation call, String command) {
-    return call.arguments(1, 1, command + " command requires role name as its argument").get(0);
+    return call.argument(command + " command requires role name as its argument");
   }
 
   private static void add(Invocation call) throws InterruptedException {
     String role = name(call, "role add");
     AuthRoleAddRequest request = AuthRoleAddRequest.newBuilder().setName(role).build();
-    call.print(
-        call.printer()
-            .told(
-                call.change(AuthGrpc.getRoleAddMethod(), request), "Role " + role + " created\n"));
+    call.changeAndPrint(AuthGrpc.getRoleAddMethod(), request, "Role " + role + " created");
   }
 
   private static void delete(Invocation call) throws InterruptedException {
     String role = name(call, "role delete");
     AuthRoleDeleteRequest request = AuthRoleDeleteRequest.newBuilder().setRole(role).build();
-    call.print(
-        call.printer()
-            .told(
-                call.change(AuthGrpc.getRoleDeleteMethod(), request),
-                "Role " + role + " deleted\n"));
+    call.changeAndPrint(AuthGrpc.getRoleDeleteMethod(), request, "Role " + role + " deleted");
   }
 
   private static void get(Invocation call) throws InterruptedException {
@@ -96,7 +89,7 @@ final class RoleCommands {
         add(text, permission);
       }
     }
-    return call.printer().told(answer, text.toString());
+    return call.printer().response(answer, text.toString());
   }
 
   private static void add(StringBuilder text, Permission permission) {
@@ -120,7 +113,7 @@ final class RoleCommands {
         call.ask(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance());
     StringBuilder text = new StringBuilder();
     answer.getRolesList().forEach(role -> text.append(role).append('\n'));
-    call.print(call.printer().told(answer, text.toString()));
+    call.printResponse(answer, text.toString());
   }
 
   private static void grantPermission(Invocation call) throws InterruptedException {
@@ -148,11 +141,8 @@ final class RoleCommands {
                     .setKey(range.from())
                     .setRangeEnd(range.end()))
             .build();
-    call.print(
-        call.printer()
-            .told(
-                call.change(AuthGrpc.getRoleGrantPermissionMethod(), request),
-                "Role " + arguments.get(0) + " updated\n"));
+    call.changeAndPrint(
+        AuthGrpc.getRoleGrantPermissionMethod(), request, "Role " + arguments.get(0) + " updated");
   }
 
   private static void revokePermission(Invocation call) throws InterruptedException {
@@ -168,15 +158,13 @@ final class RoleCommands {
             .setKey(range.from())
             .setRangeEnd(range.end())
             .build();
-    call.print(
-        call.printer()
-            .told(
-                call.change(AuthGrpc.getRoleRevokePermissionMethod(), request),
-                "Permission of "
-                    + named(arguments.get(1), range.end())
-                    + " is revoked from role "
-                    + arguments.get(0)
-                    + "\n"));
+    call.changeAndPrint(
+        AuthGrpc.getRoleRevokePermissionMethod(),
+        request,
+        "Permission of "
+            + named(arguments.get(1), range.end())
+            + " is revoked from role "
+            + arguments.get(0));
   }
 
   private static String named(String key, ByteString end) {

@@ -39,7 +39,7 @@ final class SnapshotCommands {
   }
 
   private static void save(Invocation call) throws InterruptedException {
-    Path file = Path.of(call.arguments(1, 1, "snapshot save expects one argument").get(0));
+    Path file = Path.of(call.argument("snapshot save expects one argument"));
     List<String> endpoints = call.settings().endpoints();
     if (endpoints.size() != 1) {
       throw CommandException.badArguments(
@@ -89,8 +89,7 @@ final class SnapshotCommands {
   }
 
   private static void status(Invocation call) {
-    Path file =
-        Path.of(call.arguments(1, 1, "snapshot status requires exactly one argument").get(0));
+    Path file = Path.of(call.argument("snapshot status requires exactly one argument"));
     try {
       call.print(call.printer().backup(FileStatus.of(file)));
     } catch (IOException e) {
@@ -100,8 +99,7 @@ final class SnapshotCommands {
 
   /** Returns the exception for a file that cannot be written or read. */
   static CommandException failure(Path file, IOException e) {
-    return new CommandException(
-        ExitCode.FAILED,
+    return CommandException.failed(
         file + ": " + (e instanceof NoSuchFileException ? "no such file" : e.getMessage()));
   }
 }

@@ -1,16 +1,12 @@
 package io.leasehold.cli.command;
 
 import io.grpc.Status;
-import io.leasehold.api.etcdserverpb.ClusterGrpc;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.LeaseLeasesRequest;
 import io.leasehold.api.etcdserverpb.LeaseLeasesResponse;
 import io.leasehold.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.leasehold.api.etcdserverpb.LeaseTimeToLiveResponse;
-import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.etcdserverpb.Member;
-import io.leasehold.api.etcdserverpb.MemberListRequest;
-import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.api.v1.EndingSoonRequest;
 import io.leasehold.api.v1.InsightGrpc;
@@ -22,6 +18,7 @@ import io.leasehold.cli.output.TopView.LeaseLine;
 import io.leasehold.cli.output.TopView.MemberLine;
 import io.leasehold.cli.output.TopView.Rates;
 import io.leasehold.cli.wire.EndpointList;
+import io.leasehold.cli.wire.HttpPage;
 import io.leasehold.cli.wire.WireException;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,7 +27,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import javax.net.ssl.SSLContext;
@@ -106,7 +102,7 @@ final class TopCommand {
       call.print((isLive ? CLEAR : "") + TopView.text(frame) + (isOnce || isLive ? "" : "\n"));
       if (isOnce) {
         if (frame.leader().isEmpty()) {
-          throw new CommandException(ExitCode.FAILED, "no member leads");
+          throw CommandException.failed("no member leads");
         }
         return;
       }
@@ -129,12 +125,7 @@ final class TopCommand {
     long newest = 0;
     for (String endpoint : endpoints) {
       try {
-        StatusResponse status =
-            call.wire()
-                .callAt(
-                    endpoint,
-                    MaintenanceGrpc.getStatusMethod(),
-                    StatusRequest.getDefaultInstance());
+        StatusResponse status = MemberCommands.statusAt(call, endpoint);
         newest = Math.max(newest, status.getRaftIndex());
         statuses.add(status);
         problems.add(String.join(", ", status.getErrorsList()).strip());
@@ -169,9 +160,7 @@ final class TopCommand {
   private String leaderElsewhere(long id) throws InterruptedException {
     List<Member> all;
     try {
-      all =
-          call.ask(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
-              .getMembersList();
+      all = MembershipCommands.list(call);
     } catch (WireException e) {
       return Long.toHexString(id);
     }
@@ -217,13 +206,23 @@ final class TopCommand {
         : "";
   }
 
+  /** Fetches metrics from a URL, or from host and port, where TLS is tried first if configured. */
+  private HttpPage metrics(String address) {
+    if (address.contains("://")) {
+      return HttpPage.get(address + "/metrics", PAGE_MAX, tls);
+    }
+    HttpPage secured = tls == null ? null : metrics("https://" + address);
+    return secured != null && secured.isOk() ? secured : metrics("http://" + address);
+  }
+
   private Rates rates(String endpoint, String page) {
-    Optional<MemberMetrics> fetched = MemberMetrics.fetch(page, PAGE_MAX, tls);
-    if (fetched.isEmpty()) {
+    HttpPage metrics = metrics(page);
+    if (!metrics.isOk()) {
+      // The member may have no metrics page, or may deny access to it.
       before.remove(endpoint);
       return Rates.unknown();
     }
-    MemberMetrics metrics = fetched.get();
+
     Counted now =
         new Counted(
             call.clocks().nanoTime(),

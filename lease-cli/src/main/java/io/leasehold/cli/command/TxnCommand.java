@@ -141,11 +141,10 @@ final class TxnCommand {
   }
 
   private static long number(String line, String value, int radix) {
-    try {
-      return Numbers.parse(value, radix);
-    } catch (IllegalArgumentException e) {
-      throw badInput("invalid txn compare request: " + line + " (" + e.getMessage() + ")");
-    }
+    return Numbers.parse(
+        value,
+        radix,
+        problem -> badInput("invalid txn compare request: " + line + " (" + problem + ")"));
   }
 
   /** Reads a line such as {@code put key "some value"}. */

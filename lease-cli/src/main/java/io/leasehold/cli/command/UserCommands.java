@@ -64,7 +64,7 @@ final class UserCommands {
   }
 
   private static String name(Invocation call, String command) {
-    return call.arguments(1, 1, command + " command requires user name as its argument").get(0);
+    return call.argument(command + " command requires user name as its argument");
   }
 
   private static void add(Invocation call) throws InterruptedException {
@@ -87,10 +87,7 @@ final class UserCommands {
             .setPassword(password)
             .setOptions(UserAddOptions.newBuilder().setNoPassword(!hasPassword))
             .build();
-    call.print(
-        call.printer()
-            .told(
-                call.change(AuthGrpc.getUserAddMethod(), request), "User " + user + " created\n"));
+    call.changeAndPrint(AuthGrpc.getUserAddMethod(), request, "User " + user + " created");
   }
 
   private static String newPassword(Invocation call, String user) {
@@ -102,11 +99,7 @@ final class UserCommands {
   private static void delete(Invocation call) throws InterruptedException {
     String user = name(call, "user delete");
     AuthUserDeleteRequest request = AuthUserDeleteRequest.newBuilder().setName(user).build();
-    call.print(
-        call.printer()
-            .told(
-                call.change(AuthGrpc.getUserDeleteMethod(), request),
-                "User " + user + " deleted\n"));
+    call.changeAndPrint(AuthGrpc.getUserDeleteMethod(), request, "User " + user + " deleted");
   }
 
   private static void get(Invocation call) throws InterruptedException {
@@ -117,7 +110,7 @@ final class UserCommands {
     if (!call.flags().isSet("detail")) {
       StringBuilder text = new StringBuilder("User: " + user + "\nRoles:");
       answer.getRolesList().forEach(role -> text.append(' ').append(role));
-      call.print(call.printer().told(answer, text.append('\n').toString()));
+      call.printResponse(answer, text.append('\n').toString());
       return;
     }
     call.print("User: " + user + "\n");
@@ -139,7 +132,7 @@ final class UserCommands {
         call.ask(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance());
     StringBuilder text = new StringBuilder();
     answer.getUsersList().forEach(user -> text.append(user).append('\n'));
-    call.print(call.printer().told(answer, text.toString()));
+    call.printResponse(answer, text.toString());
   }
 
   private static void changePassword(Invocation call) throws InterruptedException {
@@ -149,11 +142,7 @@ final class UserCommands {
             .setName(user)
             .setPassword(newPassword(call, user))
             .build();
-    call.print(
-        call.printer()
-            .told(
-                call.change(AuthGrpc.getUserChangePasswordMethod(), request),
-                "Password updated\n"));
+    call.changeAndPrint(AuthGrpc.getUserChangePasswordMethod(), request, "Password updated");
   }
 
   private static void grantRole(Invocation call) throws InterruptedException {
@@ -161,11 +150,10 @@ final class UserCommands {
         call.arguments(2, 2, "user grant command requires user name and role name as its argument");
     AuthUserGrantRoleRequest request =
         AuthUserGrantRoleRequest.newBuilder().setUser(names.get(0)).setRole(names.get(1)).build();
-    call.print(
-        call.printer()
-            .told(
-                call.change(AuthGrpc.getUserGrantRoleMethod(), request),
-                "Role %s is granted to user %s\n".formatted(names.get(1), names.get(0))));
+    call.changeAndPrint(
+        AuthGrpc.getUserGrantRoleMethod(),
+        request,
+        "Role %s is granted to user %s".formatted(names.get(1), names.get(0)));
   }
 
   private static void revokeRole(Invocation call) throws InterruptedException {
@@ -173,10 +161,9 @@ final class UserCommands {
         call.arguments(2, 2, "user revoke-role requires user name and role name as its argument");
     AuthUserRevokeRoleRequest request =
         AuthUserRevokeRoleRequest.newBuilder().setName(names.get(0)).setRole(names.get(1)).build();
-    call.print(
-        call.printer()
-            .told(
-                call.change(AuthGrpc.getUserRevokeRoleMethod(), request),
-                "Role %s is revoked from user %s\n".formatted(names.get(1), names.get(0))));
+    call.changeAndPrint(
+        AuthGrpc.getUserRevokeRoleMethod(),
+        request,
+        "Role %s is revoked from user %s".formatted(names.get(1), names.get(0)));
   }
 }

@@ -7,7 +7,7 @@ import java.util.Properties;
 
 /** Implements the {@code version} command. */
 final class VersionCommand {
-  /** The version of etcd's interface that is spoken. */
+  /** The version of etcd's API that leasectl uses. */
   private static final String API = "3.5";
 
   private VersionCommand() {}

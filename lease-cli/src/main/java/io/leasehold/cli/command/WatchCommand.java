@@ -158,7 +158,7 @@ final class WatchCommand {
         call.terminal().err().println("command \"" + command.get(0) + "\" ended with code " + code);
       }
     } catch (IOException e) {
-      throw new CommandException(ExitCode.FAILED, String.valueOf(e.getMessage()));
+      throw CommandException.failed(String.valueOf(e.getMessage()));
     }
   }
 }

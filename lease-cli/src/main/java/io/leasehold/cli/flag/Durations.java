@@ -36,6 +36,13 @@ public final class Durations {
     return Duration.ofNanos((long) nanos);
   }
 
+  /** Reads a number of seconds, or else a duration as above. */
+  public static Duration parseSeconds(String text) {
+    return !text.isEmpty() && text.chars().allMatch(Character::isDigit)
+        ? Duration.ofSeconds(Long.parseLong(text))
+        : parse(text);
+  }
+
   private static long unitNanos(String unit) {
     return switch (unit) {
       case "ns" -> 1;

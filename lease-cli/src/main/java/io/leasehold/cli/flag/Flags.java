@@ -117,36 +117,21 @@ public final class Flags {
 
   private static boolean isValid(Flag.Kind kind, String value) {
     try {
-      switch (kind) {
-        case SWITCH -> {
-          return TRUE.contains(value) || FALSE.contains(value);
-        }
-        case NUMBER -> {
-          long unused = Long.parseLong(value);
-        }
-        case DURATION -> {
-          Duration unused = Durations.parse(value);
-        }
-        case SECONDS -> {
-          Duration unused = seconds(value);
-        }
-        case TEXT -> {
-          return true;
-        }
-      }
-      return true;
+      Object parsed =
+          switch (kind) {
+            case SWITCH -> TRUE.contains(value) || FALSE.contains(value) ? value : null;
+            case NUMBER -> Long.parseLong(value);
+            case DURATION -> Durations.parse(value);
+            case SECONDS -> Durations.parseSeconds(value);
+            case TEXT -> value;
+          };
+      return parsed != null;
     } catch (IllegalArgumentException e) {
       return false;
     }
   }
 
-  private static Duration seconds(String value) {
-    return !value.isEmpty() && value.chars().allMatch(Character::isDigit)
-        ? Duration.ofSeconds(Long.parseLong(value))
-        : Durations.parse(value);
-  }
-
-  private String value(String name) {
+  public String text(String name) {
     Flag flag = known.get(name);
     if (flag == null) {
       throw new IllegalArgumentException("the command has no flag " + name);
@@ -160,21 +145,16 @@ public final class Flags {
   }
 
   public boolean isSet(String name) {
-    return TRUE.contains(value(name));
-  }
-
-  public String text(String name) {
-    return value(name);
+    return TRUE.contains(text(name));
   }
 
   public long number(String name) {
-    return Long.parseLong(value(name));
+    return Long.parseLong(text(name));
   }
 
   public Duration duration(String name) {
-    return known.get(name) != null && known.get(name).kind() == Flag.Kind.SECONDS
-        ? seconds(value(name))
-        : Durations.parse(value(name));
+    // A plain number was rejected at parsing, unless the flag takes seconds.
+    return Durations.parseSeconds(text(name));
   }
 
   /** Returns the arguments, including those after {@code --}. */

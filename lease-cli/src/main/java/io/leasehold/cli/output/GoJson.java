@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import java.math.BigInteger;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -46,6 +47,10 @@ final class GoJson {
     return this;
   }
 
+  GoJson field(String name, Object value) {
+    return name(name).value(value);
+  }
+
   GoJson value(@Nullable Object value) {
     separate();
     if (value instanceof String text) {
@@ -58,19 +63,6 @@ final class GoJson {
     return this;
   }
 
-  /** Adds a number that has no sign. */
-  GoJson unsigned(long value) {
-    return value((Object) new UnsignedText(Long.toUnsignedString(value)));
-  }
-
-  /** A number that is written already. */
-  private record UnsignedText(String digits) {
-    @Override
-    public String toString() {
-      return digits;
-    }
-  }
-
   /** Adds a message as an object. */
   GoJson message(Message message) {
     open('{');
@@ -81,7 +73,7 @@ final class GoJson {
   /** Adds the fields of a message to the object that is open. */
   GoJson fields(Message message) {
     for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
-      if (field.isRepeated() ? message.getRepeatedFieldCount(field) > 0 : isSet(message, field)) {
+      if (field.isRepeated() ? message.getRepeatedFieldCount(field) > 0 : message.hasField(field)) {
         if (field.getRealContainingOneof() == null) {
           name(field.getName());
           all(field, message.getField(field));
@@ -91,10 +83,6 @@ final class GoJson {
       }
     }
     return this;
-  }
-
-  private static boolean isSet(Message message, FieldDescriptor field) {
-    return message.hasField(field);
   }
 
   /** Writes a oneof field, which Go wraps in an object named after the oneof. */
@@ -131,8 +119,8 @@ final class GoJson {
       value(constant.getNumber());
     } else {
       switch (field.getType()) {
-        case UINT64, FIXED64 -> unsigned((Long) value);
-        case UINT32, FIXED32 -> unsigned(Integer.toUnsignedLong((Integer) value));
+        case UINT64, FIXED64 -> value(new BigInteger(Long.toUnsignedString((Long) value)));
+        case UINT32, FIXED32 -> value(Integer.toUnsignedLong((Integer) value));
         default -> value(value);
       }
     }

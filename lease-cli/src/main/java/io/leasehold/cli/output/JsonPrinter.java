@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.leasehold.api.etcdserverpb.AlarmResponse;
 import io.leasehold.api.etcdserverpb.DeleteRangeResponse;
+import io.leasehold.api.etcdserverpb.HashKVResponse;
 import io.leasehold.api.etcdserverpb.LeaseGrantResponse;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveResponse;
 import io.leasehold.api.etcdserverpb.LeaseLeasesResponse;
@@ -13,8 +14,10 @@ import io.leasehold.api.etcdserverpb.MemberListResponse;
 import io.leasehold.api.etcdserverpb.MoveLeaderResponse;
 import io.leasehold.api.etcdserverpb.PutResponse;
 import io.leasehold.api.etcdserverpb.RangeResponse;
+import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.api.etcdserverpb.TxnResponse;
 import io.leasehold.api.etcdserverpb.WatchResponse;
+import io.leasehold.api.v1.VersionResponse;
 import io.leasehold.backup.FileStatus;
 import io.leasehold.cli.flag.Durations;
 import java.util.List;
@@ -36,12 +39,9 @@ public final class JsonPrinter implements Printer {
         new GoJson()
             .open('{')
             .fields(answer.getHeader())
-            .name("ID")
-            .value(answer.getID())
-            .name("TTL")
-            .value(answer.getTTL())
-            .name("Error")
-            .value(answer.getError())
+            .field("ID", answer.getID())
+            .field("TTL", answer.getTTL())
+            .field("Error", answer.getError())
             .close('}'));
   }
 
@@ -56,10 +56,8 @@ public final class JsonPrinter implements Printer {
         new GoJson()
             .open('{')
             .fields(answer.getHeader())
-            .name("ID")
-            .value(answer.getID())
-            .name("TTL")
-            .value(answer.getTTL())
+            .field("ID", answer.getID())
+            .field("TTL", answer.getTTL())
             .close('}'));
   }
 
@@ -69,12 +67,9 @@ public final class JsonPrinter implements Printer {
         new GoJson()
             .open('{')
             .fields(answer.getHeader())
-            .name("id")
-            .value(answer.getID())
-            .name("ttl")
-            .value(answer.getTTL())
-            .name("granted-ttl")
-            .value(answer.getGrantedTTL())
+            .field("id", answer.getID())
+            .field("ttl", answer.getTTL())
+            .field("granted-ttl", answer.getGrantedTTL())
             .name("keys");
     if (answer.getKeysCount() == 0) {
       json.value(null);
@@ -89,9 +84,7 @@ public final class JsonPrinter implements Printer {
   @Override
   public ByteString leases(LeaseLeasesResponse answer) {
     GoJson json = new GoJson().open('{').fields(answer.getHeader()).name("leases").open('[');
-    answer
-        .getLeasesList()
-        .forEach(lease -> json.open('{').name("id").value(lease.getID()).close('}'));
+    answer.getLeasesList().forEach(lease -> json.open('{').field("id", lease.getID()).close('}'));
     return line(json.close(']').close('}'));
   }
 
@@ -127,12 +120,9 @@ public final class JsonPrinter implements Printer {
     answer.getEventsList().forEach(json::message);
     return line(
         json.close(']')
-            .name("CompactRevision")
-            .value(answer.getCompactRevision())
-            .name("Canceled")
-            .value(answer.getCanceled())
-            .name("Created")
-            .value(answer.getCreated())
+            .field("CompactRevision", answer.getCompactRevision())
+            .field("Canceled", answer.getCanceled())
+            .field("Created", answer.getCreated())
             .close('}'));
   }
 
@@ -152,28 +142,25 @@ public final class JsonPrinter implements Printer {
     return line(json.close(']'));
   }
 
-  @Override
-  public ByteString statuses(List<EndpointStatus> all) {
+  private static <A extends Message> ByteString answers(List<EndpointAnswer<A>> all, String name) {
     return each(
         all,
-        (json, one) ->
-            json.name("Endpoint").value(one.endpoint()).name("Status").message(one.status()));
+        (json, one) -> json.field("Endpoint", one.endpoint()).name(name).message(one.answer()));
   }
 
   @Override
-  public ByteString versions(List<EndpointVersions> all) {
-    return each(
-        all,
-        (json, one) ->
-            json.name("Endpoint").value(one.endpoint()).name("Versions").message(one.versions()));
+  public ByteString statuses(List<EndpointAnswer<StatusResponse>> all) {
+    return answers(all, "Status");
   }
 
   @Override
-  public ByteString hashes(List<EndpointHash> all) {
-    return each(
-        all,
-        (json, one) ->
-            json.name("Endpoint").value(one.endpoint()).name("HashKV").message(one.hash()));
+  public ByteString versions(List<EndpointAnswer<VersionResponse>> all) {
+    return answers(all, "Versions");
+  }
+
+  @Override
+  public ByteString hashes(List<EndpointAnswer<HashKVResponse>> all) {
+    return answers(all, "HashKV");
   }
 
   @Override
@@ -181,10 +168,10 @@ public final class JsonPrinter implements Printer {
     return each(
         all,
         (json, one) -> {
-          json.name("endpoint").value(one.endpoint()).name("health").value(one.isHealthy());
-          json.name("took").value(Durations.text(one.took()));
+          json.field("endpoint", one.endpoint()).field("health", one.isHealthy());
+          json.field("took", Durations.text(one.took()));
           if (!one.isHealthy()) {
-            json.name("error").value(one.error());
+            json.field("error", one.error());
           }
         });
   }
@@ -199,19 +186,15 @@ public final class JsonPrinter implements Printer {
     return line(
         new GoJson()
             .open('{')
-            .name("hash")
-            .value(Integer.toUnsignedLong(status.hash()))
-            .name("revision")
-            .value(status.revision())
-            .name("totalKey")
-            .value(status.entries())
-            .name("totalSize")
-            .value(status.bytes())
+            .field("hash", Integer.toUnsignedLong(status.hash()))
+            .field("revision", status.revision())
+            .field("totalKey", status.entries())
+            .field("totalSize", status.bytes())
             .close('}'));
   }
 
   @Override
-  public ByteString told(Message answer, String simple) {
+  public ByteString response(Message answer, String simple) {
     return whole(answer);
   }
 

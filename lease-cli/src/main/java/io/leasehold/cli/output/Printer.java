@@ -27,14 +27,8 @@ import java.util.List;
  * implementation.
  */
 public interface Printer {
-  /** What a member says of itself. */
-  record EndpointStatus(String endpoint, StatusResponse status) {}
-
-  /** The release that a member runs, and the versions that it and its cluster have. */
-  record EndpointVersions(String endpoint, VersionResponse versions) {}
-
-  /** A member's hash of the keys' history. */
-  record EndpointHash(String endpoint, HashKVResponse hash) {}
+  /** Pairs a member with its response. */
+  record EndpointAnswer<A extends Message>(String endpoint, A answer) {}
 
   /**
    * Whether a member can serve.
@@ -71,11 +65,11 @@ public interface Printer {
 
   ByteString members(MemberListResponse answer);
 
-  ByteString statuses(List<EndpointStatus> all);
+  ByteString statuses(List<EndpointAnswer<StatusResponse>> all);
 
-  ByteString versions(List<EndpointVersions> all);
+  ByteString versions(List<EndpointAnswer<VersionResponse>> all);
 
-  ByteString hashes(List<EndpointHash> all);
+  ByteString hashes(List<EndpointAnswer<HashKVResponse>> all);
 
   ByteString healths(List<EndpointHealth> all);
 
@@ -88,7 +82,7 @@ public interface Printer {
    *
    * @param simple the human-readable lines
    */
-  ByteString told(Message answer, String simple);
+  ByteString response(Message answer, String simple);
 
   ByteString leaderMoved(long from, long to, MoveLeaderResponse answer);
 }

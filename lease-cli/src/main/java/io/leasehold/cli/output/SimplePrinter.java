@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.leasehold.api.etcdserverpb.AlarmMember;
 import io.leasehold.api.etcdserverpb.AlarmResponse;
 import io.leasehold.api.etcdserverpb.DeleteRangeResponse;
+import io.leasehold.api.etcdserverpb.HashKVResponse;
 import io.leasehold.api.etcdserverpb.LeaseGrantResponse;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveResponse;
 import io.leasehold.api.etcdserverpb.LeaseLeasesResponse;
@@ -27,6 +28,8 @@ import io.leasehold.backup.FileStatus;
 import io.leasehold.cli.flag.Durations;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Prints responses in etcdctl's {@code simple} format: plain lines for people and scripts. */
 public class SimplePrinter implements Printer {
@@ -164,7 +167,12 @@ public class SimplePrinter implements Printer {
     return text.bytes();
   }
 
-  static List<String> row(Member member) {
+  /** Formats rows as comma-separated lines. Only a table shows the headings. */
+  ByteString rows(Stream<List<String>> rows, String... headings) {
+    return Text.of(rows.map(row -> String.join(", ", row) + "\n").collect(Collectors.joining()));
+  }
+
+  private static List<String> memberRow(Member member) {
     return List.of(
         Long.toHexString(member.getID()),
         member.getName().isEmpty() ? "unstarted" : "started",
@@ -176,13 +184,18 @@ public class SimplePrinter implements Printer {
 
   @Override
   public ByteString members(MemberListResponse answer) {
-    Text text = new Text();
-    answer.getMembersList().forEach(one -> text.add(String.join(", ", row(one))).line());
-    return text.bytes();
+    return rows(
+        answer.getMembersList().stream().map(SimplePrinter::memberRow),
+        "id",
+        "status",
+        "name",
+        "peer addrs",
+        "client addrs",
+        "is learner");
   }
 
-  static List<String> row(EndpointStatus one) {
-    StatusResponse status = one.status();
+  private static List<String> statusRow(EndpointAnswer<StatusResponse> one) {
+    StatusResponse status = one.answer();
     return List.of(
         one.endpoint(),
         Long.toHexString(status.getHeader().getMemberId()),
@@ -197,14 +210,23 @@ public class SimplePrinter implements Printer {
   }
 
   @Override
-  public ByteString statuses(List<EndpointStatus> all) {
-    Text text = new Text();
-    all.forEach(one -> text.add(String.join(", ", row(one))).line());
-    return text.bytes();
+  public ByteString statuses(List<EndpointAnswer<StatusResponse>> all) {
+    return rows(
+        all.stream().map(SimplePrinter::statusRow),
+        "endpoint",
+        "id",
+        "version",
+        "db size",
+        "is leader",
+        "is learner",
+        "raft term",
+        "raft index",
+        "raft applied index",
+        "errors");
   }
 
-  static List<String> row(EndpointVersions one) {
-    VersionResponse versions = one.versions();
+  private static List<String> versionRow(EndpointAnswer<VersionResponse> one) {
+    VersionResponse versions = one.answer();
     return List.of(
         one.endpoint(),
         versions.getLeasehold(),
@@ -214,20 +236,23 @@ public class SimplePrinter implements Printer {
   }
 
   @Override
-  public ByteString versions(List<EndpointVersions> all) {
-    Text text = new Text();
-    all.forEach(one -> text.add(String.join(", ", row(one))).line());
-    return text.bytes();
+  public ByteString versions(List<EndpointAnswer<VersionResponse>> all) {
+    return rows(
+        all.stream().map(SimplePrinter::versionRow),
+        "endpoint",
+        "release",
+        "etcd",
+        "cluster version",
+        "understands");
   }
 
   @Override
-  public ByteString hashes(List<EndpointHash> all) {
-    Text text = new Text();
-    all.forEach(
-        one ->
-            text.add(
-                one.endpoint() + ", " + Integer.toUnsignedString(one.hash().getHash()) + "\n"));
-    return text.bytes();
+  public ByteString hashes(List<EndpointAnswer<HashKVResponse>> all) {
+    return rows(
+        all.stream()
+            .map(one -> List.of(one.endpoint(), Integer.toUnsignedString(one.answer().getHash()))),
+        "endpoint",
+        "hash");
   }
 
   @Override
@@ -255,21 +280,19 @@ public class SimplePrinter implements Printer {
     return text.bytes();
   }
 
-  static List<String> row(FileStatus status) {
-    return List.of(
-        Integer.toHexString(status.hash()),
-        Long.toString(status.revision()),
-        Long.toString(status.entries()),
-        GoText.size(status.bytes()));
-  }
-
   @Override
   public ByteString backup(FileStatus status) {
-    return Text.of(String.join(", ", row(status)) + "\n");
+    List<String> row =
+        List.of(
+            Integer.toHexString(status.hash()),
+            Long.toString(status.revision()),
+            Long.toString(status.entries()),
+            GoText.size(status.bytes()));
+    return rows(Stream.of(row), "hash", "revision", "total keys", "total size");
   }
 
   @Override
-  public ByteString told(Message answer, String simple) {
+  public ByteString response(Message answer, String simple) {
     return Text.of(simple);
   }
 

@@ -38,20 +38,13 @@ final class TextTable {
     StringBuilder out = new StringBuilder(frame()).append('|');
     for (int i = 0; i < widths.length; i++) {
       int gap = widths[i] - width(headings.get(i));
-      out.append(' ')
-          .append(" ".repeat(gap / 2))
-          .append(headings.get(i))
-          .append(" ".repeat(gap - gap / 2))
-          .append(" |");
+      out.append(" ".repeat(1 + gap / 2) + headings.get(i) + " ".repeat(gap - gap / 2) + " |");
     }
     out.append('\n').append(frame());
     for (List<String> row : rows) {
       out.append('|');
       for (int i = 0; i < widths.length; i++) {
-        out.append(' ')
-            .append(" ".repeat(widths[i] - width(row.get(i))))
-            .append(row.get(i))
-            .append(" |");
+        out.append(" ".repeat(1 + widths[i] - width(row.get(i))) + row.get(i) + " |");
       }
       out.append('\n');
     }

@@ -1,17 +1,6 @@
 package io.leasehold.cli.start;
 
-import io.grpc.Server;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import io.leasehold.cli.Leasectl;
-import io.leasehold.cli.command.Terminal;
-import io.leasehold.cli.time.Clocks;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
+import io.leasehold.cli.CommandResult;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -45,28 +34,18 @@ public final class StartupTraining {
 
   private StartupTraining() {}
 
-  public static void main(String[] arguments) throws IOException, InterruptedException {
+  public static void main(String[] arguments) throws InterruptedException {
     java.util.logging.LogManager.getLogManager().reset();
-    Server extra =
-        StubMember.services(
-                NettyServerBuilder.forAddress(
-                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)))
-            .build()
-            .start();
-    PrintStream nowhere =
-        new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+    StubMember member = new StubMember().acceptingAll();
     int failed = 0;
     for (String line : LINES) {
-      Terminal terminal =
-          new Terminal(
-              new ByteArrayInputStream(TRANSACTION.getBytes(StandardCharsets.US_ASCII)),
-              nowhere,
-              System.err);
       List<String> words = new ArrayList<>(Arrays.asList(line.split(" ", -1)));
-      words.add(0, "--endpoints=127.0.0.1:" + extra.getPort());
-      failed += new Leasectl(Map.of(), terminal, Clocks.system()).run(words) == 0 ? 0 : 1;
+      words.add(0, "--endpoints=" + member.endpoint());
+      CommandResult result = CommandResult.of(Map.of(), TRANSACTION, words);
+      System.err.print(result.err());
+      failed += result.code() == 0 ? 0 : 1;
     }
-    Server unused = extra.shutdownNow();
+    member.close();
     System.exit(failed);
   }
 }

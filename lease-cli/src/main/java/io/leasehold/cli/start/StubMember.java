@@ -1,48 +1,57 @@
 package io.leasehold.cli.start;
 
 import com.google.protobuf.ByteString;
-import io.grpc.ServerBuilder;
+import io.grpc.HandlerRegistry;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.leasehold.api.etcdserverpb.AuthGrpc;
-import io.leasehold.api.etcdserverpb.AuthenticateRequest;
-import io.leasehold.api.etcdserverpb.AuthenticateResponse;
 import io.leasehold.api.etcdserverpb.ClusterGrpc;
-import io.leasehold.api.etcdserverpb.DeleteRangeRequest;
 import io.leasehold.api.etcdserverpb.DeleteRangeResponse;
 import io.leasehold.api.etcdserverpb.KVGrpc;
-import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.api.etcdserverpb.LeaseGrantResponse;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
-import io.leasehold.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveResponse;
-import io.leasehold.api.etcdserverpb.LeaseLeasesRequest;
 import io.leasehold.api.etcdserverpb.LeaseLeasesResponse;
-import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
 import io.leasehold.api.etcdserverpb.LeaseRevokeResponse;
 import io.leasehold.api.etcdserverpb.LeaseStatus;
-import io.leasehold.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.leasehold.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.etcdserverpb.Member;
-import io.leasehold.api.etcdserverpb.MemberListRequest;
 import io.leasehold.api.etcdserverpb.MemberListResponse;
-import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.PutResponse;
 import io.leasehold.api.etcdserverpb.RangeRequest;
 import io.leasehold.api.etcdserverpb.RangeResponse;
+import io.leasehold.api.etcdserverpb.RequestOp;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.api.etcdserverpb.ResponseOp;
-import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.TxnResponse;
 import io.leasehold.api.mvccpb.KeyValue;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/** Simulates a member that accepts every request and stores nothing. Any thread. */
-final class StubMember {
+/**
+ * Serves scripted responses on a free loopback port, for startup training and tests. Methods
+ * without a script are unimplemented. Any thread.
+ */
+public final class StubMember implements AutoCloseable {
   private static final long TTL_SECONDS = 10;
-
   private static final ResponseHeader HEADER =
       ResponseHeader.newBuilder()
           .setClusterId(1)
@@ -51,168 +60,176 @@ final class StubMember {
           .setRaftTerm(1)
           .build();
 
-  private StubMember() {}
+  private final Map<String, ServerMethodDefinition<?, ?>> methods = new ConcurrentHashMap<>();
+  private final Server server;
 
-  static ServerBuilder<?> services(ServerBuilder<?> builder) {
-    return builder
-        .addService(new Keys())
-        .addService(new Leases())
-        .addService(new Members())
-        .addService(new Upkeep())
-        .addService(new Users());
+  /** Starts a member that uses plain text. */
+  public StubMember() {
+    this(null);
   }
 
-  private static <A> void say(StreamObserver<A> observer, A answer) {
-    observer.onNext(answer);
-    observer.onCompleted();
+  /** Starts a member that uses TLS, or plain text if the context is null. */
+  public StubMember(@Nullable SslContext tls) {
+    HandlerRegistry scripts =
+        new HandlerRegistry() {
+          @Override
+          public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
+              String name, @Nullable String authority) {
+            return methods.get(name);
+          }
+        };
+    NettyServerBuilder builder =
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            .fallbackHandlerRegistry(scripts);
+    try {
+      server = (tls == null ? builder : builder.sslContext(tls)).build().start();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
-  /** Permits everything, so that no login is needed. */
-  private static final class Users extends AuthGrpc.AuthImplBase {
-    @Override
-    public void authenticate(
-        AuthenticateRequest request, StreamObserver<AuthenticateResponse> observer) {
-      observer.onError(
-          Status.FAILED_PRECONDITION
+  /** Answers each request of a method. The script rejects one by throwing gRPC's exception. */
+  public <Q, A> StubMember on(MethodDescriptor<Q, A> method, Function<Q, A> script) {
+    return stream(method, (request, responses) -> responses.accept(script.apply(request)));
+  }
+
+  /** Answers each request of a method with any number of responses, as above. */
+  public <Q, A> StubMember stream(
+      MethodDescriptor<Q, A> method, BiConsumer<Q, Consumer<A>> script) {
+    methods.put(
+        method.getFullMethodName(),
+        ServerMethodDefinition.create(method, (call, headers) -> serve(call, script)));
+    return this;
+  }
+
+  private static <Q, A> ServerCall.Listener<Q> serve(
+      ServerCall<Q, A> call, BiConsumer<Q, Consumer<A>> script) {
+    call.sendHeaders(new Metadata());
+    call.request(Integer.MAX_VALUE);
+    return new ServerCall.Listener<>() {
+      private boolean isRejected;
+
+      @Override
+      public void onMessage(Q request) {
+        try {
+          script.accept(request, call::sendMessage);
+        } catch (StatusRuntimeException e) {
+          isRejected = true;
+          call.close(e.getStatus(), new Metadata());
+        }
+      }
+
+      @Override
+      public void onHalfClose() {
+        if (!isRejected) {
+          call.close(Status.OK, new Metadata());
+        }
+      }
+    };
+  }
+
+  private <Q, A> void always(MethodDescriptor<Q, A> method, A response) {
+    on(method, request -> response);
+  }
+
+  /** Scripts a leader that accepts the common requests, stores nothing and needs no login. */
+  public StubMember acceptingAll() {
+    on(
+        AuthGrpc.getAuthenticateMethod(),
+        request -> {
+          throw Status.FAILED_PRECONDITION
               .withDescription("etcdserver: authentication is not enabled")
-              .asRuntimeException());
-    }
+              .asRuntimeException();
+        });
+    on(KVGrpc.getRangeMethod(), StubMember::range);
+    on(KVGrpc.getTxnMethod(), StubMember::txn);
+    always(KVGrpc.getPutMethod(), PutResponse.newBuilder().setHeader(HEADER).build());
+    always(
+        KVGrpc.getDeleteRangeMethod(),
+        DeleteRangeResponse.newBuilder().setHeader(HEADER).setDeleted(1).build());
+    on(
+        LeaseGrpc.getLeaseGrantMethod(),
+        request ->
+            LeaseGrantResponse.newBuilder()
+                .setHeader(HEADER)
+                .setID(1)
+                .setTTL(request.getTTL())
+                .build());
+    always(
+        LeaseGrpc.getLeaseRevokeMethod(),
+        LeaseRevokeResponse.newBuilder().setHeader(HEADER).build());
+    on(
+        LeaseGrpc.getLeaseTimeToLiveMethod(),
+        request ->
+            LeaseTimeToLiveResponse.newBuilder()
+                .setHeader(HEADER)
+                .setID(request.getID())
+                .setTTL(TTL_SECONDS)
+                .setGrantedTTL(TTL_SECONDS)
+                .build());
+    always(
+        LeaseGrpc.getLeaseLeasesMethod(),
+        LeaseLeasesResponse.newBuilder()
+            .setHeader(HEADER)
+            .addLeases(LeaseStatus.newBuilder().setID(1))
+            .build());
+    on(
+        LeaseGrpc.getLeaseKeepAliveMethod(),
+        request ->
+            LeaseKeepAliveResponse.newBuilder()
+                .setHeader(HEADER)
+                .setID(request.getID())
+                .setTTL(TTL_SECONDS)
+                .build());
+    always(
+        ClusterGrpc.getMemberListMethod(),
+        MemberListResponse.newBuilder()
+            .setHeader(HEADER)
+            .addMembers(Member.newBuilder().setID(1).setName("stub"))
+            .build());
+    always(
+        MaintenanceGrpc.getStatusMethod(),
+        StatusResponse.newBuilder()
+            .setHeader(HEADER)
+            .setVersion("3.5.0")
+            .setLeader(1)
+            .setRaftTerm(1)
+            .build());
+    return this;
   }
 
-  private static final class Keys extends KVGrpc.KVImplBase {
-    @Override
-    public void range(RangeRequest request, StreamObserver<RangeResponse> observer) {
-      KeyValue entry =
-          KeyValue.newBuilder()
-              .setKey(request.getKey())
-              .setValue(ByteString.copyFromUtf8("value"))
-              .setCreateRevision(1)
-              .setModRevision(1)
-              .setVersion(1)
-              .build();
-      say(observer, RangeResponse.newBuilder().setHeader(HEADER).addKvs(entry).setCount(1).build());
-    }
-
-    @Override
-    public void put(PutRequest request, StreamObserver<PutResponse> observer) {
-      say(observer, PutResponse.newBuilder().setHeader(HEADER).build());
-    }
-
-    @Override
-    public void deleteRange(
-        DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> observer) {
-      say(observer, DeleteRangeResponse.newBuilder().setHeader(HEADER).setDeleted(1).build());
-    }
-
-    @Override
-    public void txn(TxnRequest request, StreamObserver<TxnResponse> observer) {
-      TxnResponse.Builder answer = TxnResponse.newBuilder().setHeader(HEADER).setSucceeded(true);
-      request
-          .getSuccessList()
-          .forEach(
-              one ->
-                  answer.addResponses(
-                      one.hasRequestRange()
-                          ? ResponseOp.newBuilder()
-                              .setResponseRange(RangeResponse.getDefaultInstance())
-                          : ResponseOp.newBuilder()
-                              .setResponsePut(PutResponse.getDefaultInstance())));
-      say(observer, answer.build());
-    }
+  private static RangeResponse range(RangeRequest request) {
+    KeyValue.Builder entry =
+        KeyValue.newBuilder()
+            .setKey(request.getKey())
+            .setValue(ByteString.copyFromUtf8("value"))
+            .setCreateRevision(1)
+            .setModRevision(1)
+            .setVersion(1);
+    return RangeResponse.newBuilder().setHeader(HEADER).addKvs(entry).setCount(1).build();
   }
 
-  private static final class Leases extends LeaseGrpc.LeaseImplBase {
-    @Override
-    public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> observer) {
-      say(
-          observer,
-          LeaseGrantResponse.newBuilder()
-              .setHeader(HEADER)
-              .setID(1)
-              .setTTL(request.getTTL())
-              .build());
+  private static TxnResponse txn(TxnRequest request) {
+    TxnResponse.Builder answer = TxnResponse.newBuilder().setHeader(HEADER).setSucceeded(true);
+    for (RequestOp operation : request.getSuccessList()) {
+      answer.addResponses(
+          operation.hasRequestRange()
+              ? ResponseOp.newBuilder().setResponseRange(RangeResponse.getDefaultInstance())
+              : ResponseOp.newBuilder().setResponsePut(PutResponse.getDefaultInstance()));
     }
-
-    @Override
-    public void leaseRevoke(
-        LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> observer) {
-      say(observer, LeaseRevokeResponse.newBuilder().setHeader(HEADER).build());
-    }
-
-    @Override
-    public void leaseTimeToLive(
-        LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> observer) {
-      say(
-          observer,
-          LeaseTimeToLiveResponse.newBuilder()
-              .setHeader(HEADER)
-              .setID(request.getID())
-              .setTTL(TTL_SECONDS)
-              .setGrantedTTL(TTL_SECONDS)
-              .build());
-    }
-
-    @Override
-    public void leaseLeases(
-        LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> observer) {
-      say(
-          observer,
-          LeaseLeasesResponse.newBuilder()
-              .setHeader(HEADER)
-              .addLeases(LeaseStatus.newBuilder().setID(1))
-              .build());
-    }
-
-    @Override
-    public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(
-        StreamObserver<LeaseKeepAliveResponse> observer) {
-      return new StreamObserver<>() {
-        @Override
-        public void onNext(LeaseKeepAliveRequest request) {
-          observer.onNext(
-              LeaseKeepAliveResponse.newBuilder()
-                  .setHeader(HEADER)
-                  .setID(request.getID())
-                  .setTTL(TTL_SECONDS)
-                  .build());
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-          // The client has disconnected and needs no response.
-        }
-
-        @Override
-        public void onCompleted() {
-          observer.onCompleted();
-        }
-      };
-    }
+    return answer.build();
   }
 
-  private static final class Members extends ClusterGrpc.ClusterImplBase {
-    @Override
-    public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> observer) {
-      say(
-          observer,
-          MemberListResponse.newBuilder()
-              .setHeader(HEADER)
-              .addMembers(Member.newBuilder().setID(1).setName("extra"))
-              .build());
-    }
+  public int port() {
+    return server.getPort();
   }
 
-  private static final class Upkeep extends MaintenanceGrpc.MaintenanceImplBase {
-    @Override
-    public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
-      say(
-          observer,
-          StatusResponse.newBuilder()
-              .setHeader(HEADER)
-              .setVersion("3.5.0")
-              .setLeader(1)
-              .setRaftTerm(1)
-              .build());
-    }
+  public String endpoint() {
+    return "127.0.0.1:" + port();
+  }
+
+  @Override
+  public void close() {
+    server.shutdownNow();
   }
 }

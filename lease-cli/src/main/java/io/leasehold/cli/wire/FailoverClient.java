@@ -10,6 +10,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.leasehold.api.etcdserverpb.AuthGrpc;
@@ -43,7 +44,7 @@ public final class FailoverClient implements AutoCloseable {
   /**
    * Prefixes of members' rejection messages; other errors may come from a connection or a proxy.
    */
-  private static final List<String> OWN_WORDS =
+  private static final List<String> MEMBER_PREFIXES =
       List.of(
           "etcdserver: ",
           "leasehold: ",
@@ -96,7 +97,7 @@ public final class FailoverClient implements AutoCloseable {
       if (attempt.answer != null) {
         return attempt.answer;
       }
-      boolean isUntouched = !attempt.hasLeft || isTurnedAway(status);
+      boolean isUntouched = !attempt.wasSent || isOverloaded(status);
       boolean isTransient = isTransient(status);
       if (!isTransient && (repeat == Repeat.SAFE || isUntouched || isRefusal(status))) {
         throw WireException.of(status);
@@ -196,7 +197,7 @@ public final class FailoverClient implements AutoCloseable {
   }
 
   /** What became of one attempt. */
-  private record Attempt<A>(@Nullable A answer, Status status, boolean hasLeft) {}
+  private record Attempt<A>(@Nullable A answer, Status status, boolean wasSent) {}
 
   private <Q, A> Attempt<A> attempt(
       String endpoint, MethodDescriptor<Q, A> method, Q request, Duration most)
@@ -255,7 +256,7 @@ public final class FailoverClient implements AutoCloseable {
   private <Q, A> Attempt<A> attempt(
       String endpoint, MethodDescriptor<Q, A> method, Q request, Duration most, Metadata headers)
       throws InterruptedException {
-    Departure departure = new Departure();
+    SendTracer tracer = new SendTracer();
     CompletableFuture<Attempt<A>> result = new CompletableFuture<>();
     ClientCall<Q, A> call =
         channels
@@ -264,7 +265,7 @@ public final class FailoverClient implements AutoCloseable {
                 method,
                 CallOptions.DEFAULT
                     .withDeadlineAfter(Math.max(1, most.toNanos()), TimeUnit.NANOSECONDS)
-                    .withStreamTracerFactory(departure));
+                    .withStreamTracerFactory(tracer));
     boolean isUnary = method.getType() == MethodType.UNARY;
     call.start(
         new ClientCall.Listener<A>() {
@@ -289,7 +290,7 @@ public final class FailoverClient implements AutoCloseable {
                         status.isOk() && answer == null
                             ? Status.UNAVAILABLE.withDescription("ended the call unanswered")
                             : status,
-                        departure.hasLeft));
+                        tracer.wasSent));
           }
         },
         headers);
@@ -308,7 +309,7 @@ public final class FailoverClient implements AutoCloseable {
     }
   }
 
-  private static boolean isTurnedAway(Status status) {
+  private static boolean isOverloaded(Status status) {
     return "etcdserver: too many requests".equals(status.getDescription());
   }
 
@@ -316,20 +317,20 @@ public final class FailoverClient implements AutoCloseable {
     return switch (status.getCode()) {
       case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, ABORTED, INTERNAL -> true;
       // A connection closed because of its traffic fails all its requests with this status.
-      case RESOURCE_EXHAUSTED -> isTurnedAway(status) || !isInOwnWords(status);
-      default -> isTurnedAway(status);
+      case RESOURCE_EXHAUSTED -> isOverloaded(status) || !isFromMember(status);
+      default -> isOverloaded(status);
     };
   }
 
   /** Returns whether the request definitely had no effect. */
   private static boolean isRefusal(Status status) {
     // An unimplemented call cannot have taken effect.
-    return isInOwnWords(status) || status.getCode() == Status.Code.UNIMPLEMENTED;
+    return isFromMember(status) || status.getCode() == Status.Code.UNIMPLEMENTED;
   }
 
-  private static boolean isInOwnWords(Status status) {
+  private static boolean isFromMember(Status status) {
     String description = status.getDescription();
-    return description != null && OWN_WORDS.stream().anyMatch(description::startsWith);
+    return description != null && MEMBER_PREFIXES.stream().anyMatch(description::startsWith);
   }
 
   @Override
@@ -338,17 +339,42 @@ public final class FailoverClient implements AutoCloseable {
   }
 
   /** Records whether a request was passed to a connection. */
-  private static final class Departure extends ClientStreamTracer.Factory {
-    private volatile boolean hasLeft;
+  private static final class SendTracer extends ClientStreamTracer.Factory {
+    private volatile boolean wasSent;
 
     @Override
     public ClientStreamTracer newClientStreamTracer(StreamInfo info, Metadata headers) {
       return new ClientStreamTracer() {
         @Override
         public void streamCreated(Attributes transportAttributes, Metadata sent) {
-          hasLeft = true;
+          wasSent = true;
         }
       };
+    }
+  }
+
+  /**
+   * Iterates over a stream's responses and converts its failures to {@link WireException}. One
+   * thread.
+   */
+  private record ResponseIterator<A>(Iterator<A> answers) implements Iterator<A> {
+
+    @Override
+    public boolean hasNext() {
+      try {
+        return answers.hasNext();
+      } catch (StatusRuntimeException e) {
+        throw WireException.of(e.getStatus());
+      }
+    }
+
+    @Override
+    public A next() {
+      try {
+        return answers.next();
+      } catch (StatusRuntimeException e) {
+        throw WireException.of(e.getStatus());
+      }
     }
   }
 }

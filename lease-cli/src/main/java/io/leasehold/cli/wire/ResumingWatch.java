@@ -1,7 +1,5 @@
 package io.leasehold.cli.wire;
 
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.leasehold.api.etcdserverpb.WatchCreateRequest;
 import io.leasehold.api.etcdserverpb.WatchGrpc;
@@ -10,8 +8,6 @@ import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.api.mvccpb.Event;
 import io.leasehold.cli.time.Clocks;
 import java.time.Duration;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +22,7 @@ public final class ResumingWatch implements AutoCloseable {
   private final WatchCreateRequest request;
   private long nextRevision;
   private boolean isFirst = true;
-  private @Nullable Incoming incoming;
+  private @Nullable PulledStream<WatchRequest, WatchResponse> incoming;
 
   public ResumingWatch(FailoverClient wire, Clocks clocks, WatchCreateRequest request) {
     this.wire = wire;
@@ -42,13 +38,12 @@ public final class ResumingWatch implements AutoCloseable {
    */
   public WatchResponse next() throws InterruptedException {
     for (int failures = 0; ; ) {
-      Incoming from = incoming == null ? open() : incoming;
-      from.call.request(1);
-      Told told = from.told.take();
-      WatchResponse answer = told.answer;
+      PulledStream<WatchRequest, WatchResponse> from = incoming == null ? open() : incoming;
+      var received = from.next();
+      WatchResponse answer = received.response();
       if (answer == null) {
         failures++;
-        broken(from, told.status, failures);
+        broken(from, received.status(), failures);
         continue;
       }
       failures = 0;
@@ -69,17 +64,17 @@ public final class ResumingWatch implements AutoCloseable {
     }
   }
 
-  private Incoming open() throws InterruptedException {
-    Incoming opened = new Incoming(wire.currentEndpoint());
-    incoming = opened;
-    opened.start(
+  private PulledStream<WatchRequest, WatchResponse> open() throws InterruptedException {
+    WatchRequest create =
         WatchRequest.newBuilder()
             .setCreateRequest(request.toBuilder().setStartRevision(nextRevision))
-            .build());
-    return opened;
+            .build();
+    incoming = new PulledStream<>(wire, WatchGrpc.getWatchMethod(), create);
+    return incoming;
   }
 
-  private void broken(Incoming from, Status status, int failures) throws InterruptedException {
+  private void broken(PulledStream<WatchRequest, WatchResponse> from, Status status, int failures)
+      throws InterruptedException {
     incoming = null;
     boolean isTransient =
         switch (status.getCode()) {
@@ -90,7 +85,7 @@ public final class ResumingWatch implements AutoCloseable {
     Duration waited = PAUSE.multipliedBy(failures);
     boolean isOver = isFirst && waited.compareTo(wire.settings().commandTimeout()) > 0;
     if (!isTransient || isOver) {
-      throw new WireException(status.getCode(), from.endpoint + ": " + WireException.text(status));
+      throw from.failure(status);
     }
     wire.leave(from.endpoint);
     if (wereAllAsked) {
@@ -102,38 +97,6 @@ public final class ResumingWatch implements AutoCloseable {
   public void close() {
     if (incoming != null) {
       incoming.call.cancel("no longer needed", null);
-    }
-  }
-
-  /** An answer, or how the stream ended. */
-  private record Told(@Nullable WatchResponse answer, Status status) {}
-
-  /** Buffers one stream. gRPC's thread writes, and the watching thread reads. */
-  private final class Incoming extends ClientCall.Listener<WatchResponse> {
-    private final String endpoint;
-
-    /** Holds the one requested message and the end of the stream. */
-    private final BlockingQueue<Told> told = new ArrayBlockingQueue<>(2);
-
-    private final ClientCall<WatchRequest, WatchResponse> call;
-
-    Incoming(String endpoint) throws InterruptedException {
-      this.endpoint = endpoint;
-      this.call = wire.open(endpoint, WatchGrpc.getWatchMethod(), this);
-    }
-
-    void start(WatchRequest create) {
-      call.sendMessage(create);
-    }
-
-    @Override
-    public void onMessage(WatchResponse message) {
-      told.add(new Told(message, Status.OK));
-    }
-
-    @Override
-    public void onClose(Status status, Metadata trailers) {
-      told.add(new Told(null, status));
     }
   }
 }

@@ -2,18 +2,13 @@ package io.leasehold.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.cli.Leasectl;
-import io.leasehold.cli.time.Clocks;
+import io.leasehold.cli.CommandResult;
 import io.leasehold.tls.CertificateId;
 import io.leasehold.tls.CertificateRules;
 import io.leasehold.tls.Certificates;
 import io.leasehold.tls.Credentials;
 import io.leasehold.tls.RevocationList;
 import io.leasehold.tls.TrustManagers;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -30,22 +25,14 @@ final class CertCommandsTest {
   private String err = "";
 
   private String run(int code, String line) throws InterruptedException {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    ByteArrayOutputStream complaints = new ByteArrayOutputStream();
-    Terminal terminal =
-        new Terminal(
-            new ByteArrayInputStream(new byte[0]),
-            new PrintStream(out, false, StandardCharsets.UTF_8),
-            new PrintStream(complaints, true, StandardCharsets.UTF_8));
     List<String> words = new ArrayList<>(Arrays.asList(line.split(" ", -1)));
     if (!line.startsWith("cert show")) {
       words.add("--dir=" + home.resolve("certs"));
     }
-    int ended = new Leasectl(Map.of(), terminal, Clocks.system()).run(words);
-    terminal.out().flush();
-    err = complaints.toString(StandardCharsets.UTF_8);
-    assertThat(ended).as(line + ": " + err).isEqualTo(code);
-    return out.toString(StandardCharsets.UTF_8);
+    CommandResult result = CommandResult.of(Map.of(), "", words);
+    err = result.err();
+    assertThat(result.code()).as(line + ": " + err).isEqualTo(code);
+    return result.out();
   }
 
   private Path file(String name) {

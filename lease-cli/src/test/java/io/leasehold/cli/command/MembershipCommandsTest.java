@@ -2,14 +2,10 @@ package io.leasehold.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Server;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import io.grpc.stub.StreamObserver;
 import io.leasehold.api.etcdserverpb.ClusterGrpc;
 import io.leasehold.api.etcdserverpb.Member;
 import io.leasehold.api.etcdserverpb.MemberAddRequest;
 import io.leasehold.api.etcdserverpb.MemberAddResponse;
-import io.leasehold.api.etcdserverpb.MemberListRequest;
 import io.leasehold.api.etcdserverpb.MemberListResponse;
 import io.leasehold.api.etcdserverpb.MemberRemoveRequest;
 import io.leasehold.api.etcdserverpb.MemberRemoveResponse;
@@ -19,20 +15,11 @@ import io.leasehold.api.v1.ReplaceRequest;
 import io.leasehold.api.v1.ReplaceResponse;
 import io.leasehold.api.v1.VersionRequest;
 import io.leasehold.api.v1.VersionResponse;
-import io.leasehold.cli.Leasectl;
-import io.leasehold.cli.time.Clocks;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
+import io.leasehold.cli.CommandResult;
+import io.leasehold.cli.start.StubMember;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -46,9 +33,15 @@ final class MembershipCommandsTest {
 
   private final List<Long> removed = new ArrayList<>();
   private final List<ReplaceRequest> replacements = new ArrayList<>();
-  private Server server;
-
-  private record Result(int code, String out, String err) {}
+  private final StubMember server =
+      new StubMember()
+          .on(
+              ClusterGrpc.getMemberListMethod(),
+              request -> MemberListResponse.newBuilder().addMembers(N1).addMembers(N2).build())
+          .on(ClusterGrpc.getMemberAddMethod(), MembershipCommandsTest::add)
+          .on(ClusterGrpc.getMemberRemoveMethod(), this::remove)
+          .on(MembersGrpc.getReplaceMethod(), this::replace)
+          .on(MembersGrpc.getVersionMethod(), MembershipCommandsTest::version);
 
   private static Member member(long id, String name) {
     return Member.newBuilder()
@@ -58,99 +51,48 @@ final class MembershipCommandsTest {
         .build();
   }
 
-  @BeforeEach
-  void start() throws IOException {
-    server =
-        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .addService(new Cluster())
-            .addService(new Own())
-            .build()
-            .start();
-  }
-
   @AfterEach
   void stop() {
-    server.shutdownNow();
+    server.close();
   }
 
-  private static <A> void say(StreamObserver<A> observer, A answer) {
-    observer.onNext(answer);
-    observer.onCompleted();
+  private static MemberAddResponse add(MemberAddRequest request) {
+    Member.Builder added =
+        Member.newBuilder().setID(0xa).addAllPeerURLs(request.getPeerURLsList()).setIsLearner(true);
+    return MemberAddResponse.newBuilder()
+        .setHeader(HEADER)
+        .setMember(added)
+        .addMembers(N1)
+        .addMembers(added)
+        .build();
   }
 
-  private final class Cluster extends ClusterGrpc.ClusterImplBase {
-    @Override
-    public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> observer) {
-      say(observer, MemberListResponse.newBuilder().addMembers(N1).addMembers(N2).build());
-    }
-
-    @Override
-    public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> observer) {
-      Member added =
-          Member.newBuilder()
-              .setID(0xa)
-              .addAllPeerURLs(request.getPeerURLsList())
-              .setIsLearner(true)
-              .build();
-      say(
-          observer,
-          MemberAddResponse.newBuilder()
-              .setHeader(HEADER)
-              .setMember(added)
-              .addMembers(N1)
-              .addMembers(added)
-              .build());
-    }
-
-    @Override
-    public void memberRemove(
-        MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> observer) {
-      removed.add(request.getID());
-      say(observer, MemberRemoveResponse.newBuilder().setHeader(HEADER).build());
-    }
+  private MemberRemoveResponse remove(MemberRemoveRequest request) {
+    removed.add(request.getID());
+    return MemberRemoveResponse.newBuilder().setHeader(HEADER).build();
   }
 
-  private final class Own extends MembersGrpc.MembersImplBase {
-    @Override
-    public void replace(ReplaceRequest request, StreamObserver<ReplaceResponse> observer) {
-      replacements.add(request);
-      int asked = replacements.size();
-      say(
-          observer,
-          ReplaceResponse.newBuilder()
-              .setMemberId(0xa)
-              .setName(asked > 1 ? "n3" : "")
-              .setComplete(asked > 2)
-              .build());
-    }
-
-    @Override
-    public void version(VersionRequest request, StreamObserver<VersionResponse> observer) {
-      say(
-          observer,
-          VersionResponse.newBuilder()
-              .setLeasehold("1.2.0")
-              .setEtcd("3.5.13")
-              .setClusterVersion(1)
-              .setNewestClusterVersion(2)
-              .build());
-    }
+  private ReplaceResponse replace(ReplaceRequest request) {
+    replacements.add(request);
+    int asked = replacements.size();
+    return ReplaceResponse.newBuilder()
+        .setMemberId(0xa)
+        .setName(asked > 1 ? "n3" : "")
+        .setComplete(asked > 2)
+        .build();
   }
 
-  private Result run(String line) throws InterruptedException {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    ByteArrayOutputStream err = new ByteArrayOutputStream();
-    Terminal terminal =
-        new Terminal(
-            InputStream.nullInputStream(),
-            new PrintStream(out, false, StandardCharsets.UTF_8),
-            new PrintStream(err, true, StandardCharsets.UTF_8));
-    List<String> words = new ArrayList<>(List.of("--endpoints=127.0.0.1:" + server.getPort()));
-    words.addAll(List.of(line.split(" ", -1)));
-    int code = new Leasectl(Map.of(), terminal, Clocks.system()).run(words);
-    terminal.out().flush();
-    return new Result(
-        code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+  private static VersionResponse version(VersionRequest request) {
+    return VersionResponse.newBuilder()
+        .setLeasehold("1.2.0")
+        .setEtcd("3.5.13")
+        .setClusterVersion(1)
+        .setNewestClusterVersion(2)
+        .build();
+  }
+
+  private CommandResult run(String line) throws InterruptedException {
+    return CommandResult.at(server.endpoint(), line.split(" ", -1));
   }
 
   /** The text is that of etcdctl 3.5. */
@@ -158,7 +100,7 @@ final class MembershipCommandsTest {
   void addingAMemberPrintsItsStartupSettings() throws Exception {
     assertThat(run("member add n4 --peer-urls=http://n4:2380"))
         .isEqualTo(
-            new Result(
+            new CommandResult(
                 0,
                 """
                 Member                a added to cluster                c
@@ -181,7 +123,7 @@ final class MembershipCommandsTest {
 
   @Test
   void replacementIsFollowedUntilItIsComplete() throws Exception {
-    Result result = run("member replace n2 http://n3:2380");
+    CommandResult result = run("member replace n2 http://n3:2380");
     assertThat(result.code()).as(result.err()).isZero();
     assertThat(result.out())
         .startsWith("Start the new member:")
@@ -197,9 +139,9 @@ final class MembershipCommandsTest {
 
   @Test
   void memberAndClusterVersionsAreDistinguished() throws Exception {
-    String endpoint = "127.0.0.1:" + server.getPort();
+
     assertThat(run("endpoint status --versions").out())
-        .isEqualTo(endpoint + ", 1.2.0, 3.5.13, 1, 2\n");
+        .isEqualTo(server.endpoint() + ", 1.2.0, 3.5.13, 1, 2\n");
     assertThat(run("endpoint status --versions -w table").out())
         .contains("| RELEASE |")
         .contains("CLUSTER VERSION");

@@ -86,7 +86,7 @@ final class GuardedCommandTest {
   }
 
   @Test
-  void aCommandThatIsDeafToTermIsKilledBeforeTheHoldIsOverWithAllItStarted() throws Exception {
+  void aCommandThatIgnoresTermIsKilledWithItsChildrenBeforeTheLockExpires() throws Exception {
     String loop = "while :; do date +%s%N >>$HOME_OF_TEST/";
     GuardedCommand command =
         start(

@@ -20,8 +20,8 @@ import io.leasehold.api.etcdserverpb.TxnResponse;
 import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.api.mvccpb.Event;
 import io.leasehold.api.mvccpb.KeyValue;
+import io.leasehold.cli.output.Printer.EndpointAnswer;
 import io.leasehold.cli.output.Printer.EndpointHealth;
-import io.leasehold.cli.output.Printer.EndpointStatus;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -58,7 +58,7 @@ final class PrintersTest {
   }
 
   @Test
-  void leasesLookAsEtcdctlHasThem() {
+  void leasesMatchEtcdctl() {
     LeaseGrantResponse granted =
         LeaseGrantResponse.newBuilder()
             .setHeader(HEADER)
@@ -106,7 +106,7 @@ final class PrintersTest {
   }
 
   @Test
-  void keysLookAsEtcdctlHasThem() {
+  void keysMatchEtcdctl() {
     RangeResponse found =
         RangeResponse.newBuilder().setHeader(HEADER).addKvs(entry("a", "d")).setCount(1).build();
     assertThat(simple.found(found).toStringUtf8()).isEqualTo("a\nd\n");
@@ -135,7 +135,7 @@ final class PrintersTest {
   }
 
   @Test
-  void transactionsLookAsEtcdctlHasThem() {
+  void transactionsMatchEtcdctl() {
     TxnResponse answer =
         TxnResponse.newBuilder()
             .setHeader(HEADER)
@@ -163,7 +163,7 @@ final class PrintersTest {
   }
 
   @Test
-  void changesLookAsEtcdctlHasThem() {
+  void changesMatchEtcdctl() {
     WatchResponse answer =
         WatchResponse.newBuilder()
             .setHeader(HEADER)
@@ -184,7 +184,7 @@ final class PrintersTest {
   }
 
   @Test
-  void membersLookAsEtcdctlHasThem() {
+  void membersMatchEtcdctl() {
     MemberListResponse answer =
         MemberListResponse.newBuilder()
             .setHeader(HEADER)
@@ -216,9 +216,9 @@ final class PrintersTest {
   }
 
   @Test
-  void endpointsLookAsEtcdctlHasThem() {
-    EndpointStatus status =
-        new EndpointStatus(
+  void endpointsMatchEtcdctl() {
+    EndpointAnswer<StatusResponse> status =
+        new EndpointAnswer<>(
             "127.0.0.1:33379",
             StatusResponse.newBuilder()
                 .setHeader(HEADER)
@@ -257,7 +257,7 @@ final class PrintersTest {
   }
 
   @Test
-  void quotesGoThereAndBack() {
+  void quotingAndSplittingMatchGo() {
     assertThat(GoText.quoted(bytes("a\"b\\\n\u0001é"))).isEqualTo("\"a\\\"b\\\\\\n\\x01é\"");
     assertThat(GoText.quoted(ByteString.copyFrom(new byte[] {(byte) 0xff, 'a'})))
         .isEqualTo("\"\\xffa\"");

@@ -30,7 +30,7 @@ final class EndpointListTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "host", ":1", "host:x", "a:b:1", "[host]:1", "host:1,"})
-  void whatIsNoneIsNamed(String endpoints) {
+  void invalidEndpointsAreRejected(String endpoints) {
     assertThatThrownBy(() -> EndpointList.parse(endpoints))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith("--endpoints ");

@@ -8,7 +8,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-final class LayersTest {
+final class CliLayersTest {
   private final JavaClasses product =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
