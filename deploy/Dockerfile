@@ -41,7 +41,7 @@ COPY --from=build /image/training /training
 # Of the memory that the container may use the heap gets four parts in ten; the network's buffers are allowed as much
 # again by the JVM, and RocksDB, which is bounded by itself, and the JVM's own share the rest. The collector is named
 # since the JVM would choose another on a small machine, and the archive is best with the one it was made with.
-RUN /training/train-start /opt/leasehold "$(echo /training/*.jar)" /opt/leasehold 3 2379 \
+RUN /training/train-start /opt/leasehold "/training/*:/opt/leasehold/cli/*" /opt/leasehold 3 2379 \
     -XX:MaxRAMPercentage=40 -XX:+UseG1GC -Djava.library.path=/opt/leasehold/native
 RUN mkdir /opt/leasehold/leasectl \
  && sh /training/prepare-leasectl "$(command -v java)" /opt/leasehold/leasectl \

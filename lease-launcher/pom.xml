@@ -10,7 +10,7 @@
   </parent>
   <artifactId>lease-launcher</artifactId>
   <name>Leasehold launcher</name>
-  <description>The part of the launcher script that speaks to members; runs on lease-server's distribution</description>
+  <description>The part of the launcher script that speaks to members; uses leasectl's classes</description>
 
   <dependencies>
     <dependency>
@@ -22,12 +22,9 @@
       <artifactId>lease-tls</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty-shaded</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-stub</artifactId>
+      <groupId>io.leasehold</groupId>
+      <artifactId>lease-cli</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

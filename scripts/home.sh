@@ -31,6 +31,8 @@ else
   cli_start=$root/lease-cli/target/start
   cli_start_of_user=
 fi
+# The launcher uses leasectl's classes. Both need libraries of a member, which follow on the class path.
+launcher_path="$launcher_classes:$cli_own_jars/*"
 
 # Prints the jars that leasectl needs, one a line.
 cli_jars() {

@@ -1,12 +1,14 @@
 package io.leasehold.launch;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
+import io.grpc.MethodDescriptor;
 import io.leasehold.api.etcdserverpb.ClusterGrpc;
+import io.leasehold.api.etcdserverpb.Member;
 import io.leasehold.api.etcdserverpb.MemberAddRequest;
 import io.leasehold.api.etcdserverpb.MemberListRequest;
 import io.leasehold.api.etcdserverpb.MemberRemoveRequest;
+import io.leasehold.cli.wire.WireException;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * can be retried: a member is identified by its peer port, regardless of its state.
  */
 final class ClusterResizer {
-  private static final long CALL_SECONDS_MAX = 30;
+  private static final Duration CALL_MAX = Duration.ofSeconds(30);
 
   private final Members members;
 
@@ -25,25 +27,27 @@ final class ClusterResizer {
   }
 
   /** Adds a member that is not running yet. */
-  void add(LaunchedMember added) throws LaunchException {
+  void add(MemberClient added) {
     if (find(added) == null) {
-      String url = (LocalTls.ofCluster() == null ? "http" : "https") + "://" + peer(added);
-      MemberAddRequest request = MemberAddRequest.newBuilder().addPeerURLs(url).build();
-      var unused = ask(added, stub -> stub.memberAdd(request));
+      String url = added.url(added.peerAddress());
+      ask(
+          added,
+          ClusterGrpc.getMemberAddMethod(),
+          MemberAddRequest.newBuilder().addPeerURLs(url).build());
     }
   }
 
   /** Removes a member, whether or not it is running. */
-  void remove(LaunchedMember removed) throws LaunchException {
+  void remove(MemberClient removed) {
     var known = find(removed);
     if (known != null) {
       MemberRemoveRequest request = MemberRemoveRequest.newBuilder().setID(known.getID()).build();
-      var unused = ask(removed, stub -> stub.memberRemove(request));
+      ask(removed, ClusterGrpc.getMemberRemoveMethod(), request);
     }
   }
 
   /** Waits until an added member has caught up and is a voter, and reports it. */
-  void awaitVote(LaunchedMember added, long secondsMax, PrintStream out) throws LaunchException {
+  void awaitVote(MemberClient added, long secondsMax, PrintStream out) {
     long startNanos = System.nanoTime();
     while (System.nanoTime() - startNanos < TimeUnit.SECONDS.toNanos(secondsMax)) {
       if (!added.isRunning()) {
@@ -65,42 +69,29 @@ final class ClusterResizer {
   }
 
   /** Returns what the cluster knows of a member; null if it does not belong to it. */
-  private io.leasehold.api.etcdserverpb.@Nullable Member find(LaunchedMember wanted)
-      throws LaunchException {
+  private @Nullable Member find(MemberClient wanted) {
     MemberListRequest request = MemberListRequest.getDefaultInstance();
-    for (var member : ask(wanted, stub -> stub.memberList(request)).getMembersList()) {
-      if (member.getPeerURLsList().stream().anyMatch(url -> url.endsWith("//" + peer(wanted)))) {
+    for (var member : ask(wanted, ClusterGrpc.getMemberListMethod(), request).getMembersList()) {
+      if (member.getPeerURLsList().stream()
+          .anyMatch(url -> url.endsWith("//" + wanted.peerAddress()))) {
         return member;
       }
     }
     return null;
   }
 
-  private static String peer(LaunchedMember member) {
-    return "127.0.0.1:" + member.peerPort();
-  }
-
-  private interface Call<T> {
-    T on(ClusterGrpc.ClusterBlockingStub stub);
-  }
-
   /** Sends the request to a remaining member: the removed one may never learn the outcome. */
-  private <T> T ask(LaunchedMember changed, Call<T> call) throws LaunchException {
+  private <Q, A> A ask(MemberClient changed, MethodDescriptor<Q, A> method, Q request) {
     MemberClient asked = members.currentLeader(Main.LEADER_SECONDS_MAX);
-    if (asked.member().equals(changed)) {
+    if (asked.equals(changed)) {
       for (MemberClient other : members.statuses().keySet()) {
-        asked = other.member().equals(changed) ? asked : other;
+        asked = other.equals(changed) ? asked : other;
       }
     }
     try {
-      return call.on(
-          ClusterGrpc.newBlockingStub(asked.channel())
-              .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS));
-    } catch (StatusRuntimeException e) {
-      Status status = e.getStatus();
-      String why = status.getDescription();
-      throw new LaunchException(
-          asked.member().name() + " answered: " + (why == null ? status.getCode().name() : why));
+      return asked.call(method, request, CALL_MAX);
+    } catch (WireException e) {
+      throw new LaunchException(asked.name() + " answered: " + e.getMessage());
     }
   }
 }

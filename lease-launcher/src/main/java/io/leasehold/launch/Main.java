@@ -1,9 +1,9 @@
 package io.leasehold.launch;
 
-import io.grpc.StatusRuntimeException;
 import io.leasehold.api.etcdserverpb.StatusResponse;
+import io.leasehold.cli.wire.WireException;
+import io.leasehold.tls.CertificateDirectory;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -35,15 +35,15 @@ public final class Main {
 
   private Main() {}
 
-  public static void main(String[] args) {
+  public static void main(String[] args) throws InterruptedException {
     int code = 0;
     try {
       run(args[0], List.of(args).subList(1, args.length));
     } catch (LaunchException e) {
       System.err.println("leasehold: " + e.getMessage());
       code = 1;
-    } catch (StatusRuntimeException e) {
-      System.err.println("leasehold: a member answered " + e.getStatus());
+    } catch (WireException e) {
+      System.err.println("leasehold: a member answered " + e.getMessage());
       code = 1;
     }
     System.out.flush();
@@ -51,86 +51,75 @@ public final class Main {
     System.exit(code);
   }
 
-  private static void run(String command, List<String> words) throws LaunchException {
+  /** Returns a command of the script for the same cluster, as the user has to type it. */
+  static String scriptCommand(String words) {
+    // The script sets its own name, and the option that names the cluster's directory.
+    return System.getProperty("leasehold.command", "./leasehold")
+        + " "
+        + words
+        + System.getProperty("leasehold.hint", "");
+  }
+
+  private static void run(String command, List<String> words) throws InterruptedException {
     switch (command) {
-      case "ports" -> {
-        List<Integer> ports = new ArrayList<>();
-        words.forEach(word -> ports.add(Integer.valueOf(word)));
-        Ports.requireFree(ports);
-      }
+      case "ports" -> Ports.requireFree(words.stream().map(Integer::valueOf).toList());
       case "free-ports" -> System.out.println(Ports.findFree(Integer.parseInt(words.get(0))));
-      case "certificates" -> LocalTls.make(Path.of(words.get(0)));
-      case "prove" -> {
-        try (Members members = new Members(LaunchedMember.listOf(words.subList(1, words.size())))) {
-          new SmokeCheck(members, System.out).run(Long.parseLong(words.get(0)));
+      case "certificates" ->
+          LocalSecurity.issueCertificates(new CertificateDirectory(Path.of(words.get(0))));
+      default -> {
+        try (Members members =
+            new Members(words.stream().filter(word -> word.contains("=")).toList())) {
+          run(command, words, members);
         }
       }
+    }
+  }
+
+  private static void run(String command, List<String> words, Members members)
+      throws InterruptedException {
+    ClusterResizer resizer = new ClusterResizer(members);
+    switch (command) {
+      case "prove" -> new SmokeCheck(members, System.out).run(seconds(words));
       case "close" -> {
-        try (Members members = new Members(LaunchedMember.listOf(words))) {
-          new InitialUsers(members.currentLeader(LEADER_SECONDS_MAX)).add();
-          System.out.println("  clients without a user are rejected");
-        }
+        LocalSecurity.enableAuth(members.currentLeader(LEADER_SECONDS_MAX));
+        System.out.println("  clients without a user are rejected");
       }
-      case "await" ->
-          await(Long.parseLong(words.get(0)), words.get(1), words.subList(2, words.size()));
-      case "add", "remove" -> {
-        try (Members members = new Members(LaunchedMember.listOf(words.subList(1, words.size())))) {
-          LaunchedMember changed = members.named(words.get(0)).member();
-          ClusterResizer changes = new ClusterResizer(members);
-          if (command.equals("add")) {
-            changes.add(changed);
-          } else {
-            changes.remove(changed);
-          }
-        }
-      }
-      case "joined" -> {
-        try (Members members = new Members(LaunchedMember.listOf(words.subList(2, words.size())))) {
-          LaunchedMember added = members.named(words.get(1)).member();
-          new ClusterResizer(members).awaitVote(added, Long.parseLong(words.get(0)), System.out);
-        }
-      }
-      case "leader" -> {
-        try (Members members = new Members(LaunchedMember.listOf(words))) {
-          System.out.println(members.currentLeader(LEADER_SECONDS_MAX).member().name());
-        }
-      }
+      case "await" -> await(members, words.get(1), seconds(words));
+      case "add" -> resizer.add(members.named(words.get(0)));
+      case "remove" -> resizer.remove(members.named(words.get(0)));
+      case "joined" -> resizer.awaitVote(members.named(words.get(1)), seconds(words), System.out);
+      case "leader" -> System.out.println(members.currentLeader(LEADER_SECONDS_MAX).name());
       case "status" -> {
-        try (Members members = new Members(LaunchedMember.listOf(words))) {
-          if (!StatusTable.print(members, System.out)) {
-            throw new LaunchException("no member leads");
-          }
+        if (!StatusTable.print(members, System.out)) {
+          throw new LaunchException("no member leads");
         }
       }
-      case "exercise" -> {
-        try (Members members = new Members(LaunchedMember.listOf(words.subList(1, words.size())))) {
-          new Exercise(members).run(Integer.parseInt(words.get(0)));
-        }
-      }
+      case "exercise" -> new TrainingWorkload(members).run(seconds(words));
       default -> throw new LaunchException("unknown command " + command);
     }
   }
 
-  private static void await(long secondsMax, String name, List<String> words)
-      throws LaunchException {
+  private static long seconds(List<String> words) {
+    return Long.parseLong(words.get(0));
+  }
+
+  private static void await(Members members, String name, long secondsMax) {
     long startNanos = System.nanoTime();
-    try (Members members = new Members(LaunchedMember.listOf(words))) {
-      Optional<StatusResponse> status = members.awaitCaughtUp(members.named(name), secondsMax);
-      if (status.isEmpty()) {
-        System.out.println(
-            name
-                + " runs, and waits for a leader: that takes a majority of the "
-                + members.clients().size()
-                + " members; start another with "
-                + Advice.command("restart N"));
-        return;
-      }
-      System.out.printf(
-          Locale.ROOT,
-          "%s runs, applied index %d, after %.1f s%n",
-          name,
-          status.get().getRaftAppliedIndex(),
-          (System.nanoTime() - startNanos) / 1e9);
+    Optional<StatusResponse> status = members.awaitCaughtUp(members.named(name), secondsMax);
+    if (status.isEmpty()) {
+      System.out.println(
+          name
+              + " runs, and waits for a leader: that takes a majority of the "
+              + members.clients().size()
+              + " members; start another with "
+              + Main.scriptCommand("restart N"));
+      return;
     }
+    System.out.printf(
+        Locale.ROOT,
+        "%s runs, applied index %d, after %.1f s%n",
+        name,
+        status.get().getRaftAppliedIndex(),
+        (System.nanoTime() - startNanos) / 1e9);
   }
 }

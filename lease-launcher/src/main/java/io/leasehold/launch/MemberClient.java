@@ -1,147 +1,109 @@
 package io.leasehold.launch;
 
-import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.grpc.stub.StreamObserver;
+import io.grpc.MethodDescriptor;
 import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
-import io.leasehold.api.etcdserverpb.LeaseGrantResponse;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveRequest;
-import io.leasehold.api.etcdserverpb.LeaseKeepAliveResponse;
 import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
+import io.leasehold.api.etcdserverpb.LeaseRevokeResponse;
 import io.leasehold.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.etcdserverpb.StatusResponse;
+import io.leasehold.cli.wire.FailoverClient;
+import io.leasehold.cli.wire.HttpPage;
+import io.leasehold.cli.wire.WireException;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
 
-/** Sends requests to one member. Calls block for at most their deadline. */
-final class MemberClient implements AutoCloseable {
-  private static final long CALL_SECONDS_MAX = 10;
-
+/**
+ * Sends requests to one member that the launcher script manages. Calls block until the response,
+ * and throw {@link WireException} if they fail. Any thread.
+ *
+ * @param pid 0 if the member is not running
+ * @param isFrozen whether a signal has stopped it, so that it cannot respond
+ */
+record MemberClient(
+    FailoverClient client, String name, int clientPort, long pid, boolean isFrozen) {
   /** Members on a busy machine respond slowly, and all are queried concurrently. */
-  private static final long STATUS_MILLIS_MAX = 5000;
+  private static final Duration STATUS_MAX = Duration.ofSeconds(5);
 
-  private final LaunchedMember member;
-  private final ManagedChannel channel;
-
-  /**
-   * @param tls null to speak plain text
-   */
-  MemberClient(LaunchedMember member, @Nullable SslContext tls) {
-    this.member = member;
-    NettyChannelBuilder builder = NettyChannelBuilder.forAddress("127.0.0.1", member.clientPort());
-    this.channel = (tls == null ? builder.usePlaintext() : builder.sslContext(tls)).build();
-  }
-
-  LaunchedMember member() {
-    return member;
-  }
-
-  ManagedChannel channel() {
-    return channel;
-  }
-
-  /** Returns the member's status, or null if it does not respond. */
-  @Nullable StatusResponse status() {
-    return askStatus().join().orElse(null);
-  }
-
-  /** Requests the member's status; completes without a value if it does not respond. */
-  CompletableFuture<Optional<StatusResponse>> askStatus() {
-    CompletableFuture<Optional<StatusResponse>> answer = new CompletableFuture<>();
-    MaintenanceGrpc.newStub(channel)
-        .withDeadlineAfter(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS)
-        .status(
-            StatusRequest.getDefaultInstance(),
-            new StreamObserver<>() {
-              @Override
-              public void onNext(StatusResponse response) {
-                answer.complete(Optional.of(response));
-              }
-
-              @Override
-              public void onError(Throwable failure) {
-                // A refused connection is retried at once when asked again, not after gRPC's
-                // back-off.
-                channel.resetConnectBackoff();
-                answer.complete(Optional.empty());
-              }
-
-              @Override
-              public void onCompleted() {
-                answer.complete(Optional.empty());
-              }
-            });
-    return answer;
-  }
-
-  LeaseGrantResponse grant(long ttlSeconds) {
-    return leases().leaseGrant(LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build());
-  }
-
-  /** Renews a lease over a stream of its own and returns the TTL answered; 0: no such lease. */
-  long renew(long leaseId) throws LaunchException {
-    CompletableFuture<Long> answer = new CompletableFuture<>();
-    StreamObserver<LeaseKeepAliveRequest> requests =
-        LeaseGrpc.newStub(channel)
-            .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS)
-            .leaseKeepAlive(
-                new StreamObserver<>() {
-                  @Override
-                  public void onNext(LeaseKeepAliveResponse response) {
-                    answer.complete(response.getTTL());
-                  }
-
-                  @Override
-                  public void onError(Throwable failure) {
-                    answer.completeExceptionally(failure);
-                  }
-
-                  @Override
-                  public void onCompleted() {
-                    answer.completeExceptionally(
-                        new IllegalStateException("stream ended without an answer"));
-                  }
-                });
-    requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(leaseId).build());
+  /** Parses {@code NAME=CLIENT_PORT=PID}. A negative PID denotes a frozen member. */
+  static MemberClient parse(FailoverClient client, String word) {
+    String[] parts = word.split("=", -1);
     try {
-      long ttlSeconds = answer.get(CALL_SECONDS_MAX + 1, TimeUnit.SECONDS);
-      requests.onCompleted();
-      return ttlSeconds;
-    } catch (ExecutionException e) {
-      throw new LaunchException("renewal through " + member.name() + " failed: " + e.getCause());
-    } catch (TimeoutException e) {
-      throw new LaunchException("no answer to the renewal through " + member.name());
+      long pid = Long.parseLong(parts[2]);
+      return new MemberClient(client, parts[0], Integer.parseInt(parts[1]), Math.abs(pid), pid < 0);
+    } catch (RuntimeException e) {
+      throw new LaunchException(word + ": not NAME=CLIENT_PORT=PID");
+    }
+  }
+
+  String endpoint() {
+    return "127.0.0.1:" + clientPort;
+  }
+
+  String peerAddress() {
+    return "127.0.0.1:" + (clientPort + 1);
+  }
+
+  String url(String address) {
+    return (client.settings().tls() == null ? "http://" : "https://") + address;
+  }
+
+  boolean isRunning() {
+    return pid != 0 && ProcessHandle.of(pid).map(ProcessHandle::isAlive).orElse(false);
+  }
+
+  <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
+    return call(method, request, client.settings().commandTimeout());
+  }
+
+  <Q, A> A call(MethodDescriptor<Q, A> method, Q request, Duration timeout) {
+    try {
+      return client.callAt(endpoint(), method, request, timeout);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new LaunchException("interrupted");
     }
   }
 
-  /** Returns the seconds a lease has left; -1: no such lease. */
+  /** Fetches a page from the metrics port. */
+  HttpPage page(String path, Duration timeout) {
+    return HttpPage.get(
+        url("127.0.0.1:" + (clientPort + 2)) + path, timeout, client.settings().tls());
+  }
+
+  /** Returns the member's status; empty if it does not respond. */
+  Optional<StatusResponse> status() {
+    try {
+      return Optional.of(
+          call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), STATUS_MAX));
+    } catch (WireException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Grants a lease and returns its ID. */
+  long grant(long ttlSeconds) {
+    var request = LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build();
+    return call(LeaseGrpc.getLeaseGrantMethod(), request).getID();
+  }
+
+  /** Renews a lease and returns its TTL; 0 if there is no such lease. */
+  long renew(long leaseId) {
+    var request = LeaseKeepAliveRequest.newBuilder().setID(leaseId).build();
+    return call(LeaseGrpc.getLeaseKeepAliveMethod(), request).getTTL();
+  }
+
+  /** Returns the seconds that a lease has left; -1 if there is no such lease. */
   long remainingSeconds(long leaseId) {
-    return leases()
-        .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(leaseId).build())
-        .getTTL();
+    var request = LeaseTimeToLiveRequest.newBuilder().setID(leaseId).build();
+    return call(LeaseGrpc.getLeaseTimeToLiveMethod(), request).getTTL();
   }
 
-  void revoke(long leaseId) {
-    var unused = leases().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(leaseId).build());
-  }
-
-  private LeaseGrpc.LeaseBlockingStub leases() {
-    return LeaseGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS);
-  }
-
-  @Override
-  public void close() {
-    channel.shutdownNow();
+  LeaseRevokeResponse revoke(long leaseId) {
+    var request = LeaseRevokeRequest.newBuilder().setID(leaseId).build();
+    return call(LeaseGrpc.getLeaseRevokeMethod(), request);
   }
 }

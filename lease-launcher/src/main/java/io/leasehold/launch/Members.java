@@ -1,8 +1,10 @@
 package io.leasehold.launch;
 
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.leasehold.api.etcdserverpb.StatusResponse;
-import java.util.ArrayList;
+import io.leasehold.cli.time.Clocks;
+import io.leasehold.cli.wire.FailoverClient;
+import io.leasehold.cli.wire.WireSettings;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,21 +20,27 @@ final class Members implements AutoCloseable {
   /** How long a member may take to open its port when too few others run to make it a voter. */
   private static final long ALONE_SECONDS_MAX = 20;
 
-  private final List<MemberClient> clients = new ArrayList<>();
+  private static final Duration CALL_MAX = Duration.ofSeconds(20);
 
-  Members(List<LaunchedMember> members) {
-    LocalTls tls = LocalTls.ofCluster();
-    SslContext context = tls == null ? null : tls.forGrpc();
-    members.forEach(member -> clients.add(new MemberClient(member, context)));
+  private final FailoverClient connections;
+  private final List<MemberClient> clients;
+
+  /** Takes the members as the script names them: see {@link MemberClient#parse}. */
+  Members(List<String> words) {
+    // Each call names its member, so there are no endpoints to fail over between.
+    WireSettings settings =
+        new WireSettings(List.of(), LocalSecurity.clientTls(), CALL_MAX, CALL_MAX, null);
+    connections = new FailoverClient(settings, Clocks.system());
+    clients = words.stream().map(word -> MemberClient.parse(connections, word)).toList();
   }
 
   List<MemberClient> clients() {
     return clients;
   }
 
-  MemberClient named(String name) throws LaunchException {
+  MemberClient named(String name) {
     for (MemberClient client : clients) {
-      if (client.member().name().equals(name)) {
+      if (client.name().equals(name)) {
         return client;
       }
     }
@@ -46,8 +54,10 @@ final class Members implements AutoCloseable {
   Map<MemberClient, StatusResponse> statuses() {
     Map<MemberClient, CompletableFuture<Optional<StatusResponse>>> asked = new LinkedHashMap<>();
     for (MemberClient client : clients) {
-      if (!client.member().isFrozen()) {
-        asked.put(client, client.askStatus());
+      if (!client.isFrozen()) {
+        asked.put(
+            client,
+            CompletableFuture.supplyAsync(client::status, task -> new Thread(task).start()));
       }
     }
     Map<MemberClient, StatusResponse> answers = new LinkedHashMap<>();
@@ -81,7 +91,7 @@ final class Members implements AutoCloseable {
    *
    * @throws LaunchException when none leads in time
    */
-  MemberClient currentLeader(long secondsMax) throws LaunchException {
+  MemberClient currentLeader(long secondsMax) {
     long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(secondsMax);
     do {
       MemberClient leader = leader(statuses());
@@ -89,7 +99,7 @@ final class Members implements AutoCloseable {
         return leader;
       }
       if (clients.stream().noneMatch(Members::canAnswer)) {
-        throw new LaunchException("no member runs; see " + Advice.command("status"));
+        throw new LaunchException("no member runs; see " + Main.scriptCommand("status"));
       }
       pause();
     } while (System.nanoTime() - deadlineNanos < 0);
@@ -97,11 +107,11 @@ final class Members implements AutoCloseable {
         "no member leads, and none was elected within "
             + secondsMax
             + " s; see "
-            + Advice.command("status"));
+            + Main.scriptCommand("status"));
   }
 
   private static boolean canAnswer(MemberClient client) {
-    return client.member().isRunning() && !client.member().isFrozen();
+    return client.isRunning() && !client.isFrozen();
   }
 
   /**
@@ -111,7 +121,7 @@ final class Members implements AutoCloseable {
    *
    * @throws LaunchException when a majority exited, or there is no leader by the timeout
    */
-  MemberClient awaitLeader(long secondsMax) throws LaunchException {
+  MemberClient awaitLeader(long secondsMax) {
     long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(secondsMax);
     while (true) {
       requireMajority();
@@ -131,19 +141,16 @@ final class Members implements AutoCloseable {
                 + " s"
                 + (missing.isEmpty() ? "" : ": " + missing)
                 + "; see "
-                + Advice.command("logs N"));
+                + Main.scriptCommand("logs N"));
       }
       pause();
     }
   }
 
-  private void requireMajority() throws LaunchException {
+  private void requireMajority() {
     List<String> exited =
-        clients.stream()
-            .map(MemberClient::member)
-            .filter(member -> !member.isRunning())
-            .map(LaunchedMember::name)
-            .toList();
+        clients.stream().filter(member -> !member.isRunning()).map(MemberClient::name).toList();
+
     if (!isMajority(clients.size() - exited.size())) {
       throw new LaunchException("exited while starting: " + String.join(", ", exited));
     }
@@ -157,11 +164,11 @@ final class Members implements AutoCloseable {
   private String missing(Map<MemberClient, StatusResponse> answers) {
     for (MemberClient client : clients) {
       StatusResponse status = answers.get(client);
-      if (status == null && client.member().isRunning()) {
-        return client.member().name() + " does not answer";
+      if (status == null && client.isRunning()) {
+        return client.name() + " does not answer";
       }
       if (status != null && status.getLeader() == 0) {
-        return client.member().name() + " knows no leader";
+        return client.name() + " knows no leader";
       }
     }
     return "";
@@ -172,14 +179,13 @@ final class Members implements AutoCloseable {
    *
    * @return the member's status; nothing if it is running but too few others are to elect a leader
    */
-  Optional<StatusResponse> awaitCaughtUp(MemberClient client, long secondsMax)
-      throws LaunchException {
+  Optional<StatusResponse> awaitCaughtUp(MemberClient client, long secondsMax) {
     long startNanos = System.nanoTime();
     long targetIndex = -1;
     String missing = "it does not answer";
     while (System.nanoTime() - startNanos < TimeUnit.SECONDS.toNanos(secondsMax)) {
-      if (!client.member().isRunning()) {
-        throw new LaunchException("member " + client.member().name() + " exited while starting");
+      if (!client.isRunning()) {
+        throw new LaunchException("member " + client.name() + " exited while starting");
       }
       Map<MemberClient, StatusResponse> answers = statuses();
       StatusResponse status = answers.get(client);
@@ -205,7 +211,7 @@ final class Members implements AutoCloseable {
       pause();
     }
     throw new LaunchException(
-        "member " + client.member().name() + ": " + missing + " after " + secondsMax + " s");
+        "member " + client.name() + ": " + missing + " after " + secondsMax + " s");
   }
 
   private boolean canHaveLeader(Map<MemberClient, StatusResponse> answers) {
@@ -213,7 +219,7 @@ final class Members implements AutoCloseable {
         clients.stream().filter(one -> answers.containsKey(one) || canAnswer(one)).count());
   }
 
-  static void pause() throws LaunchException {
+  static void pause() {
     try {
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     } catch (InterruptedException e) {
@@ -224,6 +230,6 @@ final class Members implements AutoCloseable {
 
   @Override
   public void close() {
-    clients.forEach(MemberClient::close);
+    connections.close();
   }
 }

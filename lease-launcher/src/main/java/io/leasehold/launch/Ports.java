@@ -22,7 +22,7 @@ final class Ports {
   private Ports() {}
 
   /** Throws when one of the ports is taken; the message names all that are. */
-  static void requireFree(List<Integer> ports) throws LaunchException {
+  static void requireFree(List<Integer> ports) {
     List<String> taken = new ArrayList<>();
     for (int port : ports) {
       if (!isFree(port)) {
@@ -37,7 +37,7 @@ final class Ports {
   }
 
   /** Returns the first of several consecutive free ports below the ephemeral range. */
-  static int findFree(int count) throws LaunchException {
+  static int findFree(int count) {
     int free = 0;
     int port = FIRST_TRIED + (int) (ProcessHandle.current().pid() % TRIED_MAX);
     for (int tried = 0; tried < TRIED_MAX && free < count; tried++) {

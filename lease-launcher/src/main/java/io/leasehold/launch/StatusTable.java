@@ -1,22 +1,18 @@
 package io.leasehold.launch;
 
 import io.leasehold.api.etcdserverpb.StatusResponse;
-import java.io.IOException;
+import io.leasehold.cli.wire.HttpPage;
 import java.io.PrintStream;
-import java.net.HttpURLConnection;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import javax.net.ssl.HttpsURLConnection;
+import java.util.OptionalDouble;
 import org.jspecify.annotations.Nullable;
 
 /** Prints one status line per member. */
 final class StatusTable {
-  private static final int HTTP_MILLIS_MAX = 1500;
-  private static final int HTTP_OK = 200;
-  private static final String LEASES_METRIC = "leasehold_leases ";
+  private static final Duration PAGE_MAX = Duration.ofMillis(1500);
   private static final String ROW = "%-7s %-16s %-9s %6s %9s %9s %8s  %s%n";
 
   private StatusTable() {}
@@ -36,17 +32,12 @@ final class StatusTable {
         "HEALTH");
     boolean isLed = false;
     Map<MemberClient, StatusResponse> statuses = members.statuses();
-    for (MemberClient client : members.clients()) {
-      LaunchedMember member = client.member();
-      if (!member.isRunning()) {
-        row(out, member, "-", null, "-", "down");
+    for (MemberClient member : members.clients()) {
+      if (!member.isRunning() || member.isFrozen()) {
+        row(out, member, "-", null, "-", member.isRunning() ? "frozen" : "down");
         continue;
       }
-      if (member.isFrozen()) {
-        row(out, member, "-", null, "-", "frozen");
-        continue;
-      }
-      StatusResponse status = statuses.get(client);
+      StatusResponse status = statuses.get(member);
       isLed |= status != null && Members.isLeader(status);
       String role = status == null ? "-" : role(status);
       row(out, member, role, status, leases(member), status == null ? "no answer" : health(member));
@@ -63,7 +54,7 @@ final class StatusTable {
 
   private static void row(
       PrintStream out,
-      LaunchedMember member,
+      MemberClient member,
       String role,
       @Nullable StatusResponse status,
       String leases,
@@ -81,20 +72,14 @@ final class StatusTable {
         health);
   }
 
-  private static String leases(LaunchedMember member) {
-    Answer metrics = get(member, "/metrics");
-    for (String line : metrics.body().lines().toList()) {
-      if (line.startsWith(LEASES_METRIC)) {
-        double value = Double.parseDouble(line.substring(LEASES_METRIC.length()).strip());
-        return String.format(Locale.ROOT, "%.0f", value);
-      }
-    }
-    return "-";
+  private static String leases(MemberClient member) {
+    OptionalDouble leases = member.page("/metrics", PAGE_MAX).sum("leasehold_leases");
+    return leases.isPresent() ? Long.toString((long) leases.getAsDouble()) : "-";
   }
 
-  private static String health(LaunchedMember member) {
-    Answer ready = get(member, "/readyz?verbose");
-    if (ready.code() == HTTP_OK) {
+  private static String health(MemberClient member) {
+    HttpPage ready = member.page("/readyz?verbose", PAGE_MAX);
+    if (ready.isOk()) {
       return "ready";
     }
     List<String> failed =
@@ -105,28 +90,5 @@ final class StatusTable {
             .map(l -> l.substring(3))
             .toList();
     return "not ready" + (failed.isEmpty() ? "" : ": " + String.join("; ", failed));
-  }
-
-  private record Answer(int code, String body) {}
-
-  private static Answer get(LaunchedMember member, String path) {
-    try {
-      LocalTls tls = LocalTls.ofCluster();
-      String scheme = tls == null ? "http" : "https";
-      var url = URI.create(scheme + "://127.0.0.1:" + member.metricsPort() + path).toURL();
-      HttpURLConnection connection = (HttpURLConnection) url.openConnection();
-      if (tls != null && connection instanceof HttpsURLConnection secured) {
-        secured.setSSLSocketFactory(tls.forHttp().getSocketFactory());
-      }
-      connection.setConnectTimeout(HTTP_MILLIS_MAX);
-      connection.setReadTimeout(HTTP_MILLIS_MAX);
-      int code = connection.getResponseCode();
-      try (var in = code < 400 ? connection.getInputStream() : connection.getErrorStream()) {
-        byte[] body = in == null ? new byte[0] : in.readAllBytes();
-        return new Answer(code, new String(body, StandardCharsets.UTF_8));
-      }
-    } catch (IOException e) {
-      return new Answer(0, "");
-    }
   }
 }

@@ -3,26 +3,18 @@ package io.leasehold.launch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.Server;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import io.grpc.stub.StreamObserver;
 import io.leasehold.api.etcdserverpb.ClusterGrpc;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
+import io.leasehold.api.etcdserverpb.Member;
 import io.leasehold.api.etcdserverpb.MemberAddRequest;
 import io.leasehold.api.etcdserverpb.MemberAddResponse;
-import io.leasehold.api.etcdserverpb.MemberListRequest;
 import io.leasehold.api.etcdserverpb.MemberListResponse;
 import io.leasehold.api.etcdserverpb.MemberRemoveRequest;
 import io.leasehold.api.etcdserverpb.MemberRemoveResponse;
-import io.leasehold.api.etcdserverpb.ResponseHeader;
-import io.leasehold.api.etcdserverpb.StatusRequest;
-import io.leasehold.api.etcdserverpb.StatusResponse;
+import io.leasehold.cli.start.StubMember;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,116 +32,76 @@ final class ClusterResizerTest {
   private static final long LEADER = 1;
   private static final long SECONDS_MAX = 10;
 
-  private final List<Server> servers = new ArrayList<>();
+  private final List<StubMember> servers = new ArrayList<>();
 
   /** The cluster as all members here know it. */
-  private final List<io.leasehold.api.etcdserverpb.Member> cluster = new CopyOnWriteArrayList<>();
+  private final List<Member> cluster = new CopyOnWriteArrayList<>();
 
   /** Which member was asked for what. */
   private final List<String> asked = new CopyOnWriteArrayList<>();
 
   private final AtomicInteger listed = new AtomicInteger();
-  private LaunchedMember leader;
-  private LaunchedMember follower;
+  private MemberClient leader;
+  private MemberClient follower;
   private Members members;
 
   @BeforeEach
-  void start() throws IOException {
-    leader = member(LEADER);
-    follower = member(2);
-    members = new Members(List.of(leader, follower));
+  void start() {
+    members = new Members(List.of(start(LEADER), start(2)));
+    leader = members.named("n1");
+    follower = members.named("n2");
   }
 
   @AfterEach
   void stop() {
     members.close();
-    servers.forEach(Server::shutdownNow);
+    servers.forEach(StubMember::close);
   }
 
-  private LaunchedMember member(long id) throws IOException {
-    Server server =
-        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .addService(new Says(id))
-            .addService(new Changes(id))
-            .build()
-            .start();
+  private String start(long id) {
+    StubMember server =
+        new StubMember()
+            .on(MaintenanceGrpc.getStatusMethod(), request -> MembersTest.status(id, LEADER))
+            .on(ClusterGrpc.getMemberListMethod(), request -> list())
+            .on(ClusterGrpc.getMemberAddMethod(), request -> add(id, request))
+            .on(ClusterGrpc.getMemberRemoveMethod(), request -> remove(id, request));
     servers.add(server);
-    LaunchedMember member = new LaunchedMember("n" + id, server.getPort(), RUNS, false);
-    cluster.add(known(id, "n" + id, member.peerPort()).build());
-    return member;
+    cluster.add(known(id, "n" + id, server.port() + 1).build());
+    return "n" + id + "=" + server.port() + "=" + RUNS;
   }
 
-  private static io.leasehold.api.etcdserverpb.Member.Builder known(
-      long id, String name, int peerPort) {
-    return io.leasehold.api.etcdserverpb.Member.newBuilder()
-        .setID(id)
-        .setName(name)
-        .addPeerURLs("http://127.0.0.1:" + peerPort);
+  private MemberClient joiner(String name, int port, long pid) {
+    return new MemberClient(leader.client(), name, port, pid, false);
   }
 
-  private static <T> void say(StreamObserver<T> observer, T answer) {
-    observer.onNext(answer);
-    observer.onCompleted();
+  private static Member.Builder known(long id, String name, int peerPort) {
+    return Member.newBuilder().setID(id).setName(name).addPeerURLs("http://127.0.0.1:" + peerPort);
   }
 
-  private static final class Says extends MaintenanceGrpc.MaintenanceImplBase {
-    private final long id;
-
-    Says(long id) {
-      this.id = id;
+  private MemberListResponse list() {
+    // A learner gets its vote after a while.
+    if (listed.getAndIncrement() > 2) {
+      cluster.replaceAll(member -> member.toBuilder().setIsLearner(false).build());
     }
-
-    @Override
-    public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
-      say(
-          observer,
-          StatusResponse.newBuilder()
-              .setHeader(ResponseHeader.newBuilder().setMemberId(id))
-              .setLeader(LEADER)
-              .setRaftTerm(1)
-              .build());
-    }
+    return MemberListResponse.newBuilder().addAllMembers(cluster).build();
   }
 
-  private final class Changes extends ClusterGrpc.ClusterImplBase {
-    private final long id;
+  private MemberAddResponse add(long id, MemberAddRequest request) {
+    asked.add(id + " adds " + request.getPeerURLsList());
+    return MemberAddResponse.getDefaultInstance();
+  }
 
-    Changes(long id) {
-      this.id = id;
+  private MemberRemoveResponse remove(long id, MemberRemoveRequest request) {
+    asked.add(id + " removes " + request.getID());
+    if (request.getID() != LEADER) {
+      throw Status.UNAVAILABLE.withDescription("too few members").asRuntimeException();
     }
-
-    @Override
-    public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> observer) {
-      int before = listed.getAndIncrement();
-      // A learner gets its vote after a while.
-      for (int i = 0; i < cluster.size() && before > 2; i++) {
-        cluster.set(i, cluster.get(i).toBuilder().setIsLearner(false).build());
-      }
-      say(observer, MemberListResponse.newBuilder().addAllMembers(cluster).build());
-    }
-
-    @Override
-    public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> observer) {
-      asked.add(id + " adds " + request.getPeerURLsList());
-      say(observer, MemberAddResponse.getDefaultInstance());
-    }
-
-    @Override
-    public void memberRemove(
-        MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> observer) {
-      asked.add(id + " removes " + request.getID());
-      if (request.getID() == LEADER) {
-        say(observer, MemberRemoveResponse.getDefaultInstance());
-      } else {
-        observer.onError(
-            Status.UNAVAILABLE.withDescription("too few members").asRuntimeException());
-      }
-    }
+    return MemberRemoveResponse.getDefaultInstance();
   }
 
   @Test
   void memberIsAddedOnce() throws Exception {
-    LaunchedMember added = new LaunchedMember("n3", 12_000, 0, false);
+    MemberClient added = joiner("n3", 12_000, 0);
     new ClusterResizer(members).add(added);
     assertThat(asked).containsExactly("1 adds [http://127.0.0.1:12001]");
     cluster.add(known(3, "", 12_001).build());
@@ -158,7 +110,7 @@ final class ClusterResizerTest {
   }
 
   @Test
-  void oneThatStaysIsAskedToRemoveAMember() throws Exception {
+  void removalIsSentToARemainingMember() throws Exception {
     new ClusterResizer(members).remove(leader);
     assertThat(asked).containsExactly("2 removes 1");
     assertThatThrownBy(() -> new ClusterResizer(members).remove(follower))
@@ -171,7 +123,7 @@ final class ClusterResizerTest {
 
   @Test
   void aVoteIsWaitedFor() throws Exception {
-    LaunchedMember added = new LaunchedMember("n3", 12_000, RUNS, false);
+    MemberClient added = joiner("n3", 12_000, RUNS);
     cluster.add(known(3, "n3", 12_001).setIsLearner(true).build());
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     new ClusterResizer(members)
@@ -181,7 +133,7 @@ final class ClusterResizerTest {
     assertThatThrownBy(
             () ->
                 new ClusterResizer(members)
-                    .awaitVote(new LaunchedMember("n4", 12_010, 0, false), SECONDS_MAX, System.out))
+                    .awaitVote(joiner("n4", 12_010, 0), SECONDS_MAX, System.out))
         .hasMessage("member n4 exited while joining");
   }
 }

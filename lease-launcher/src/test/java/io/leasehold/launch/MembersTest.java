@@ -3,16 +3,12 @@ package io.leasehold.launch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.Server;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import io.grpc.stub.StreamObserver;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
-import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.etcdserverpb.StatusResponse;
+import io.leasehold.cli.start.StubMember;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,60 +26,46 @@ final class MembersTest {
   /** Far more than an answer takes; what should not be waited for fails after it. */
   private static final long SECONDS_MAX = 10;
 
-  private final List<Server> servers = new ArrayList<>();
+  private final List<StubMember> servers = new ArrayList<>();
 
   @AfterEach
   void stop() {
-    servers.forEach(Server::shutdownNow);
+    servers.forEach(StubMember::close);
   }
 
-  /** Reports a scripted sequence of leaders, one per response, and then repeats the last. */
-  private static final class Voter extends MaintenanceGrpc.MaintenanceImplBase {
-    private final long id;
-    private final long[] leaders;
-    private final AtomicInteger asked = new AtomicInteger();
-
-    Voter(long id, long... leaders) {
-      this.id = id;
-      this.leaders = leaders;
-    }
-
-    @Override
-    public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
-      int answer = Math.min(asked.getAndIncrement(), leaders.length - 1);
-      observer.onNext(
-          StatusResponse.newBuilder()
-              .setHeader(ResponseHeader.newBuilder().setMemberId(id))
-              .setLeader(leaders[answer])
-              .setRaftTerm(1)
-              .setRaftAppliedIndex(5)
-              .build());
-      observer.onCompleted();
-    }
-  }
-
-  private LaunchedMember member(long pid, Voter voter) throws IOException {
-    Server server =
-        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .addService(voter)
-            .build()
-            .start();
+  /** Starts a member that reports one of these leaders in each response, and repeats the last. */
+  private String member(long id, long pid, long... leaders) {
+    AtomicInteger asked = new AtomicInteger();
+    StubMember server =
+        new StubMember()
+            .on(
+                MaintenanceGrpc.getStatusMethod(),
+                request ->
+                    status(id, leaders[Math.min(asked.getAndIncrement(), leaders.length - 1)]));
     servers.add(server);
-    return new LaunchedMember("n" + voter.id, server.getPort(), pid, false);
+    return "n" + id + "=" + server.port() + "=" + pid;
   }
 
-  private static LaunchedMember down(int number) throws IOException {
+  static StatusResponse status(long id, long leader) {
+    return StatusResponse.newBuilder()
+        .setHeader(ResponseHeader.newBuilder().setMemberId(id))
+        .setLeader(leader)
+        .setRaftTerm(1)
+        .setRaftAppliedIndex(5)
+        .build();
+  }
+
+  private static String down(int number) throws IOException {
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return new LaunchedMember("n" + number, free.getLocalPort(), DOWN, false);
+      return "n" + number + "=" + free.getLocalPort() + "=" + DOWN;
     }
   }
 
   @Test
   void anElectionThatIsUnderWayIsWaitedFor() throws Exception {
-    List<LaunchedMember> all =
-        List.of(member(RUNS, new Voter(1, 0, 0, 0, 1)), member(RUNS, new Voter(2, 0, 0, 0, 1)));
+    List<String> all = List.of(member(1, RUNS, 0, 0, 0, 1), member(2, RUNS, 0, 0, 0, 1));
     try (Members members = new Members(all)) {
-      assertThat(members.currentLeader(SECONDS_MAX).member().name()).isEqualTo("n1");
+      assertThat(members.currentLeader(SECONDS_MAX).name()).isEqualTo("n1");
     }
   }
 
@@ -98,12 +80,11 @@ final class MembersTest {
 
   @Test
   void aMinorityThatExitedDoesNotStopTheOthers() throws Exception {
-    List<LaunchedMember> all =
-        List.of(member(RUNS, new Voter(1, 2)), member(RUNS, new Voter(2, 2)), down(3));
+    List<String> all = List.of(member(1, RUNS, 2), member(2, RUNS, 2), down(3));
     try (Members members = new Members(all)) {
-      assertThat(members.awaitLeader(SECONDS_MAX).member().name()).isEqualTo("n2");
+      assertThat(members.awaitLeader(SECONDS_MAX).name()).isEqualTo("n2");
     }
-    try (Members members = new Members(List.of(member(RUNS, new Voter(1, 0)), down(2), down(3)))) {
+    try (Members members = new Members(List.of(member(1, RUNS, 0), down(2), down(3)))) {
       assertThatThrownBy(() -> members.awaitLeader(SECONDS_MAX))
           .hasMessage("exited while starting: n2, n3");
     }
@@ -112,8 +93,7 @@ final class MembersTest {
   /** As when another restart, beside this one, has just started it. */
   @Test
   void aLeaderCountsThoughItsProcessWasNotThereAtFirst() throws Exception {
-    List<LaunchedMember> all =
-        List.of(member(RUNS, new Voter(1, 2)), member(DOWN, new Voter(2, 2)), down(3));
+    List<String> all = List.of(member(1, RUNS, 2), member(2, DOWN, 2), down(3));
     try (Members members = new Members(all)) {
       assertThat(members.awaitCaughtUp(members.named("n1"), SECONDS_MAX))
           .map(StatusResponse::getRaftAppliedIndex)
@@ -123,7 +103,7 @@ final class MembersTest {
 
   @Test
   void whereThereCanBeNoLeaderNoneIsWaitedFor() throws Exception {
-    try (Members members = new Members(List.of(member(RUNS, new Voter(1, 0)), down(2), down(3)))) {
+    try (Members members = new Members(List.of(member(1, RUNS, 0), down(2), down(3)))) {
       assertThat(members.awaitCaughtUp(members.named("n1"), SECONDS_MAX)).isEmpty();
     }
   }

@@ -1,0 +1,124 @@
+package io.leasehold.launch;
+
+import static io.leasehold.tls.CertificateDirectory.AUTHORITY;
+
+import io.leasehold.cli.CommandResult;
+import io.leasehold.cli.wire.Tls;
+import io.leasehold.tls.CertificateAuthority;
+import io.leasehold.tls.CertificateDirectory;
+import io.leasehold.tls.CertificateOrder;
+import io.leasehold.tls.CertificateOrder.Usage;
+import io.leasehold.tls.TlsException;
+import io.leasehold.tls.time.SystemInstantSource;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates a local cluster's certificates and users. The launcher script depends on the file names.
+ */
+final class LocalSecurity {
+  /** The script names the directory of the certificates, if the cluster has any. */
+  private static final String DIRECTORY = System.getProperty("leasehold.tls", "");
+
+  /** The launcher's own user, whose files are called {@code client}. */
+  private static final String ROOT = "root";
+
+  /** May read and write the keys prefixed with its name. */
+  private static final String APP = "app";
+
+  private static final Duration AUTHORITY_VALIDITY = Duration.ofDays(3650);
+  private static final Duration VALIDITY = Duration.ofDays(365);
+  private static final Duration CLOCK_JUMP = Duration.ofHours(1);
+
+  private LocalSecurity() {}
+
+  /** Returns the TLS configuration for connections to members; null for plain text. */
+  static @Nullable SSLContext clientTls() {
+    return DIRECTORY.isEmpty()
+        ? null
+        : Tls.context(
+            file("ca.pem"), file("client.pem"), file("client.key"), false, complaint -> {});
+  }
+
+  private static String file(String name) {
+    return DIRECTORY + "/" + name;
+  }
+
+  /** Issues certificates for members and users. Creates the CA on first use. */
+  static void issueCertificates(CertificateDirectory directory) {
+    Instant now = new SystemInstantSource().instant().minus(CLOCK_JUMP);
+    Map<String, CertificateOrder> orders =
+        Map.of(
+            "member",
+                new CertificateOrder(
+                    "member",
+                    List.of("localhost", "127.0.0.1", "::1"),
+                    Usage.MEMBER,
+                    now,
+                    VALIDITY),
+            "client", new CertificateOrder(ROOT, List.of(), Usage.CLIENT, now, VALIDITY),
+            "app", new CertificateOrder(APP, List.of(), Usage.CLIENT, now, VALIDITY));
+    try {
+      if (!Files.exists(directory.certificate(AUTHORITY))
+          || !Files.exists(directory.key(AUTHORITY))) {
+        directory.write(
+            AUTHORITY,
+            CertificateAuthority.create("Leasehold local CA", now, AUTHORITY_VALIDITY).own());
+      }
+      CertificateAuthority authority = directory.authority();
+      for (var order : orders.entrySet()) {
+        directory.write(order.getKey(), authority.issue(order.getValue()));
+      }
+    } catch (IOException | TlsException | IllegalArgumentException e) {
+      throw new LaunchException("no certificates in " + directory.path() + ": " + e.getMessage());
+    }
+  }
+
+  /** Adds the users that the certificates name, and enables auth, unless it is enabled already. */
+  static void enableAuth(MemberClient leader) throws InterruptedException {
+    if (leasectl(leader, "auth status").contains("Authentication Status: true")) {
+      return;
+    }
+    // An earlier attempt may have partly succeeded.
+    if (!leasectl(leader, "role list").contains(APP)) {
+      leasectl(leader, "role add " + APP);
+    }
+    leasectl(leader, "role grant-permission " + APP + " readwrite --prefix " + APP + "/");
+    List<String> users = leasectl(leader, "user list");
+    for (String user : List.of(APP, ROOT)) {
+      if (!users.contains(user)) {
+        leasectl(leader, "user add --no-password " + user);
+      }
+      leasectl(leader, "user grant-role " + user + " " + user);
+    }
+    leasectl(leader, "auth enable");
+  }
+
+  /** Runs a leasectl command as root, in this process, and returns the lines that it prints. */
+  private static List<String> leasectl(MemberClient member, String line)
+      throws InterruptedException {
+    Map<String, String> settings =
+        Map.of(
+            "LEASECTL_ENDPOINTS",
+            member.endpoint(),
+            "LEASECTL_COMMAND_TIMEOUT",
+            "20s",
+            "LEASECTL_CACERT",
+            file("ca.pem"),
+            "LEASECTL_CERT",
+            file("client.pem"),
+            "LEASECTL_KEY",
+            file("client.key"));
+    CommandResult result = CommandResult.of(settings, "", List.of(line.split(" ", -1)));
+    if (result.code() != 0) {
+      throw new LaunchException(line + ": " + result.err().strip());
+    }
+    return result.out().lines().toList();
+  }
+}
