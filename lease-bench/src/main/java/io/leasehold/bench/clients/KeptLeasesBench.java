@@ -1,45 +1,45 @@
 package io.leasehold.bench.clients;
 
+import io.leasehold.bench.cluster.BenchCluster;
+import io.leasehold.bench.cluster.BenchMember;
+import io.leasehold.bench.cluster.BenchTarget;
 import io.leasehold.client.ClientStatistics;
 import io.leasehold.client.GrantedLease;
 import io.leasehold.client.KeptLease;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseState;
 import io.leasehold.harness.Conditions;
-import io.leasehold.harness.LoopbackCluster;
-import io.leasehold.harness.MemberProcess;
-import io.leasehold.harness.Server;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
 
-/**
- * Keeps many leases alive from one client for two TTLs and prints the cost: {@code bench [leases]
- * [ttl in seconds] [kill]}. With {@code kill} every member is killed once meanwhile.
- */
-final class KeptLeasesBench {
+/** Keeps many leases alive from one Java client for two TTLs, and prints the cost. */
+@Command(name = "client-leases", description = "measure keeping leases alive with the Java client")
+public final class KeptLeasesBench implements Callable<Integer> {
   private static final int GRANTS_AT_ONCE = 256;
   private static final int MIB = 1 << 20;
 
-  private KeptLeasesBench() {}
+  @Parameters(
+      paramLabel = "[LEASES [TTL_SECONDS]] [kill]",
+      hideParamSyntax = true,
+      description = "default 100000 and 30; kill: kill each member once meanwhile")
+  List<String> words = new ArrayList<>();
 
-  public static void main(String[] arguments) throws Exception {
-    List<String> words = new ArrayList<>(Arrays.asList(arguments));
+  @Override
+  public Integer call() throws InterruptedException {
     boolean isToKill = words.remove("kill");
     int leases = words.isEmpty() ? 100_000 : Integer.parseInt(words.get(0));
     Duration ttl = Duration.ofSeconds(words.size() < 2 ? 30 : Long.parseLong(words.get(1)));
-    Path home = Files.createTempDirectory("kept-leases");
-    try (LoopbackCluster cluster = LoopbackCluster.start(Server.LEASEHOLD, home);
-        LeaseClient client = LeaseClient.connect(cluster.endpoints())) {
+    try (BenchCluster cluster = BenchCluster.start(BenchTarget.LEASEHOLD);
+        LeaseClient client = LeaseClient.builder(cluster.urls()).build()) {
       long heapBefore = usedHeap();
       int threadsBefore = Thread.activeCount();
       List<KeptLease> kept = grant(client, leases, ttl);
@@ -62,9 +62,8 @@ final class KeptLeasesBench {
           threadsBefore);
       long alive = kept.stream().filter(lease -> lease.state() == LeaseState.ALIVE).count();
       print("after two TTLs: %d of %d alive", alive, leases);
-    } finally {
-      delete(home);
     }
+    return 0;
   }
 
   private static List<KeptLease> grant(LeaseClient client, int leases, Duration ttl)
@@ -85,12 +84,12 @@ final class KeptLeasesBench {
     return kept;
   }
 
-  private static void kill(LoopbackCluster cluster, Duration ttl) {
-    for (MemberProcess member : cluster.members()) {
-      member.kill();
+  private static void kill(BenchCluster cluster, Duration ttl) {
+    for (BenchMember member : cluster.members()) {
+      member.process().kill();
       print("%s killed", member.name());
       Conditions.letPass(ttl.dividedBy(3));
-      member.start();
+      member.process().start();
       cluster.awaitReady();
     }
   }
@@ -121,13 +120,5 @@ final class KeptLeasesBench {
     System.gc();
     Runtime runtime = Runtime.getRuntime();
     return runtime.totalMemory() - runtime.freeMemory();
-  }
-
-  private static void delete(Path home) throws IOException {
-    try (var files = Files.walk(home)) {
-      for (Path file : files.sorted(java.util.Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
-      }
-    }
   }
 }

@@ -1,8 +1,11 @@
 package io.leasehold.bench.cluster;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.leasehold.api.etcdserverpb.StatusResponse;
+import io.leasehold.bench.cluster.BenchMember.LoadTls;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.FirstUsers;
 import io.leasehold.harness.HarnessException;
@@ -16,12 +19,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,7 +77,7 @@ public final class BenchCluster implements AutoCloseable {
     Thread closeAtExit = new Thread(() -> endMembers(home), "close-cluster");
     Runtime.getRuntime().addShutdownHook(closeAtExit);
     LoopbackCluster own;
-    SslContext tls = null;
+
     LoadTls tlsOfLoad = null;
     try {
       if (access == SecurityMode.OPEN) {
@@ -84,7 +85,7 @@ public final class BenchCluster implements AutoCloseable {
       } else {
         TlsFixtures files = new TlsFixtures(home.resolve("tls"));
         all.addAll(List.of(files.flags()));
-        tls = files.clientOf(FirstUsers.ROOT);
+        SslContext tls = files.clientOf(FirstUsers.ROOT);
         tlsOfLoad = new LoadTls(files.clientOf(LOAD_USER), files.http1ClientOf(LOAD_USER));
         own =
             LoopbackCluster.startSecured(
@@ -97,12 +98,17 @@ public final class BenchCluster implements AutoCloseable {
     }
     BenchCluster cluster = new BenchCluster(target.label(), own, home, closeAtExit);
     for (MemberProcess member : own.members()) {
-      cluster.members.add(BenchMember.ofOurs(member, target, tls, tlsOfLoad));
+      cluster.members.add(new BenchMember(member, target, tlsOfLoad));
     }
     if (access == SecurityMode.USERS) {
       cluster.addUsers(own);
     }
     return cluster;
+  }
+
+  /** Starts three small members without TLS. */
+  public static BenchCluster start(BenchTarget target) {
+    return start(target, 3, "384m", SecurityMode.OPEN, List.of());
   }
 
   private void addUsers(LoopbackCluster members) {
@@ -117,14 +123,14 @@ public final class BenchCluster implements AutoCloseable {
   /** Uses external members, given as {@code host:port}. */
   public static BenchCluster at(List<String> endpoints) {
     BenchCluster cluster = new BenchCluster(String.join(",", endpoints));
-    endpoints.forEach(endpoint -> cluster.members.add(BenchMember.at(endpoint, 0)));
+    endpoints.forEach(endpoint -> cluster.members.add(new BenchMember(endpoint, 0)));
     return cluster.whenItAnswers();
   }
 
   /** Takes one process that serves alone. */
   public static BenchCluster of(String label, String endpoint, long pid) {
     BenchCluster cluster = new BenchCluster(label);
-    cluster.members.add(BenchMember.at(endpoint, pid));
+    cluster.members.add(new BenchMember(endpoint, pid));
     return cluster.whenItAnswers();
   }
 
@@ -149,6 +155,13 @@ public final class BenchCluster implements AutoCloseable {
 
   public List<BenchMember> members() {
     return members;
+  }
+
+  /** Returns the client URLs of the members that we started. */
+  public String[] urls() {
+    return members.stream()
+        .map(member -> "http://" + member.process().endpoint())
+        .toArray(String[]::new);
   }
 
   /** Waits for a member that says it leads, in the latest term when several do. */
@@ -255,12 +268,31 @@ public final class BenchCluster implements AutoCloseable {
   }
 
   private static void delete(Path directory) {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
-      }
-    } catch (IOException | UncheckedIOException e) {
+    try {
+      MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
+    } catch (IOException e) {
       System.err.println("cannot delete " + directory + ": " + e.getMessage());
+    }
+  }
+
+  /** Selects the authentication that benchmarked members require of clients. */
+  public enum SecurityMode {
+    /** Nothing, in plain text. */
+    OPEN(""),
+    /** Mutual TLS, for clients as well as between members. */
+    TLS("mutual TLS"),
+    /** A certificate that names a user with the required permissions. */
+    USERS("mutual TLS, users");
+
+    private final String inWords;
+
+    SecurityMode(String inWords) {
+      this.inWords = inWords;
+    }
+
+    /** Returns the description used in results; empty without security. */
+    public String inWords() {
+      return inWords;
     }
   }
 }

@@ -33,65 +33,38 @@ public final class BenchMember implements AutoCloseable {
   private final @Nullable LoadTls tlsOfLoad;
   private final ManagedChannel channel;
 
-  private BenchMember(
-      String name,
-      InetSocketAddress address,
-      @Nullable MemberProcess process,
-      @Nullable BenchTarget target,
-      long foreignPid,
-      @Nullable SslContext tls,
-      @Nullable LoadTls tlsOfLoad) {
-    this.name = name;
-    this.address = address;
+  /** Holds the load's TLS configurations, for HTTP/2 and HTTP/1.1, with the same certificate. */
+  record LoadTls(SslContext grpc, SslContext json) {}
+
+  /** Represents a member that this program started. Without TLS, the load uses plain text. */
+  BenchMember(MemberProcess process, BenchTarget target, @Nullable LoadTls tlsOfLoad) {
+    this.name = process.name();
+    this.address = new InetSocketAddress(InetAddress.getLoopbackAddress(), process.clientPort());
     this.process = process;
     this.target = target;
-    this.foreignPid = foreignPid;
+    this.foreignPid = 0;
     this.tlsOfLoad = tlsOfLoad;
-    NettyChannelBuilder builder =
-        NettyChannelBuilder.forAddress(address.getHostString(), address.getPort())
-            .maxInboundMessageSize(Integer.MAX_VALUE);
-    this.channel = (tls == null ? builder.usePlaintext() : builder.sslContext(tls)).build();
+    this.channel = process.channel();
   }
 
-  /**
-   * @param tls for {@link #channel}; null for plain text
-   * @param tlsOfLoad for load; null for plain text
-   */
-  static BenchMember ofOurs(
-      MemberProcess process,
-      BenchTarget target,
-      @Nullable SslContext tls,
-      @Nullable LoadTls tlsOfLoad) {
-    return new BenchMember(
-        process.name(),
-        new InetSocketAddress(InetAddress.getLoopbackAddress(), process.clientPort()),
-        process,
-        target,
-        0,
-        tls,
-        tlsOfLoad);
-  }
-
-  /**
-   * @param endpoint as {@code host:port}
-   * @param pid 0 when its process is not known
-   */
-  static BenchMember at(String endpoint, long pid) {
-    String bare = endpoint.replaceFirst("^http://", "");
-    int colon = bare.lastIndexOf(':');
+  /** Connects to an external member at {@code host:port}. The PID is 0 if it is unknown. */
+  BenchMember(String endpoint, long pid) {
+    this.name = endpoint.replaceFirst("^http://", "");
+    int colon = name.lastIndexOf(':');
     try {
-      int port = Integer.parseInt(bare.substring(colon + 1));
-      return new BenchMember(
-          bare,
-          new InetSocketAddress(bare.substring(0, Math.max(0, colon)), port),
-          null,
-          null,
-          pid,
-          null,
-          null);
+      int port = Integer.parseInt(name.substring(colon + 1));
+      this.address = new InetSocketAddress(name.substring(0, Math.max(0, colon)), port);
     } catch (IllegalArgumentException e) {
       throw new BenchException("--endpoints " + endpoint + ": not HOST:PORT", e);
     }
+    this.process = null;
+    this.target = null;
+    this.foreignPid = pid;
+    this.tlsOfLoad = null;
+    this.channel =
+        NettyChannelBuilder.forAddress(address.getHostString(), address.getPort())
+            .usePlaintext()
+            .build();
   }
 
   public String name() {
@@ -133,15 +106,13 @@ public final class BenchMember implements AutoCloseable {
 
   /** Returns the size of its state on disk, after free space is reclaimed. */
   public long storedBytes() {
-    var unused =
-        maintenance(DEFRAGMENT_SECONDS_MAX).defragment(DefragmentRequest.getDefaultInstance());
+    maintenance(DEFRAGMENT_SECONDS_MAX).defragment(DefragmentRequest.getDefaultInstance());
     return status().getDbSize();
   }
 
   void moveLeaderTo(long memberId) {
-    var unused =
-        maintenance(TRANSFER_SECONDS_MAX)
-            .moveLeader(MoveLeaderRequest.newBuilder().setTargetID(memberId).build());
+    maintenance(TRANSFER_SECONDS_MAX)
+        .moveLeader(MoveLeaderRequest.newBuilder().setTargetID(memberId).build());
   }
 
   private MaintenanceGrpc.MaintenanceBlockingStub maintenance(long seconds) {
@@ -194,7 +165,7 @@ public final class BenchMember implements AutoCloseable {
   }
 
   private BenchException notOurs() {
-    return new BenchException(name + " is none of ours: leave --endpoints out");
+    return new BenchException(name + " was not started by bench: leave --endpoints out");
   }
 
   @Override

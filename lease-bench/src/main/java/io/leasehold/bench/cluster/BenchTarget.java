@@ -1,9 +1,7 @@
 package io.leasehold.bench.cluster;
 
 import io.leasehold.harness.Server;
-import java.util.Arrays;
 import java.util.Locale;
-import java.util.stream.Collectors;
 
 /** Selects the server program to benchmark. */
 public enum BenchTarget {
@@ -38,20 +36,5 @@ public enum BenchTarget {
   /** As it is written on the command line and in reports. */
   public String label() {
     return name().toLowerCase(Locale.ROOT);
-  }
-
-  public static BenchTarget of(String label) {
-    return Arrays.stream(values())
-        .filter(target -> target.label().equals(label))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new BenchException(
-                    "--target "
-                        + label
-                        + ": choose one of "
-                        + Arrays.stream(values())
-                            .map(BenchTarget::label)
-                            .collect(Collectors.joining(", "))));
   }
 }

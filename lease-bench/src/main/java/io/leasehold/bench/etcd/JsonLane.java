@@ -1,7 +1,7 @@
 package io.leasehold.bench.etcd;
 
-import com.google.gson.Gson;
-import com.google.gson.JsonParseException;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.grpc.Status;
 import io.leasehold.bench.load.Lane;
 import io.leasehold.bench.wire.Http1Connection;
@@ -11,10 +11,7 @@ import java.util.function.LongFunction;
 
 /** Sends one request after the other to the JSON gateway, over a connection of its own. */
 public final class JsonLane extends Lane {
-  private static final Gson GSON = new Gson();
-
-  /** What a refusal says beside its text. */
-  private record Refusal(int code) {}
+  private static final JsonMapper JSON = new JsonMapper();
 
   private final Http1Connection connection;
   private final Tickets tickets;
@@ -62,11 +59,11 @@ public final class JsonLane extends Lane {
   /** Returns the gRPC code in an error response; UNKNOWN if it is not from the gateway. */
   private static Status.Code codeOf(String refusal) {
     try {
-      Refusal read = GSON.fromJson(refusal, Refusal.class);
-      if (read != null && read.code() != 0) {
-        return Status.fromCodeValue(read.code()).getCode();
+      int code = JSON.readTree(refusal).path("code").asInt();
+      if (code != 0) {
+        return Status.fromCodeValue(code).getCode();
       }
-    } catch (JsonParseException e) {
+    } catch (JsonProcessingException e) {
       // The caller reports the text as it is.
     }
     return Status.Code.UNKNOWN;

@@ -58,15 +58,14 @@ public record CpuTimes(
   }
 
   private static double ofProcess(long pid) {
-    try {
-      String line = Files.readString(PROC.resolve(Long.toString(pid)).resolve("stat"));
-      // The program's name, in brackets, may itself hold blanks and brackets.
-      String[] fields = line.substring(line.lastIndexOf(')') + 2).split(" ", -1);
-      return (Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[SYSTEM_TICKS]))
-          / TICKS_IN_SECOND;
-    } catch (IOException e) {
+    String line = ProcessInfo.read(pid, "stat");
+    if (line.isEmpty()) {
       return 0;
     }
+    // The program's name, in brackets, may itself hold blanks and brackets.
+    String[] fields = line.substring(line.lastIndexOf(')') + 2).split(" ", -1);
+    return (Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[SYSTEM_TICKS]))
+        / TICKS_IN_SECOND;
   }
 
   /** Returns what was spent since an earlier moment. */

@@ -1,13 +1,13 @@
 package io.leasehold.bench.report;
 
-/** Pairs the result of one scenario run with its conditions. */
-public record Measurement(Conditions conditions, ScenarioResult result) {
+/** Pairs the result of one scenario run with its setup. */
+public record Measurement(MeasurementSetup setup, ScenarioResult result) {
   public String scenario() {
     return result.scenario();
   }
 
   /** Returns it as one line of JSON. */
   public String json() {
-    return result.json(conditions.fields());
+    return result.json(setup.fields());
   }
 }

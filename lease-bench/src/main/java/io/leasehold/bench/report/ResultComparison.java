@@ -129,7 +129,7 @@ public final class ResultComparison {
 
   /** Describes the measurement setup, which is the same in all rounds. */
   private static String on(Map<String, List<Measurement>> measured, Row row) {
-    return measured.getOrDefault(row.scenario(), List.of()).get(0).conditions().inWords();
+    return measured.getOrDefault(row.scenario(), List.of()).get(0).setup().inWords();
   }
 
   private static String ratio(double ratio) {

@@ -13,7 +13,7 @@ public final class ResultTable {
     Table table = new Table().ofWords();
     for (Measurement measurement : measurements) {
       ScenarioResult result = measurement.result();
-      table.row(result.scenario(), "on", measurement.conditions().inWords());
+      table.row(result.scenario(), "on", measurement.setup().inWords());
       for (Figure figure : result.figures()) {
         table.row("", figure.name(), Table.number(figure.value()));
       }

@@ -1,14 +1,13 @@
 package io.leasehold.bench.report;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamWriteFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.load.Latencies;
 import io.leasehold.bench.measure.CpuUse;
+import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
@@ -33,7 +32,8 @@ public record ScenarioResult(
     Map<String, Long> errors,
     String firstError,
     CpuUse cpu) {
-  private static final Gson GSON = new GsonBuilder().serializeNulls().create();
+  private static final JsonMapper JSON =
+      JsonMapper.builder().enable(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN).build();
   private static final MathContext DIGITS = new MathContext(5);
   private static final double MICROS_IN_SECOND = 1e6;
 
@@ -61,14 +61,7 @@ public record ScenarioResult(
           Figure.lower(
               "serverMicrosEach", cpu.serversSeconds() * MICROS_IN_SECOND / account.operations()));
     }
-    return new ScenarioResult(
-        scenario,
-        warmUpSeconds,
-        account.seconds(),
-        figures,
-        errorsOf(account),
-        account.firstError(),
-        cpu);
+    return of(scenario, warmUpSeconds, account.seconds(), figures, account, cpu);
   }
 
   /** Creates a result from figures that a load does not report itself. */
@@ -103,15 +96,13 @@ public record ScenarioResult(
     return what.isEmpty() ? figure : what + "." + figure;
   }
 
-  /** Returns a figure's value; null when there is no such figure. */
-  public @Nullable Figure figure(String name) {
-    return figures.stream().filter(figure -> figure.name().equals(name)).findFirst().orElse(null);
-  }
-
-  /** As {@link #figure}; NaN when there is no such figure. */
+  /** Returns a figure's value; NaN if there is no such figure. */
   public double value(String name) {
-    Figure figure = figure(name);
-    return figure == null ? Double.NaN : figure.value();
+    return figures.stream()
+        .filter(figure -> figure.name().equals(name))
+        .mapToDouble(Figure::value)
+        .findFirst()
+        .orElse(Double.NaN);
   }
 
   /** Returns a copy with additional figures, which come first. */
@@ -131,33 +122,34 @@ public record ScenarioResult(
    * @param run what it was measured on, and when: fields that come first
    */
   public String json(Map<String, ?> run) {
-    JsonObject line = new JsonObject();
-    run.forEach((name, value) -> line.add(name, GSON.toJsonTree(value)));
-    line.addProperty("scenario", scenario);
-    line.add("warmUpSeconds", number(warmUpSeconds));
-    line.add("seconds", number(seconds));
-    JsonObject values = new JsonObject();
-    figures.forEach(figure -> values.add(figure.name(), number(figure.value())));
-    line.add("figures", values);
-    line.add("errors", GSON.toJsonTree(new TreeMap<>(errors)));
+    ObjectNode line = JSON.valueToTree(run);
+    line.put("scenario", scenario)
+        .put("warmUpSeconds", number(warmUpSeconds))
+        .put("seconds", number(seconds));
+    ObjectNode values = line.putObject("figures");
+    figures.forEach(figure -> values.put(figure.name(), number(figure.value())));
+    line.putPOJO("errors", new TreeMap<>(errors));
     if (!firstError.isEmpty()) {
-      line.addProperty("firstError", firstError);
+      line.put("firstError", firstError);
     }
-    line.add("generatorCpuSeconds", number(cpu.generatorSeconds()));
-    JsonObject servers = new JsonObject();
-    cpu.serverSeconds().forEach((name, spent) -> servers.add(name, number(spent)));
-    line.add("serverCpuSeconds", servers);
-    line.add("foreignCpuShare", number(cpu.foreignShare()));
-    return GSON.toJson(line);
+    line.put("generatorCpuSeconds", number(cpu.generatorSeconds()));
+    ObjectNode servers = line.putObject("serverCpuSeconds");
+    cpu.serverSeconds().forEach((name, spent) -> servers.put(name, number(spent)));
+    line.put("foreignCpuShare", number(cpu.foreignShare()));
+    try {
+      return JSON.writeValueAsString(line);
+    } catch (JsonProcessingException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Formats integers in full and other numbers to a few digits; null if not a number. */
-  private static JsonElement number(double value) {
+  private static @Nullable BigDecimal number(double value) {
     if (!Double.isFinite(value)) {
-      return JsonNull.INSTANCE;
+      return null;
     }
     return value == Math.rint(value)
-        ? new JsonPrimitive((long) value)
-        : new JsonPrimitive(new BigDecimal(new BigDecimal(value).round(DIGITS).toPlainString()));
+        ? BigDecimal.valueOf((long) value)
+        : new BigDecimal(value, DIGITS);
   }
 }

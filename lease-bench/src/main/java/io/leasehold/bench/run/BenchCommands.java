@@ -1,9 +1,13 @@
 package io.leasehold.bench.run;
 
+import static java.util.Objects.requireNonNullElse;
+
+import io.leasehold.bench.clients.KeptLeasesBench;
+import io.leasehold.bench.clients.LocksBench;
 import io.leasehold.bench.cluster.BenchCluster;
+import io.leasehold.bench.cluster.BenchCluster.SecurityMode;
 import io.leasehold.bench.cluster.BenchException;
 import io.leasehold.bench.cluster.BenchTarget;
-import io.leasehold.bench.cluster.SecurityMode;
 import io.leasehold.bench.report.Measurement;
 import io.leasehold.bench.report.ResultComparison;
 import io.leasehold.bench.report.ResultTable;
@@ -12,21 +16,30 @@ import io.leasehold.bench.report.Table;
 import io.leasehold.bench.scenario.BenchProgress;
 import io.leasehold.bench.scenario.Scenario;
 import io.leasehold.bench.scenario.Scenarios;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
 
-/**
- * Implements the benchmark commands, each of which returns the program's exit code. Main thread
- * only.
- */
+/** Runs the benchmark commands. Exits with 0 if all measurements succeeded. Main thread only. */
+@Command(
+    name = "bench",
+    description = "Puts load on Leasehold or etcd and prints throughput, latency and CPU time.",
+    subcommands = {LocksBench.class, KeptLeasesBench.class, HelpCommand.class})
 public final class BenchCommands {
-  private static final int MISUSE = 2;
   private static final int COMPARE_ROUNDS = 2;
 
-  /** What the generator is for, at its fastest. */
+  /** The scenarios in which the generator must be fastest. */
   private static final List<String> CEILING =
       List.of(
           "renew-leader", "renew-leader-streams", "renew-batch-leader", "grant-256", "json-put-64");
@@ -34,126 +47,129 @@ public final class BenchCommands {
   private final PrintStream out;
   private final BenchProgress progress;
 
-  public BenchCommands(PrintStream out, boolean isTerminal) {
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      scope = ScopeType.INHERIT,
+      description = "print this help")
+  boolean help;
+
+  BenchCommands(PrintStream out, boolean isTerminal) {
     this.out = out;
     this.progress = new BenchProgress(out, isTerminal);
   }
 
-  /** Does what the words say. */
-  public int run(List<String> words) throws InterruptedException {
-    String command = words.isEmpty() ? "help" : words.get(0);
-    List<String> rest = words.isEmpty() ? words : words.subList(1, words.size());
-    return switch (command) {
-      case "list" -> list();
-      case "run" -> run(CommandLine.parse(rest, 1).or(Scenarios.simple()));
-      case "sizing" ->
-          sizing(
-              CommandLine.parse(rest, 1)
-                  .or(SizingTables.SCENARIOS.stream().map(Scenarios::named).toList()));
-      case "compare" -> compare(CommandLine.parse(rest, COMPARE_ROUNDS).or(Scenarios.simple()));
-      case "ceiling" ->
-          ceiling(CommandLine.parse(rest, 1).or(CEILING.stream().map(Scenarios::named).toList()));
-      case StubServerProcess.COMMAND -> StubServerProcess.answer(out);
-      case "help", "--help", "-h" -> {
-        out.print(CommandLine.USAGE);
-        yield words.isEmpty() ? MISUSE : 0;
-      }
-      default -> {
-        out.println("bench: no command " + command + "; see bench help");
-        yield MISUSE;
-      }
-    };
+  public static void main(String[] words) {
+    int code =
+        new BenchCommands(System.out, Boolean.getBoolean("bench.terminal")).parser().execute(words);
+    System.out.flush();
+    // Threads of gRPC and jetcd may still be running.
+    System.exit(code);
   }
 
-  private int list() {
+  /** Returns the parser. A missing or unknown command exits with 2, any other failure with 1. */
+  CommandLine parser() {
+    return new CommandLine(this)
+        .setCaseInsensitiveEnumValuesAllowed(true)
+        .setOverwrittenOptionsAllowed(true)
+        .setParameterExceptionHandler(
+            (e, words) -> {
+              if (e.getCommandLine().getParent() != null) {
+                return failed(e.getMessage() + "; see bench help " + words[0]);
+              }
+              out.print(
+                  words.length == 0
+                      ? e.getCommandLine().getUsageMessage()
+                      : "bench: no command " + words[0] + "; see bench help\n");
+              return ExitCode.USAGE;
+            })
+        .setExecutionExceptionHandler(
+            (e, command, parsed) -> {
+              if (e instanceof BenchException) {
+                return failed(String.valueOf(e.getMessage()));
+              }
+              throw e;
+            });
+  }
+
+  private static int failed(String why) {
+    System.err.println("bench: " + why);
+    return ExitCode.SOFTWARE;
+  }
+
+  @Command(description = "list the scenarios")
+  void list() {
     Table table = new Table().ofWords();
     for (Scenario scenario : Scenarios.all()) {
-      table.row(
-          scenario.name(),
-          scenario.what(),
-          switch (scenario.needs()) {
-            case ANY -> "";
-            case FRESH -> "a fresh cluster";
-          });
+      table.row(scenario.name(), scenario.what(), scenario.isFresh() ? "a fresh cluster" : "");
     }
     out.print(table);
-    return 0;
   }
 
-  private int run(CommandLine commandLine) throws InterruptedException {
-    boolean areOurs = commandLine.endpoints().isEmpty();
-    return run(
-        commandLine,
-        flags ->
-            areOurs
-                ? start(commandLine, commandLine.target(), flags)
-                : BenchCluster.at(commandLine.endpoints()),
-        areOurs,
-        ResultTable::of);
+  @Command(description = "measure; without names, all scenarios that need no fresh cluster")
+  int run(@Mixin RunOptions options) throws InterruptedException {
+    Supplier<BenchCluster> external =
+        options.endpoints.isEmpty() ? null : () -> BenchCluster.at(options.endpoints);
+    return measure(options, Scenarios.simple(), external, ResultTable::of);
   }
 
-  private int sizing(CommandLine commandLine) throws InterruptedException {
-    if (!commandLine.endpoints().isEmpty()) {
+  @Command(description = "measure what leases, keys and renewals cost, and what a cluster holds")
+  int sizing(@Mixin RunOptions options) throws InterruptedException {
+    if (!options.endpoints.isEmpty()) {
       throw new BenchException("--endpoints: sizing measures members that it starts");
     }
-    return run(
-        commandLine,
-        flags -> start(commandLine, commandLine.target(), flags),
-        true,
-        SizingTables::of);
+    return measure(options, SizingTables.SCENARIOS, null, SizingTables::of);
   }
 
-  /**
-   * @param table formats the results printed at the end
-   */
-  private int run(
-      CommandLine commandLine,
-      Function<List<String>, BenchCluster> clusters,
-      boolean areOurs,
-      Function<List<Measurement>, ?> table)
+  @Command(description = "measure the generator itself, against a stub server")
+  int ceiling(@Mixin RunOptions options) throws InterruptedException {
+    if (options.access() != SecurityMode.OPEN) {
+      throw new BenchException("ceiling: the stub server supports only plain text");
+    }
+    try (StubServerProcess stub = StubServerProcess.start()) {
+      return measure(options, CEILING, stub::cluster, ResultTable::of);
+    }
+  }
+
+  @Command(name = StubServerProcess.COMMAND, hidden = true)
+  void serveStub() throws IOException {
+    StubServerProcess.serve(out);
+  }
+
+  /** Runs all rounds, and prints the results in the given format. */
+  private int measure(
+      RunOptions options,
+      List<String> byDefault,
+      @Nullable Supplier<BenchCluster> external,
+      Function<List<Measurement>, ?> format)
       throws InterruptedException {
+    List<Scenario> scenarios = options.scenarios(byDefault);
     List<Measurement> results = new ArrayList<>();
-    ResultLines lines = new ResultLines(out, commandLine.json());
-    try (Runner runner =
-        new Runner(commandLine, commandLine.target(), clusters, areOurs, progress, out, lines)) {
-      for (int round = 1; round <= commandLine.rounds(); round++) {
-        runner.round(round, results::add);
+    try (Runner runner = new Runner(options, options.target, external, progress, out)) {
+      for (int round = 1; round <= requireNonNullElse(options.rounds, 1); round++) {
+        runner.round(round, scenarios, results::add);
       }
       out.println();
-      out.print(table.apply(results));
+      out.print(format.apply(results));
       return runner.failures() == 0 ? 0 : 1;
     }
   }
 
-  private static BenchCluster start(
-      CommandLine commandLine, BenchTarget target, List<String> flags) {
-    return BenchCluster.start(
-        target, commandLine.members(), commandLine.heap(), commandLine.access(), flags);
-  }
-
-  private int compare(CommandLine commandLine) throws InterruptedException {
+  @Command(description = "measure Leasehold and etcd in turn, and print how they compare")
+  int compare(@Mixin RunOptions options) throws InterruptedException {
+    List<Scenario> scenarios = options.scenarios(Scenarios.simple());
+    int rounds = requireNonNullElse(options.rounds, COMPARE_ROUNDS);
     BenchTarget first = BenchTarget.LEASEHOLD;
     BenchTarget second = BenchTarget.ETCD;
     ResultComparison comparison = new ResultComparison(first.label(), second.label());
-    ResultLines lines = new ResultLines(out, commandLine.json());
     int failures = 0;
-    for (int round = 1; round <= commandLine.rounds(); round++) {
+    for (int round = 1; round <= rounds; round++) {
       for (BenchTarget target : List.of(first, second)) {
-        out.printf("round %d of %d: %s%n", round, commandLine.rounds(), target.label());
-        BenchProgress here =
-            progress.of(
-                String.format(
-                    Locale.ROOT, "%d/%d %s", round, commandLine.rounds(), target.label()));
-        try (Runner runner =
-            new Runner(
-                commandLine,
-                target,
-                flags -> start(commandLine, target, flags),
-                true,
-                here,
-                out,
-                lines)) {
-          runner.round(round, target == first ? comparison::addFirst : comparison::addSecond);
+        out.printf("round %d of %d: %s%n", round, rounds, target.label());
+        BenchProgress here = progress.of(round + "/" + rounds + " " + target.label());
+        try (Runner runner = new Runner(options, target, null, here, out)) {
+          runner.round(
+              round, scenarios, target == first ? comparison::addFirst : comparison::addSecond);
           failures += runner.failures();
         }
       }
@@ -161,14 +177,5 @@ public final class BenchCommands {
     out.println();
     out.print(comparison);
     return failures == 0 ? 0 : 1;
-  }
-
-  private int ceiling(CommandLine commandLine) throws InterruptedException {
-    if (commandLine.access() != SecurityMode.OPEN) {
-      throw new BenchException("ceiling: the answerer speaks plain text alone");
-    }
-    try (StubServerProcess answerer = StubServerProcess.start()) {
-      return run(commandLine, flags -> answerer.cluster(), false, ResultTable::of);
-    }
   }
 }

@@ -3,19 +3,22 @@ package io.leasehold.bench.run;
 import io.leasehold.bench.cluster.BenchCluster;
 import io.leasehold.bench.cluster.BenchException;
 import io.leasehold.bench.cluster.BenchTarget;
-import io.leasehold.bench.measure.JavaVersion;
-import io.leasehold.bench.report.Conditions;
+import io.leasehold.bench.measure.ProcessInfo;
 import io.leasehold.bench.report.Measurement;
+import io.leasehold.bench.report.MeasurementSetup;
 import io.leasehold.bench.report.ScenarioResult;
 import io.leasehold.bench.scenario.Bench;
 import io.leasehold.bench.scenario.BenchProgress;
 import io.leasehold.bench.scenario.Scenario;
 import io.leasehold.bench.wire.LoadEventLoops;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,48 +26,42 @@ import org.jspecify.annotations.Nullable;
  * scenario and continues. Main thread only.
  */
 final class Runner implements AutoCloseable {
-  private final CommandLine commandLine;
+  private final RunOptions options;
   private final BenchTarget target;
-  private final Function<List<String>, BenchCluster> clusters;
-  private final boolean areOurs;
+  private final @Nullable Supplier<BenchCluster> external;
   private final BenchProgress progress;
   private final PrintStream out;
-  private final ResultLines lines;
   private final LoadEventLoops loops;
   private @Nullable BenchCluster cluster;
   private int failures;
 
   /**
-   * @param target the program under test, if known
-   * @param clusters opens a cluster with extra member flags
-   * @param areOurs whether the cluster may be disrupted and recreated
+   * @param target the program under test
+   * @param external connects to members that must not be disrupted; null to start members
    */
   Runner(
-      CommandLine commandLine,
+      RunOptions options,
       BenchTarget target,
-      Function<List<String>, BenchCluster> clusters,
-      boolean areOurs,
+      @Nullable Supplier<BenchCluster> external,
       BenchProgress progress,
-      PrintStream out,
-      ResultLines lines) {
-    this.commandLine = commandLine;
+      PrintStream out) {
+    this.options = options;
     this.target = target;
-    this.clusters = clusters;
-    this.areOurs = areOurs;
+    this.external = external;
     this.progress = progress;
     this.out = out;
-    this.lines = lines;
-    this.loops = new LoadEventLoops(commandLine.threads());
+    this.loops = new LoadEventLoops(options.threads);
   }
 
   /** Runs all scenarios once and reports each result as soon as it is available. */
-  void round(int round, Consumer<Measurement> results) throws InterruptedException {
-    for (Scenario scenario : commandLine.scenarios()) {
-      if (scenario.needs() != Scenario.Needs.ANY && !areOurs) {
+  void round(int round, List<Scenario> scenarios, Consumer<Measurement> results)
+      throws InterruptedException {
+    for (Scenario scenario : scenarios) {
+      if (scenario.isFresh() && external != null) {
         out.println(scenario.name() + ": needs members of our own; left out");
         continue;
       }
-      if (scenario.isOursAlone() && target == BenchTarget.ETCD) {
+      if (scenario.isLeaseholdOnly() && target == BenchTarget.ETCD) {
         out.println(scenario.name() + ": " + target.label() + " has nothing like it; left out");
         continue;
       }
@@ -74,20 +71,19 @@ final class Runner implements AutoCloseable {
 
   private void run(Scenario scenario, int round, Consumer<Measurement> results)
       throws InterruptedException {
-    if (scenario.needs() == Scenario.Needs.FRESH) {
+    if (scenario.isFresh()) {
       closeCluster();
     }
     BenchProgress here = progress.of(scenario.name());
-    boolean isSpent = scenario.needs() == Scenario.Needs.FRESH;
+    boolean isSpent = scenario.isFresh();
     boolean isFirst = cluster == null;
     try {
       BenchCluster current = cluster(scenario, here);
-      try (Bench bench =
-          new Bench(scenario, current, loops, commandLine.options(), isFirst, here)) {
+      try (Bench bench = new Bench(scenario, current, loops, options.load, isFirst, here)) {
         ScenarioResult result = scenario.body().run(bench);
         here.clear();
-        Measurement measured = new Measurement(conditions(current, isFirst, round), result);
-        lines.add(measured);
+        Measurement measured = new Measurement(setup(current, isFirst, round), result);
+        print(measured.json());
         results.accept(measured);
       }
     } catch (InterruptedException e) {
@@ -101,23 +97,31 @@ final class Runner implements AutoCloseable {
         e.printStackTrace(out);
       }
     }
-    if (isSpent && areOurs) {
+    if (isSpent && external == null) {
       closeCluster();
     }
   }
 
-  private Conditions conditions(BenchCluster on, boolean isFirst, int round) {
-    String jdk = on.pids().values().stream().findFirst().map(JavaVersion::of).orElse("");
-    Conditions.Start start = Conditions.Start.UNKNOWN;
-    if (areOurs) {
-      start = isFirst ? Conditions.Start.COLD : Conditions.Start.WARM;
+  private void print(String line) throws IOException {
+    out.println(line);
+    if (options.json != null) {
+      Files.writeString(
+          options.json, line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
-    return new Conditions(
+  }
+
+  private MeasurementSetup setup(BenchCluster on, boolean isFirst, int round) {
+    String jdk = on.pids().values().stream().findFirst().map(ProcessInfo::javaVersion).orElse("");
+    MeasurementSetup.Start start = MeasurementSetup.Start.UNKNOWN;
+    if (external == null) {
+      start = isFirst ? MeasurementSetup.Start.COLD : MeasurementSetup.Start.WARM;
+    }
+    return new MeasurementSetup(
         Instant.now(),
         on.label(),
         on.version(),
         on.members().size(),
-        commandLine.access().inWords(),
+        options.access().inWords(),
         jdk,
         start,
         round);
@@ -127,7 +131,11 @@ final class Runner implements AutoCloseable {
     BenchCluster current = cluster;
     if (current == null) {
       here.say("starting members");
-      current = clusters.apply(scenario.flags());
+      current =
+          external != null
+              ? external.get()
+              : BenchCluster.start(
+                  target, options.members, options.heap, options.access(), scenario.flags());
       cluster = current;
     }
     return current;

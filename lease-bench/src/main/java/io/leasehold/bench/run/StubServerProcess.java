@@ -17,7 +17,7 @@ import io.leasehold.bench.wire.LoadEventLoops;
 import io.leasehold.bench.wire.StubServer;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -34,7 +34,7 @@ import java.util.concurrent.TimeUnit;
  * separately. It exits when its standard input closes, so it never outlives its parent.
  */
 final class StubServerProcess implements AutoCloseable {
-  /** The command that makes this program the answerer. */
+  /** The command that makes this program the stub server. */
   static final String COMMAND = "answer";
 
   private static final long EXIT_SECONDS_MAX = 5;
@@ -53,7 +53,8 @@ final class StubServerProcess implements AutoCloseable {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
     command.addAll(
-        List.of("-cp", System.getProperty("java.class.path"), "io.leasehold.bench.Main", COMMAND));
+        List.of(
+            "-cp", System.getProperty("java.class.path"), BenchCommands.class.getName(), COMMAND));
     try {
       Process started =
           new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
@@ -61,7 +62,7 @@ final class StubServerProcess implements AutoCloseable {
       String line = said.readLine();
       if (line == null) {
         started.destroyForcibly();
-        throw new BenchException("the answerer did not start");
+        throw new BenchException("the stub server did not start");
       }
       return new StubServerProcess(started, Integer.parseInt(line));
     } catch (IOException e) {
@@ -74,22 +75,16 @@ final class StubServerProcess implements AutoCloseable {
   }
 
   /** Runs the stub server until standard input closes. */
-  static int answer(PrintStream out) {
+  static void serve(PrintStream out) throws IOException {
     try (LoadEventLoops loops = new LoadEventLoops(1);
-        StubServer answerer = new StubServer(loops, new Answers());
-        InputStream parent = System.in) {
-      out.println(answerer.port());
+        StubServer server = new StubServer(loops, new Answers())) {
+      out.println(server.port());
       out.flush();
-      while (parent.read() >= 0) {
-        // Nothing is ever said; only the end counts.
-      }
-      return 0;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      System.in.transferTo(OutputStream.nullOutputStream());
     }
   }
 
-  /** What a member would say, made without thinking. */
+  /** Returns prepared responses of a member. */
   static final class Answers implements StubServer.Answers {
     private static final long MEMBER_ID = 1;
     private static final int VALUE_BYTES = 256;

@@ -1,5 +1,7 @@
 package io.leasehold.bench.scenario;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.bench.cluster.BenchCluster;
@@ -14,6 +16,7 @@ import io.leasehold.bench.load.Lane;
 import io.leasehold.bench.load.Load;
 import io.leasehold.bench.measure.CpuTimes;
 import io.leasehold.bench.measure.CpuUse;
+import io.leasehold.bench.report.Figure;
 import io.leasehold.bench.report.ScenarioResult;
 import io.leasehold.bench.wire.LoadEventLoops;
 import io.leasehold.bench.wire.Method;
@@ -66,7 +69,7 @@ public final class Bench implements AutoCloseable {
   private final Scenario scenario;
   private final BenchCluster cluster;
   private final LoadEventLoops loops;
-  private final Options options;
+  private final LoadOptions options;
   private final boolean isFirst;
   private final BenchProgress progress;
   private final List<ReconnectingLink> links = new ArrayList<>();
@@ -79,7 +82,7 @@ public final class Bench implements AutoCloseable {
       Scenario scenario,
       BenchCluster cluster,
       LoadEventLoops loops,
-      Options options,
+      LoadOptions options,
       boolean isFirst,
       BenchProgress progress) {
     this.scenario = scenario;
@@ -103,7 +106,7 @@ public final class Bench implements AutoCloseable {
   }
 
   int seconds(int byDefault) {
-    return options.seconds() == 0 ? byDefault : options.seconds();
+    return requireNonNullElse(options.seconds, byDefault);
   }
 
   int warmUpSeconds() {
@@ -111,11 +114,11 @@ public final class Bench implements AutoCloseable {
   }
 
   int warmUpSeconds(int byDefault) {
-    return options.warmUpSeconds() == -1 ? byDefault : options.warmUpSeconds();
+    return requireNonNullElse(options.warmUpSeconds, byDefault);
   }
 
   int leases(int byDefault) {
-    return options.leases() == 0 ? byDefault : options.leases();
+    return requireNonNullElse(options.leases, byDefault);
   }
 
   /** Opens connections to members, which close with the bench. */
@@ -125,8 +128,7 @@ public final class Bench implements AutoCloseable {
 
   /** Returns the members that clients connect to. */
   List<BenchMember> members(Route byDefault) {
-    Route route = options.route();
-    return (route == null ? byDefault : route).members(cluster);
+    return requireNonNullElse(options.route, byDefault).members(cluster);
   }
 
   /** Opens connections to certain members, in turn. */
@@ -155,14 +157,7 @@ public final class Bench implements AutoCloseable {
 
   private List<ReconnectingLink> opened(List<CompletableFuture<ReconnectingLink>> opening)
       throws InterruptedException {
-    List<ReconnectingLink> opened = new ArrayList<>();
-    for (CompletableFuture<ReconnectingLink> each : opening) {
-      try {
-        opened.add(each.get(CONNECT_SECONDS_MAX, TimeUnit.SECONDS));
-      } catch (ExecutionException | TimeoutException e) {
-        throw new BenchException("cannot connect: " + e.getMessage(), e);
-      }
-    }
+    List<ReconnectingLink> opened = results(opening, CONNECT_SECONDS_MAX, "cannot connect");
     links.addAll(opened);
     return opened;
   }
@@ -179,6 +174,20 @@ public final class Bench implements AutoCloseable {
       lanes.add(new UnaryLane(over.get(i % over.size()), method, tickets, requests));
     }
     return lanes;
+  }
+
+  /** Returns lanes that call a method without end, over new connections. */
+  List<UnaryLane> calls(
+      Route byDefault, int connections, int inFlight, Method method, LongFunction<byte[]> requests)
+      throws InterruptedException {
+    return unaryLanes(
+        links(byDefault, connections), inFlight, method, Tickets.unlimited(), requests);
+  }
+
+  /** Returns lanes that grant leases without end. */
+  static List<UnaryLane> grantLanes(List<ReconnectingLink> over, int inFlight, long ttlSeconds) {
+    byte[] request = LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build().toByteArray();
+    return unaryLanes(over, inFlight, EtcdMethods.GRANT, Tickets.unlimited(), any -> request);
   }
 
   /** Returns leases that are yet to be granted. */
@@ -225,7 +234,7 @@ public final class Bench implements AutoCloseable {
     List<ReconnectingLink> over = links(List.of(cluster.leader()), PREPARE_CONNECTIONS);
     int inFlight = (int) Math.min(inFlightMax, count);
     try (Load load = Load.closedLoop(unaryLanes(over, inFlight, method, tickets, requests))) {
-      boolean unused = load.run(max, progress.about(what));
+      load.run(max, progress.about(what));
       load.stop();
       IntervalStats account = load.cut();
       if (account.errorCount() > 0) {
@@ -245,15 +254,14 @@ public final class Bench implements AutoCloseable {
 
   ScenarioResult measure(Collection<? extends Lane> lanes, int warmUpSeconds, int seconds)
       throws InterruptedException {
-    try (Load load = Load.start(lanes, options.ratePerSecond())) {
+    try (Load load = Load.start(lanes, requireNonNullElse(options.ratePerSecond, 0))) {
       boolean isLeft = load.run(Duration.ofSeconds(warmUpSeconds), progress.about("warming up"));
       if (!isLeft) {
         throw new BenchException("nothing left to measure after the warm-up: ask for more leases");
       }
-      var unused = load.cut();
+      load.cut();
       CpuTimes before = cpuTimes();
-      boolean unusedLeft = load.run(Duration.ofSeconds(seconds), progress.about("measuring"));
-      IntervalStats account = load.cut();
+      IntervalStats account = run(load, seconds, "measuring");
       return ScenarioResult.of(scenario(), warmUpSeconds, account, cpuSince(before));
     }
   }
@@ -270,15 +278,28 @@ public final class Bench implements AutoCloseable {
     Duration max = Duration.ofSeconds(seconds(SECONDS));
     long beginNanos = System.nanoTime();
     try (Load load = Load.closedLoop(lanes.apply(warmUp))) {
-      boolean unused = load.run(max, progress.about("warming up"));
+      load.run(max, progress.about("warming up"));
     }
     double warmUpSeconds = (System.nanoTime() - beginNanos) / 1e9;
     CpuTimes before = cpuTimes();
-    try (Load load = Load.start(lanes.apply(rest), options.ratePerSecond())) {
-      boolean unused = load.run(max, progress.about("measuring"));
+    try (Load load = Load.start(lanes.apply(rest), requireNonNullElse(options.ratePerSecond, 0))) {
+      load.run(max, progress.about("measuring"));
       IntervalStats account = load.cut();
       return ScenarioResult.of(scenario(), warmUpSeconds, account, cpuSince(before));
     }
+  }
+
+  /** Runs a load for some seconds, and returns its statistics since they were last taken. */
+  IntervalStats run(Load load, long seconds, String what) throws InterruptedException {
+    load.run(Duration.ofSeconds(seconds), progress.about(what));
+    return load.cut();
+  }
+
+  /** Returns the result of a scenario that computes its own figures. */
+  ScenarioResult result(
+      double warmUpSeconds, List<Figure> figures, IntervalStats account, CpuTimes before) {
+    return ScenarioResult.of(
+        scenario(), warmUpSeconds, account.seconds(), figures, account, cpuSince(before));
   }
 
   /** Waits for a condition; returns whether it held before the timeout. */
@@ -300,6 +321,20 @@ public final class Bench implements AutoCloseable {
       }
     }
     return true;
+  }
+
+  /** Waits for the results of all futures, each for a limited time. */
+  static <T> List<T> results(List<CompletableFuture<T>> futures, long secondsMax, String complaint)
+      throws InterruptedException {
+    List<T> results = new ArrayList<>();
+    for (CompletableFuture<T> future : futures) {
+      try {
+        results.add(future.get(secondsMax, TimeUnit.SECONDS));
+      } catch (ExecutionException | TimeoutException e) {
+        throw new BenchException(complaint + ": " + e.getMessage(), e);
+      }
+    }
+    return results;
   }
 
   CpuTimes cpuTimes() {

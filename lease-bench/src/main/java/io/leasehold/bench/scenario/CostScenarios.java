@@ -8,8 +8,7 @@ import io.leasehold.bench.etcd.EtcdMethods;
 import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.measure.CpuTimes;
 import io.leasehold.bench.measure.CpuUse;
-import io.leasehold.bench.measure.JavaHeap;
-import io.leasehold.bench.measure.ResidentMemory;
+import io.leasehold.bench.measure.ProcessInfo;
 import io.leasehold.bench.report.Figure;
 import io.leasehold.bench.report.ScenarioResult;
 import java.time.Duration;
@@ -65,16 +64,16 @@ final class CostScenarios {
     BenchMember leader = bench.cluster().leader();
     int first = Math.max(1, count / FIRST_SHARE);
     creation.create(bench, 0, first);
-    double heapBefore = JavaHeap.liveBytes(leader.pid());
-    double residentBefore = ResidentMemory.bytesOf(leader.pid());
+    double heapBefore = ProcessInfo.liveHeapBytes(leader.pid());
+    double residentBefore = ProcessInfo.residentBytes(leader.pid());
     double storedBefore = leader.storedBytes();
     CpuTimes before = bench.cpuTimes();
     long beginNanos = System.nanoTime();
     creation.create(bench, first, count);
     double seconds = (System.nanoTime() - beginNanos) / 1e9;
     CpuUse cpu = bench.cpuSince(before);
-    double resident = ResidentMemory.bytesOf(leader.pid());
-    double heap = JavaHeap.liveBytes(leader.pid());
+    double resident = ProcessInfo.residentBytes(leader.pid());
+    double heap = ProcessInfo.liveHeapBytes(leader.pid());
     int measured = count - first;
     List<Figure> figures =
         List.of(
@@ -87,23 +86,17 @@ final class CostScenarios {
   }
 
   private static void leases(Bench bench, int from, int to) throws InterruptedException {
-    var unused = bench.grant(to - from);
+    bench.grant(to - from);
   }
 
   private static void keys(Bench bench, int from, int to) throws InterruptedException {
-    long unused =
-        bench.prepare(
-            "writing " + (to - from) + " keys",
-            EtcdMethods.PUT,
-            PUTS_IN_FLIGHT,
-            to - from,
-            PREPARE_MAX,
-            i ->
-                PutRequest.newBuilder()
-                    .setKey(key(from + i))
-                    .setValue(VALUE)
-                    .build()
-                    .toByteArray());
+    bench.prepare(
+        "writing " + (to - from) + " keys",
+        EtcdMethods.PUT,
+        PUTS_IN_FLIGHT,
+        to - from,
+        PREPARE_MAX,
+        i -> PutRequest.newBuilder().setKey(key(from + i)).setValue(VALUE).build().toByteArray());
   }
 
   private static void watchers(Bench bench, int from, int to) throws InterruptedException {
@@ -117,13 +110,12 @@ final class CostScenarios {
   /** Opens watchers of a key each, which last as long as the scenario. */
   private static void watchers(Bench bench, int from, int to, int connections)
       throws InterruptedException {
-    var unused =
-        WatchScenarios.open(
-            bench,
-            WatchScenarios.links(bench, Route.LEADER, connections),
-            to - from,
-            i -> WatchCreateRequest.newBuilder().setKey(key(from + i)).build(),
-            (event, nowNanos) -> {});
+    WatchScenarios.open(
+        bench,
+        WatchScenarios.links(bench, Route.LEADER, connections),
+        to - from,
+        i -> WatchCreateRequest.newBuilder().setKey(key(from + i)).build(),
+        (event, nowNanos) -> {});
   }
 
   private static ByteString key(long number) {

@@ -7,7 +7,6 @@ import io.leasehold.bench.etcd.ExpiringLeaseLane;
 import io.leasehold.bench.etcd.LeaseEnds;
 import io.leasehold.bench.etcd.LeaseRange;
 import io.leasehold.bench.etcd.Tickets;
-import io.leasehold.bench.etcd.Watchers;
 import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.load.Load;
 import io.leasehold.bench.measure.CpuTimes;
@@ -52,7 +51,6 @@ final class ExpiryScenarios {
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final int OTHERS = 1_000;
-  private static final double OTHERS_PER_SECOND = 1_000;
   private static final int OTHERS_STREAMS = 8;
 
   private ExpiryScenarios() {}
@@ -82,7 +80,7 @@ final class ExpiryScenarios {
     int warmUpSeconds = bench.warmUpSeconds();
     if (warmUpSeconds > 0) {
       Expiring warmUp = new Expiring(bench, Math.max(1, (int) (perSecond * warmUpSeconds)));
-      IntervalStats unused = warmUp.grant("warming up", perSecond, any -> WARM_UP_TTL_SECONDS);
+      warmUp.grant("warming up", perSecond, any -> WARM_UP_TTL_SECONDS);
       warmUp.awaitEnds();
     }
     Expiring expiring = new Expiring(bench, count);
@@ -91,23 +89,18 @@ final class ExpiryScenarios {
         expiring.grant("granting", perSecond, any -> seconds + RANDOM_TTL_SECONDS);
     expiring.awaitEnds();
     List<Figure> figures = expiring.figures();
-    return ScenarioResult.of(
-        bench.scenario(), warmUpSeconds, grants.seconds(), figures, grants, bench.cpuSince(before));
+    return bench.result(warmUpSeconds, figures, grants, before);
   }
 
   private static ScenarioResult drain(Bench bench, int count) throws InterruptedException {
     LeaseRange others = bench.grant(OTHERS);
-    List<ReconnectingLink> links = bench.links(Route.ALL, OTHERS_STREAMS);
     Expiring expiring = new Expiring(bench, count);
     long trialNanos = System.nanoTime();
-    var unused = bench.grant(Math.max(1, count / TRIAL_PART));
+    bench.grant(Math.max(1, count / TRIAL_PART));
     long grantNanos =
         (long) ((System.nanoTime() - trialNanos) * TRIAL_PART * GRANT_MARGIN)
             + GRANT_MARGIN_SECONDS * SECOND_NANOS;
-    try (Load renewals =
-        Load.start(
-            RenewalScenarios.lanes(others, links, OTHERS_STREAMS, OTHERS / OTHERS_STREAMS),
-            OTHERS_PER_SECOND)) {
+    try (Load renewals = RenewalScenarios.inBackground(bench, others, OTHERS_STREAMS)) {
       long endNanos = System.nanoTime() + grantNanos;
       IntervalStats grants =
           expiring.grant(
@@ -115,7 +108,7 @@ final class ExpiryScenarios {
               0,
               nowNanos -> Math.max(TTL_SECONDS_MIN, (endNanos - nowNanos) / SECOND_NANOS));
       expiring.awaitFirst();
-      var unusedBefore = renewals.cut();
+      renewals.cut();
       CpuTimes before = bench.cpuTimes();
       expiring.awaitEnds();
       IntervalStats meanwhile = renewals.cut();
@@ -123,8 +116,7 @@ final class ExpiryScenarios {
       figures.addAll(ScenarioResult.figures("others", meanwhile.latencies()));
       figures.add(Figure.lower("others.longestGapMillis", meanwhile.longestGapMillis()));
       figures.add(Figure.fact("grantedPerSecond", grants.perSecond()));
-      return ScenarioResult.of(
-          bench.scenario(), 0, meanwhile.seconds(), figures, meanwhile, bench.cpuSince(before));
+      return bench.result(0, figures, meanwhile, before);
     }
   }
 
@@ -145,10 +137,7 @@ final class ExpiryScenarios {
       BenchMember leader = bench.cluster().leader();
       // Grants and watch events are handled on the same event loop.
       this.links = bench.linksTogether(Collections.nCopies(CONNECTIONS + 1, leader));
-      Watchers unused =
-          WatchScenarios.await(
-              Watchers.open(
-                  links.get(CONNECTIONS), 1, any -> Watchers.prefix(prefix), ends::event));
+      WatchScenarios.watchPrefix(links.get(CONNECTIONS), prefix, ends::event);
     }
 
     IntervalStats grant(String what, double ratePerSecond, LongUnaryOperator ttlSeconds)
@@ -160,7 +149,7 @@ final class ExpiryScenarios {
             new ExpiringLeaseLane(links.get(i % CONNECTIONS), tickets, leases, ttlSeconds, ends));
       }
       try (Load load = Load.start(lanes, ratePerSecond)) {
-        boolean unused = load.run(Duration.ofHours(1), bench.progress().about(what));
+        load.run(Duration.ofHours(1), bench.progress().about(what));
         IntervalStats grants = load.cut();
         if (grants.errorCount() > 0) {
           throw new BenchException("granting: " + grants.firstError());
@@ -175,18 +164,14 @@ final class ExpiryScenarios {
       if (untilNanos < 0) {
         throw new BenchException("leases were due before all had been granted");
       }
-      boolean unused =
-          bench.await("waiting for the first", Duration.ofNanos(untilNanos), () -> false);
+      bench.await("waiting for the first", Duration.ofNanos(untilNanos), () -> false);
     }
 
     /** Waits until all ends were seen, or the time is over. */
     void awaitEnds() throws InterruptedException {
       Duration max = WAIT_MAX.plusNanos(Math.max(0, ends.lastDueNanos() - System.nanoTime()));
-      boolean unused =
-          bench.await(
-              "waiting for " + ends.expected() + " ends",
-              max,
-              () -> ends.seen() == ends.expected());
+      bench.await(
+          "waiting for " + ends.expected() + " ends", max, () -> ends.seen() == ends.expected());
     }
 
     List<Figure> figures() {

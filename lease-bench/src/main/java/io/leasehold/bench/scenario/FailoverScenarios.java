@@ -1,11 +1,8 @@
 package io.leasehold.bench.scenario;
 
-import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.bench.cluster.BenchException;
 import io.leasehold.bench.cluster.BenchMember;
-import io.leasehold.bench.etcd.EtcdMethods;
 import io.leasehold.bench.etcd.LeaseRange;
-import io.leasehold.bench.etcd.Tickets;
 import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.load.Latencies;
 import io.leasehold.bench.load.Load;
@@ -43,7 +40,7 @@ final class FailoverScenarios {
 
   private static final long GRANTS_AFTER = 100;
 
-  /** How a leader goes. */
+  /** Begins a leader change. */
   @FunctionalInterface
   private interface Change {
     void begin(Bench bench, BenchMember leader);
@@ -64,17 +61,13 @@ final class FailoverScenarios {
             "the leader is stopped gracefully",
             LEASES,
             ROUNDS,
-            (bench, leader) -> {
-              int unused = leader.process().stop();
-            }),
+            (bench, leader) -> leader.process().stop()),
         failover(
             "failover-move",
             "leadership is transferred",
             LEASES,
             ROUNDS,
-            (bench, leader) -> {
-              BenchMember unused = bench.cluster().moveLeader();
-            }),
+            (bench, leader) -> bench.cluster().moveLeader()),
         failover(
             "promotion-1m",
             "the leader of " + MANY_LEASES + " leases is killed",
@@ -94,10 +87,9 @@ final class FailoverScenarios {
   private static ScenarioResult run(Bench bench, int leaseCount, int rounds, Change change)
       throws InterruptedException {
     if (leaseCount > LEASES) {
-      var unused = bench.grant(bench.leases(leaseCount) - LEASES);
+      bench.grant(bench.leases(leaseCount) - LEASES);
     }
     LeaseRange leases = bench.grant(LEASES);
-    byte[] grant = LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build().toByteArray();
     int warmUpSeconds = bench.warmUpSeconds(WARM_UP_SECONDS);
     CpuTimes before = bench.cpuTimes();
     long beginNanos = System.nanoTime();
@@ -108,22 +100,17 @@ final class FailoverScenarios {
                 RENEWALS_PER_SECOND);
         Load grants =
             Load.start(
-                Bench.unaryLanes(
-                    bench.linksTogether(bench.cluster().members()),
-                    GRANTS_IN_FLIGHT,
-                    EtcdMethods.GRANT,
-                    Tickets.unlimited(),
-                    any -> grant),
+                Bench.grantLanes(
+                    bench.linksTogether(bench.cluster().members()), GRANTS_IN_FLIGHT, TTL_SECONDS),
                 GRANTS_PER_SECOND)) {
-      boolean unusedLeft =
-          renewals.run(Duration.ofSeconds(warmUpSeconds), bench.progress().about("warming up"));
+      renewals.run(Duration.ofSeconds(warmUpSeconds), bench.progress().about("warming up"));
       Gaps gaps = new Gaps();
       Promotions promotions = new Promotions();
       for (int round = 1; round <= rounds; round++) {
         bench.progress().say("change " + round + " of " + rounds);
         BenchMember leader = bench.cluster().leader();
-        var unusedRenewals = renewals.cut();
-        var unusedGrants = grants.cut();
+        renewals.cut();
+        grants.cut();
         change.begin(bench, leader);
         awaitMore(bench, renewals, RENEWALS_AFTER, "renewals");
         awaitMore(bench, grants, GRANTS_AFTER, "grants");

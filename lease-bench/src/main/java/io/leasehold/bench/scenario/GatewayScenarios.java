@@ -23,11 +23,8 @@ final class GatewayScenarios {
     return List.of(
         Scenario.any(
             "json-put-" + IN_FLIGHT,
-            "puts of "
-                + KeyScenarios.VALUE.size()
-                + " bytes as JSON over HTTP/1.1 at the leader, "
-                + IN_FLIGHT
-                + " in flight",
+            "puts of %s bytes as JSON over HTTP/1.1 at the leader, %s in flight"
+                .formatted(KeyScenarios.VALUE.size(), IN_FLIGHT),
             bench ->
                 measure(
                     bench,

@@ -5,7 +5,6 @@ import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.RangeRequest;
 import io.leasehold.bench.etcd.EtcdMethods;
 import io.leasehold.bench.etcd.GuardedPutLane;
-import io.leasehold.bench.etcd.Tickets;
 import io.leasehold.bench.report.ScenarioResult;
 import io.leasehold.bench.wire.ReconnectingLink;
 import java.time.Duration;
@@ -47,11 +46,11 @@ final class KeyScenarios {
         "puts of " + VALUE.size() + " bytes at the leader, " + inFlight + " in flight",
         bench ->
             bench.measure(
-                Bench.unaryLanes(
-                    bench.links(Route.LEADER, Math.min(inFlight, CONNECTIONS_MAX)),
+                bench.calls(
+                    Route.LEADER,
+                    Math.min(inFlight, CONNECTIONS_MAX),
                     inFlight,
                     EtcdMethods.PUT,
-                    Tickets.unlimited(),
                     KeyScenarios::put)));
   }
 
@@ -77,11 +76,11 @@ final class KeyScenarios {
       throws InterruptedException {
     writeKeys(bench);
     return bench.measure(
-        Bench.unaryLanes(
-            bench.links(Route.ALL, CONNECTIONS_MAX),
+        bench.calls(
+            Route.ALL,
+            CONNECTIONS_MAX,
             IN_FLIGHT,
             EtcdMethods.RANGE,
-            Tickets.unlimited(),
             i ->
                 RangeRequest.newBuilder()
                     .setKey(key(i))
@@ -92,9 +91,7 @@ final class KeyScenarios {
 
   /** Writes every key that {@link #key} returns. */
   static void writeKeys(Bench bench) throws InterruptedException {
-    var unused =
-        bench.prepare(
-            "writing keys", EtcdMethods.PUT, IN_FLIGHT, KEYS, PREPARE_MAX, KeyScenarios::put);
+    bench.prepare("writing keys", EtcdMethods.PUT, IN_FLIGHT, KEYS, PREPARE_MAX, KeyScenarios::put);
   }
 
   static byte[] put(long i) {

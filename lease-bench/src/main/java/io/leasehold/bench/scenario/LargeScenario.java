@@ -1,18 +1,13 @@
 package io.leasehold.bench.scenario;
 
-import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.bench.cluster.BenchMember;
-import io.leasehold.bench.etcd.EtcdMethods;
 import io.leasehold.bench.etcd.LeaseRange;
-import io.leasehold.bench.etcd.Tickets;
 import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.load.Load;
 import io.leasehold.bench.measure.CpuTimes;
-import io.leasehold.bench.measure.JavaHeap;
-import io.leasehold.bench.measure.ResidentMemory;
+import io.leasehold.bench.measure.ProcessInfo;
 import io.leasehold.bench.report.Figure;
 import io.leasehold.bench.report.ScenarioResult;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +27,6 @@ final class LargeScenario {
 
   private static final int OTHERS = 1_000;
   private static final int STREAMS = 8;
-  private static final double OTHERS_PER_SECOND = 1_000;
   private static final double GRANTS_PER_SECOND = 1_000;
   private static final int GRANTS_IN_FLIGHT = 256;
   private static final int SECONDS = 60;
@@ -56,68 +50,55 @@ final class LargeScenario {
     List<Figure> figures = new ArrayList<>();
     CpuTimes before = bench.cpuTimes();
     LeaseRange others = bench.grant(OTHERS);
-    var unusedFirst = bench.grant(FIRST_LEASES);
+    bench.grant(FIRST_LEASES);
     BenchMember leader = bench.cluster().leader();
-    double heapBefore = JavaHeap.liveBytes(leader.pid());
+    double heapBefore = ProcessInfo.liveHeapBytes(leader.pid());
     IntervalStats all;
-    try (Load renewals =
-        Load.start(
-            RenewalScenarios.lanes(
-                others, bench.links(Route.ALL, STREAMS), STREAMS, OTHERS / STREAMS),
-            OTHERS_PER_SECOND)) {
+    try (Load renewals = RenewalScenarios.inBackground(bench, others, STREAMS)) {
       long beginNanos = System.nanoTime();
       LeaseRange leases = bench.grant(count);
       figures.add(
           Figure.higher("granting.perSecond", count * 1e9 / (System.nanoTime() - beginNanos)));
       all = renewals.cut();
-      figures.addAll(felt("granting.others", all));
+      figures.addAll(latencyFigures("granting.others", all));
       all.append(withSnapshots(bench, renewals, figures));
       leader = bench.cluster().leader();
-      double heap = JavaHeap.liveBytes(leader.pid());
+      double heap = ProcessInfo.liveHeapBytes(leader.pid());
       figures.add(Figure.lower("heapBytesEach", (heap - heapBefore) / count));
       figures.add(Figure.fact("heapMebibytes", heap / BYTES_IN_MEBIBYTE));
       figures.add(
           Figure.lower(
-              "residentMebibytes", ResidentMemory.bytesOf(leader.pid()) / BYTES_IN_MEBIBYTE));
+              "residentMebibytes", ProcessInfo.residentBytes(leader.pid()) / BYTES_IN_MEBIBYTE));
       renewals.stop();
       figures.add(
           Figure.lower("allStartSeconds", SizeScenarios.restartAll(bench, leases.id(count - 1))));
     }
     figures.add(Figure.fact("leases", count));
-    return ScenarioResult.of(
-        bench.scenario(), 0, all.seconds(), figures, all, bench.cpuSince(before));
+    return bench.result(0, figures, all, before);
   }
 
   /** A light load, so that any waiting is caused by the snapshots. */
   private static IntervalStats withSnapshots(Bench bench, Load renewals, List<Figure> figures)
       throws InterruptedException {
-    byte[] request =
-        LeaseGrantRequest.newBuilder().setTTL(Bench.LONG_TTL_SECONDS).build().toByteArray();
     int seconds = bench.seconds(SECONDS);
     BenchMember leader = bench.cluster().leader();
     Optional<ApplyTimes> applies = ApplyTimes.of(leader);
     try (Load grants =
         Load.start(
-            Bench.unaryLanes(
-                bench.links(Route.ALL, STREAMS),
-                GRANTS_IN_FLIGHT,
-                EtcdMethods.GRANT,
-                Tickets.unlimited(),
-                any -> request),
+            Bench.grantLanes(
+                bench.links(Route.ALL, STREAMS), GRANTS_IN_FLIGHT, Bench.LONG_TTL_SECONDS),
             GRANTS_PER_SECOND)) {
-      boolean unused =
-          grants.run(Duration.ofSeconds(seconds), bench.progress().about("with snapshots"));
-      IntervalStats granted = grants.cut();
+      IntervalStats granted = bench.run(grants, seconds, "with snapshots");
       IntervalStats renewed = renewals.cut();
       applies.ifPresent(times -> figures.addAll(times.since()));
-      figures.addAll(felt("snapshots.grants", granted));
-      figures.addAll(felt("snapshots.others", renewed));
+      figures.addAll(latencyFigures("snapshots.grants", granted));
+      figures.addAll(latencyFigures("snapshots.others", renewed));
       renewed.add(granted);
       return renewed;
     }
   }
 
-  private static List<Figure> felt(String who, IntervalStats account) {
+  private static List<Figure> latencyFigures(String who, IntervalStats account) {
     List<Figure> figures = new ArrayList<>(ScenarioResult.figures(who, account.latencies()));
     figures.add(Figure.lower(who + ".longestGapMillis", account.longestGapMillis()));
     return figures;

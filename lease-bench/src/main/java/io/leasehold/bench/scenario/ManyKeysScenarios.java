@@ -2,20 +2,15 @@ package io.leasehold.bench.scenario;
 
 import com.google.protobuf.ByteString;
 import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
-import io.leasehold.api.etcdserverpb.PutRequest;
-import io.leasehold.api.etcdserverpb.RangeRequest;
 import io.leasehold.api.mvccpb.Event;
 import io.leasehold.bench.cluster.BenchException;
 import io.leasehold.bench.etcd.EtcdMethods;
 import io.leasehold.bench.etcd.LeaseRange;
-import io.leasehold.bench.etcd.Tickets;
-import io.leasehold.bench.etcd.Watchers;
 import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.load.Load;
 import io.leasehold.bench.measure.CpuTimes;
 import io.leasehold.bench.report.Figure;
 import io.leasehold.bench.report.ScenarioResult;
-import io.leasehold.bench.wire.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,20 +24,14 @@ final class ManyKeysScenarios {
   /** Long enough to attach all keys on the slowest machine that is of interest. */
   private static final long TTL_SECONDS = 45;
 
-  private static final int CONNECTIONS = 6;
-  private static final int IN_FLIGHT = 64;
-  private static final double CALLS_PER_SECOND = 100;
   private static final int OTHERS = 1_000;
   private static final int OTHERS_STREAMS = 6;
-  private static final double RENEWALS_PER_SECOND = 1_000;
   private static final int WARM_UP_SECONDS = 20;
   private static final Duration ATTACH_MAX = Duration.ofMinutes(5);
   private static final Duration END_MAX = Duration.ofMinutes(2);
 
   /** Time for the work after the lease ends: flushing memtables and notifying watchers. */
   private static final Duration AFTERMATH = Duration.ofSeconds(1);
-
-  private static final ByteString OTHER_KEY = ByteString.copyFromUtf8("other");
 
   private ManyKeysScenarios() {}
 
@@ -58,56 +47,20 @@ final class ManyKeysScenarios {
   private static ScenarioResult run(Bench bench, long ttlSeconds) throws InterruptedException {
     int warmUpSeconds = bench.warmUpSeconds(WARM_UP_SECONDS);
     LeaseRange others = bench.grant(OTHERS);
-    try (Load renewals =
-            Load.start(
-                RenewalScenarios.lanes(
-                    others,
-                    bench.links(Route.ALL, OTHERS_STREAMS),
-                    OTHERS_STREAMS,
-                    OTHERS / OTHERS_STREAMS),
-                RENEWALS_PER_SECOND);
-        Load puts =
-            load(
-                bench,
-                EtcdMethods.PUT,
-                PutRequest.newBuilder().setKey(OTHER_KEY).build().toByteArray());
-        Load reads =
-            load(
-                bench,
-                EtcdMethods.RANGE,
-                RangeRequest.newBuilder().setKey(OTHER_KEY).build().toByteArray())) {
-      boolean unused =
-          renewals.run(Duration.ofSeconds(warmUpSeconds), bench.progress().about("warming up"));
+    try (Load renewals = RenewalScenarios.inBackground(bench, others, OTHERS_STREAMS);
+        KeyTraffic traffic = new KeyTraffic(bench)) {
+      renewals.run(Duration.ofSeconds(warmUpSeconds), bench.progress().about("warming up"));
       ManyKeys ending = new ManyKeys(bench, ttlSeconds);
-      var unusedRenewals = renewals.cut();
-      var unusedPuts = puts.cut();
-      var unusedReads = reads.cut();
+      renewals.cut();
+      traffic.reset();
       CpuTimes before = bench.cpuTimes();
       List<Figure> figures = new ArrayList<>(ending.end());
-      boolean unusedAfter = renewals.run(AFTERMATH, bench.progress().about("afterwards"));
+      renewals.run(AFTERMATH, bench.progress().about("afterwards"));
       IntervalStats all = renewals.cut();
       figures.addAll(ScenarioResult.figures("renewals", all.latencies()));
-      IntervalStats put = puts.cut();
-      figures.addAll(ScenarioResult.figures("puts", put.latencies()));
-      IntervalStats read = reads.cut();
-      figures.addAll(ScenarioResult.figures("reads", read.latencies()));
-      all.add(put);
-      all.add(read);
-      return ScenarioResult.of(
-          bench.scenario(), warmUpSeconds, all.seconds(), figures, all, bench.cpuSince(before));
+      all.add(traffic.cut(figures));
+      return bench.result(warmUpSeconds, figures, all, before);
     }
-  }
-
-  /** Starts the background load: the same call at a fixed rate. */
-  static Load load(Bench bench, Method method, byte[] request) throws InterruptedException {
-    return Load.start(
-        Bench.unaryLanes(
-            bench.links(Route.ALL, CONNECTIONS),
-            IN_FLIGHT,
-            method,
-            Tickets.unlimited(),
-            any -> request),
-        CALLS_PER_SECOND);
   }
 
   /** The lease, and a watcher on a follower that counts its deleted keys. */
@@ -128,22 +81,18 @@ final class ManyKeysScenarios {
       if (attached != 1) {
         throw new BenchException("attaching " + KEYS + " keys took too long");
       }
-      Watchers unused =
-          WatchScenarios.await(
-              Watchers.open(
-                  bench.links(Route.FOLLOWER, 1).get(0),
-                  1,
-                  any -> Watchers.prefix(prefix),
-                  // A follower may still be receiving the last puts.
-                  (event, nowNanos) -> {
-                    if (event.getType() == Event.EventType.DELETE) {
-                      gone.incrementAndGet();
-                    }
-                  }));
+      WatchScenarios.watchPrefix(
+          bench.links(Route.FOLLOWER, 1).get(0),
+          prefix,
+          // A follower may still be receiving the last puts.
+          (event, nowNanos) -> {
+            if (event.getType() == Event.EventType.DELETE) {
+              gone.incrementAndGet();
+            }
+          });
       if (expires) {
         long leftNanos = dueNanos - System.nanoTime() - TimeUnit.SECONDS.toNanos(1);
-        boolean unusedWait =
-            bench.await("waiting for the end", Duration.ofNanos(leftNanos), () -> false);
+        bench.await("waiting for the end", Duration.ofNanos(leftNanos), () -> false);
       }
     }
 
@@ -156,10 +105,10 @@ final class ManyKeysScenarios {
       } else {
         byte[] revoke =
             LeaseRevokeRequest.newBuilder().setID(lease.firstId()).build().toByteArray();
-        long unused = bench.prepare("revoking", EtcdMethods.REVOKE, 1, 1, END_MAX, any -> revoke);
+        bench.prepare("revoking", EtcdMethods.REVOKE, 1, 1, END_MAX, any -> revoke);
         figures.add(Figure.lower("revokeMillis", (System.nanoTime() - beginNanos) / 1e6));
       }
-      boolean unusedGone = bench.await("waiting for events", END_MAX, () -> gone.get() >= KEYS);
+      bench.await("waiting for events", END_MAX, () -> gone.get() >= KEYS);
       figures.add(Figure.lower("lastEventMillis", (System.nanoTime() - beginNanos) / 1e6));
       figures.add(Figure.fact("events", gone.get()));
       figures.add(Figure.fact("keys", KEYS));

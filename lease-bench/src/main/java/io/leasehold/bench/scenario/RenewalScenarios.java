@@ -14,6 +14,7 @@ import java.util.List;
 final class RenewalScenarios {
   private static final int CONNECTIONS = 16;
   private static final int LEASES = 10_000;
+  private static final double BACKGROUND_PER_SECOND = 1_000;
 
   /** The largest batch that a member accepts. */
   private static final int LEASES_OF_BATCH_MAX = 4_096;
@@ -65,18 +66,19 @@ final class RenewalScenarios {
     return Load.inTurns(lanes);
   }
 
+  /** Starts renewing leases through all members at a fixed rate, as other clients would. */
+  static Load inBackground(Bench bench, LeaseRange leases, int streams)
+      throws InterruptedException {
+    List<ReconnectingLink> links = bench.links(Route.ALL, streams);
+    return Load.start(
+        lanes(leases, links, streams, leases.count() / streams), BACKGROUND_PER_SECOND);
+  }
+
   private static Scenario batches(String name, String where, Route route, int streams) {
-    return Scenario.oursAlone(
+    return Scenario.leaseholdOnly(
         name,
-        "renewals "
-            + where
-            + ", "
-            + LEASES_OF_BATCH_MAX
-            + " leases a message, "
-            + streams
-            + " streams with "
-            + BATCHES_OUTSTANDING
-            + " messages outstanding each",
+        "renewals %s, %s leases a message, %s streams with %s messages outstanding each"
+            .formatted(where, LEASES_OF_BATCH_MAX, streams, BATCHES_OUTSTANDING),
         bench -> batches(bench, route, streams));
   }
 

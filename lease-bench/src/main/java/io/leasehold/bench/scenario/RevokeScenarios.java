@@ -34,13 +34,8 @@ final class RevokeScenarios {
   private static Scenario revokes(int keys, int leases, int inFlight) {
     return Scenario.any(
         "revoke-" + keys + "-keys",
-        "revokes of up to "
-            + leases
-            + " leases with "
-            + keys
-            + " keys each, "
-            + inFlight
-            + " in flight",
+        "revokes of up to %s leases with %s keys each, %s in flight"
+            .formatted(leases, keys, inFlight),
         bench -> run(bench, keys, leases, inFlight));
   }
 

@@ -6,26 +6,17 @@ import java.util.List;
 
 /** Selects the members that clients connect to. */
 public enum Route {
-  LEADER {
-    @Override
-    List<BenchMember> members(BenchCluster cluster) {
-      return List.of(cluster.leader());
-    }
-  },
+  LEADER,
   /** A follower, or the only member of a single-member cluster. */
-  FOLLOWER {
-    @Override
-    List<BenchMember> members(BenchCluster cluster) {
-      return cluster.followers().subList(0, 1);
-    }
-  },
+  FOLLOWER,
   /** All, in turn. */
-  ALL {
-    @Override
-    List<BenchMember> members(BenchCluster cluster) {
-      return cluster.members();
-    }
-  };
+  ALL;
 
-  abstract List<BenchMember> members(BenchCluster cluster);
+  List<BenchMember> members(BenchCluster cluster) {
+    return switch (this) {
+      case LEADER -> List.of(cluster.leader());
+      case FOLLOWER -> cluster.followers().subList(0, 1);
+      case ALL -> cluster.members();
+    };
+  }
 }

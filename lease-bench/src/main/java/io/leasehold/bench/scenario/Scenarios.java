@@ -8,9 +8,9 @@ import java.util.stream.Stream;
 public final class Scenarios {
   private static final List<Scenario> ALL =
       Stream.of(
-              GrantScenarios.all(),
+              LeaseScenarios.grants(),
               RenewalScenarios.all(),
-              ReadScenarios.all(),
+              LeaseScenarios.queries(),
               RevokeScenarios.all(),
               LockScenarios.all(),
               KeyScenarios.all(),
@@ -33,9 +33,9 @@ public final class Scenarios {
     return ALL;
   }
 
-  /** Returns the short scenarios that can run in sequence on any cluster. */
-  public static List<Scenario> simple() {
-    return ALL.stream().filter(scenario -> scenario.needs() == Scenario.Needs.ANY).toList();
+  /** Returns the names of the short scenarios that can run in sequence on any cluster. */
+  public static List<String> simple() {
+    return ALL.stream().filter(scenario -> !scenario.isFresh()).map(Scenario::name).toList();
   }
 
   /** Returns the one of a name. */

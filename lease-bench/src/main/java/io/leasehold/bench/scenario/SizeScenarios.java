@@ -1,19 +1,15 @@
 package io.leasehold.bench.scenario;
 
 import io.grpc.StatusRuntimeException;
-import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.leasehold.bench.cluster.BenchException;
 import io.leasehold.bench.cluster.BenchMember;
-import io.leasehold.bench.etcd.EtcdMethods;
 import io.leasehold.bench.etcd.LeaseRange;
-import io.leasehold.bench.etcd.Tickets;
 import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.load.Load;
 import io.leasehold.bench.measure.CpuTimes;
-import io.leasehold.bench.measure.JavaHeap;
-import io.leasehold.bench.measure.ResidentMemory;
+import io.leasehold.bench.measure.ProcessInfo;
 import io.leasehold.bench.report.Figure;
 import io.leasehold.bench.report.ScenarioResult;
 import java.time.Duration;
@@ -58,11 +54,8 @@ final class SizeScenarios {
             SizeScenarios::start),
         Scenario.fresh(
             "idle",
-            "what "
-                + LEASES
-                + " unrenewed leases cost, beside "
-                + (int) IDLE_GRANTS_PER_SECOND
-                + " grants a second",
+            "what %s unrenewed leases cost, beside %s grants a second"
+                .formatted(LEASES, (int) IDLE_GRANTS_PER_SECOND),
             SizeScenarios::idle),
         Scenario.fresh(
                 "snapshot",
@@ -81,12 +74,12 @@ final class SizeScenarios {
     CpuTimes before = bench.cpuTimes();
     long beginNanos = System.nanoTime();
     // The first calls incur one-time costs that belong to no lease.
-    var unusedFirst = bench.grant(Math.max(1, count / 10));
-    double heapBefore = JavaHeap.liveBytes(leader.pid());
-    double residentBefore = ResidentMemory.bytesOf(leader.pid());
-    var unused = bench.grant(count);
-    double resident = ResidentMemory.bytesOf(leader.pid());
-    double heap = JavaHeap.liveBytes(leader.pid());
+    bench.grant(Math.max(1, count / 10));
+    double heapBefore = ProcessInfo.liveHeapBytes(leader.pid());
+    double residentBefore = ProcessInfo.residentBytes(leader.pid());
+    bench.grant(count);
+    double resident = ProcessInfo.residentBytes(leader.pid());
+    double heap = ProcessInfo.liveHeapBytes(leader.pid());
     List<Figure> figures =
         List.of(
             Figure.lower("heapBytesEach", (heap - heapBefore) / count),
@@ -105,7 +98,7 @@ final class SizeScenarios {
     long beginNanos = System.nanoTime();
     List<Figure> figures = new ArrayList<>();
     BenchMember follower = bench.cluster().followers().get(0);
-    int unused = follower.process().stop();
+    follower.process().stop();
     long startNanos = System.nanoTime();
     follower.process().start();
     awaitServing(bench, follower, lastId);
@@ -150,58 +143,34 @@ final class SizeScenarios {
 
   private static ScenarioResult idle(Bench bench) throws InterruptedException {
     int count = bench.leases(LEASES);
-    var unused = bench.grant(count);
-    byte[] request = LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build().toByteArray();
+    bench.grant(count);
     int warmUpSeconds = bench.warmUpSeconds(IDLE_WARM_UP_SECONDS);
     try (Load grants =
         Load.start(
-            Bench.unaryLanes(
-                bench.links(Route.LEADER, 1),
-                CONNECTIONS,
-                EtcdMethods.GRANT,
-                Tickets.unlimited(),
-                any -> request),
+            Bench.grantLanes(bench.links(Route.LEADER, 1), CONNECTIONS, TTL_SECONDS),
             IDLE_GRANTS_PER_SECOND)) {
-      boolean unusedLeft =
-          grants.run(Duration.ofSeconds(warmUpSeconds), bench.progress().about("warming up"));
-      var unusedWarmUp = grants.cut();
+      bench.run(grants, warmUpSeconds, "warming up");
       CpuTimes before = bench.cpuTimes();
-      boolean unusedMore =
-          grants.run(
-              Duration.ofSeconds(bench.seconds(IDLE_SECONDS)), bench.progress().about("idle"));
-      IntervalStats account = grants.cut();
+      IntervalStats account = bench.run(grants, bench.seconds(IDLE_SECONDS), "idle");
       List<Figure> figures = new ArrayList<>(ScenarioResult.figures("grants", account.latencies()));
       figures.add(Figure.fact("leases", count));
-      return ScenarioResult.of(
-          bench.scenario(),
-          warmUpSeconds,
-          account.seconds(),
-          figures,
-          account,
-          bench.cpuSince(before));
+      return bench.result(warmUpSeconds, figures, account, before);
     }
   }
 
   private static ScenarioResult snapshot(Bench bench) throws InterruptedException {
     int count = bench.leases(LEASES);
-    var unused = bench.grant(count);
-    byte[] request = LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build().toByteArray();
+    bench.grant(count);
     BenchMember leader = bench.cluster().leader();
     long madeBefore = leader.snapshots();
     Optional<ApplyTimes> applies = ApplyTimes.of(leader);
     CpuTimes before = bench.cpuTimes();
     try (Load load =
         Load.closedLoop(
-            Bench.unaryLanes(
-                bench.links(Route.LEADER, CONNECTIONS),
-                SNAPSHOT_GRANTS_IN_FLIGHT,
-                EtcdMethods.GRANT,
-                Tickets.unlimited(),
-                any -> request))) {
-      boolean unusedLeft =
-          load.run(
-              Duration.ofSeconds(bench.seconds(SNAPSHOT_SECONDS)),
-              bench.progress().about("granting"));
+            Bench.grantLanes(
+                bench.links(Route.LEADER, CONNECTIONS), SNAPSHOT_GRANTS_IN_FLIGHT, TTL_SECONDS))) {
+      load.run(
+          Duration.ofSeconds(bench.seconds(SNAPSHOT_SECONDS)), bench.progress().about("granting"));
       boolean isMade =
           bench.await(
               "waiting for a snapshot", SNAPSHOT_MAX, () -> leader.snapshots() > madeBefore);
@@ -216,8 +185,7 @@ final class SizeScenarios {
       figures.add(Figure.higher("perSecond", account.perSecond()));
       figures.addAll(ScenarioResult.figures("", account.latencies()));
       figures.add(Figure.fact("leases", count));
-      return ScenarioResult.of(
-          bench.scenario(), 0, account.seconds(), figures, account, bench.cpuSince(before));
+      return bench.result(0, figures, account, before);
     }
   }
 

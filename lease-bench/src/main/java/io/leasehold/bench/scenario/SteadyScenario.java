@@ -1,16 +1,13 @@
 package io.leasehold.bench.scenario;
 
 import io.grpc.Status;
-import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.bench.cluster.BenchMember;
-import io.leasehold.bench.etcd.EtcdMethods;
 import io.leasehold.bench.etcd.LeaseRange;
-import io.leasehold.bench.etcd.Tickets;
 import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.load.Latencies;
 import io.leasehold.bench.load.Load;
 import io.leasehold.bench.measure.CpuTimes;
-import io.leasehold.bench.measure.ResidentMemory;
+import io.leasehold.bench.measure.ProcessInfo;
 import io.leasehold.bench.report.Figure;
 import io.leasehold.bench.report.ScenarioResult;
 import java.time.Duration;
@@ -47,11 +44,8 @@ final class SteadyScenario {
     return List.of(
         Scenario.fresh(
             "steady",
-            "ten minutes of "
-                + LEASES
-                + " leases renewed every third of "
-                + TTL_SECONDS
-                + " s, 500 grants/s and 500 locks/s",
+            "ten minutes of %s leases renewed every third of %s s, 500 grants/s and 500 locks/s"
+                .formatted(LEASES, TTL_SECONDS),
             SteadyScenario::run));
   }
 
@@ -59,7 +53,6 @@ final class SteadyScenario {
     // Leases that cannot be granted within one TTL could not be kept alive either.
     LeaseRange leases =
         bench.grant(bench.leases(LEASES), TTL_SECONDS, Duration.ofSeconds(GRANT_SECONDS_MAX));
-    byte[] grant = LeaseGrantRequest.newBuilder().setTTL(GRANTED_TTL_SECONDS).build().toByteArray();
     int streams = Math.min(STREAMS, leases.count());
     int outstanding = Math.max(1, Math.min(OUTSTANDING, leases.count() / streams));
     double renewalsPerSecond = (double) leases.count() * RENEWALS_OF_TTL / TTL_SECONDS;
@@ -70,12 +63,8 @@ final class SteadyScenario {
                 renewalsPerSecond);
         Load grants =
             Load.start(
-                Bench.unaryLanes(
-                    bench.links(Route.ALL, CONNECTIONS),
-                    IN_FLIGHT,
-                    EtcdMethods.GRANT,
-                    Tickets.unlimited(),
-                    any -> grant),
+                Bench.grantLanes(
+                    bench.links(Route.ALL, CONNECTIONS), IN_FLIGHT, GRANTED_TTL_SECONDS),
                 GRANTS_PER_SECOND);
         Load locks =
             Load.start(LockScenarios.lanes(bench, IN_FLIGHT, IN_FLIGHT), LOCKS_PER_SECOND)) {
@@ -87,9 +76,7 @@ final class SteadyScenario {
       Bench bench, int leaseCount, Load renewals, Load grants, Load locks)
       throws InterruptedException {
     int warmUpSeconds = bench.warmUpSeconds(WARM_UP_SECONDS);
-    boolean unusedLeft =
-        renewals.run(Duration.ofSeconds(warmUpSeconds), bench.progress().about("warming up"));
-    IntervalStats warmUp = renewals.cut();
+    IntervalStats warmUp = bench.run(renewals, warmUpSeconds, "warming up");
     warmUp.append(grants.cut());
     warmUp.append(locks.cut());
     int seconds = bench.seconds(SECONDS);
@@ -104,7 +91,7 @@ final class SteadyScenario {
         residentHalf = resident(bench);
       }
       Duration span = Duration.ofSeconds(Math.min(SECONDS_OF_SPAN, seconds - begun));
-      boolean unused = renewals.run(span, bench.progress().about("minute " + begun / 60));
+      renewals.run(span, bench.progress().about("minute " + begun / 60));
       IntervalStats account = renewals.cut();
       ofSpans.record((long) (account.latencies().millis(99.9) * 1e6));
       all.append(account);
@@ -138,7 +125,7 @@ final class SteadyScenario {
   private static double resident(Bench bench) {
     double bytes = 0;
     for (BenchMember member : bench.cluster().members()) {
-      bytes += ResidentMemory.bytesOf(member.pid());
+      bytes += ProcessInfo.residentBytes(member.pid());
     }
     return bytes / BYTES_IN_MEBIBYTE;
   }

@@ -9,7 +9,6 @@ import io.leasehold.bench.cluster.BenchException;
 import io.leasehold.bench.cluster.BenchMember;
 import io.leasehold.bench.etcd.EtcdMethods;
 import io.leasehold.bench.etcd.EventLane;
-import io.leasehold.bench.etcd.Tickets;
 import io.leasehold.bench.etcd.Watchers;
 import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.load.Load;
@@ -23,10 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 
@@ -138,20 +134,12 @@ final class WatchScenarios {
     int warmUpSeconds = bench.warmUpSeconds(WARM_UP_SECONDS);
     try (Load load =
         Load.closedLoop(
-            Bench.unaryLanes(
-                bench.links(Route.LEADER, TXNS_IN_FLIGHT),
-                TXNS_IN_FLIGHT,
-                EtcdMethods.TXN,
-                Tickets.unlimited(),
-                any -> request))) {
-      boolean unused =
-          load.run(Duration.ofSeconds(warmUpSeconds), bench.progress().about("warming up"));
-      var unusedWarmUp = load.cut();
+            bench.calls(
+                Route.LEADER, TXNS_IN_FLIGHT, TXNS_IN_FLIGHT, EtcdMethods.TXN, any -> request))) {
+      bench.run(load, warmUpSeconds, "warming up");
       CpuTimes before = bench.cpuTimes();
       long toldBefore = told.get();
-      boolean unusedLeft =
-          load.run(Duration.ofSeconds(bench.seconds(SECONDS)), bench.progress().about("measuring"));
-      IntervalStats account = load.cut();
+      IntervalStats account = bench.run(load, bench.seconds(SECONDS), "measuring");
       long toldMeanwhile = told.get() - toldBefore;
       load.stop();
       long stoppedNanos = System.nanoTime();
@@ -165,13 +153,7 @@ final class WatchScenarios {
       figures.add(Figure.lower("behindMillis", (System.nanoTime() - stoppedNanos) / 1e6));
       figures.addAll(ScenarioResult.figures("txn", account.latencies()));
       opened.forEach(Watchers::close);
-      return ScenarioResult.of(
-          bench.scenario(),
-          warmUpSeconds,
-          account.seconds(),
-          figures,
-          account,
-          bench.cpuSince(before));
+      return bench.result(warmUpSeconds, figures, account, before);
     }
   }
 
@@ -214,18 +196,13 @@ final class WatchScenarios {
       int count = watchers * (i + 1) / streams - first;
       opening.add(Watchers.open(links.get(i + 1), count, n -> requests.apply(first + n), listener));
     }
-    List<Watchers> opened = new ArrayList<>();
-    for (CompletableFuture<Watchers> each : opening) {
-      opened.add(await(each));
-    }
-    return opened;
+    return Bench.results(opening, CREATED_SECONDS_MAX, "watchers were not created");
   }
 
-  static <T> T await(CompletableFuture<T> created) throws InterruptedException {
-    try {
-      return created.get(CREATED_SECONDS_MAX, TimeUnit.SECONDS);
-    } catch (ExecutionException | TimeoutException e) {
-      throw new BenchException("watchers were not created: " + e.getMessage(), e);
-    }
+  /** Opens a watcher of all keys with a prefix, which lasts as long as its link. */
+  static void watchPrefix(ReconnectingLink link, ByteString prefix, Watchers.Listener listener)
+      throws InterruptedException {
+    var opening = Watchers.open(link, 1, any -> Watchers.prefix(prefix), listener);
+    Bench.results(List.of(opening), CREATED_SECONDS_MAX, "watchers were not created");
   }
 }

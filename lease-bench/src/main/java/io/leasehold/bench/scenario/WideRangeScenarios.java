@@ -8,9 +8,7 @@ import io.leasehold.api.etcdserverpb.RequestOp;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.bench.cluster.BenchException;
 import io.leasehold.bench.etcd.EtcdMethods;
-import io.leasehold.bench.etcd.Tickets;
 import io.leasehold.bench.load.IntervalStats;
-import io.leasehold.bench.load.Load;
 import io.leasehold.bench.measure.CpuTimes;
 import io.leasehold.bench.report.Figure;
 import io.leasehold.bench.report.ScenarioResult;
@@ -43,7 +41,6 @@ final class WideRangeScenarios {
 
   private static final String PREFIX = "wide/";
   private static final ByteString END = ByteString.copyFromUtf8("wide0");
-  private static final ByteString OTHER_KEY = ByteString.copyFromUtf8("other");
 
   private WideRangeScenarios() {}
 
@@ -62,11 +59,11 @@ final class WideRangeScenarios {
   private static ScenarioResult pages(Bench bench) throws InterruptedException {
     int keys = put(bench, bench.leases(LISTED_KEYS));
     return bench.measure(
-        Bench.unaryLanes(
-            bench.links(Route.LEADER, PAGES_IN_FLIGHT),
+        bench.calls(
+            Route.LEADER,
+            PAGES_IN_FLIGHT,
             PAGES_IN_FLIGHT,
             EtcdMethods.RANGE,
-            Tickets.unlimited(),
             i ->
                 RangeRequest.newBuilder()
                     .setKey(key((int) (i * PAGE_KEYS % keys)))
@@ -79,35 +76,24 @@ final class WideRangeScenarios {
   private static ScenarioResult delete(Bench bench) throws InterruptedException {
     int keys = put(bench, bench.leases(DELETED_KEYS));
     int warmUpSeconds = bench.warmUpSeconds(WARM_UP_SECONDS);
-    byte[] put = PutRequest.newBuilder().setKey(OTHER_KEY).build().toByteArray();
-    byte[] read = RangeRequest.newBuilder().setKey(OTHER_KEY).build().toByteArray();
     byte[] delete =
         DeleteRangeRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8(PREFIX))
             .setRangeEnd(END)
             .build()
             .toByteArray();
-    try (Load puts = ManyKeysScenarios.load(bench, EtcdMethods.PUT, put);
-        Load reads = ManyKeysScenarios.load(bench, EtcdMethods.RANGE, read)) {
-      boolean unused =
-          puts.run(Duration.ofSeconds(warmUpSeconds), bench.progress().about("warming up"));
-      var unusedPuts = puts.cut();
-      var unusedReads = reads.cut();
+    try (KeyTraffic traffic = new KeyTraffic(bench)) {
+      bench.run(traffic.puts, warmUpSeconds, "warming up");
+      traffic.reset();
       CpuTimes before = bench.cpuTimes();
       long beginNanos = System.nanoTime();
-      long unusedCalls =
-          bench.prepare("deleting", EtcdMethods.DELETE_RANGE, 1, 1, DELETE_MAX, any -> delete);
+      bench.prepare("deleting", EtcdMethods.DELETE_RANGE, 1, 1, DELETE_MAX, any -> delete);
       List<Figure> figures = new ArrayList<>();
       figures.add(Figure.lower("deleteMillis", (System.nanoTime() - beginNanos) / 1e6));
       figures.add(Figure.fact("keys", keys));
-      boolean unusedAfter = puts.run(AFTERMATH, bench.progress().about("afterwards"));
-      IntervalStats all = puts.cut();
-      figures.addAll(ScenarioResult.figures("puts", all.latencies()));
-      IntervalStats readAccount = reads.cut();
-      figures.addAll(ScenarioResult.figures("reads", readAccount.latencies()));
-      all.add(readAccount);
-      return ScenarioResult.of(
-          bench.scenario(), warmUpSeconds, all.seconds(), figures, all, bench.cpuSince(before));
+      traffic.puts.run(AFTERMATH, bench.progress().about("afterwards"));
+      IntervalStats all = traffic.cut(figures);
+      return bench.result(warmUpSeconds, figures, all, before);
     }
   }
 

@@ -34,7 +34,9 @@ public final class StubServer implements AutoCloseable {
     byte[] answer(String path, ByteBuf in, int begin, int length);
 
     /** Whether calls of this method have one request and one response. */
-    boolean isUnary(String path);
+    default boolean isUnary(String path) {
+      return true;
+    }
   }
 
   private final Channel channel;

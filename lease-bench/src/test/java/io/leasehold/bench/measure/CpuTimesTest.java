@@ -43,6 +43,6 @@ final class CpuTimesTest {
     assertThat(now.generatorSeconds()).isPositive();
     assertThat(now.serverSeconds()).containsEntry("gone", 0.0);
     assertThat(now.totalSeconds()).isGreaterThan(now.busySeconds());
-    assertThat(ResidentMemory.bytesOf(ProcessHandle.current().pid())).isGreaterThan(1 << 20);
+    assertThat(ProcessInfo.residentBytes(ProcessHandle.current().pid())).isGreaterThan(1 << 20);
   }
 }

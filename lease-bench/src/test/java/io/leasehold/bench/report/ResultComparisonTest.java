@@ -66,7 +66,8 @@ final class ResultComparisonTest {
 
   private static Measurement measured(String jdk, double perSecond, double p99Millis) {
     return new Measurement(
-        new Conditions(Instant.EPOCH, "made-up", "1", 3, "", jdk, Conditions.Start.COLD, 1),
+        new MeasurementSetup(
+            Instant.EPOCH, "made-up", "1", 3, "", jdk, MeasurementSetup.Start.COLD, 1),
         new ScenarioResult(
             "made-up",
             1,

@@ -36,14 +36,14 @@ final class ScenarioResultTest {
   void everyLineSaysWhatItWasMeasuredOn() {
     Measurement measured =
         new Measurement(
-            new Conditions(
+            new MeasurementSetup(
                 Instant.parse("2026-11-22T11:00:00.5Z"),
                 "leasehold",
                 "3.5.0",
                 3,
                 "mutual TLS",
                 "25.0.1",
-                Conditions.Start.WARM,
+                MeasurementSetup.Start.WARM,
                 2),
             made(Figure.higher("perSecond", 10)));
     assertThat(measured.json())
@@ -60,8 +60,15 @@ final class ScenarioResultTest {
   void unknownValuesAreOmitted() {
     Measurement measured =
         new Measurement(
-            new Conditions(
-                Instant.EPOCH, "127.0.0.1:2379", "3.4.23", 1, "", "", Conditions.Start.UNKNOWN, 1),
+            new MeasurementSetup(
+                Instant.EPOCH,
+                "127.0.0.1:2379",
+                "3.4.23",
+                1,
+                "",
+                "",
+                MeasurementSetup.Start.UNKNOWN,
+                1),
             made());
     assertThat(measured.json()).doesNotContain("jdk").contains("\"start\":\"unknown\"");
     assertThat(ResultTable.of(List.of(measured)).toString()).contains("1 member\n");

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 final class SizingTablesTest {
   private static Measurement measured(String scenario, Figure... figures) {
     return new Measurement(
-        new Conditions(Instant.EPOCH, "leasehold", "1", 3, "open", "25", Conditions.Start.COLD, 1),
+        new MeasurementSetup(
+            Instant.EPOCH, "leasehold", "1", 3, "open", "25", MeasurementSetup.Start.COLD, 1),
         ScenarioResult.of(
             scenario, 0, 1, List.of(figures), new IntervalStats(), new CpuUse(0, Map.of(), 0)));
   }

@@ -1,30 +1,23 @@
 package io.leasehold.bench.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
+import io.leasehold.bench.cluster.BenchCluster;
 import io.leasehold.bench.cluster.BenchTarget;
-import io.leasehold.bench.report.Measurement;
 import io.leasehold.bench.scenario.BenchProgress;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class RunnerTest {
-  private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
-  private final PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
-  private final List<Measurement> measured = new ArrayList<>();
-
   @Test
-  void etcdIsNotAskedForWhatItHasNot() throws Exception {
-    try (Runner runner = runner("renew-batch-leader renew-batch-all", true)) {
-      runner.round(1, measured::add);
-      assertThat(runner.failures()).isZero();
-    }
-    assertThat(measured).isEmpty();
-    assertThat(printed.toString(StandardCharsets.UTF_8))
+  void leaseholdOnlyScenariosAreSkippedOnEtcd() throws Exception {
+    assertThat(skipped("renew-batch-leader renew-batch-all", null))
         .isEqualTo(
             """
             renew-batch-leader: etcd has nothing like it; left out
@@ -33,25 +26,22 @@ final class RunnerTest {
   }
 
   @Test
-  void othersMembersAreNotEnded() throws Exception {
-    try (Runner runner = runner("failover-kill", false)) {
-      runner.round(1, measured::add);
-      assertThat(runner.failures()).isZero();
-    }
-    assertThat(printed.toString(StandardCharsets.UTF_8))
+  void externalMembersAreNotKilled() throws Exception {
+    assertThat(skipped("failover-kill", () -> fail("connected for nothing")))
         .isEqualTo("failover-kill: needs members of our own; left out\n");
   }
 
-  private Runner runner(String scenarios, boolean areOurs) {
-    return new Runner(
-        CommandLine.parse(List.of(scenarios.split(" ", -1)), 1),
-        BenchTarget.ETCD,
-        flags -> {
-          throw new AssertionError("members are started for nothing");
-        },
-        areOurs,
-        new BenchProgress(out, false),
-        out,
-        new ResultLines(out, null));
+  /** Runs scenarios on etcd that must neither measure nor fail, and returns the output. */
+  private static String skipped(String scenarios, @Nullable Supplier<BenchCluster> external)
+      throws InterruptedException {
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
+    RunOptions options = RunOptionsTest.parse(scenarios);
+    try (Runner runner =
+        new Runner(options, BenchTarget.ETCD, external, new BenchProgress(out, false), out)) {
+      runner.round(1, options.scenarios(List.of()), result -> fail("measured " + result));
+      assertThat(runner.failures()).isZero();
+    }
+    return printed.toString(StandardCharsets.UTF_8);
   }
 }

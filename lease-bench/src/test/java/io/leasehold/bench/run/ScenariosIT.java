@@ -2,12 +2,13 @@ package io.leasehold.bench.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.leasehold.bench.scenario.Scenario;
 import io.leasehold.bench.scenario.Scenarios;
 import io.leasehold.harness.Server;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -37,14 +38,12 @@ final class ScenariosIT {
   @Timeout(120)
   void someScenariosOnOneMember() throws Exception {
     Path file = temp.resolve("results.json");
-    int code =
-        run(
-            "run grant-64 renew-leader renew-batch-leader time-to-live revoke-1-keys lock-1"
-                + " put-guarded json-put-64 json-range-64 put-to-event"
-                + " --members 1 --seconds 1 --warm-up 0 --leases 500 --json "
-                + file);
-    assertThat(code).as(printed.toString(StandardCharsets.UTF_8)).isZero();
-    Map<String, JsonObject> results = results(Files.readAllLines(file));
+    measure(
+        "run grant-64 renew-leader renew-batch-leader time-to-live revoke-1-keys lock-1"
+            + " put-guarded json-put-64 json-range-64 put-to-event"
+            + " --members 1 --seconds 1 --warm-up 0 --leases 500 --json "
+            + file);
+    Map<String, JsonNode> results = results(Files.readAllLines(file));
     assertThat(results)
         .containsOnlyKeys(
             "grant-64",
@@ -64,28 +63,24 @@ final class ScenariosIT {
   /** Over mutual TLS, with a user's rights; the same load on etcd, where that is installed. */
   @Test
   @Timeout(240)
-  void closedClustersAreMeasured() throws Exception {
+  void clustersWithUsersAreMeasured() throws Exception {
     for (Server server : Server.present()) {
-      printed.reset();
-      int code =
-          run(
+      Map<String, JsonNode> results =
+          measure(
               "run grant-64 renew-leader put-to-event --users --members 1 --seconds 1"
                   + " --warm-up 0 --leases 500 --target "
                   + server.name().toLowerCase(Locale.ROOT));
-      assertThat(code).as(printed.toString(StandardCharsets.UTF_8)).isZero();
-      Map<String, JsonObject> results = results(printedLines());
+
       assertThat(results).containsOnlyKeys("grant-64", "renew-leader", "put-to-event");
       results.values().forEach(result -> assertMeasuredOver("mutual TLS, users", result));
     }
   }
 
-  private static void assertMeasuredOver(String access, JsonObject result) {
-    String name = result.get("scenario").getAsString();
-    assertThat(result.get("access").getAsString()).as(name).isEqualTo(access);
-    assertThat(result.getAsJsonObject("errors").keySet()).as(name).isEmpty();
-    assertThat(result.getAsJsonObject("figures").get("operations").getAsLong())
-        .as(name)
-        .isPositive();
+  private static void assertMeasuredOver(String access, JsonNode result) {
+    String name = result.get("scenario").asText();
+    assertThat(result.get("access").asText()).as(name).isEqualTo(access);
+    assertThat(result.get("errors").properties()).as(name).isEmpty();
+    assertThat(result.get("figures").get("operations").asLong()).as(name).isPositive();
   }
 
   /** Renewals and JSON over mutual TLS, on both. */
@@ -94,14 +89,12 @@ final class ScenariosIT {
   @Tag("long")
   void bothServersAreMeasuredOverTls() throws Exception {
     for (Server server : Server.present()) {
-      printed.reset();
-      int code =
-          run(
+      Map<String, JsonNode> results =
+          measure(
               "run --tls renew-leader json-put-64 json-range-64 --members 1 --seconds 1"
                   + " --warm-up 1 --leases 500 --target "
                   + server.name().toLowerCase(Locale.ROOT));
-      assertThat(code).as(printed.toString(StandardCharsets.UTF_8)).isZero();
-      Map<String, JsonObject> results = results(printedLines());
+
       assertThat(results).containsOnlyKeys("renew-leader", "json-put-64", "json-range-64");
       results.values().forEach(result -> assertMeasuredOver("mutual TLS", result));
     }
@@ -110,23 +103,20 @@ final class ScenariosIT {
   @Test
   @Timeout(120)
   void fixedRateIsKept() throws Exception {
-    int code = run("run renew-leader --members 1 --seconds 2 --warm-up 3 --rate 200 --leases 300");
-    assertThat(code).as(printed.toString(StandardCharsets.UTF_8)).isZero();
-    JsonObject result = results(printedLines()).get("renew-leader");
+    measure("run renew-leader --members 1 --seconds 2 --warm-up 3 --rate 200 --leases 300");
+    JsonNode result = results(printedLines()).get("renew-leader");
     // The machine may be busy, but what was due is done all the same, and nothing beyond it.
-    assertThat(result.getAsJsonObject("figures").get("operations").getAsLong())
-        .isBetween(100L, 1_100L);
+    assertThat(result.get("figures").get("operations").asLong()).isBetween(100L, 1_100L);
   }
 
   @Test
   @Timeout(60)
   void generatorMeasuresItself() throws Exception {
-    int code =
-        run(
+    Map<String, JsonNode> results =
+        measure(
             "ceiling renew-leader renew-batch-leader grant-256 json-put-64 json-range-64"
                 + " --seconds 1 --warm-up 0");
-    assertThat(code).as(printed.toString(StandardCharsets.UTF_8)).isZero();
-    Map<String, JsonObject> results = results(printedLines());
+
     assertThat(results).hasSize(5);
     results.values().forEach(ScenariosIT::assertMeasured);
   }
@@ -142,57 +132,59 @@ final class ScenariosIT {
   @Timeout(900)
   void everyScenarioTiny() throws Exception {
     String names = Scenarios.all().stream().map(Scenario::name).collect(Collectors.joining(" "));
-    int code =
-        run("run " + names + " --members 3 --heap 384m --seconds 1 --warm-up 1 --leases 2000");
-    assertThat(code).as(printed.toString(StandardCharsets.UTF_8)).isZero();
-    Map<String, JsonObject> results = results(printedLines());
+    Map<String, JsonNode> results =
+        measure("run " + names + " --members 3 --heap 384m --seconds 1 --warm-up 1 --leases 2000");
+
     assertThat(results)
         .containsOnlyKeys(Scenarios.all().stream().map(Scenario::name).toArray(String[]::new));
-    JsonObject lateness = results.get("expiry-lateness").getAsJsonObject("figures");
+    JsonNode lateness = results.get("expiry-lateness").get("figures");
     assertThat(lateness.get("seen")).isEqualTo(lateness.get("expected"));
     // Rule S1: no lease ends before its time.
-    assertThat(lateness.get("earliestMillis").getAsDouble()).isPositive();
-    assertThat(
-            results.get("snapshot").getAsJsonObject("figures").get("snapshotsOfLeader").getAsLong())
+    assertThat(lateness.get("earliestMillis").asDouble()).isPositive();
+    assertThat(results.get("snapshot").get("figures").get("snapshotsOfLeader").asLong())
         .isPositive();
-    assertThat(results.get("steady").getAsJsonObject("figures").get("leasesLost").getAsLong())
-        .isZero();
+    assertThat(results.get("steady").get("figures").get("leasesLost").asLong()).isZero();
   }
 
-  private int run(String words) throws InterruptedException {
-    return commands.run(List.of(words.split(" ", -1)));
+  /** Runs a command that must succeed, and returns the results that it prints, by scenario. */
+  private Map<String, JsonNode> measure(String words) throws IOException {
+    printed.reset();
+    assertThat(run(words)).as(printed.toString(StandardCharsets.UTF_8)).isZero();
+    return results(printedLines());
+  }
+
+  private int run(String words) {
+    return commands.parser().execute(words.split(" ", -1));
   }
 
   private List<String> printedLines() {
     return printed.toString(StandardCharsets.UTF_8).lines().toList();
   }
 
-  private static Map<String, JsonObject> results(List<String> lines) {
-    Map<String, JsonObject> results = new LinkedHashMap<>();
+  private static Map<String, JsonNode> results(List<String> lines) throws IOException {
+    Map<String, JsonNode> results = new LinkedHashMap<>();
     for (String line : lines) {
       if (line.startsWith("{")) {
-        JsonObject result = JsonParser.parseString(line).getAsJsonObject();
-        results.put(result.get("scenario").getAsString(), result);
+        JsonNode result = new JsonMapper().readTree(line);
+        results.put(result.get("scenario").asText(), result);
       }
     }
     return results;
   }
 
-  private static void assertMeasured(JsonObject result) {
-    JsonObject figures = result.getAsJsonObject("figures");
-    String name = result.get("scenario").getAsString();
-    assertThat(figures.get("operations").getAsLong()).as(name).isPositive();
-    assertThat(figures.get("perSecond").getAsDouble()).as(name).isPositive();
-    assertThat(figures.get("p50Millis").getAsDouble())
+  private static void assertMeasured(JsonNode result) {
+    JsonNode figures = result.get("figures");
+    String name = result.get("scenario").asText();
+    assertThat(figures.get("operations").asLong()).as(name).isPositive();
+    assertThat(figures.get("perSecond").asDouble()).as(name).isPositive();
+    assertThat(figures.get("p50Millis").asDouble())
         .as(name)
         .isPositive()
-        .isLessThanOrEqualTo(figures.get("maxMillis").getAsDouble());
-    assertThat(result.getAsJsonObject("errors").keySet()).as(name).isEmpty();
-    assertThat(result.getAsJsonObject("serverCpuSeconds").keySet()).as(name).hasSize(1);
-    assertThat(result.get("seconds").getAsDouble()).as(name).isPositive();
-    assertThat(result.get("members").getAsInt()).as(name).isEqualTo(1);
-    assertThat(result.get("jdk").getAsString())
-        .as(name)
-        .isEqualTo(System.getProperty("java.version"));
+        .isLessThanOrEqualTo(figures.get("maxMillis").asDouble());
+    assertThat(result.get("errors").properties()).as(name).isEmpty();
+    assertThat(result.get("serverCpuSeconds").properties()).as(name).hasSize(1);
+    assertThat(result.get("seconds").asDouble()).as(name).isPositive();
+    assertThat(result.get("members").asInt()).as(name).isEqualTo(1);
+    assertThat(result.get("jdk").asText()).as(name).isEqualTo(System.getProperty("java.version"));
   }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -120,27 +119,19 @@ final class Http1ConnectionTest {
   }
 
   @Test
-  void answererSpeaksHttp1() throws Exception {
+  void stubServerSpeaksHttp1() throws Exception {
     BlockingQueue<String> heard = new LinkedBlockingQueue<>();
     StubServer.Answers answers =
-        new StubServer.Answers() {
-          @Override
-          public byte[] answer(String path, ByteBuf in, int begin, int length) {
-            byte[] content = ByteBufUtil.getBytes(in, begin, length);
-            heard.add(path + " " + new String(content, StandardCharsets.UTF_8));
-            return content;
-          }
-
-          @Override
-          public boolean isUnary(String path) {
-            return true;
-          }
+        (path, in, begin, length) -> {
+          byte[] content = ByteBufUtil.getBytes(in, begin, length);
+          heard.add(path + " " + new String(content, StandardCharsets.UTF_8));
+          return content;
         };
-    try (StubServer answerer = new StubServer(loops, answers)) {
+    try (StubServer stubServer = new StubServer(loops, answers)) {
       connection =
           new Http1Connection(
               loop,
-              new InetSocketAddress(InetAddress.getLoopbackAddress(), answerer.port()),
+              new InetSocketAddress(InetAddress.getLoopbackAddress(), stubServer.port()),
               null,
               PATH);
       for (int i = 1; i <= 3; i++) {

@@ -8,9 +8,11 @@ import com.google.protobuf.UnknownFieldSet;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
+import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.stub.StreamObserver;
 import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.api.etcdserverpb.LeaseGrantResponse;
@@ -31,6 +33,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +56,7 @@ final class WireTest {
   private static final int MANY = 20_000;
 
   private final LoadEventLoops loops = new LoadEventLoops(1);
+  private final EventLoop loop = loops.all().get(0);
   private Server server;
   private BenchConnection connection;
 
@@ -62,7 +67,7 @@ final class WireTest {
   }
 
   private static Server serve(BindableService service, int window) throws IOException {
-    return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+    return NettyServerBuilder.forAddress(loopback(0))
         .initialFlowControlWindow(window)
         .addService(service)
         .build()
@@ -70,9 +75,7 @@ final class WireTest {
   }
 
   private BenchConnection connectTo(int port) throws Exception {
-    return LoadEventLoops.connect(
-            loops.all().get(0), new InetSocketAddress(InetAddress.getLoopbackAddress(), port), null)
-        .get(10, TimeUnit.SECONDS);
+    return LoadEventLoops.connect(loop, loopback(port), null).get(10, TimeUnit.SECONDS);
   }
 
   @AfterEach
@@ -84,45 +87,38 @@ final class WireTest {
 
   @Test
   void callIsAnswered() throws Exception {
-    Heard heard = new Heard();
-    unary(GRANT, LeaseGrantRequest.newBuilder().setID(7).setTTL(60).build().toByteArray(), heard);
-    heard.awaitEnd();
-    LeaseGrantResponse answer = LeaseGrantResponse.parseFrom(heard.messages.remove());
+    Received received =
+        call(GRANT, LeaseGrantRequest.newBuilder().setID(7).setTTL(60).build().toByteArray());
+    LeaseGrantResponse answer = LeaseGrantResponse.parseFrom(received.messages.remove());
     assertThat(answer.getID()).isEqualTo(7);
     assertThat(answer.getTTL()).isEqualTo(60);
-    assertThat(heard.code).isEqualTo(Status.Code.OK);
+    assertThat(received.code).isEqualTo(Status.Code.OK);
   }
 
   @Test
   void refusalHasItsStatusAndItsWords() throws Exception {
-    Heard heard = new Heard();
-    unary(REVOKE, LeaseRevokeRequest.newBuilder().setID(9).build().toByteArray(), heard);
-    heard.awaitEnd();
-    assertThat(heard.code).isEqualTo(Status.Code.NOT_FOUND);
-    assertThat(heard.text).isEqualTo("no lease 9");
-    assertThat(heard.messages).isEmpty();
+    Received received =
+        call(REVOKE, LeaseRevokeRequest.newBuilder().setID(9).build().toByteArray());
+    assertThat(received.code).isEqualTo(Status.Code.NOT_FOUND);
+    assertThat(received.text).isEqualTo("no lease 9");
+    assertThat(received.messages).isEmpty();
   }
 
   @Test
   void consecutiveRejectionsAreEachReported() throws Exception {
     for (int i = 1; i <= 3; i++) {
-      Heard refused = new Heard();
-      unary(REVOKE, LeaseRevokeRequest.newBuilder().setID(i).build().toByteArray(), refused);
-      refused.awaitEnd();
+      Received refused =
+          call(REVOKE, LeaseRevokeRequest.newBuilder().setID(i).build().toByteArray());
       assertThat(refused.text).isEqualTo("no lease " + i);
-      Heard granted = new Heard();
-      unary(GRANT, LeaseGrantRequest.newBuilder().setID(i).build().toByteArray(), granted);
-      granted.awaitEnd();
+      Received granted = call(GRANT, LeaseGrantRequest.newBuilder().setID(i).build().toByteArray());
       assertThat(granted.code).isEqualTo(Status.Code.OK);
     }
   }
 
   @Test
   void answerOfManyFramesIsPutTogether() throws Exception {
-    Heard heard = new Heard();
-    unary(LEASES, new byte[0], heard);
-    heard.awaitEnd();
-    LeaseLeasesResponse answer = LeaseLeasesResponse.parseFrom(heard.messages.remove());
+    Received received = call(LEASES, new byte[0]);
+    LeaseLeasesResponse answer = LeaseLeasesResponse.parseFrom(received.messages.remove());
     assertThat(answer.getLeasesCount()).isEqualTo(MANY);
     assertThat(answer.getLeases(MANY - 1).getID()).isEqualTo(MANY);
   }
@@ -133,23 +129,20 @@ final class WireTest {
     connection.close();
     server = serve(new Leases(), 1 << 10);
     connection = connectTo(server.getPort());
-    Heard heard = new Heard();
-    loops
-        .all()
-        .get(0)
-        .execute(
-            () -> {
-              Call call = connection.open(KEEP_ALIVE, heard);
-              for (int i = 1; i <= MANY; i++) {
-                call.send(LeaseKeepAliveRequest.newBuilder().setID(i).build().toByteArray());
-              }
-              call.end();
-              connection.flush();
-            });
-    heard.awaitEnd();
-    assertThat(heard.code).isEqualTo(Status.Code.OK);
+    Received received = new Received();
+    loop.execute(
+        () -> {
+          Call call = connection.open(KEEP_ALIVE, received);
+          for (int i = 1; i <= MANY; i++) {
+            call.send(LeaseKeepAliveRequest.newBuilder().setID(i).build().toByteArray());
+          }
+          call.end();
+          connection.flush();
+        });
+    received.awaitEnd();
+    assertThat(received.code).isEqualTo(Status.Code.OK);
     List<Long> ids = new ArrayList<>();
-    for (byte[] message : heard.messages) {
+    for (byte[] message : received.messages) {
       ids.add(LeaseKeepAliveResponse.parseFrom(message).getID());
     }
     assertThat(ids).hasSize(MANY).isSorted();
@@ -157,32 +150,24 @@ final class WireTest {
 
   @Test
   void lostConnectionEndsItsCalls() throws Exception {
-    Heard heard = new Heard();
-    unary(TIME_TO_LIVE, new byte[0], heard);
+    Received received = new Received();
+    unary(TIME_TO_LIVE, new byte[0], received);
     server.shutdownNow();
-    heard.awaitEnd();
-    assertThat(heard.code).isEqualTo(Status.Code.UNAVAILABLE);
+    received.awaitEnd();
+    assertThat(received.code).isEqualTo(Status.Code.UNAVAILABLE);
   }
 
   @Test
-  void linkFindsItsWayBack() throws Exception {
+  void linkReconnects() throws Exception {
     ReconnectingLink link =
-        ReconnectingLink.open(
-                loops.all().get(0),
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), server.getPort()),
-                null)
-            .get(10, TimeUnit.SECONDS);
+        ReconnectingLink.open(loop, loopback(server.getPort()), null).get(10, TimeUnit.SECONDS);
     int port = server.getPort();
     BenchConnection first = onLoop(link::connection);
     server.shutdownNow().awaitTermination();
     while (onLoop(() -> first.isOpen())) {
       Thread.onSpinWait();
     }
-    server =
-        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
-            .addService(new Leases())
-            .build()
-            .start();
+    server = NettyServerBuilder.forAddress(loopback(port)).addService(new Leases()).build().start();
     BenchConnection second = onLoop(link::connection);
     while (second == null) {
       second = onLoop(link::connection);
@@ -202,65 +187,42 @@ final class WireTest {
                     .addLengthDelimited(ByteString.copyFrom(new byte[3 << 14]))
                     .build())
             .build();
-    Heard heard = new Heard();
-    unary(
-        GRANT,
-        LeaseGrantRequest.newBuilder().setTTL(60).setUnknownFields(padding).build().toByteArray(),
-        heard);
-    heard.awaitEnd();
-    assertThat(LeaseGrantResponse.parseFrom(heard.messages.remove()).getTTL()).isEqualTo(60);
+    Received received =
+        call(
+            GRANT,
+            LeaseGrantRequest.newBuilder()
+                .setTTL(60)
+                .setUnknownFields(padding)
+                .build()
+                .toByteArray());
+    assertThat(LeaseGrantResponse.parseFrom(received.messages.remove()).getTTL()).isEqualTo(60);
   }
 
   @Test
-  void messageThatNoFirstWindowTakesIsRefused() {
-    assertThatThrownBy(() -> onLoop(() -> connection.unary(GRANT, new byte[1 << 16], new Heard())))
+  void messageLargerThanTheInitialWindowIsRefused() {
+    assertThatThrownBy(
+            () -> onLoop(() -> connection.unary(GRANT, new byte[1 << 16], new Received())))
         .hasRootCauseInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
-  void answererPutsFramesTogether() throws Exception {
+  void stubServerPutsFramesTogether() throws Exception {
     StubServer.Answers lengths =
-        new StubServer.Answers() {
-          @Override
-          public byte[] answer(String path, ByteBuf in, int begin, int length) {
-            return Integer.toString(length).getBytes(StandardCharsets.US_ASCII);
-          }
-
-          @Override
-          public boolean isUnary(String path) {
-            return true;
-          }
-        };
-    try (StubServer answerer = new StubServer(loops, lengths)) {
+        (path, in, begin, length) -> Integer.toString(length).getBytes(StandardCharsets.US_ASCII);
+    try (StubServer stubServer = new StubServer(loops, lengths)) {
       connection.close();
-      connection = connectTo(answerer.port());
-      Heard heard = new Heard();
-      unary(GRANT, new byte[60_000], heard);
-      heard.awaitEnd();
-      assertThat(heard.messages.remove()).asString().isEqualTo("60000");
+      connection = connectTo(stubServer.port());
+      Received received = call(GRANT, new byte[60_000]);
+      assertThat(received.messages.remove()).asString().isEqualTo("60000");
     }
   }
 
   @Test
-  void answererSpeaksGrpc() throws Exception {
-    StubServer.Answers echo =
-        new StubServer.Answers() {
-          @Override
-          public byte[] answer(String path, ByteBuf in, int begin, int length) {
-            return ByteBufUtil.getBytes(in, begin, length);
-          }
-
-          @Override
-          public boolean isUnary(String path) {
-            return true;
-          }
-        };
-    try (StubServer answerer = new StubServer(loops, echo)) {
+  void stubServerSpeaksGrpc() throws Exception {
+    StubServer.Answers echo = (path, in, begin, length) -> ByteBufUtil.getBytes(in, begin, length);
+    try (StubServer stubServer = new StubServer(loops, echo)) {
       var channel =
-          io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder.forAddress(
-                  "127.0.0.1", answerer.port())
-              .usePlaintext()
-              .build();
+          NettyChannelBuilder.forAddress("127.0.0.1", stubServer.port()).usePlaintext().build();
       for (int i = 1; i <= 3; i++) {
         // Both messages have the ID in the same field.
         LeaseTimeToLiveRequest question = LeaseTimeToLiveRequest.newBuilder().setID(i).build();
@@ -276,25 +238,34 @@ final class WireTest {
     }
   }
 
+  /** Makes a unary call and waits for its end. */
+  private Received call(Method method, byte[] request) throws InterruptedException {
+    Received received = new Received();
+    unary(method, request, received);
+    received.awaitEnd();
+    return received;
+  }
+
+  private static InetSocketAddress loopback(int port) {
+    return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+  }
+
   private void unary(Method method, byte[] request, CallListener listener) {
-    loops
-        .all()
-        .get(0)
-        .execute(
-            () -> {
-              Call unused = connection.unary(method, request, listener);
-              connection.flush();
-            });
+    loop.execute(
+        () -> {
+          Call unused = connection.unary(method, request, listener);
+          connection.flush();
+        });
   }
 
-  private <T> @Nullable T onLoop(java.util.concurrent.Callable<T> action) throws Exception {
-    return loops.all().get(0).submit(action).get(10, TimeUnit.SECONDS);
+  private <T> @Nullable T onLoop(Callable<T> action) throws Exception {
+    return loop.submit(action).get(10, TimeUnit.SECONDS);
   }
 
-  /** What came of a call. */
-  private static final class Heard implements CallListener {
+  /** Collects the messages and the status of a call. */
+  private static final class Received implements CallListener {
     final BlockingQueue<byte[]> messages = new LinkedBlockingQueue<>();
-    final java.util.concurrent.CountDownLatch end = new java.util.concurrent.CountDownLatch(1);
+    final CountDownLatch end = new CountDownLatch(1);
     volatile Status.Code code = Status.Code.UNKNOWN;
     volatile String text = "";
 

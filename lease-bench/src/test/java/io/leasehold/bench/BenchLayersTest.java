@@ -8,7 +8,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-final class LayersTest {
+final class BenchLayersTest {
   private final JavaClasses generator =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
@@ -61,16 +61,12 @@ final class LayersTest {
         .definedBy("..bench.scenario..")
         .layer("run")
         .definedBy("..bench.run..")
-        .layer("main")
-        .definedBy("io.leasehold.bench")
-        .whereLayer("main")
-        .mayNotBeAccessedByAnyLayer()
         .whereLayer("run")
-        .mayOnlyBeAccessedByLayers("main")
+        .mayNotBeAccessedByAnyLayer()
         .whereLayer("scenario")
         .mayOnlyBeAccessedByLayers("run")
         .whereLayer("cluster")
-        .mayOnlyBeAccessedByLayers("scenario", "run", "main")
+        .mayOnlyBeAccessedByLayers("scenario", "run")
         .whereLayer("report")
         .mayOnlyBeAccessedByLayers("scenario", "run")
         .whereLayer("measure")

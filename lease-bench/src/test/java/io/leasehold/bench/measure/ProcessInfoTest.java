@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-final class JavaVersionTest {
+final class ProcessInfoTest {
   @Test
   void ownVersionIsFound() {
-    assertThat(JavaVersion.of(ProcessHandle.current().pid()))
+    assertThat(ProcessInfo.javaVersion(ProcessHandle.current().pid()))
         .isEqualTo(System.getProperty("java.version"));
   }
 
   @Test
   void aProcessThatIsNotRunningHasNoVersion() {
-    assertThat(JavaVersion.of(0)).isEmpty();
+    assertThat(ProcessInfo.javaVersion(0)).isEmpty();
   }
 }

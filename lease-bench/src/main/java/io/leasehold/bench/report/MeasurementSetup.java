@@ -19,7 +19,7 @@ import java.util.StringJoiner;
  * @param start what the members had run before
  * @param round the repetition, counted from 1
  */
-public record Conditions(
+public record MeasurementSetup(
     Instant at,
     String target,
     String version,
