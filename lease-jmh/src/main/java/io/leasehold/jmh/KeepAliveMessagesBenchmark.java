@@ -4,25 +4,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveResponse;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
-import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
-import org.openjdk.jmh.annotations.Scope;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.Warmup;
 
 /** Measures the serialization cost of keepalive messages. */
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.NANOSECONDS)
-@Fork(1)
-@Warmup(iterations = 3, time = 1)
-@Measurement(iterations = 5, time = 1)
-@State(Scope.Benchmark)
-public class KeepAliveMessagesBenchmark {
+public class KeepAliveMessagesBenchmark extends NanosecondBenchmark {
   private static final long LEASE_ID = 0x326975934c41a2b5L;
 
   private final byte[] request =

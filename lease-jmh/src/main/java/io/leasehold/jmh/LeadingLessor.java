@@ -17,6 +17,7 @@ import io.leasehold.core.state.StateStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,11 +107,7 @@ final class LeadingLessor implements LeaseChangeListener {
   }
 
   Lessor lessor() {
-    Lessor current = lessor;
-    if (current == null) {
-      throw new IllegalStateException("the member was not promoted");
-    }
-    return current;
+    return Objects.requireNonNull(lessor, "the member was not promoted");
   }
 
   LeaseStateMachine machine() {

@@ -37,7 +37,7 @@ public class LeaseSchedulerBenchmark {
 
   @Setup(Level.Invocation)
   public void grant() {
-    leading = new LeadingLessor(new NoStore(), new MemoryKeyStore());
+    leading = new LeadingLessor(new DiscardingStore(), new MemoryKeyStore());
     leading.grant(leases, TTL);
   }
 

@@ -3,28 +3,13 @@ package io.leasehold.jmh;
 import io.leasehold.core.key.MemoryKeyStore;
 import io.leasehold.core.lessor.Lessor;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.Warmup;
 
 /** Measures a leader's in-memory lease renewal. */
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.NANOSECONDS)
-@Fork(1)
-@Warmup(iterations = 3, time = 1)
-@Measurement(iterations = 5, time = 1)
-@State(Scope.Benchmark)
 @SuppressWarnings("NullAway.Init") // JMH has the state made first
-public class LessorBenchmark {
+public class LessorBenchmark extends NanosecondBenchmark {
   private static final Duration TTL = Duration.ofHours(1);
 
   /** Each renewal is a little later than the one before, as by a clock. */
@@ -40,7 +25,7 @@ public class LessorBenchmark {
 
   @Setup
   public void grant() {
-    LeadingLessor leading = new LeadingLessor(new NoStore(), new MemoryKeyStore());
+    LeadingLessor leading = new LeadingLessor(new DiscardingStore(), new MemoryKeyStore());
     leading.grant(leases, TTL);
     lessor = leading.lessor();
     nowNanos = leading.nowNanos();

@@ -12,6 +12,7 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
+/** Tests that each benchmark runs and does the work that it claims to measure. */
 @Timeout(120)
 final class BenchmarksTest {
   private static final int LEASES = 2000;

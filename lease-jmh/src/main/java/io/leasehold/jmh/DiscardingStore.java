@@ -9,7 +9,7 @@ import io.leasehold.core.state.StateStore;
 import java.util.function.Consumer;
 
 /** Discards all writes, so that only in-memory work is measured. */
-final class NoStore implements StateStore {
+final class DiscardingStore implements StateStore {
   @Override
   public void putLease(long leaseId, long ttlMillis, long endMillis, Holder holder) {}
 
