@@ -110,6 +110,7 @@
     <freemarker.version>2.3.35</freemarker.version>
     <jsoup.version>1.21.2</jsoup.version>
     <picocli.version>4.7.7</picocli.version>
+    <record-builder.version>47</record-builder.version>
     <awaitility.version>4.3.0</awaitility.version>
     <junit.version>5.13.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -366,6 +367,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.soabase.record-builder</groupId>
+        <artifactId>record-builder-core</artifactId>
+        <version>${record-builder.version}</version>
       </dependency>
       <dependency>
         <groupId>org.awaitility</groupId>

@@ -2,13 +2,13 @@ package io.leasehold.jepsen.check;
 
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.KeyRange;
 import io.leasehold.jepsen.history.MemberState;
 import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.history.Op.Result;
 import io.leasehold.jepsen.history.Phase;
+import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.RecordedKeyValue;
 import io.leasehold.jepsen.history.Request;
-import io.leasehold.jepsen.history.Result;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -152,7 +152,7 @@ final class Durability implements Checker {
     private final Map<String, Op> writers = new HashMap<>();
     private final Map<String, Long> deleted = new HashMap<>();
     private final Set<String> mayBeDeleted = new HashSet<>();
-    private final List<KeyRange> mayBeDeletedRanges = new ArrayList<>();
+    private final List<RecordedKeyRange> mayBeDeletedRanges = new ArrayList<>();
 
     private final RunParameters parameters;
     private final Findings findings;
@@ -205,7 +205,7 @@ final class Durability implements Checker {
       }
     }
 
-    void judge(Op op, KeyRange range, Answer.Ranged ranged, LeaseLives leases) {
+    void judge(Op op, RecordedKeyRange range, Answer.Ranged ranged, LeaseLives leases) {
       Map<String, RecordedKeyValue> found = new HashMap<>();
       ranged.found().forEach(each -> found.put(each.key(), each));
       if (range.isOneKey()) {

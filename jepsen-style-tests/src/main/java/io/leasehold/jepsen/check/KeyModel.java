@@ -2,7 +2,7 @@ package io.leasehold.jepsen.check;
 
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Event;
-import io.leasehold.jepsen.history.KeyRange;
+import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.RecordedKeyValue;
 import io.leasehold.jepsen.history.Request;
 import java.util.ArrayList;
@@ -138,12 +138,12 @@ final class KeyModel {
     };
   }
 
-  private Collection<RecordedKeyValue> in(KeyRange range) {
+  private Collection<RecordedKeyValue> in(RecordedKeyRange range) {
     if (range.isOneKey()) {
       RecordedKeyValue found = keys.get(range.key());
       return found == null ? List.of() : List.of(found);
     }
-    if (range.end().equals(KeyRange.NO_END)) {
+    if (range.end().equals(RecordedKeyRange.NO_END)) {
       return keys.tailMap(range.key(), true).values();
     }
     return range.end().compareTo(range.key()) < 0

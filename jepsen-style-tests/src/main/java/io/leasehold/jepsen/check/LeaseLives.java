@@ -65,7 +65,7 @@ final class LeaseLives {
     }
     if (op.isOk()) {
       Writes.forEachDone(op, (request, answer) -> readKeys(op, request, answer));
-    } else if (op.refusedForWantOfItsLease()) {
+    } else if (op.isLeaseNotFound()) {
       // With several puts, it is unknown which lease was missing.
       Set<Long> named = new HashSet<>();
       Writes.forEachPart(
@@ -88,7 +88,7 @@ final class LeaseLives {
       life.revokeTried(op);
     }
     Answer answer = op.answer();
-    if (op.refusedForWantOfItsLease()
+    if (op.isLeaseNotFound()
         || answer instanceof Answer.Revoked
         || (answer instanceof Answer.Renewed renewed && !renewed.isAlive())
         || (answer instanceof Answer.TimeLeft left && left.isGone())) {

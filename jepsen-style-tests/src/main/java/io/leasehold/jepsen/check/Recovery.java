@@ -34,7 +34,7 @@ final class Recovery implements Checker {
     Map<String, Op> tried = new TreeMap<>();
     Map<String, Long> askedSince = new TreeMap<>();
     for (Op op : history.ops()) {
-      boolean asked = isWrite(op.request()) && !op.refusedForWantOfItsLease();
+      boolean asked = isWrite(op.request()) && !op.isLeaseNotFound();
       if (!asked || op.node().isEmpty() || op.invokedNanos() < healedNanos) {
         continue;
       }

@@ -5,8 +5,8 @@ import io.leasehold.jepsen.check.Linearizability.Kind;
 import io.leasehold.jepsen.check.Linearizability.Search;
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.KeyRange;
 import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.Request;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -83,11 +83,11 @@ final class Registers implements Checker {
       Evidence evidence, IdentityHashMap<Call, Op> sources) {
     Map<String, List<Call>> registers = new TreeMap<>();
     Set<String> other = new HashSet<>();
-    Set<KeyRange> otherRanges = new HashSet<>();
+    Set<RecordedKeyRange> otherRanges = new HashSet<>();
     for (Op op : evidence.history().ops()) {
       if (op.request() instanceof Request.Acquire acquire) {
-        otherRanges.add(KeyRange.one(acquire.lock()));
-        otherRanges.add(KeyRange.prefix(acquire.lock() + "/"));
+        otherRanges.add(RecordedKeyRange.one(acquire.lock()));
+        otherRanges.add(RecordedKeyRange.prefix(acquire.lock() + "/"));
       }
       if (!(op.request() instanceof Request.OnKeys request)) {
         continue;

@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.check;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -28,6 +29,7 @@ import java.util.concurrent.TimeUnit;
  * @param stalledShareMax of the run, in which the harness may have been stalled
  * @param minimums minimum counts for a valid run, by the names of {@link Counters}
  */
+@RecordBuilder
 public record RunParameters(
     double rho,
     long latenessNanosMax,
@@ -42,7 +44,8 @@ public record RunParameters(
     long recoveryNanosMax,
     Belief belief,
     double stalledShareMax,
-    Map<String, Double> minimums) {
+    Map<String, Double> minimums)
+    implements RunParametersBuilder.With {
   public RunParameters {
     if (rho < 0 || rho >= 1) {
       throw new IllegalArgumentException("rho " + rho);
@@ -105,257 +108,5 @@ public record RunParameters(
   /** How long a client relies on a TTL by its own clock, as measured on any other clock. */
   long believedNanos(long ttlSeconds) {
     return (long) Math.floor(ttlSeconds * 1e9 * (1 - rho) / (1 + rho));
-  }
-
-  public RunParameters withRho(double rho) {
-    return new RunParameters(
-        rho,
-        latenessNanosMax,
-        latenessNanosMaxByFault,
-        quorumLossFaults,
-        observationNanosMax,
-        leaderChangeNanosMax,
-        outageNanosMin,
-        renewableTtlSecondsMin,
-        minorityFaultsOnly,
-        watchLagNanosMax,
-        recoveryNanosMax,
-        belief,
-        stalledShareMax,
-        minimums);
-  }
-
-  public RunParameters withLatenessNanosMax(long latenessNanosMax) {
-    return new RunParameters(
-        rho,
-        latenessNanosMax,
-        latenessNanosMaxByFault,
-        quorumLossFaults,
-        observationNanosMax,
-        leaderChangeNanosMax,
-        outageNanosMin,
-        renewableTtlSecondsMin,
-        minorityFaultsOnly,
-        watchLagNanosMax,
-        recoveryNanosMax,
-        belief,
-        stalledShareMax,
-        minimums);
-  }
-
-  public RunParameters withLatenessNanosMaxByFault(Map<String, Long> latenessNanosMaxByFault) {
-    return new RunParameters(
-        rho,
-        latenessNanosMax,
-        latenessNanosMaxByFault,
-        quorumLossFaults,
-        observationNanosMax,
-        leaderChangeNanosMax,
-        outageNanosMin,
-        renewableTtlSecondsMin,
-        minorityFaultsOnly,
-        watchLagNanosMax,
-        recoveryNanosMax,
-        belief,
-        stalledShareMax,
-        minimums);
-  }
-
-  public RunParameters withQuorumLossFaults(Set<String> quorumLossFaults) {
-    return new RunParameters(
-        rho,
-        latenessNanosMax,
-        latenessNanosMaxByFault,
-        quorumLossFaults,
-        observationNanosMax,
-        leaderChangeNanosMax,
-        outageNanosMin,
-        renewableTtlSecondsMin,
-        minorityFaultsOnly,
-        watchLagNanosMax,
-        recoveryNanosMax,
-        belief,
-        stalledShareMax,
-        minimums);
-  }
-
-  public RunParameters withObservationNanosMax(long observationNanosMax) {
-    return new RunParameters(
-        rho,
-        latenessNanosMax,
-        latenessNanosMaxByFault,
-        quorumLossFaults,
-        observationNanosMax,
-        leaderChangeNanosMax,
-        outageNanosMin,
-        renewableTtlSecondsMin,
-        minorityFaultsOnly,
-        watchLagNanosMax,
-        recoveryNanosMax,
-        belief,
-        stalledShareMax,
-        minimums);
-  }
-
-  public RunParameters withLeaderChangeNanosMax(long leaderChangeNanosMax) {
-    return new RunParameters(
-        rho,
-        latenessNanosMax,
-        latenessNanosMaxByFault,
-        quorumLossFaults,
-        observationNanosMax,
-        leaderChangeNanosMax,
-        outageNanosMin,
-        renewableTtlSecondsMin,
-        minorityFaultsOnly,
-        watchLagNanosMax,
-        recoveryNanosMax,
-        belief,
-        stalledShareMax,
-        minimums);
-  }
-
-  public RunParameters withOutageNanosMin(long outageNanosMin) {
-    return new RunParameters(
-        rho,
-        latenessNanosMax,
-        latenessNanosMaxByFault,
-        quorumLossFaults,
-        observationNanosMax,
-        leaderChangeNanosMax,
-        outageNanosMin,
-        renewableTtlSecondsMin,
-        minorityFaultsOnly,
-        watchLagNanosMax,
-        recoveryNanosMax,
-        belief,
-        stalledShareMax,
-        minimums);
-  }
-
-  public RunParameters withRenewableTtlSecondsMin(long renewableTtlSecondsMin) {
-    return new RunParameters(
-        rho,
-        latenessNanosMax,
-        latenessNanosMaxByFault,
-        quorumLossFaults,
-        observationNanosMax,
-        leaderChangeNanosMax,
-        outageNanosMin,
-        renewableTtlSecondsMin,
-        minorityFaultsOnly,
-        watchLagNanosMax,
-        recoveryNanosMax,
-        belief,
-        stalledShareMax,
-        minimums);
-  }
-
-  public RunParameters withMinorityFaultsOnly(boolean minorityFaultsOnly) {
-    return new RunParameters(
-        rho,
-        latenessNanosMax,
-        latenessNanosMaxByFault,
-        quorumLossFaults,
-        observationNanosMax,
-        leaderChangeNanosMax,
-        outageNanosMin,
-        renewableTtlSecondsMin,
-        minorityFaultsOnly,
-        watchLagNanosMax,
-        recoveryNanosMax,
-        belief,
-        stalledShareMax,
-        minimums);
-  }
-
-  public RunParameters withWatchLagNanosMax(long watchLagNanosMax) {
-    return new RunParameters(
-        rho,
-        latenessNanosMax,
-        latenessNanosMaxByFault,
-        quorumLossFaults,
-        observationNanosMax,
-        leaderChangeNanosMax,
-        outageNanosMin,
-        renewableTtlSecondsMin,
-        minorityFaultsOnly,
-        watchLagNanosMax,
-        recoveryNanosMax,
-        belief,
-        stalledShareMax,
-        minimums);
-  }
-
-  public RunParameters withRecoveryNanosMax(long recoveryNanosMax) {
-    return new RunParameters(
-        rho,
-        latenessNanosMax,
-        latenessNanosMaxByFault,
-        quorumLossFaults,
-        observationNanosMax,
-        leaderChangeNanosMax,
-        outageNanosMin,
-        renewableTtlSecondsMin,
-        minorityFaultsOnly,
-        watchLagNanosMax,
-        recoveryNanosMax,
-        belief,
-        stalledShareMax,
-        minimums);
-  }
-
-  public RunParameters withBelief(Belief belief) {
-    return new RunParameters(
-        rho,
-        latenessNanosMax,
-        latenessNanosMaxByFault,
-        quorumLossFaults,
-        observationNanosMax,
-        leaderChangeNanosMax,
-        outageNanosMin,
-        renewableTtlSecondsMin,
-        minorityFaultsOnly,
-        watchLagNanosMax,
-        recoveryNanosMax,
-        belief,
-        stalledShareMax,
-        minimums);
-  }
-
-  public RunParameters withStalledShareMax(double stalledShareMax) {
-    return new RunParameters(
-        rho,
-        latenessNanosMax,
-        latenessNanosMaxByFault,
-        quorumLossFaults,
-        observationNanosMax,
-        leaderChangeNanosMax,
-        outageNanosMin,
-        renewableTtlSecondsMin,
-        minorityFaultsOnly,
-        watchLagNanosMax,
-        recoveryNanosMax,
-        belief,
-        stalledShareMax,
-        minimums);
-  }
-
-  public RunParameters withMinimums(Map<String, Double> minimums) {
-    return new RunParameters(
-        rho,
-        latenessNanosMax,
-        latenessNanosMaxByFault,
-        quorumLossFaults,
-        observationNanosMax,
-        leaderChangeNanosMax,
-        outageNanosMin,
-        renewableTtlSecondsMin,
-        minorityFaultsOnly,
-        watchLagNanosMax,
-        recoveryNanosMax,
-        belief,
-        stalledShareMax,
-        minimums);
   }
 }

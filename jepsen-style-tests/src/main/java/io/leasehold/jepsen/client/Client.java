@@ -5,8 +5,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.leasehold.jepsen.client.Exchange.Answered;
 import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.history.Op.Result;
 import io.leasehold.jepsen.history.Request;
-import io.leasehold.jepsen.history.Result;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -18,7 +18,7 @@ public final class Client {
   private final Connections connections;
   private final MemberChoice choice;
   private final Duration deadline;
-  private final Processes processes;
+  private final ProcessNumbers processes;
   private final RunClock clock;
   private long process;
 
@@ -26,7 +26,7 @@ public final class Client {
       Connections connections,
       MemberChoice choice,
       Duration deadline,
-      Processes processes,
+      ProcessNumbers processes,
       RunClock clock) {
     this.connections = connections;
     this.choice = choice;
@@ -49,7 +49,7 @@ public final class Client {
   /** As above, with a custom deadline, for example for a contended lock. */
   public Op call(Request request, Duration ownDeadline) {
     String member = choice.next();
-    SendWatch sending = new SendWatch();
+    SendTracer sending = new SendTracer();
     CallOptions options =
         sending.on(
             CallOptions.DEFAULT.withDeadlineAfter(ownDeadline.toNanos(), TimeUnit.NANOSECONDS));

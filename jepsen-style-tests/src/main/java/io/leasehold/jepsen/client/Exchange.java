@@ -22,7 +22,7 @@ import io.leasehold.api.v3lockpb.LockGrpc;
 import io.leasehold.api.v3lockpb.LockRequest;
 import io.leasehold.api.v3lockpb.UnlockRequest;
 import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.KeyRange;
+import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.Request;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -147,7 +147,8 @@ final class Exchange {
 
   private io.leasehold.api.etcdserverpb.RangeResponse range(String key) {
     try {
-      return ask(KVGrpc.getRangeMethod(), RequestMessages.of(Request.Range.of(KeyRange.one(key))));
+      return ask(
+          KVGrpc.getRangeMethod(), RequestMessages.of(Request.Range.of(RecordedKeyRange.one(key))));
     } catch (StatusRuntimeException e) {
       // Whatever the read says, the lock may be held.
       throw Status.ABORTED

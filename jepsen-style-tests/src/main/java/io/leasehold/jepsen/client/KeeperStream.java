@@ -34,7 +34,7 @@ abstract class KeeperStream {
 
   final Listener listener;
   private final String member;
-  private final SendWatch sending = new SendWatch();
+  private final SendTracer sending = new SendTracer();
 
   KeeperStream(String member, Listener listener) {
     this.member = member;

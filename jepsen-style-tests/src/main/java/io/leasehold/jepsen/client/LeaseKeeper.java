@@ -5,8 +5,8 @@ import io.grpc.Status;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.history.Op.Result;
 import io.leasehold.jepsen.history.Request;
-import io.leasehold.jepsen.history.Result;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -37,33 +37,18 @@ public final class LeaseKeeper implements AutoCloseable {
   private static final long GATHERED_MILLIS = 20;
   private static final long CLOSE_SECONDS_MAX = 10;
 
-  /** How renewals travel. */
+  /** Selects the protocol of renewals. */
   public enum Manner {
-    ONE_BY_ONE {
-      @Override
-      KeeperStream open(
-          String member, Channel channel, RunClock clock, KeeperStream.Listener listener) {
-        return new SingleKeeperStream(member, channel, clock, listener);
-      }
-    },
+    ONE_BY_ONE,
     /** By {@code leasehold.v1}, which etcd does not have. */
-    IN_BATCHES {
-      @Override
-      KeeperStream open(
-          String member, Channel channel, RunClock clock, KeeperStream.Listener listener) {
-        return new BatchKeeperStream(member, channel, clock, listener);
-      }
-    };
-
-    abstract KeeperStream open(
-        String member, Channel channel, RunClock clock, KeeperStream.Listener listener);
+    IN_BATCHES
   }
 
   private final Manner manner;
   private final Connections connections;
   private final MemberChoice choice;
   private final Duration deadline;
-  private final Processes processes;
+  private final ProcessNumbers processes;
   private final RunClock clock;
   private final Consumer<? super Op> sink;
   private final ScheduledThreadPoolExecutor thread;
@@ -85,7 +70,7 @@ public final class LeaseKeeper implements AutoCloseable {
       Connections connections,
       MemberChoice choice,
       Duration deadline,
-      Processes processes,
+      ProcessNumbers processes,
       RunClock clock,
       Consumer<? super Op> sink) {
     this.manner = manner;
@@ -169,7 +154,11 @@ public final class LeaseKeeper implements AutoCloseable {
     KeeperStream current = stream;
     if (current == null) {
       String member = choice.next();
-      current = manner.open(member, connections.to(member), clock, new Listener());
+      Channel channel = connections.to(member);
+      current =
+          manner == Manner.IN_BATCHES
+              ? new BatchKeeperStream(member, channel, clock, new Listener())
+              : new SingleKeeperStream(member, channel, clock, new Listener());
       stream = current;
     }
     KeeperStream used = current;

@@ -15,7 +15,6 @@ import java.util.function.Consumer;
  * <p>All these threads call the sink.
  */
 public final class MemberPoll implements AutoCloseable {
-  private static final long END_MILLIS_MAX = 5000;
 
   /** Every Nth round also makes the more expensive requests. */
   private static final int ROUNDS_PER_LEASE_COUNT = 8;
@@ -23,7 +22,7 @@ public final class MemberPoll implements AutoCloseable {
   private final MemberReading reading;
   private final Duration interval;
   private final Consumer<? super MemberState> sink;
-  private final List<Thread> threads = new ArrayList<>();
+  private final List<RepeatingTask> tasks = new ArrayList<>();
   private final AtomicInteger leaderChanges = new AtomicInteger();
   private final Object lock = new Object();
   private long lastLedTerm;
@@ -44,28 +43,19 @@ public final class MemberPoll implements AutoCloseable {
     this.interval = interval;
     this.sink = sink;
     for (String member : cluster.members()) {
-      Thread thread = new Thread(() -> poll(member), "poll-" + member);
-      thread.setDaemon(true);
-      threads.add(thread);
-      thread.start();
+      tasks.add(new RepeatingTask("poll-" + member, round -> poll(member, round)));
     }
   }
 
-  private void poll(String member) {
-    try {
-      for (long round = 0; true; round++) {
-        MemberState state = reading.of(member, round % ROUNDS_PER_LEASE_COUNT == 0);
-        if (state != null) {
-          if (state.leader()) {
-            noteLeader(member, state.term());
-          }
-          sink.accept(state);
-        }
-        Thread.sleep(interval.toMillis());
+  private void poll(String member, long round) throws InterruptedException {
+    MemberState state = reading.of(member, round % ROUNDS_PER_LEASE_COUNT == 0);
+    if (state != null) {
+      if (state.leader()) {
+        noteLeader(member, state.term());
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      sink.accept(state);
     }
+    Thread.sleep(interval.toMillis());
   }
 
   private void noteLeader(String member, long term) {
@@ -94,13 +84,6 @@ public final class MemberPoll implements AutoCloseable {
 
   @Override
   public void close() {
-    threads.forEach(Thread::interrupt);
-    try {
-      for (Thread thread : threads) {
-        thread.join(END_MILLIS_MAX);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    tasks.forEach(RepeatingTask::close);
   }
 }

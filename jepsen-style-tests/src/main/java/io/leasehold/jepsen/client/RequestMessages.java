@@ -14,7 +14,7 @@ import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.TxnResponse;
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Event;
-import io.leasehold.jepsen.history.KeyRange;
+import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.RecordedKeyValue;
 import io.leasehold.jepsen.history.Request;
 import java.util.List;
@@ -55,7 +55,7 @@ final class RequestMessages {
     message.setSortTarget(by).setSortOrder(order);
   }
 
-  static ByteString end(KeyRange range) {
+  static ByteString end(RecordedKeyRange range) {
     return bytes(range.end());
   }
 

@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.client;
 
-import io.leasehold.jepsen.history.KeyRange;
+import io.leasehold.jepsen.history.RecordedKeyRange;
 
 /**
  * Specifies the watch to open.
@@ -10,7 +10,7 @@ import io.leasehold.jepsen.history.KeyRange;
  * @param canonical whether it records all changes
  */
 public record WatchPlan(
-    KeyRange range,
+    RecordedKeyRange range,
     long startRevision,
     boolean previous,
     boolean noPuts,
@@ -21,10 +21,10 @@ public record WatchPlan(
 
   /** Everything that ever happens. */
   public static WatchPlan everything() {
-    return new WatchPlan(KeyRange.all(), FIRST_REVISION, true, false, false, true);
+    return new WatchPlan(RecordedKeyRange.all(), FIRST_REVISION, true, false, false, true);
   }
 
-  public static WatchPlan of(KeyRange range, long startRevision) {
+  public static WatchPlan of(RecordedKeyRange range, long startRevision) {
     return new WatchPlan(range, startRevision, false, false, false, false);
   }
 

@@ -64,7 +64,7 @@ public enum Backend {
         return "there is no image of " + plan.target();
       } else if (plan.isClosed()) {
         return "the members of the compose file speak plain text; leave --tls out";
-      } else if (!plan.classesFirst().isEmpty() || !plan.jvmOptions().isEmpty()) {
+      } else if (!plan.classesFirst().isEmpty()) {
         return "members in containers run as their image has them";
       } else if (plan.diskMebibytes() > 0 || !plan.tampering().equals(Tampering.NONE)) {
         return "nothing is put between members in containers and their clocks, disks and links";

@@ -87,7 +87,7 @@ final class ComposeEngine implements ContainerEngine {
   }
 
   static FaultCluster open(ClusterPlan plan) {
-    sweep();
+    removeLeftovers();
     ComposeFiles files = new ComposeFiles(plan);
     return ContainerCluster.open(plan, files.places(), new ComposeEngine(plan.home(), files));
   }
@@ -109,7 +109,7 @@ final class ComposeEngine implements ContainerEngine {
   }
 
   @Override
-  public void makeAnew(String member, boolean replacesLost) {
+  public void recreate(String member, boolean replacesLost) {
     List<String> command = new ArrayList<>();
     command.add("env");
     files.asked().forEach((name, value) -> command.add(name + "=" + value));
@@ -124,41 +124,26 @@ final class ComposeEngine implements ContainerEngine {
 
   @Override
   public void start(String member) {
-    attempt(
+    attemptUnless(
+        NotModifiedException.class,
         "start " + member,
-        () -> {
-          try {
-            docker().startContainerCmd(id(member)).exec();
-          } catch (NotModifiedException e) {
-            // It runs already.
-          }
-        });
+        () -> docker().startContainerCmd(id(member)).exec());
   }
 
   @Override
   public void stop(String member, Duration max) {
-    attempt(
+    attemptUnless(
+        NotModifiedException.class,
         "stop " + member,
-        () -> {
-          try {
-            docker().stopContainerCmd(id(member)).withTimeout((int) max.toSeconds()).exec();
-          } catch (NotModifiedException e) {
-            // It has ended meanwhile.
-          }
-        });
+        () -> docker().stopContainerCmd(id(member)).withTimeout((int) max.toSeconds()).exec());
   }
 
   @Override
   public void kill(String member) {
-    attempt(
+    attemptUnless(
+        ConflictException.class,
         "kill " + member,
-        () -> {
-          try {
-            docker().killContainerCmd(id(member)).exec();
-          } catch (ConflictException e) {
-            // It has ended meanwhile.
-          }
-        });
+        () -> docker().killContainerCmd(id(member)).exec());
   }
 
   @Override
@@ -250,8 +235,8 @@ final class ComposeEngine implements ContainerEngine {
    * The kernel counts per network namespace; packets without a route were blocked by our partition.
    */
   @Override
-  public long packetsWithoutWay(String member) {
-    return ask("count packets of " + member, () -> KernelCounters.withoutWay(counters(member)));
+  public long unroutablePackets(String member) {
+    return ask("count packets of " + member, () -> KernelCounters.unroutable(counters(member)));
   }
 
   private String counters(String member) {
@@ -317,7 +302,7 @@ final class ComposeEngine implements ContainerEngine {
 
   private Map<String, String> ours() {
     return Map.of(
-        ComposeFiles.OWNER_LABEL, Owner.current(), ComposeFiles.HOME_LABEL, home.toString());
+        ComposeFiles.OWNER_LABEL, RunTag.current(), ComposeFiles.HOME_LABEL, home.toString());
   }
 
   /** Testcontainers gives it a name of its own. */
@@ -337,12 +322,12 @@ final class ComposeEngine implements ContainerEngine {
     Cleanup cleanup = new Cleanup();
     cleanup.attempt(compose::stop);
     // What compose does not know any more.
-    cleanup.attempt(() -> removeAll(Owner.current(), home.toString()));
+    cleanup.attempt(() -> removeAll(RunTag.current(), home.toString()));
     cleanup.finish("containers are left");
   }
 
   /** Removes what runs left that are over. */
-  private static void sweep() {
+  private static void removeLeftovers() {
     attempt(
         "look for what earlier runs left",
         () -> {
@@ -352,7 +337,7 @@ final class ComposeEngine implements ContainerEngine {
                   .withFilter("label", List.of(ComposeFiles.OWNER_LABEL))
                   .exec()) {
             String owner = network.getLabels().getOrDefault(ComposeFiles.OWNER_LABEL, "");
-            if (Owner.isOver(owner)) {
+            if (RunTag.isOver(owner)) {
               System.out.println(
                   "Left over from an earlier run: " + network.getName() + ", removed");
               removeAll(owner, network.getLabels().getOrDefault(ComposeFiles.HOME_LABEL, ""));
@@ -391,6 +376,20 @@ final class ComposeEngine implements ContainerEngine {
           step.run();
           return true;
         });
+  }
+
+  /**
+   * As above, ignoring the failure by which the engine reports that the state is reached already.
+   */
+  private static void attemptUnless(
+      Class<? extends RuntimeException> done, String what, Runnable step) {
+    try {
+      attempt(what, step);
+    } catch (HarnessException e) {
+      if (!done.isInstance(e.getCause())) {
+        throw e;
+      }
+    }
   }
 
   /** Reports all engine failures uniformly. */

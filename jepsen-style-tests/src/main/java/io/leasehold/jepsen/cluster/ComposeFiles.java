@@ -131,7 +131,7 @@ final class ComposeFiles {
 
   private Map<String, Object> added() {
     Map<String, String> labels =
-        Map.of(OWNER_LABEL, Owner.current(), HOME_LABEL, plan.home().toString());
+        Map.of(OWNER_LABEL, RunTag.current(), HOME_LABEL, plan.home().toString());
     Map<String, Object> services = new LinkedHashMap<>();
     Map<String, Object> volumes = new LinkedHashMap<>();
     for (int i = 0; i < plan.size(); i++) {
@@ -169,8 +169,7 @@ final class ComposeFiles {
   }
 
   private Map<String, String> environment() {
-    Map<String, String> variables = new LinkedHashMap<>(plan.environment());
-    variables.putAll(variables(plan.flags()));
+    Map<String, String> variables = variables(plan.flags());
     // Read by checkers that know lines of text.
     variables.put("LEASEHOLD_LOG_FORMAT", "text");
     return variables;

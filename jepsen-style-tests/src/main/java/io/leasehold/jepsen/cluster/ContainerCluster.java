@@ -1,5 +1,8 @@
 package io.leasehold.jepsen.cluster;
 
+import io.leasehold.jepsen.cluster.FaultCluster.Disk;
+import io.leasehold.jepsen.cluster.FaultCluster.MemberClocks;
+import io.leasehold.jepsen.cluster.FaultCluster.Syncs;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -49,7 +52,7 @@ final class ContainerCluster extends ManagedCluster<ContainerMember> {
   void layOut() {
     for (String name : new TreeSet<>(places.keySet())) {
       members.put(name, new ContainerMember(name, engine, logFile(name)));
-      channels.add(name, of(places, name).client(), null);
+      channels.put(name, new ControlChannel(of(places, name).client(), null));
     }
   }
 
@@ -141,13 +144,7 @@ final class ContainerCluster extends ManagedCluster<ContainerMember> {
     Set<String> alone = new TreeSet<>();
     Set<DirectedPair> cut = new HashSet<>();
     for (String member : members.keySet()) {
-      Set<DirectedPair> own = new HashSet<>();
-      for (String other : members.keySet()) {
-        if (!other.equals(member)) {
-          own.add(new DirectedPair(member, other));
-          own.add(new DirectedPair(other, member));
-        }
-      }
+      Set<DirectedPair> own = DirectedPair.around(member, members());
       if (pairs.containsAll(own)) {
         alone.add(member);
         cut.addAll(own);
@@ -163,14 +160,14 @@ final class ContainerCluster extends ManagedCluster<ContainerMember> {
 
   private void detach(String member) {
     // Recorded first, so that a partial change is undone too.
-    cutOff.put(member, packetsWithoutWay(member));
+    cutOff.put(member, unroutablePackets(member));
     engine.detach(member);
   }
 
   private void attach(String member) {
     Cleanup cleanup = new Cleanup();
     cleanup.attempt(
-        () -> packetsCutBefore += packetsWithoutWay(member) - cutOff.getOrDefault(member, 0L));
+        () -> packetsCutBefore += unroutablePackets(member) - cutOff.getOrDefault(member, 0L));
     cleanup.attempt(
         () -> {
           engine.attach(member);
@@ -179,8 +176,8 @@ final class ContainerCluster extends ManagedCluster<ContainerMember> {
     cleanup.finish(member + " is still cut off");
   }
 
-  private long packetsWithoutWay(String member) {
-    return isRunning(member) ? engine.packetsWithoutWay(member) : 0;
+  private long unroutablePackets(String member) {
+    return isRunning(member) ? engine.unroutablePackets(member) : 0;
   }
 
   @Override
@@ -193,7 +190,7 @@ final class ContainerCluster extends ManagedCluster<ContainerMember> {
     synchronized (cutOff) {
       long now = packetsCutBefore;
       for (Map.Entry<String, Long> each : cutOff.entrySet()) {
-        now += packetsWithoutWay(each.getKey()) - each.getValue();
+        now += unroutablePackets(each.getKey()) - each.getValue();
       }
       return now;
     }

@@ -20,7 +20,7 @@ interface ContainerEngine extends AutoCloseable {
    *
    * @param replacesLost whether the member may rejoin although its data is lost
    */
-  void makeAnew(String member, boolean replacesLost);
+  void recreate(String member, boolean replacesLost);
 
   /** Starts an existing, stopped container. */
   void start(String member);
@@ -55,7 +55,7 @@ interface ContainerEngine extends AutoCloseable {
    * Returns how many packets a running container could not send since it started, for lack of a
    * route.
    */
-  long packetsWithoutWay(String member);
+  long unroutablePackets(String member);
 
   /** Returns the container's output since its creation. */
   byte[] written(String member);

@@ -78,7 +78,7 @@ final class ContainerMember implements ManagedMember {
       // With its container goes what it wrote.
       keepLog();
       earlierBytes = size(log);
-      engine.makeAnew(name, asReplacement);
+      engine.recreate(name, asReplacement);
       isMade = true;
       replacesLost = asReplacement;
     }

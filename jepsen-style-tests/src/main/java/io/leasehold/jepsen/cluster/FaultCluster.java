@@ -5,6 +5,7 @@ import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.harness.HarnessException;
 import io.leasehold.harness.ManagedMember;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -123,6 +124,15 @@ public interface FaultCluster extends AutoCloseable {
 
   Path log(String member);
 
+  default String lastLogLine(String member) {
+    try {
+      List<String> lines = Files.readAllLines(log(member));
+      return lines.isEmpty() ? "(it wrote nothing)" : lines.get(lines.size() - 1);
+    } catch (IOException e) {
+      return e.toString();
+    }
+  }
+
   /** Returns the page of metrics that a member publishes. */
   String metrics(String member) throws IOException;
 
@@ -158,4 +168,63 @@ public interface FaultCluster extends AutoCloseable {
 
   @Override
   void close();
+
+  /** Injects faults into one member's dedicated file system. */
+  interface Disk {
+    /** Fills all free space except the given number of bytes. */
+    void fill(long bytesLeft);
+
+    long bytesFree();
+
+    /** Releases the filled space. */
+    void release();
+
+    /**
+     * Stops the file system as a power cut would: what was not synced is gone. Writes fail from now
+     * on; the member is to be killed next, and {@link #powerOn} called before it starts again.
+     */
+    void powerCut();
+
+    /** Mounts the file system again with what had reached the disk. The member must not run. */
+    void powerOn();
+
+    /** Whether the power was cut and is not on again. */
+    boolean isOff();
+  }
+
+  /** Manipulates the clocks that one member reads. */
+  interface MemberClocks {
+    /** Offsets the wall clock from true time by the given seconds, immediately; 0 resets it. */
+    void move(long seconds);
+
+    /** How often the member has read a wall clock that was off. */
+    long readsMoved();
+
+    /**
+     * Sets the monotonic clock further back, permanently, as a machine suspend does. Call only
+     * while the member is paused, or its clock would run backwards.
+     */
+    void holdBack(Duration longer);
+
+    /** How often the member has read a monotonic clock that was held back. */
+    long readsHeldBack();
+  }
+
+  /** Injects delays and errors into one member's disk syncs. */
+  interface Syncs {
+    /** Delays every sync of the member's data by the given time. */
+    void delay(Duration length);
+
+    /** Fails every sync of the member's data with an I/O error. */
+    void refuse();
+
+    /** Lets all go on as it should. */
+    void heal();
+
+    /** How many were delayed so far. */
+    long delayed();
+
+    /** How many were refused so far. */
+    long refused();
+  }
 }

@@ -2,6 +2,7 @@ package io.leasehold.jepsen.cluster;
 
 import io.leasehold.harness.HarnessException;
 import io.leasehold.harness.HostPrograms;
+import io.leasehold.jepsen.cluster.FaultCluster.Disk;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ final class LoopDisk implements Disk, AutoCloseable {
   }
 
   static LoopDisk make(Path home, String member, int mebibytes) {
-    String name = member + ".lj" + Owner.currentPid();
+    String name = member + ".lj" + RunTag.currentPid();
     LoopDisk disk = new LoopDisk(home.resolve(name + ".img"), home.resolve(name + ".disk"));
     try {
       Files.createDirectories(disk.directory);
@@ -121,7 +122,7 @@ final class LoopDisk implements Disk, AutoCloseable {
   }
 
   /** Unmounts the disks left by finished runs; keeps their files. */
-  static void sweep() {
+  static void removeLeftovers() {
     if (!Files.exists(MOUNTS)) {
       return;
     }
@@ -129,7 +130,7 @@ final class LoopDisk implements Disk, AutoCloseable {
       for (String line : Files.readAllLines(MOUNTS)) {
         String[] words = line.split(" ", 3);
         var owner = java.util.regex.Pattern.compile("\\.lj(\\d+)\\.disk$").matcher(words[1]);
-        if (owner.find() && Owner.isGone(Long.parseLong(owner.group(1)))) {
+        if (owner.find() && RunTag.isGone(Long.parseLong(owner.group(1)))) {
           System.out.println("Left over from an earlier run: " + words[1] + ", unmounted");
           HostPrograms.run("umount", words[1]);
         }

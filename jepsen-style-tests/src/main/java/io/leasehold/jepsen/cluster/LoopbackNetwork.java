@@ -30,8 +30,8 @@ final class LoopbackNetwork implements Network {
   }
 
   @Override
-  public boolean canCut() {
-    return false;
+  public Set<Capability> capabilities() {
+    return Set.of();
   }
 
   @Override
@@ -42,16 +42,6 @@ final class LoopbackNetwork implements Network {
   @Override
   public long packetsCut() {
     return 0;
-  }
-
-  @Override
-  public boolean canDegrade() {
-    return false;
-  }
-
-  @Override
-  public boolean canDelay() {
-    return false;
   }
 
   @Override

@@ -1,8 +1,22 @@
 package io.leasehold.jepsen.cluster;
 
+import static io.leasehold.jepsen.cluster.ControlChannel.CHANGE_MAX;
+import static io.leasehold.jepsen.cluster.ControlChannel.QUERY_MAX;
+
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.leasehold.api.etcdserverpb.ClusterGrpc;
+import io.leasehold.api.etcdserverpb.HashRequest;
+import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
+import io.leasehold.api.etcdserverpb.Member;
+import io.leasehold.api.etcdserverpb.MemberAddRequest;
+import io.leasehold.api.etcdserverpb.MemberListRequest;
+import io.leasehold.api.etcdserverpb.MemberRemoveRequest;
+import io.leasehold.api.etcdserverpb.MoveLeaderRequest;
+import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.api.etcdserverpb.StatusResponse;
+import io.leasehold.api.v1.MembersGrpc;
+import io.leasehold.api.v1.ReplaceRequest;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.FirstUsers;
 import io.leasehold.harness.HarnessException;
@@ -13,10 +27,14 @@ import io.leasehold.harness.TlsFixtures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -32,14 +50,14 @@ abstract class ManagedCluster<M extends ManagedMember> implements FaultCluster {
   final ClusterPlan plan;
   final Map<String, M> members = new LinkedHashMap<>();
   final Map<String, M> spares = new LinkedHashMap<>();
-  final ControlChannels channels = new ControlChannels(this);
+  final Map<String, ControlChannel> channels = new LinkedHashMap<>();
+  final Map<String, String> peerUrls = new LinkedHashMap<>();
 
   /** Set when members are configured; null without TLS and auth. */
   @Nullable TlsFixtures access;
 
   private boolean hasUsers;
 
-  final MembershipControl membership = new MembershipControl(this, channels);
   private final Duration readyMax;
   private final AtomicBoolean isClosed = new AtomicBoolean();
   private final Thread exitHook = new Thread(this::closeAtExit, "close-cluster");
@@ -101,22 +119,62 @@ abstract class ManagedCluster<M extends ManagedMember> implements FaultCluster {
 
   @Override
   public final void add(String member) {
-    membership.add(member);
+    if (find(member) == null) {
+      var request = MemberAddRequest.newBuilder().addPeerURLs(of(peerUrls, member)).build();
+      other(member).call(ClusterGrpc.getMemberAddMethod(), request, CHANGE_MAX);
+    }
   }
 
   @Override
   public final void remove(String member) {
-    membership.remove(member);
+    Member known = find(member);
+    if (known != null) {
+      var request = MemberRemoveRequest.newBuilder().setID(known.getID()).build();
+      other(member).call(ClusterGrpc.getMemberRemoveMethod(), request, CHANGE_MAX);
+    }
   }
 
   @Override
   public final boolean replace(String former, String successor) {
-    return membership.replace(former, successor);
+    Member known = find(former);
+    if (known == null) {
+      return votes(successor);
+    }
+    var request =
+        ReplaceRequest.newBuilder().setMemberId(known.getID()).setPeerUrl(of(peerUrls, successor));
+    return other(former)
+        .call(MembersGrpc.getReplaceMethod(), request.build(), CHANGE_MAX)
+        .getComplete();
   }
 
   @Override
   public final boolean votes(String member) {
-    return membership.votes(member);
+    Member known = find(member);
+    return known != null && !known.getName().isEmpty() && !known.getIsLearner();
+  }
+
+  /** Returns the cluster's record of a member; null if it does not belong to the cluster. */
+  private @Nullable Member find(String member) {
+    var request = MemberListRequest.newBuilder().setLinearizable(true).build();
+    var listed = other(member).call(ClusterGrpc.getMemberListMethod(), request, QUERY_MAX);
+    return listed.getMembersList().stream()
+        .filter(known -> known.getPeerURLsList().contains(of(peerUrls, member)))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Returns the channel to any member that can respond, except the one that a change affects. */
+  private ControlChannel other(String than) {
+    for (String member : peerUrls.keySet()) {
+      if (!member.equals(than) && canRespond(member)) {
+        return of(channels, member);
+      }
+    }
+    throw new HarnessException("no member but " + than + " can be asked");
+  }
+
+  private boolean canRespond(String member) {
+    return isRunning(member) && !isPaused(member);
   }
 
   @Override
@@ -134,7 +192,7 @@ abstract class ManagedCluster<M extends ManagedMember> implements FaultCluster {
     if (access != null && !hasUsers) {
       Conditions.await("a leader", readyMax, () -> leader().isPresent());
       try {
-        FirstUsers.add(channels.of(leader().orElseThrow()).channel(), CLIENT_USER);
+        FirstUsers.add(of(channels, leader().orElseThrow()).channel(), CLIENT_USER);
         hasUsers = true;
       } catch (StatusRuntimeException e) {
         throw new HarnessException("users cannot be added: " + e.getMessage(), e);
@@ -198,27 +256,67 @@ abstract class ManagedCluster<M extends ManagedMember> implements FaultCluster {
 
   @Override
   public final StatusResponse status(String member) {
-    return channels.of(member).status();
+    return of(channels, member)
+        .call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), QUERY_MAX);
   }
 
   @Override
   public final long hash(String member) {
-    return Integer.toUnsignedLong(channels.of(member).hash());
+    HashRequest request = HashRequest.getDefaultInstance();
+    return Integer.toUnsignedLong(
+        of(channels, member).call(MaintenanceGrpc.getHashMethod(), request, QUERY_MAX).getHash());
   }
 
   @Override
   public final Optional<String> leader() {
-    return channels.leader();
+    return statuses().entrySet().stream()
+        .filter(entry -> entry.getValue().getLeader() != 0)
+        .filter(entry -> entry.getValue().getLeader() == entry.getValue().getHeader().getMemberId())
+        .max(Comparator.comparingLong(entry -> entry.getValue().getRaftTerm()))
+        .map(Map.Entry::getKey);
+  }
+
+  /** Queries members concurrently, skipping paused ones, which would only time out. */
+  private Map<String, StatusResponse> statuses() {
+    Map<String, Future<StatusResponse>> asked = new LinkedHashMap<>();
+    for (String member : channels.keySet()) {
+      if (canRespond(member)) {
+        asked.put(member, of(channels, member).askStatus());
+      }
+    }
+    Map<String, StatusResponse> answers = new LinkedHashMap<>();
+    for (var answer : asked.entrySet()) {
+      try {
+        answers.put(answer.getKey(), answer.getValue().get());
+      } catch (ExecutionException e) {
+        // A member that does not respond is omitted.
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new HarnessException("interrupted", e);
+      }
+    }
+    return answers;
   }
 
   @Override
   public final boolean moveLeader(String leader, String target) {
-    return channels.moveLeader(leader, target);
+    try {
+      long targetId = status(target).getHeader().getMemberId();
+      var request = MoveLeaderRequest.newBuilder().setTargetID(targetId).build();
+      of(channels, leader).call(MaintenanceGrpc.getMoveLeaderMethod(), request, CHANGE_MAX);
+      return true;
+    } catch (StatusRuntimeException e) {
+      return false;
+    }
   }
 
   @Override
   public final boolean isReady() {
-    return channels.isReady();
+    Collection<StatusResponse> statuses = statuses().values();
+    List<Long> leaders = statuses.stream().map(StatusResponse::getLeader).distinct().toList();
+    return statuses.size() == channels.keySet().stream().filter(this::isRunning).count()
+        && leaders.size() == 1
+        && statuses.stream().anyMatch(status -> leaders.contains(status.getHeader().getMemberId()));
   }
 
   @Override
@@ -293,7 +391,7 @@ abstract class ManagedCluster<M extends ManagedMember> implements FaultCluster {
       return;
     }
     Cleanup cleanup = new Cleanup();
-    cleanup.attempt(channels::close);
+    channels.values().forEach(channel -> cleanup.attempt(channel::close));
     release(cleanup);
     cleanup.finish("the cluster left something behind");
   }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -89,8 +90,8 @@ final class NetnsNetwork implements Network {
   }
 
   static NetnsNetwork create(ClusterPlan plan) {
-    sweep();
-    String tag = "lj" + Owner.currentPid() + (char) ('a' + MADE.getAndIncrement() % 26);
+    removeLeftovers();
+    String tag = "lj" + RunTag.currentPid() + (char) ('a' + MADE.getAndIncrement() % 26);
     NetnsNetwork network = new NetnsNetwork(tag, plan.size(), plan.spares(), freePrefix());
     try {
       network.build(plan);
@@ -193,8 +194,12 @@ final class NetnsNetwork implements Network {
   }
 
   @Override
-  public boolean canCut() {
-    return true;
+  public Set<Capability> capabilities() {
+    Set<Capability> all = EnumSet.of(Capability.CUTS, Capability.ISOLATION, Capability.LINKS);
+    if (!wires.isEmpty()) {
+      all.add(Capability.DELAYS);
+    }
+    return all;
   }
 
   @Override
@@ -210,16 +215,6 @@ final class NetnsNetwork implements Network {
     }
     // A script is applied atomically.
     filter(script);
-  }
-
-  @Override
-  public boolean canDegrade() {
-    return true;
-  }
-
-  @Override
-  public boolean canDelay() {
-    return !wires.isEmpty();
   }
 
   @Override
@@ -295,7 +290,7 @@ final class NetnsNetwork implements Network {
     } catch (IOException e) {
       throw new HarnessException("cannot make " + home + ": " + e.getMessage(), e);
     }
-    return Native.wire(home);
+    return NativeHelpers.wire(home);
   }
 
   private int index(String member) {
@@ -342,7 +337,7 @@ final class NetnsNetwork implements Network {
   }
 
   /** Removes what runs that are over have left. */
-  private static void sweep() {
+  private static void removeLeftovers() {
     Set<String> tags = new TreeSet<>();
     List<String> lists = new ArrayList<>();
     lists.add(HostPrograms.run("ip", "netns", "list"));
@@ -351,7 +346,7 @@ final class NetnsNetwork implements Network {
     for (String list : lists) {
       Matcher matcher = TAG.matcher(list);
       while (matcher.find()) {
-        if (Owner.isGone(Long.parseLong(matcher.group(1)))) {
+        if (RunTag.isGone(Long.parseLong(matcher.group(1)))) {
           tags.add(matcher.group());
         }
       }

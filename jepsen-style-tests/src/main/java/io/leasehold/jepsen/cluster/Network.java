@@ -11,18 +11,13 @@ interface Network extends AutoCloseable {
   /** Returns the command prefix that runs a member in its network. */
   List<String> commandPrefix(int member);
 
-  boolean canCut();
+  /** Returns the network faults that it can inject. */
+  Set<Capability> capabilities();
 
   /** Cuts exactly these directions in one step. */
   void cut(Set<DirectedPair> pairs);
 
   long packetsCut();
-
-  /** Whether packets between members can be lost or slowed down. */
-  boolean canDegrade();
-
-  /** Whether packets between members can be delayed. */
-  boolean canDelay();
 
   /**
    * Applies the link quality to traffic between these members and the rest; other traffic flows

@@ -47,7 +47,7 @@ final class PacketRelay implements AutoCloseable {
                     harness))
             .redirectErrorStream(true)
             .redirectOutput(log.toFile());
-    builder.environment().put(Owner.VARIABLE, Owner.current());
+    builder.environment().put(RunTag.VARIABLE, RunTag.current());
     try {
       PacketRelay wire = new PacketRelay(builder.start(), page);
       boolean isThere =

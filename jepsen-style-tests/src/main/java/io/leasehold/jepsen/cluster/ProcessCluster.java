@@ -1,17 +1,21 @@
 package io.leasehold.jepsen.cluster;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.leasehold.harness.FirstUsers;
 import io.leasehold.harness.HarnessException;
 import io.leasehold.harness.ServerProcess;
 import io.leasehold.harness.TlsFixtures;
+import io.leasehold.jepsen.cluster.FaultCluster.Disk;
+import io.leasehold.jepsen.cluster.FaultCluster.MemberClocks;
+import io.leasehold.jepsen.cluster.FaultCluster.Syncs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -19,7 +23,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Runs members as local processes on a given network. */
 final class ProcessCluster extends ManagedCluster<ServerProcess> {
@@ -41,10 +44,10 @@ final class ProcessCluster extends ManagedCluster<ServerProcess> {
    * @param network creates the network, after leftovers of earlier runs are removed
    */
   static FaultCluster open(ClusterPlan plan, Supplier<Network> network) {
-    Owner.sweepProcesses();
-    LoopDisk.sweep();
+    RunTag.killLeftovers();
+    LoopDisk.removeLeftovers();
     if (!plan.tampering().clockRates().isEmpty()) {
-      Tampering.sweep();
+      Tampering.removeLeftovers();
     }
     return new ProcessCluster(plan, network.get()).open();
   }
@@ -66,9 +69,9 @@ final class ProcessCluster extends ManagedCluster<ServerProcess> {
     access = closed;
     SslContext tls = closed == null ? null : closed.clientOf(FirstUsers.ROOT);
     // Another cluster that once had these addresses must not be mistaken for this one.
-    String token = Owner.current() + "-" + plan.home();
-    List<String> program = plan.target().command(plan.jvmOptions(), plan.classesFirst());
-    Path shim = plan.tampering().shim() ? Native.shim(plan.home()) : null;
+    String token = RunTag.current() + "-" + plan.home();
+    List<String> program = plan.target().command(plan.classesFirst());
+    Path shim = plan.tampering().shim() ? NativeHelpers.shim(plan.home()) : null;
     for (int i = 0; i < plan.size() + plan.spares(); i++) {
       String name = name(i);
       boolean isSpare = i >= plan.size();
@@ -98,11 +101,10 @@ final class ProcessCluster extends ManagedCluster<ServerProcess> {
       }
       command.addAll(plan.flags());
       Map<String, ServerProcess> all = isSpare ? spares : members;
-      Map<String, String> environment = new HashMap<>(plan.environment());
-      environment.put(Owner.VARIABLE, Owner.current());
+      Map<String, String> environment = Map.of(RunTag.VARIABLE, RunTag.current());
       all.put(name, new ServerProcess(name, command, environment, log(name)));
-      channels.add(name, at.client(), tls);
-      membership.know(name, at.peer().url(plan.isClosed()));
+      channels.put(name, new ControlChannel(at.client(), tls));
+      peerUrls.put(name, at.peer().url(plan.isClosed()));
     }
   }
 
@@ -123,10 +125,7 @@ final class ProcessCluster extends ManagedCluster<ServerProcess> {
   @Override
   public Set<Capability> capabilities() {
     Set<Capability> capabilities = EnumSet.of(Capability.PROCESSES);
-    if (network.canCut()) {
-      capabilities.add(Capability.CUTS);
-      capabilities.add(Capability.ISOLATION);
-    }
+    capabilities.addAll(network.capabilities());
     if (plan.target() == ServerProgram.LEASEHOLD) {
       capabilities.add(Capability.REPLACEMENT);
       capabilities.add(Capability.LEASEHOLD_FILES);
@@ -141,12 +140,7 @@ final class ProcessCluster extends ManagedCluster<ServerProcess> {
       capabilities.add(Capability.WALL_CLOCKS);
       capabilities.add(Capability.SYNCS);
     }
-    if (network.canDegrade()) {
-      capabilities.add(Capability.LINKS);
-    }
-    if (network.canDelay()) {
-      capabilities.add(Capability.DELAYS);
-    }
+
     return Collections.unmodifiableSet(capabilities);
   }
 
@@ -180,10 +174,8 @@ final class ProcessCluster extends ManagedCluster<ServerProcess> {
     if (!Files.exists(directory)) {
       return;
     }
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
+    try {
+      MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
     } catch (IOException e) {
       throw new HarnessException("cannot delete " + directory + ": " + e.getMessage(), e);
     }
@@ -218,10 +210,8 @@ final class ProcessCluster extends ManagedCluster<ServerProcess> {
 
   @Override
   public void heal() {
-    if (network.canCut()) {
+    if (network.capabilities().contains(Capability.CUTS)) {
       network.cut(Set.of());
-    }
-    if (network.canDegrade()) {
       network.degrade(Set.of(), LinkQuality.WHOLE);
     }
   }
@@ -296,7 +286,7 @@ final class ProcessCluster extends ManagedCluster<ServerProcess> {
     shims.values().forEach(shim -> cleanup.attempt(shim::close));
     cleanup.attempt(network::close);
     if (!plan.tampering().clockRates().isEmpty()) {
-      cleanup.attempt(Tampering::sweep);
+      cleanup.attempt(Tampering::removeLeftovers);
     }
   }
 }

@@ -21,23 +21,23 @@ public enum ServerProgram {
     }
 
     @Override
-    List<String> command(List<String> jvmOptions, List<Path> classesFirst) {
-      Jdk jdk = Jdk.find();
-      List<String> member = Distribution.jvmArguments(Repository.root(), jdk.home().toString());
+    List<String> command(List<Path> classesFirst) {
+      String jdk =
+          HostPrograms.run("sh", "-c", FIND_JDK, "sh", Repository.root().toString()).strip();
+      List<String> member = Distribution.jvmArguments(Repository.root(), jdk);
       List<String> command = new ArrayList<>();
-      command.add(jdk.java().toString());
+      command.add(jdk + "/bin/java");
       command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
       List<String> further = new ArrayList<>(member);
       further.addAll(furtherOptions());
       command.addAll(classesFirst.isEmpty() ? further : withoutArchives(further));
-      command.addAll(jvmOptions);
       if (!classesFirst.isEmpty()) {
         List<String> classPath = new ArrayList<>();
         classesFirst.forEach(each -> classPath.add(each.toString()));
         classPath.add(member.get(member.size() - 1));
         command.addAll(List.of("-cp", String.join(File.pathSeparator, classPath)));
       }
-      command.add("io.leasehold.server.Main");
+      command.add("io.leasehold.server.JepsenCommands");
       return command;
     }
   },
@@ -52,7 +52,7 @@ public enum ServerProgram {
     }
 
     @Override
-    List<String> command(List<String> jvmOptions, List<Path> classesFirst) {
+    List<String> command(List<Path> classesFirst) {
       return List.of("etcd");
     }
   };
@@ -60,11 +60,15 @@ public enum ServerProgram {
   /** Environment variable with space-separated JVM options for members. */
   private static final String FURTHER_OPTIONS = "JEPSEN_MEMBER_OPTIONS";
 
+  /** Prints the JDK that {@code ./leasehold} would use. */
+  private static final String FIND_JDK =
+      ". \"$1/scripts/jdk.sh\"; jdk_newest || { jdk_complaint; exit 1; }";
+
   /** Returns a one-line reason why this is unavailable on this machine; null if it is available. */
   public abstract @Nullable String reasonMissing();
 
   /** Returns the command of a member, to which its flags are added. */
-  abstract List<String> command(List<String> jvmOptions, List<Path> classesFirst);
+  abstract List<String> command(List<Path> classesFirst);
 
   /** Where the server's distribution has its classes, in jars. */
   public static Path libraries() {

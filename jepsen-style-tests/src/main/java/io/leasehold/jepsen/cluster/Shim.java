@@ -1,6 +1,8 @@
 package io.leasehold.jepsen.cluster;
 
 import io.leasehold.jepsen.cluster.ControlPage.Field;
+import io.leasehold.jepsen.cluster.FaultCluster.MemberClocks;
+import io.leasehold.jepsen.cluster.FaultCluster.Syncs;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

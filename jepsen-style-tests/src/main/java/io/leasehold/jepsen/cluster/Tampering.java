@@ -40,7 +40,7 @@ public record Tampering(
 
   /** Returns a one-line reason why this is unavailable on this machine; null if it is available. */
   public @Nullable String reasonMissing() {
-    String reason = shim || wires ? Native.reasonMissing() : null;
+    String reason = shim || wires ? NativeHelpers.reasonMissing() : null;
     if (reason == null && wires) {
       reason =
           HostPrograms.works("test", "-c", "/dev/net/tun")
@@ -103,14 +103,14 @@ public record Tampering(
   }
 
   /** Removes what the clock rate library leaves in shared memory when its process is killed. */
-  static void sweep() {
+  static void removeLeftovers() {
     if (!Files.isDirectory(SHARED_MEMORY)) {
       return;
     }
     try (Stream<Path> files = Files.list(SHARED_MEMORY)) {
       for (Path file : files.toList()) {
         Matcher left = RATE_LEFTOVER.matcher(file.getFileName().toString());
-        if (left.matches() && Owner.isGone(Long.parseLong(left.group(1)))) {
+        if (left.matches() && RunTag.isGone(Long.parseLong(left.group(1)))) {
           Files.deleteIfExists(file);
         }
       }

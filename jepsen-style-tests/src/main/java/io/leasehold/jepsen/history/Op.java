@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.history;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param term the header's Raft term, 0 without one
  * @param error the status and text of a rejection or failure, else empty
  */
+@RecordBuilder
 public record Op(
     long process,
     String node,
@@ -24,7 +26,7 @@ public record Op(
     long invokedNanos,
     long returnedNanos,
     String error)
-    implements Entry {
+    implements Entry, OpBuilder.With {
   private static final String LEASE_NOT_FOUND = "requested lease not found";
 
   public Op {
@@ -73,12 +75,22 @@ public record Op(
   }
 
   /** Whether the cluster rejected it because the lease was not found. */
-  public boolean refusedForWantOfItsLease() {
+  public boolean isLeaseNotFound() {
     return result == Result.FAIL && error.contains(LEASE_NOT_FOUND);
   }
 
   /** The answer, if it is of this kind. */
   public <A extends Answer> @Nullable A answered(Class<A> kind) {
     return kind.isInstance(answer) ? kind.cast(answer) : null;
+  }
+
+  /** Classifies an operation's outcome as the client knows it. */
+  public enum Result {
+    /** It was executed, and the response was received. */
+    OK,
+    /** It was certainly not executed. */
+    FAIL,
+    /** Unknown: it may have been executed, may never be, or may be later. */
+    INFO
   }
 }

@@ -45,7 +45,11 @@ public sealed interface Request {
   record Put(String key, String value, long leaseId, boolean previous) implements OnKeys {}
 
   /** Deletes. */
-  record Delete(KeyRange range, boolean previous) implements OnKeys {}
+  record Delete(RecordedKeyRange range, boolean previous) implements OnKeys {
+    public static Delete of(String key) {
+      return new Delete(RecordedKeyRange.one(key), false);
+    }
+  }
 
   /**
    * Reads.
@@ -54,7 +58,7 @@ public sealed interface Request {
    * @param limit 0 for none
    */
   record Range(
-      KeyRange range,
+      RecordedKeyRange range,
       long revision,
       boolean serializable,
       long limit,
@@ -63,11 +67,11 @@ public sealed interface Request {
       implements OnKeys {
     /** The latest of one key, linearizable. */
     public static Range of(String key) {
-      return of(KeyRange.one(key));
+      return of(RecordedKeyRange.one(key));
     }
 
     /** The latest of these keys, linearizable. */
-    public static Range of(KeyRange range) {
+    public static Range of(RecordedKeyRange range) {
       return new Range(range, 0, false, 0, false, Order.KEY);
     }
   }
@@ -87,6 +91,11 @@ public sealed interface Request {
       guards = List.copyOf(guards);
       then = List.copyOf(then);
       otherwise = List.copyOf(otherwise);
+    }
+
+    /** Returns a transaction without guards. */
+    public static Txn of(List<OnKeys> requests) {
+      return new Txn(List.of(), requests, List.of());
     }
 
     public List<OnKeys> branch(boolean succeeded) {

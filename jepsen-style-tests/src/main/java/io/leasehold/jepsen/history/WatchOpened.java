@@ -12,7 +12,7 @@ package io.leasehold.jepsen.history;
 public record WatchOpened(
     long stream,
     String node,
-    KeyRange range,
+    RecordedKeyRange range,
     long startRevision,
     long createdRevision,
     boolean previous,

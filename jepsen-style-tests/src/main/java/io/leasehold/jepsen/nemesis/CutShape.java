@@ -1,5 +1,7 @@
 package io.leasehold.jepsen.nemesis;
 
+import static java.util.stream.Collectors.toSet;
+
 import io.leasehold.jepsen.cluster.DirectedPair;
 import java.util.HashSet;
 import java.util.List;
@@ -8,82 +10,45 @@ import java.util.Set;
 /** Defines which directions a partition blocks. Members are ordered randomly or by role. */
 enum CutShape {
   /** The first members form the minority; the majority continues. */
-  HALF {
-    @Override
-    Set<DirectedPair> cuts(List<String> members) {
-      return apart(members, (members.size() - 1) / 2);
-    }
-  },
-
+  HALF,
   /** The first member is alone. */
-  ISOLATED {
-    @Override
-    Set<DirectedPair> cuts(List<String> members) {
-      return apart(members, 1);
-    }
-  },
-
+  ISOLATED,
   /** The first member can receive but not send. */
-  MUTE {
-    @Override
-    Set<DirectedPair> cuts(List<String> members) {
-      Set<DirectedPair> cuts = new HashSet<>();
-      members.stream().skip(1).forEach(other -> cuts.add(new DirectedPair(members.get(0), other)));
-      return cuts;
-    }
-  },
-
+  MUTE,
   /** The first member can send but not receive. */
-  DEAF {
-    @Override
-    Set<DirectedPair> cuts(List<String> members) {
-      Set<DirectedPair> cuts = new HashSet<>();
-      members.stream().skip(1).forEach(other -> cuts.add(new DirectedPair(other, members.get(0))));
-      return cuts;
-    }
-  },
-
+  DEAF,
   /** Two halves that only the first member still reaches. */
-  BRIDGE {
-    @Override
-    Set<DirectedPair> cuts(List<String> members) {
-      List<String> others = members.subList(1, members.size());
-      return apart(others, others.size() / 2);
-    }
-  },
-
+  BRIDGE,
   /** Each member reaches a bare majority, and each a different one. */
-  RING {
-    @Override
-    Set<DirectedPair> cuts(List<String> members) {
-      int size = members.size();
-      int others = size / 2;
-      Set<DirectedPair> cuts = new HashSet<>();
-      for (int listener = 0; listener < size; listener++) {
-        for (int speaker = 0; speaker < size; speaker++) {
-          int ahead = Math.floorMod(speaker - listener, size);
-          // An odd number of neighbours cannot be split evenly, so each member receives from those
-          // ahead of it.
-          boolean isHeard =
-              others % 2 == 0 ? Math.min(ahead, size - ahead) <= others / 2 : ahead <= others;
-          if (!isHeard) {
-            cuts.add(new DirectedPair(members.get(speaker), members.get(listener)));
-          }
-        }
-      }
-      return cuts;
-    }
-  };
+  RING;
 
-  abstract Set<DirectedPair> cuts(List<String> members);
+  Set<DirectedPair> cuts(List<String> members) {
+    String first = members.get(0);
+    List<String> others = members.subList(1, members.size());
+    return switch (this) {
+      case HALF -> DirectedPair.apart(members, others.size() / 2);
+      case ISOLATED -> DirectedPair.apart(members, 1);
+      case MUTE -> others.stream().map(to -> new DirectedPair(first, to)).collect(toSet());
+      case DEAF -> others.stream().map(from -> new DirectedPair(from, first)).collect(toSet());
+      case BRIDGE -> DirectedPair.apart(others, others.size() / 2);
+      case RING -> ring(members);
+    };
+  }
 
-  /** Cuts the first few off from the rest, both ways. */
-  private static Set<DirectedPair> apart(List<String> members, int first) {
+  private static Set<DirectedPair> ring(List<String> members) {
+    int size = members.size();
+    int others = size / 2;
     Set<DirectedPair> cuts = new HashSet<>();
-    for (String one : members.subList(0, first)) {
-      for (String other : members.subList(first, members.size())) {
-        cuts.add(new DirectedPair(one, other));
-        cuts.add(new DirectedPair(other, one));
+    for (int listener = 0; listener < size; listener++) {
+      for (int speaker = 0; speaker < size; speaker++) {
+        int ahead = Math.floorMod(speaker - listener, size);
+        // An odd number of neighbours cannot be split evenly, so each member receives from those
+        // ahead of it.
+        boolean isHeard =
+            others % 2 == 0 ? Math.min(ahead, size - ahead) <= others / 2 : ahead <= others;
+        if (!isHeard) {
+          cuts.add(new DirectedPair(members.get(speaker), members.get(listener)));
+        }
       }
     }
     return cuts;

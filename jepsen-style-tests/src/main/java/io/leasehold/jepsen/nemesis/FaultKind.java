@@ -11,51 +11,85 @@ import java.util.Set;
 
 /** Lists the faults by the names that plans and reports use. */
 public enum FaultKind {
-  KILL_ONE,
-  KILL_LEADER,
-  KILL_ALL,
-  PAUSE_ONE,
-  PAUSE_LEADER,
-  PAUSE_ALL,
-  STOP_ONE,
-  STOP_LEADER,
-  STOP_ALL,
-  ROLLING_RESTART,
-  LEADER_TRANSFERS,
-  PARTITION_HALF,
-  PARTITION_ONE,
-  PARTITION_LEADER,
-  PARTITION_LEADER_HALF,
-  PARTITION_LEADER_MUTE,
-  PARTITION_LEADER_DEAF,
-  PARTITION_BRIDGE,
-  PARTITION_RING,
-  GROW_AND_SHRINK,
-  REPLACE_ONE,
-  REPLACE_LEADER,
-  WIPE_ONE,
-  FLIP_LOG,
-  FLIP_SNAPSHOT,
-  DISK_FULL_ONE,
-  DISK_FULL_LEADER,
-  POWER_CUT_ONE,
-  POWER_CUT_ALL,
-  CLOCK_JUMP_ONE,
-  CLOCK_JUMP_LEADER,
-  CLOCK_JUMP_ALL,
-  SUSPEND_ONE,
-  SUSPEND_LEADER,
-  SUSPEND_ALL,
-  SLOW_DISK_ONE,
-  SLOW_DISK_LEADER,
-  FAILING_DISK_ONE,
-  FAILING_DISK_LEADER,
-  LOSSY_LINKS_LEADER,
-  LOSSY_LINKS_ALL,
-  SLOW_LINKS_LEADER,
-  SLOW_LINKS_ALL,
-  LATE_LINKS_LEADER,
-  LATE_LINKS_ALL;
+  KILL_ONE(Reach.MINORITY, Lifetime.STARTS_PROCESSES),
+  KILL_LEADER(Reach.MINORITY, Lifetime.STARTS_PROCESSES),
+  KILL_ALL(Reach.ALL, Lifetime.STARTS_PROCESSES),
+  PAUSE_ONE(Reach.MINORITY, Lifetime.KEEPS_PROCESSES),
+  PAUSE_LEADER(Reach.MINORITY, Lifetime.KEEPS_PROCESSES),
+  PAUSE_ALL(Reach.ALL, Lifetime.KEEPS_PROCESSES),
+  STOP_ONE(Reach.MINORITY, Lifetime.STARTS_PROCESSES),
+  STOP_LEADER(Reach.MINORITY, Lifetime.STARTS_PROCESSES),
+  STOP_ALL(Reach.ALL, Lifetime.STARTS_PROCESSES),
+  ROLLING_RESTART(Reach.MINORITY, Lifetime.STARTS_PROCESSES),
+  LEADER_TRANSFERS(Reach.UNBOUNDED, Lifetime.KEEPS_PROCESSES),
+  PARTITION_HALF(Reach.MINORITY, Lifetime.KEEPS_PROCESSES),
+  PARTITION_ONE(Reach.MINORITY, Lifetime.KEEPS_PROCESSES),
+  PARTITION_LEADER(Reach.MINORITY, Lifetime.KEEPS_PROCESSES),
+  PARTITION_LEADER_HALF(Reach.MINORITY, Lifetime.KEEPS_PROCESSES),
+  PARTITION_LEADER_MUTE(Reach.UNBOUNDED, Lifetime.KEEPS_PROCESSES),
+  PARTITION_LEADER_DEAF(Reach.UNBOUNDED, Lifetime.KEEPS_PROCESSES),
+  PARTITION_BRIDGE(Reach.UNBOUNDED, Lifetime.KEEPS_PROCESSES),
+  PARTITION_RING(Reach.UNBOUNDED, Lifetime.KEEPS_PROCESSES),
+  GROW_AND_SHRINK(Reach.MINORITY, Lifetime.STARTS_PROCESSES),
+  REPLACE_ONE(Reach.MINORITY, Lifetime.STARTS_PROCESSES),
+  REPLACE_LEADER(Reach.MINORITY, Lifetime.STARTS_PROCESSES),
+  WIPE_ONE(Reach.MINORITY, Lifetime.STARTS_PROCESSES),
+  FLIP_LOG(Reach.MINORITY, Lifetime.STARTS_PROCESSES),
+  FLIP_SNAPSHOT(Reach.MINORITY, Lifetime.STARTS_PROCESSES),
+  DISK_FULL_ONE(Reach.MINORITY, Lifetime.STARTS_PROCESSES),
+  DISK_FULL_LEADER(Reach.UNBOUNDED, Lifetime.STARTS_PROCESSES),
+  POWER_CUT_ONE(Reach.MINORITY, Lifetime.STARTS_PROCESSES),
+  POWER_CUT_ALL(Reach.ALL, Lifetime.STARTS_PROCESSES),
+  CLOCK_JUMP_ONE(Reach.MINORITY, Lifetime.KEEPS_PROCESSES),
+  CLOCK_JUMP_LEADER(Reach.MINORITY, Lifetime.KEEPS_PROCESSES),
+  CLOCK_JUMP_ALL(Reach.MINORITY, Lifetime.KEEPS_PROCESSES),
+  SUSPEND_ONE(Reach.MINORITY, Lifetime.KEEPS_PROCESSES),
+  SUSPEND_LEADER(Reach.MINORITY, Lifetime.KEEPS_PROCESSES),
+  SUSPEND_ALL(Reach.ALL, Lifetime.KEEPS_PROCESSES),
+  SLOW_DISK_ONE(Reach.MINORITY, Lifetime.KEEPS_PROCESSES),
+  SLOW_DISK_LEADER(Reach.MINORITY, Lifetime.KEEPS_PROCESSES),
+  FAILING_DISK_ONE(Reach.MINORITY, Lifetime.STARTS_PROCESSES),
+  FAILING_DISK_LEADER(Reach.MINORITY, Lifetime.STARTS_PROCESSES),
+  LOSSY_LINKS_LEADER(Reach.UNBOUNDED, Lifetime.KEEPS_PROCESSES),
+  LOSSY_LINKS_ALL(Reach.UNBOUNDED, Lifetime.KEEPS_PROCESSES),
+  SLOW_LINKS_LEADER(Reach.UNBOUNDED, Lifetime.KEEPS_PROCESSES),
+  SLOW_LINKS_ALL(Reach.UNBOUNDED, Lifetime.KEEPS_PROCESSES),
+  LATE_LINKS_LEADER(Reach.MINORITY, Lifetime.KEEPS_PROCESSES),
+  LATE_LINKS_ALL(Reach.MINORITY, Lifetime.KEEPS_PROCESSES);
+
+  /** Classifies a fault by the members that it can take out of service. */
+  public enum Reach {
+    /**
+     * At most one member at a time, or nothing that times leases: renewing clients must not notice.
+     */
+    MINORITY,
+    /** All members are down. */
+    ALL,
+    /** Makes neither promise. */
+    UNBOUNDED
+  }
+
+  private enum Lifetime {
+    KEEPS_PROCESSES,
+    STARTS_PROCESSES
+  }
+
+  private final Reach reach;
+  private final Lifetime lifetime;
+
+  FaultKind(Reach reach, Lifetime lifetime) {
+    this.reach = reach;
+    this.lifetime = lifetime;
+  }
+
+  public Reach reach() {
+    return reach;
+  }
+
+  /** Returns whether the fault or its healing starts member processes. */
+  public boolean startsMembers() {
+    return lifetime == Lifetime.STARTS_PROCESSES;
+  }
 
   /**
    * Creates a fault.

@@ -83,7 +83,7 @@ final class LossFault implements Fault {
     } else {
       cluster.start(chosen);
       boolean hasStopped = Conditions.until(REFUSAL_MAX, () -> !cluster.isRunning(chosen));
-      outcome = hasStopped ? "; it stopped: " + LastLine.of(cluster.log(chosen)) : "; it went on";
+      outcome = hasStopped ? "; it stopped: " + cluster.lastLogLine(chosen) : "; it went on";
     }
   }
 

@@ -8,19 +8,15 @@ import java.time.Duration;
 final class MemberChanges {
   private static final Duration DONE_MAX = Duration.ofSeconds(60);
 
-  /** A membership request, retried while it is rejected. */
-  interface Change {
-    void make();
-  }
-
   private MemberChanges() {}
 
-  static void ask(String what, Change change) {
+  /** Retries a membership request while it is rejected. */
+  private static void ask(String what, Runnable change) {
     Conditions.await(
         what,
         DONE_MAX,
         () -> {
-          change.make();
+          change.run();
           return true;
         });
   }

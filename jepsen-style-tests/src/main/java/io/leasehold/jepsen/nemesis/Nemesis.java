@@ -45,7 +45,7 @@ public final class Nemesis {
             if (!sleep(step.quietMillis())) {
               return;
             }
-            FaultReport report = carryOut(step);
+            FaultReport report = execute(step);
             reports.add(report);
             listener.accept(report);
           }
@@ -55,7 +55,7 @@ public final class Nemesis {
     return List.copyOf(reports);
   }
 
-  private FaultReport carryOut(Schedule.Step step) {
+  private FaultReport execute(Schedule.Step step) {
     Fault fault = step.fault();
     Cleanup all = new Cleanup();
     long fromNanos = clock.nowNanos();

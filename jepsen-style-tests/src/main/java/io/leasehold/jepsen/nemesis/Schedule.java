@@ -54,17 +54,6 @@ public record Schedule(List<Step> steps) {
     return new Schedule(List.of(steps));
   }
 
-  /** The same fault so many times. */
-  public static Schedule repeated(
-      FaultKind kind, int times, long seed, Duration quiet, Duration length) {
-    Random random = new Random(seed);
-    List<Step> steps = new ArrayList<>();
-    for (int i = 0; i < times; i++) {
-      steps.add(new Step(kind, random.nextLong(), quiet.toMillis(), length.toMillis()));
-    }
-    return new Schedule(steps);
-  }
-
   /**
    * Returns a random schedule of these kinds, lasting about the given time. Deterministic for the
    * same arguments.

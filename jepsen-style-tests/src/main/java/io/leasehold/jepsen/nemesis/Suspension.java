@@ -2,69 +2,47 @@ package io.leasehold.jepsen.nemesis;
 
 import io.leasehold.harness.Conditions;
 import io.leasehold.jepsen.cluster.Capability;
-import io.leasehold.jepsen.cluster.Cleanup;
 import io.leasehold.jepsen.cluster.FaultCluster;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
  * Simulates a machine suspend: pauses members and stops their monotonic clocks meanwhile. Only the
  * boot-time clock advances.
  */
-final class Suspension implements Fault {
+final class Suspension extends TargetedFault {
   private static final Duration NOTICED_MAX = Duration.ofSeconds(5);
 
-  private final Victims victims;
-  private final Random random;
   private final Map<String, Long> suspendedAt = new TreeMap<>();
   private final Map<String, Long> readsBefore = new TreeMap<>();
-  private boolean hasHappened;
 
   Suspension(Victims victims, Random random) {
-    this.victims = victims;
-    this.random = random;
+    super(victims, random, Capability.PROCESSES, Capability.WALL_CLOCKS);
   }
 
   @Override
-  public Set<Capability> requires() {
-    return Set.of(Capability.PROCESSES, Capability.WALL_CLOCKS);
-  }
-
-  @Override
-  public void inject(FaultCluster cluster) {
-    Cleanup all = new Cleanup();
-    for (String member : victims.choose(cluster, random)) {
-      readsBefore.put(member, cluster.wallClock(member).readsHeldBack());
-      all.attempt(
-          () -> {
-            cluster.pause(member);
-            // Read after the member is paused: its clock must not run backwards.
-            suspendedAt.put(member, System.nanoTime());
-          });
-    }
-    all.finish(describe() + " did not work");
+  void injectIntoTargets(FaultCluster cluster) {
+    injectEach(
+        member -> {
+          readsBefore.put(member, cluster.wallClock(member).readsHeldBack());
+          cluster.pause(member);
+          // Read after the member is paused: its clock must not run backwards.
+          suspendedAt.put(member, System.nanoTime());
+        });
   }
 
   @Override
   public void heal(FaultCluster cluster) {
-    Cleanup all = new Cleanup();
-    readsBefore
-        .keySet()
-        .forEach(
-            member ->
-                all.attempt(
-                    () -> {
-                      Long since = suspendedAt.get(member);
-                      if (since != null && cluster.isPaused(member)) {
-                        Duration length = Duration.ofNanos(System.nanoTime() - since);
-                        cluster.wallClock(member).holdBack(length);
-                      }
-                      cluster.resume(member);
-                    }));
-    all.finish(describe() + " was not healed");
+    healEach(
+        member -> {
+          Long since = suspendedAt.get(member);
+          if (since != null && cluster.isPaused(member)) {
+            cluster.wallClock(member).holdBack(Duration.ofNanos(System.nanoTime() - since));
+          }
+          cluster.resume(member);
+        });
     // The fault counts only if a member read the clock.
     hasHappened =
         !suspendedAt.isEmpty()
@@ -77,18 +55,7 @@ final class Suspension implements Fault {
   }
 
   @Override
-  public boolean hasHappened() {
-    return hasHappened;
-  }
-
-  @Override
-  public Set<String> members() {
-    return Set.copyOf(readsBefore.keySet());
-  }
-
-  @Override
   public String describe() {
-    return (readsBefore.isEmpty() ? "nobody" : String.join(", ", readsBefore.keySet()))
-        + " suspended";
+    return names() + " suspended";
   }
 }

@@ -9,36 +9,22 @@ import java.util.Random;
 /** Selects the members that a fault targets. */
 enum Victims {
   /** Any one member that runs. */
-  ONE {
-    @Override
-    List<String> choose(FaultCluster cluster, Random random) {
-      List<String> running = running(cluster);
-      return running.isEmpty() ? running : List.of(running.get(random.nextInt(running.size())));
-    }
-  },
-
+  ONE,
   /** The leader, which is waited for. */
-  LEADER {
-    @Override
-    List<String> choose(FaultCluster cluster, Random random) {
-      Conditions.until(LEADER_MAX, () -> cluster.leader().isPresent());
-      return cluster.leader().map(List::of).orElse(List.of());
-    }
-  },
-
-  ALL {
-    @Override
-    List<String> choose(FaultCluster cluster, Random random) {
-      return running(cluster);
-    }
-  };
+  LEADER,
+  ALL;
 
   private static final Duration LEADER_MAX = Duration.ofSeconds(15);
 
   /** Returns no members if none matches. */
-  abstract List<String> choose(FaultCluster cluster, Random random);
-
-  private static List<String> running(FaultCluster cluster) {
-    return cluster.members().stream().filter(cluster::isRunning).toList();
+  List<String> choose(FaultCluster cluster, Random random) {
+    if (this == LEADER) {
+      Conditions.until(LEADER_MAX, () -> cluster.leader().isPresent());
+      return cluster.leader().map(List::of).orElse(List.of());
+    }
+    List<String> running = cluster.members().stream().filter(cluster::isRunning).toList();
+    return this == ALL || running.isEmpty()
+        ? running
+        : List.of(running.get(random.nextInt(running.size())));
   }
 }

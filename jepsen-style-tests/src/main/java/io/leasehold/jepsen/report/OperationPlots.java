@@ -8,7 +8,7 @@ import static java.util.stream.Collectors.toMap;
 import io.leasehold.jepsen.history.Entry;
 import io.leasehold.jepsen.history.History;
 import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.Result;
+import io.leasehold.jepsen.history.Op.Result;
 import io.leasehold.jepsen.report.Picture.Dot;
 import io.leasehold.jepsen.report.Picture.Line;
 import io.leasehold.jepsen.report.Picture.Plot;

@@ -3,8 +3,8 @@ package io.leasehold.jepsen.report;
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Entry;
 import io.leasehold.jepsen.history.FaultWindow;
-import io.leasehold.jepsen.history.KeyRange;
 import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.Request;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -105,9 +105,9 @@ public final class Phrases {
   private static String words(Object value) {
     if (value instanceof Request request) {
       return request(request);
-    } else if (value instanceof KeyRange range) {
-      String end = range.end().equals(KeyRange.NO_END) ? "the last" : range.end();
-      return range.equals(KeyRange.all())
+    } else if (value instanceof RecordedKeyRange range) {
+      String end = range.end().equals(RecordedKeyRange.NO_END) ? "the last" : range.end();
+      return range.equals(RecordedKeyRange.all())
           ? "all keys"
           : range.key() + (range.isOneKey() ? "" : " to " + end);
     } else if (value instanceof Record record) {

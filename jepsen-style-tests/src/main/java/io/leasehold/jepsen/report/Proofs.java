@@ -5,8 +5,8 @@ import io.leasehold.jepsen.check.Verdicts;
 import io.leasehold.jepsen.check.Violation;
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.KeyRange;
 import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.history.RecordedKeyRange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -89,7 +89,7 @@ final class Proofs {
     if (value instanceof List<?> parts) {
       parts.forEach(part -> addSubjects(subjects, part));
     } else if (value instanceof Record record
-        && !(value instanceof KeyRange range && !range.isOneKey())) {
+        && !(value instanceof RecordedKeyRange range && !range.isOneKey())) {
       Phrases.components(record)
           .forEach(
               (name, part) -> {

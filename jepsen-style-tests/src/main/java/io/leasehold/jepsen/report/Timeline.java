@@ -7,7 +7,7 @@ import io.leasehold.jepsen.history.Entry;
 import io.leasehold.jepsen.history.FaultWindow;
 import io.leasehold.jepsen.history.History;
 import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.Result;
+import io.leasehold.jepsen.history.Op.Result;
 import io.leasehold.jepsen.report.Picture.Bar;
 import io.leasehold.jepsen.report.Picture.Plot;
 import java.util.ArrayList;

@@ -59,7 +59,7 @@ final class BugHunt {
     try {
       Path classes = BuggyClasses.compile(bug, directory.resolve("bug"));
       RunResult result =
-          new Run(plan, directory, out, report, List.of(classes), command(bug, order)).carryOut();
+          new Run(plan, directory, out, report, List.of(classes), command(bug, order)).execute();
       judge(bug, order, result);
     } catch (HarnessException | StaleBugException e) {
       out.println(e.getMessage());

@@ -7,7 +7,6 @@ import io.leasehold.jepsen.nemesis.FaultKind;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -23,82 +22,12 @@ record FaultGroup(String name, List<FaultKind> kinds) {
   private static final String CLOCK_RATE = "clock-rate";
   private static final Map<String, List<FaultKind>> NAMED = new LinkedHashMap<>();
 
-  /**
-   * Faults that affect at most one member at a time, or nothing that times leases, so renewing
-   * clients must not notice.
-   */
-  private static final Set<FaultKind> OF_A_MINORITY =
-      EnumSet.of(
-          KILL_ONE,
-          KILL_LEADER,
-          PAUSE_ONE,
-          PAUSE_LEADER,
-          STOP_ONE,
-          STOP_LEADER,
-          ROLLING_RESTART,
-          PARTITION_HALF,
-          PARTITION_ONE,
-          PARTITION_LEADER,
-          PARTITION_LEADER_HALF,
-          GROW_AND_SHRINK,
-          REPLACE_ONE,
-          REPLACE_LEADER,
-          WIPE_ONE,
-          FLIP_LOG,
-          FLIP_SNAPSHOT,
-          DISK_FULL_ONE,
-          POWER_CUT_ONE,
-          CLOCK_JUMP_ONE,
-          CLOCK_JUMP_LEADER,
-          CLOCK_JUMP_ALL,
-          SUSPEND_ONE,
-          SUSPEND_LEADER,
-          SLOW_DISK_ONE,
-          SLOW_DISK_LEADER,
-          FAILING_DISK_ONE,
-          FAILING_DISK_LEADER,
-          LATE_LINKS_LEADER,
-          LATE_LINKS_ALL);
-
-  private static final Set<FaultKind> OF_ALL =
-      EnumSet.of(KILL_ALL, PAUSE_ALL, SUSPEND_ALL, STOP_ALL, POWER_CUT_ALL);
-
-  /** Through which every process lives. */
-  private static final Set<FaultKind> WITHOUT_STARTS =
-      EnumSet.of(
-          PAUSE_ONE,
-          PAUSE_LEADER,
-          PAUSE_ALL,
-          LEADER_TRANSFERS,
-          PARTITION_HALF,
-          PARTITION_ONE,
-          PARTITION_LEADER,
-          PARTITION_LEADER_HALF,
-          PARTITION_LEADER_MUTE,
-          PARTITION_LEADER_DEAF,
-          PARTITION_BRIDGE,
-          PARTITION_RING,
-          CLOCK_JUMP_ONE,
-          CLOCK_JUMP_LEADER,
-          CLOCK_JUMP_ALL,
-          SUSPEND_ONE,
-          SUSPEND_LEADER,
-          SUSPEND_ALL,
-          SLOW_DISK_ONE,
-          SLOW_DISK_LEADER,
-          LOSSY_LINKS_LEADER,
-          LOSSY_LINKS_ALL,
-          SLOW_LINKS_LEADER,
-          SLOW_LINKS_ALL,
-          LATE_LINKS_LEADER,
-          LATE_LINKS_ALL);
-
   static {
     NAMED.put("none", List.of());
     NAMED.put("leader-kill", List.of(KILL_LEADER));
     NAMED.put("kill", List.of(KILL_LEADER, KILL_ONE));
     NAMED.put("pause", List.of(PAUSE_LEADER, PAUSE_ONE));
-    NAMED.put("partition", startingWith("PARTITION"));
+    NAMED.put("partition", containing("PARTITION"));
     NAMED.put("restart-all", List.of(KILL_ALL, STOP_ALL));
     NAMED.put("rolling-restart", List.of(ROLLING_RESTART));
     NAMED.put("one-member", List.of(KILL_LEADER, PAUSE_LEADER, PARTITION_LEADER, ROLLING_RESTART));
@@ -112,15 +41,7 @@ record FaultGroup(String name, List<FaultKind> kinds) {
     NAMED.put(CLOCK_RATE, List.of(KILL_LEADER, PAUSE_LEADER, LEADER_TRANSFERS));
     NAMED.put("slow-disk", List.of(SLOW_DISK_ONE, SLOW_DISK_LEADER));
     NAMED.put("failing-disk", List.of(FAILING_DISK_ONE, FAILING_DISK_LEADER));
-    NAMED.put(
-        "slow-network",
-        List.of(
-            LOSSY_LINKS_LEADER,
-            LOSSY_LINKS_ALL,
-            SLOW_LINKS_LEADER,
-            SLOW_LINKS_ALL,
-            LATE_LINKS_LEADER,
-            LATE_LINKS_ALL));
+    NAMED.put("slow-network", containing("_LINKS_"));
     List<FaultKind> mixed =
         new ArrayList<>(
             List.of(
@@ -143,7 +64,7 @@ record FaultGroup(String name, List<FaultKind> kinds) {
                 SLOW_DISK_LEADER,
                 LOSSY_LINKS_LEADER,
                 SLOW_LINKS_LEADER));
-    mixed.addAll(startingWith("PARTITION"));
+    mixed.addAll(containing("PARTITION"));
     NAMED.put("mixed", List.copyOf(mixed));
   }
 
@@ -151,10 +72,8 @@ record FaultGroup(String name, List<FaultKind> kinds) {
     kinds = List.copyOf(kinds);
   }
 
-  private static List<FaultKind> startingWith(String prefix) {
-    return Arrays.stream(FaultKind.values())
-        .filter(kind -> kind.name().startsWith(prefix))
-        .toList();
+  private static List<FaultKind> containing(String part) {
+    return Arrays.stream(FaultKind.values()).filter(kind -> kind.name().contains(part)).toList();
   }
 
   static List<String> names() {
@@ -199,15 +118,13 @@ record FaultGroup(String name, List<FaultKind> kinds) {
 
   /** Returns the faults that apply to any server program, needing only its processes. */
   FaultGroup ofAnyProgram() {
-    return new FaultGroup(
-        name,
-        kinds.stream()
-            .filter(kind -> !kind.requires().contains(Capability.REPLACEMENT))
-            .filter(kind -> !kind.requires().contains(Capability.SPARES))
-            .filter(kind -> !kind.requires().contains(Capability.LEASEHOLD_FILES))
-            .filter(kind -> !kind.requires().contains(Capability.WALL_CLOCKS))
-            .filter(kind -> !kind.requires().contains(Capability.SYNCS))
-            .toList());
+    return without(
+        Set.of(
+            Capability.REPLACEMENT,
+            Capability.SPARES,
+            Capability.LEASEHOLD_FILES,
+            Capability.WALL_CLOCKS,
+            Capability.SYNCS));
   }
 
   /** Returns the faults that do not need this capability. */
@@ -247,19 +164,11 @@ record FaultGroup(String name, List<FaultKind> kinds) {
   }
 
   boolean isOfAMinority() {
-    return OF_A_MINORITY.containsAll(kinds);
+    return kinds.stream().allMatch(kind -> kind.reach() == FaultKind.Reach.MINORITY);
   }
 
   boolean startsMembers() {
-    return kinds.stream().anyMatch(FaultGroup::startsMembers);
-  }
-
-  static boolean startsMembers(FaultKind kind) {
-    return !WITHOUT_STARTS.contains(kind);
-  }
-
-  static boolean isOfAll(FaultKind kind) {
-    return OF_ALL.contains(kind);
+    return kinds.stream().anyMatch(FaultKind::startsMembers);
   }
 
   boolean changesLeaders() {

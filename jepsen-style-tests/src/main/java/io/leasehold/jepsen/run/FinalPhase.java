@@ -7,12 +7,12 @@ import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.cluster.FaultCluster;
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Counter;
-import io.leasehold.jepsen.history.KeyRange;
 import io.leasehold.jepsen.history.MemberState;
 import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.history.Op.Result;
 import io.leasehold.jepsen.history.Phase;
+import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.Request;
-import io.leasehold.jepsen.history.Result;
 import io.leasehold.jepsen.workload.CanonicalWatches;
 import io.leasehold.jepsen.workload.WorkloadContext;
 import java.io.IOException;
@@ -45,25 +45,25 @@ final class FinalPhase {
           "leasehold_engine_snapshots_loaded");
 
   private final FaultCluster cluster;
-  private final WorkloadContext stage;
+  private final WorkloadContext context;
   private final MemberReading reading;
   private final RunClock clock;
 
-  FinalPhase(FaultCluster cluster, WorkloadContext stage, MemberReading reading, RunClock clock) {
+  FinalPhase(FaultCluster cluster, WorkloadContext context, MemberReading reading, RunClock clock) {
     this.cluster = cluster;
-    this.stage = stage;
+    this.context = context;
     this.reading = reading;
     this.clock = clock;
   }
 
   /** Writes to each member until it serves, while clients still act. */
   void awaitService(Duration max) {
-    for (String member : stage.members()) {
-      Client client = stage.pinned(member);
+    for (String member : context.members()) {
+      Client client = context.pinned(member);
       Conditions.until(
           max,
           () ->
-              stage
+              context
                   .record(
                       client.call(
                           new Request.Put(
@@ -78,14 +78,14 @@ final class FinalPhase {
    * @param longestTtl longest TTL of the other leases
    */
   void drain(Duration longestTtl) {
-    Client client = stage.movingOn(0);
+    Client client = context.movingOn(0);
     Conditions.until(
         longestTtl.plus(DRAIN_MARGIN),
         () -> {
-          Op op = stage.record(client.call(stage.listOfLeases()));
+          Op op = context.record(client.call(context.listOfLeases()));
           boolean isDrained =
               op.answer() instanceof Answer.Leases leases
-                  && stage.lasting().containsAll(leases.ids());
+                  && context.lasting().containsAll(leases.ids());
           if (!isDrained) {
             Conditions.letPass(Duration.ofMillis(AGAIN_MILLIS));
           }
@@ -95,14 +95,14 @@ final class FinalPhase {
 
   /** Reads what is there from each member. */
   void read(CanonicalWatches watches) {
-    stage.record(new Phase(Phase.FINAL, clock.nowNanos()));
+    context.record(new Phase(Phase.FINAL, clock.nowNanos()));
     long revision = readStates();
-    for (String member : stage.members()) {
-      Client client = stage.pinned(member);
-      ask(client, Request.Range.of(KeyRange.all()));
-      ask(client, new Request.Range(KeyRange.all(), 0, true, 0, false, Request.Order.KEY));
-      ask(client, stage.listOfLeases());
-      for (long lease : new TreeSet<>(stage.lasting())) {
+    for (String member : context.members()) {
+      Client client = context.pinned(member);
+      ask(client, Request.Range.of(RecordedKeyRange.all()));
+      ask(client, new Request.Range(RecordedKeyRange.all(), 0, true, 0, false, Request.Order.KEY));
+      ask(client, context.listOfLeases());
+      for (long lease : new TreeSet<>(context.lasting())) {
         ask(client, new Request.TimeToLive(lease, true));
       }
       readCounters(member);
@@ -117,22 +117,22 @@ final class FinalPhase {
         AGREEMENT_MAX,
         () -> {
           states.clear();
-          for (String member : stage.members()) {
+          for (String member : context.members()) {
             MemberState state = reading.of(member, true);
             if (state != null) {
               states.add(state);
             }
           }
-          return states.size() == stage.members().size()
+          return states.size() == context.members().size()
               && states.stream().mapToLong(MemberState::appliedIndex).distinct().count() == 1;
         });
-    states.forEach(stage::record);
+    states.forEach(context::record);
     return states.stream().mapToLong(MemberState::revision).max().orElse(0);
   }
 
   private void ask(Client client, Request request) {
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-      Op op = stage.record(client.call(request, READ_MAX));
+      Op op = context.record(client.call(request, READ_MAX));
       if (op.result() != Result.INFO) {
         return;
       }
@@ -151,7 +151,7 @@ final class FinalPhase {
       for (String name : COUNTED) {
         if (line.startsWith(name + " ") || line.startsWith(name + "{")) {
           double value = Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1));
-          stage.record(new Counter(name, member, Math.round(value)));
+          context.record(new Counter(name, member, Math.round(value)));
         }
       }
     }

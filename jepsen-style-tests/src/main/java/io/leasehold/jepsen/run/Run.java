@@ -11,6 +11,7 @@ import io.leasehold.jepsen.check.Verdicts;
 import io.leasehold.jepsen.client.Connections;
 import io.leasehold.jepsen.client.MemberPoll;
 import io.leasehold.jepsen.client.MemberReading;
+import io.leasehold.jepsen.client.RepeatingTask;
 import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.cluster.Cleanup;
 import io.leasehold.jepsen.cluster.ClusterPlan;
@@ -99,9 +100,9 @@ final class Run {
    * @param complaints fault injection errors
    * @param ends unexpected member exits
    */
-  private record Aside(List<String> complaints, List<MemberEnd> ends) {}
+  private record RunNotes(List<String> complaints, List<MemberEnd> ends) {}
 
-  RunResult carryOut() throws IOException {
+  RunResult execute() throws IOException {
     Files.createDirectories(directory);
     Files.writeString(directory.resolve(PLAN), Json.writeIndented(plan));
     Files.writeString(directory.resolve(REPRODUCTION), "#!/bin/sh\n" + command + "\n");
@@ -117,7 +118,7 @@ final class Run {
         plan.order().backend(),
         plan.order().isClosed() ? ", closed" : "");
     plan.leftOut().forEach(reason -> out.println("  left out: " + reason));
-    Aside aside;
+    RunNotes aside;
     ClusterPlan members = plan.cluster(directory.resolve(CLUSTER)).withClassesFirst(classesFirst);
     try (FaultCluster cluster = plan.order().backend().open(members)) {
       RunClock starting = new RunClock();
@@ -139,7 +140,7 @@ final class Run {
 
   private static RunResult judge(RunPlan plan, Path directory, RunReport report)
       throws IOException {
-    Aside aside = Json.read(Files.readString(directory.resolve(ASIDE)), Aside.class);
+    RunNotes aside = Json.read(Files.readString(directory.resolve(ASIDE)), RunNotes.class);
     History history = HistoryReader.read(directory.resolve(HISTORY));
     RunParameters parameters =
         plan.startsMembers()
@@ -153,8 +154,8 @@ final class Run {
                 SilentMembers.judge(aside.ends(), history, parameters));
     Verdicts verdicts =
         RunResult.expecting(
-            RunResult.asFarAsTold(
-                RunResult.asFarAsRead(found, plan.order().target()),
+            RunResult.withoutTimingIfStalled(
+                RunResult.withoutUnobservable(found, plan.order().target()),
                 plan.parameters().stalledShareMax()),
             plan.workload().mustBeViolated(),
             aside.complaints());
@@ -187,7 +188,8 @@ final class Run {
     return file.getFileName().toString().endsWith(LOG);
   }
 
-  private Aside record(FaultCluster cluster, Duration start) throws IOException {
+  @SuppressWarnings("try") // the stall detector only has to run
+  private RunNotes record(FaultCluster cluster, Duration start) throws IOException {
     RunClock clock = new RunClock();
     List<MemberEnd> ends = new CopyOnWriteArrayList<>();
     cluster.onUnexpectedEnd(
@@ -196,20 +198,19 @@ final class Run {
     MemberReading reading =
         isOurs ? MemberReading.ofLeasehold(cluster, clock) : MemberReading.plain(cluster, clock);
     try (Recorder recorder = new Recorder(directory.resolve(HISTORY));
-        Canary canary = new Canary(clock, recorder);
+        RepeatingTask stalls = StallDetector.start(clock, recorder);
         Connections connections = new Connections(cluster);
         MemberPoll poll = new MemberPoll(cluster, reading, POLL_INTERVAL, recorder);
-        WorkloadContext stage =
+        WorkloadContext context =
             new WorkloadContext(connections, clock, plan.order().seed(), isOurs, recorder);
-        CanonicalWatches watches = new CanonicalWatches(stage)) {
-      canary.begin();
-      stage.record(new Counter(Counter.START_MILLIS, "", start.toMillis()));
-      FinalPhase ending = new FinalPhase(cluster, stage, reading, clock);
-      List<String> complaints = act(cluster, clock, recorder, poll, stage, ending, start);
+        CanonicalWatches watches = new CanonicalWatches(context)) {
+      context.record(new Counter(Counter.START_MILLIS, "", start.toMillis()));
+      FinalPhase ending = new FinalPhase(cluster, context, reading, clock);
+      List<String> complaints = act(cluster, clock, recorder, poll, context, ending, start);
       ending.drain(plan.workload().longestTtl());
       ending.read(watches);
       recorder.verify();
-      return new Aside(complaints, List.copyOf(ends));
+      return new RunNotes(complaints, List.copyOf(ends));
     }
   }
 
@@ -219,15 +220,15 @@ final class Run {
       RunClock clock,
       Recorder recorder,
       MemberPoll poll,
-      WorkloadContext stage,
+      WorkloadContext context,
       FinalPhase ending,
       Duration start) {
     Workload workload = plan.workload();
     FaultPhase breaking = new FaultPhase(cluster, clock);
     try (RunProgress progress =
         new RunProgress(out, () -> progressLine(clock, recorder, poll, breaking.current()))) {
-      LastingLeases.begin(stage);
-      workload.begin(stage);
+      LastingLeases.begin(context);
+      workload.begin(context);
       long endNanos = clock.nowNanos() + Duration.ofSeconds(plan.order().seconds()).toNanos();
       List<String> complaints =
           breaking.until(
@@ -239,7 +240,7 @@ final class Run {
               });
       ending.awaitService(
           Duration.ofNanos(plan.parameters().recoveryNanosMax()).plus(start).plus(SERVICE_SLACK));
-      stage.close();
+      context.close();
       return complaints;
     }
   }

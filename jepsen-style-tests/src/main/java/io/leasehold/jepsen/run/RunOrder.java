@@ -2,6 +2,7 @@ package io.leasehold.jepsen.run;
 
 import io.leasehold.jepsen.cluster.Backend;
 import io.leasehold.jepsen.cluster.ServerProgram;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param snapshotCount log entries between snapshots
  * @param tls whether mutual TLS and auth are enabled; null means no
  */
+@RecordBuilder
 record RunOrder(
     String workload,
     String faults,
@@ -23,7 +25,8 @@ record RunOrder(
     ServerProgram target,
     int checkpointSeconds,
     int snapshotCount,
-    @Nullable Boolean tls) {
+    @Nullable Boolean tls)
+    implements RunOrderBuilder.With {
   static final int CHECKPOINT_SECONDS = 5;
   static final int SNAPSHOT_COUNT = 2000;
   private static final int SECONDS_MIN = 10;
@@ -32,9 +35,11 @@ record RunOrder(
     if (seconds < SECONDS_MIN) {
       throw new IllegalArgumentException("seconds " + seconds + ": choose at least " + SECONDS_MIN);
     }
+    // Stored orders omit the field without TLS, and must equal new ones.
+    tls = Boolean.TRUE.equals(tls) ? tls : null;
   }
 
-  /** Orders members that are open to all. */
+  /** Specifies a run without TLS. */
   RunOrder(
       String workload,
       String faults,
@@ -62,79 +67,20 @@ record RunOrder(
     return Boolean.TRUE.equals(tls);
   }
 
-  RunOrder withTls(boolean isWanted) {
-    return new RunOrder(
-        workload,
-        faults,
-        seconds,
-        seed,
-        size,
-        backend,
-        target,
-        checkpointSeconds,
-        snapshotCount,
-        isWanted ? true : null);
-  }
-
-  RunOrder withWorkload(String other) {
-    return new RunOrder(
-        other, faults, seconds, seed, size, backend, target, checkpointSeconds, snapshotCount, tls);
-  }
-
   /**
    * Returns a copy with other faults and a backend that supports them. A container backend is kept.
    */
-  RunOrder withFaults(String other) {
-    Backend able = backend == Backend.CONTAINERS ? backend : backendFor(other);
-    return new RunOrder(
-        workload, other, seconds, seed, size, able, target, checkpointSeconds, snapshotCount, tls);
+  @Override
+  public RunOrder withFaults(String other) {
+    return with()
+        .faults(other)
+        .backend(backend == Backend.CONTAINERS ? backend : backendFor(other))
+        .build();
   }
 
   /** Returns the process backend that supports these faults. */
   static Backend backendFor(String faults) {
     return FaultGroup.of(faults).needsCuts() ? Backend.NETNS : Backend.PROCESS;
-  }
-
-  RunOrder withSeconds(int other) {
-    return new RunOrder(
-        workload,
-        faults,
-        other,
-        seed,
-        size,
-        backend,
-        target,
-        checkpointSeconds,
-        snapshotCount,
-        tls);
-  }
-
-  RunOrder withSeed(long other) {
-    return new RunOrder(
-        workload,
-        faults,
-        seconds,
-        other,
-        size,
-        backend,
-        target,
-        checkpointSeconds,
-        snapshotCount,
-        tls);
-  }
-
-  RunOrder withTarget(ServerProgram other) {
-    return new RunOrder(
-        workload,
-        faults,
-        seconds,
-        seed,
-        size,
-        backend,
-        other,
-        checkpointSeconds,
-        snapshotCount,
-        tls);
   }
 
   /**

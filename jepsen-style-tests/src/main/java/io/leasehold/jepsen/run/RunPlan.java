@@ -181,7 +181,8 @@ record RunPlan(
 
   /** In a ring of three, each member receives from one other, so no pair communicates both ways. */
   private static boolean leavesNoMajority(FaultKind kind, int size) {
-    return FaultGroup.isOfAll(kind) || (kind == FaultKind.PARTITION_RING && size / 2 % 2 == 1);
+    return kind.reach() == FaultKind.Reach.ALL
+        || (kind == FaultKind.PARTITION_RING && size / 2 % 2 == 1);
   }
 
   private static RunParameters parameters(
@@ -199,7 +200,7 @@ record RunPlan(
             // Nothing is timed by a wall clock.
             case CLOCK_JUMP_ONE, CLOCK_JUMP_LEADER, CLOCK_JUMP_ALL -> 0;
             default ->
-                FaultGroup.isOfAll(kind) && FaultGroup.startsMembers(kind)
+                kind.reach() == FaultKind.Reach.ALL && kind.startsMembers()
                     ? START_SECONDS_MAX + order.checkpointSeconds()
                     : 3 * (2 * ELECTION_SECONDS) + order.checkpointSeconds();
           };
@@ -254,13 +255,12 @@ record RunPlan(
   }
 
   ClusterPlan cluster(Path home) {
-    ClusterPlan plan =
-        ClusterPlan.of(home, order.target(), flags.toArray(new String[0]))
-            .withSize(order.size())
-            .withClosedAccess(order.isClosed())
-            .withSpares(needsSpares() ? SPARES : 0)
-            .withTampering(tampering);
-    return diskMebibytes > 0 ? plan.withDisks(diskMebibytes) : plan;
+    return ClusterPlan.of(home, order.target(), flags.toArray(new String[0]))
+        .withSize(order.size())
+        .withIsClosed(order.isClosed())
+        .withSpares(needsSpares() ? SPARES : 0)
+        .withTampering(tampering)
+        .withDiskMebibytes(diskMebibytes);
   }
 
   Workload workload() {

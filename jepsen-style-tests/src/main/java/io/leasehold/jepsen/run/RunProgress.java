@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.run;
 
+import io.leasehold.jepsen.client.RepeatingTask;
 import java.io.PrintStream;
 import java.util.function.Supplier;
 
@@ -14,33 +15,25 @@ final class RunProgress implements AutoCloseable {
   private static final long INTERVAL_MILLIS = 1000;
   private static final int INTERVALS_WITHOUT_TERMINAL = 10;
   private static final int COLUMNS = 118;
-  private static final long END_MILLIS_MAX = 2000;
 
   private final PrintStream out;
   private final Supplier<String> line;
   private final boolean isTerminal = Boolean.getBoolean(TERMINAL);
-  private final Thread thread = new Thread(this::show, "progress");
+  private final RepeatingTask task;
 
   RunProgress(PrintStream out, Supplier<String> line) {
     this.out = out;
     this.line = line;
-    thread.setDaemon(true);
-    thread.start();
+    this.task = new RepeatingTask("progress", this::show);
   }
 
-  private void show() {
-    try {
-      for (int i = 1; true; i++) {
-        Thread.sleep(INTERVAL_MILLIS);
-        if (isTerminal) {
-          out.print("\r" + padded(line.get()));
-          out.flush();
-        } else if (i % INTERVALS_WITHOUT_TERMINAL == 0) {
-          out.println("  " + line.get());
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  private void show(long round) throws InterruptedException {
+    Thread.sleep(INTERVAL_MILLIS);
+    if (isTerminal) {
+      out.print("\r" + padded(line.get()));
+      out.flush();
+    } else if ((round + 1) % INTERVALS_WITHOUT_TERMINAL == 0) {
+      out.println("  " + line.get());
     }
   }
 
@@ -56,12 +49,7 @@ final class RunProgress implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.interrupt();
-    try {
-      thread.join(END_MILLIS_MAX);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    task.close();
     if (isTerminal) {
       out.print("\r" + padded("") + "\r");
     }

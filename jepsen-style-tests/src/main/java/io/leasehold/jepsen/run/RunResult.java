@@ -19,7 +19,7 @@ record RunResult(RunPlan plan, Path directory, Verdicts verdicts) {
   private static final int VIOLATIONS_SHOWN = 3;
 
   /** Discards the P10 verdict for servers that do not report leader and term atomically. */
-  static Verdicts asFarAsRead(Verdicts found, ServerProgram target) {
+  static Verdicts withoutUnobservable(Verdicts found, ServerProgram target) {
     if (target == ServerProgram.LEASEHOLD) {
       return found;
     }
@@ -44,7 +44,7 @@ record RunResult(RunPlan plan, Path directory, Verdicts verdicts) {
    * Discards timing findings if the harness stalled too long to measure them. Safety violations
    * still count.
    */
-  static Verdicts asFarAsTold(Verdicts found, double stalledShareMax) {
+  static Verdicts withoutTimingIfStalled(Verdicts found, double stalledShareMax) {
     if (found.counters().getOrDefault("stalled share", 0.0) <= stalledShareMax) {
       return found;
     }

@@ -79,7 +79,7 @@ final class SeriesRunner {
         return;
       }
       // Pages are made only of what stays.
-      RunResult result = new Run(plan, directory, out, run -> {}).carryOut();
+      RunResult result = new Run(plan, directory, out, run -> {}).execute();
       series.add(result);
       if (result.isOk()) {
         out.println("  OK");

@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.workload;
 
-import io.leasehold.jepsen.history.KeyRange;
+import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.Request;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,11 +26,11 @@ final class Attach implements Workload {
   private static final long SETTLED_MILLIS = 100;
 
   @Override
-  public void begin(WorkloadContext stage) {
+  public void begin(WorkloadContext context) {
     for (int i = 0; i < OWNERS; i++) {
-      stage.play("owner-" + i, i, new Owner());
+      context.startClient("owner-" + i, i, new Owner());
     }
-    stage.play("hoarder", OWNERS, Attach::hoard);
+    context.startClient("hoarder", OWNERS, Attach::hoard);
   }
 
   @Override
@@ -38,41 +38,41 @@ final class Attach implements Workload {
     return Map.of("ops ok", 8.0, "leases", 0.3);
   }
 
-  private static void hoard(WorkloadClient player) throws InterruptedException {
-    Long lease = player.grant(player.between(5, 12));
+  private static void hoard(WorkloadClient client) throws InterruptedException {
+    Long lease = client.grant(client.between(5, 12));
     if (lease != null) {
-      int keys = player.between(HOARD_KEYS_MIN, HOARD_KEYS_MAX);
-      attach(player, lease, keys);
-      if (player.chance(0.8)) {
-        player.call(new Request.Revoke(lease));
-        lookAtOnce(player, lease, key(lease, keys - 1));
+      int keys = client.between(HOARD_KEYS_MIN, HOARD_KEYS_MAX);
+      attach(client, lease, keys);
+      if (client.chance(0.8)) {
+        client.call(new Request.Revoke(lease));
+        lookAtOnce(client, lease, key(lease, keys - 1));
       }
     }
-    player.restAbout(300);
+    client.sleepAbout(300);
   }
 
   /**
    * Checks that all keys are gone, or immediately reuses the key that background deletion reaches
    * last.
    */
-  private static void lookAtOnce(WorkloadClient player, long lease, String last)
+  private static void lookAtOnce(WorkloadClient client, long lease, String last)
       throws InterruptedException {
-    if (player.chance(0.5)) {
-      player.call(Request.Range.of(KeyRange.prefix(prefix(lease))));
+    if (client.chance(0.5)) {
+      client.call(Request.Range.of(RecordedKeyRange.prefix(prefix(lease))));
     } else {
-      player.put(last, 0);
-      player.rest(SETTLED_MILLIS);
-      player.call(Request.Range.of(last));
+      client.put(last, 0);
+      client.sleep(SETTLED_MILLIS);
+      client.call(Request.Range.of(last));
     }
   }
 
-  private static void attach(WorkloadClient player, long lease, int keys) {
+  private static void attach(WorkloadClient client, long lease, int keys) {
     for (int first = 0; first < keys; first += KEYS_OF_A_TRANSACTION) {
       List<Request.OnKeys> puts = new ArrayList<>();
       for (int i = first; i < Math.min(keys, first + KEYS_OF_A_TRANSACTION); i++) {
-        puts.add(new Request.Put(key(lease, i), player.stage().value(), lease, false));
+        puts.add(client.newPut(key(lease, i), lease));
       }
-      player.call(new Request.Txn(List.of(), puts, List.of()));
+      client.call(Request.Txn.of(puts));
     }
   }
 
@@ -92,58 +92,58 @@ final class Attach implements Workload {
     private record Held(long leaseId, int keys) {}
 
     @Override
-    public void take(WorkloadClient player) throws InterruptedException {
+    public void take(WorkloadClient client) throws InterruptedException {
       if (held.size() < LEASES_PER_OWNER) {
-        take(player, keys(player));
+        take(client, keys(client));
       } else {
-        int place = player.random().nextInt(held.size());
+        int place = client.random().nextInt(held.size());
         Held lease = held.get(place);
-        double kind = player.random().nextDouble();
+        double kind = client.random().nextDouble();
         if (kind < 0.6) {
-          move(player, lease);
+          move(client, lease);
         } else if (kind < 0.8) {
-          player.call(new Request.TimeToLive(lease.leaseId(), true));
+          client.call(new Request.TimeToLive(lease.leaseId(), true));
         } else {
           held.remove(place);
           // The others are left to expire.
-          if (player.chance(0.4)) {
-            player.call(new Request.Revoke(lease.leaseId()));
+          if (client.chance(0.4)) {
+            client.call(new Request.Revoke(lease.leaseId()));
           }
         }
       }
-      player.restAbout(80);
+      client.sleepAbout(80);
     }
 
-    private static int keys(WorkloadClient player) {
-      double kind = player.random().nextDouble();
+    private static int keys(WorkloadClient client) {
+      double kind = client.random().nextDouble();
       if (kind < 0.25) {
         return 0; // until keys move over from other leases
       }
-      return kind < 0.85 ? player.between(1, 10) : player.between(11, KEYS_MAX);
+      return kind < 0.85 ? client.between(1, 10) : client.between(11, KEYS_MAX);
     }
 
-    private void take(WorkloadClient player, int keys) {
-      Long lease = player.grant(player.between(5, 12));
+    private void take(WorkloadClient client, int keys) {
+      Long lease = client.grant(client.between(5, 12));
       if (lease != null) {
-        attach(player, lease, keys);
+        attach(client, lease, keys);
         held.add(new Held(lease, keys));
       }
     }
 
-    private void move(WorkloadClient player, Held from) {
+    private void move(WorkloadClient client, Held from) {
       if (from.keys() == 0) {
         return;
       }
-      String key = key(from.leaseId(), player.random().nextInt(from.keys()));
-      double kind = player.random().nextDouble();
+      String key = key(from.leaseId(), client.random().nextInt(from.keys()));
+      double kind = client.random().nextDouble();
       if (kind < 0.5) {
-        player.put(key, held.get(player.random().nextInt(held.size())).leaseId());
+        client.put(key, held.get(client.random().nextInt(held.size())).leaseId());
       } else if (kind < 0.75) {
-        player.put(key, 0);
+        client.put(key, 0);
       } else if (kind < 0.9) {
-        player.call(new Request.Delete(KeyRange.one(key), true));
+        client.call(new Request.Delete(RecordedKeyRange.one(key), true));
       } else {
-        player.call(Request.Range.of(KeyRange.prefix(prefix(from.leaseId()))));
+        client.call(Request.Range.of(RecordedKeyRange.prefix(prefix(from.leaseId()))));
       }
     }
   }

@@ -2,6 +2,7 @@ package io.leasehold.jepsen.workload;
 
 import io.leasehold.harness.Conditions;
 import io.leasehold.jepsen.client.RecordedWatch;
+import io.leasehold.jepsen.client.RepeatingTask;
 import io.leasehold.jepsen.client.WatchPlan;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -13,31 +14,24 @@ import java.util.Map;
  */
 public final class CanonicalWatches implements AutoCloseable {
   private static final long LOOK_MILLIS = 200;
-  private static final long END_MILLIS_MAX = 5000;
 
-  private final WorkloadContext stage;
+  private final WorkloadContext context;
   private final Map<String, RecordedWatch> streams = new LinkedHashMap<>();
-  private final Thread thread = new Thread(this::tend, "canonical-watches");
+  private final RepeatingTask task;
   private boolean isClosed;
 
-  public CanonicalWatches(WorkloadContext stage) {
-    this.stage = stage;
-    for (String member : stage.members()) {
-      streams.put(member, stage.watch(member, WatchPlan.everything()));
+  public CanonicalWatches(WorkloadContext context) {
+    this.context = context;
+    for (String member : context.members()) {
+      streams.put(member, context.watch(member, WatchPlan.everything()));
     }
-    thread.setDaemon(true);
-    thread.start();
-  }
-
-  private void tend() {
-    try {
-      while (true) {
-        resumeEnded();
-        Thread.sleep(LOOK_MILLIS);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    task =
+        new RepeatingTask(
+            "canonical-watches",
+            round -> {
+              resumeEnded();
+              Thread.sleep(LOOK_MILLIS);
+            });
   }
 
   private synchronized void resumeEnded() {
@@ -50,7 +44,7 @@ public final class CanonicalWatches implements AutoCloseable {
             return stream;
           }
           WatchPlan plan = WatchPlan.everything();
-          return stage.watch(
+          return context.watch(
               member, stream.nextRevision() > 0 ? plan.from(stream.nextRevision()) : plan);
         });
   }
@@ -70,11 +64,6 @@ public final class CanonicalWatches implements AutoCloseable {
       isClosed = true;
       streams.values().forEach(RecordedWatch::close);
     }
-    thread.interrupt();
-    try {
-      thread.join(END_MILLIS_MAX);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    task.close();
   }
 }

@@ -25,7 +25,7 @@ final class ExpiryStorm implements Workload {
   /** Without a pause, a rejected client would retry thousands of times a second. */
   private static final int REFUSED_REST_MILLIS = 50;
 
-  private final int leasesOfAPlayer;
+  private final int leasesPerClient;
   private final int ttlSeconds;
 
   /** Barrier at which clients wait before their last renewal. */
@@ -35,8 +35,8 @@ final class ExpiryStorm implements Workload {
     this(400, 12);
   }
 
-  private ExpiryStorm(int leasesOfAPlayer, int ttlSeconds) {
-    this.leasesOfAPlayer = leasesOfAPlayer;
+  private ExpiryStorm(int leasesPerClient, int ttlSeconds) {
+    this.leasesPerClient = leasesPerClient;
     this.ttlSeconds = ttlSeconds;
   }
 
@@ -46,53 +46,53 @@ final class ExpiryStorm implements Workload {
   }
 
   @Override
-  public void begin(WorkloadContext stage) {
+  public void begin(WorkloadContext context) {
     for (int i = 0; i < STORMS; i++) {
-      LeaseKeeper keeper = stage.keeper(i);
-      stage.play("storm-" + i, i, player -> storm(player, keeper));
+      LeaseKeeper keeper = context.keeper(i);
+      context.startClient("storm-" + i, i, client -> storm(client, keeper));
     }
-    LeaseKeeper keeper = stage.keeper(0);
+    LeaseKeeper keeper = context.keeper(0);
     Set<Long> steady = ConcurrentHashMap.newKeySet();
-    stage.play("steady", 0, player -> keepSteady(player, keeper, steady));
+    context.startClient("steady", 0, client -> keepSteady(client, keeper, steady));
   }
 
-  private void storm(WorkloadClient player, LeaseKeeper keeper) throws InterruptedException {
+  private void storm(WorkloadClient client, LeaseKeeper keeper) throws InterruptedException {
     List<Long> leases = new ArrayList<>();
-    long startNanos = player.stage().clock().nowNanos();
+    long startNanos = client.context().clock().nowNanos();
     long grantNanosMax = Duration.ofSeconds(ttlSeconds - SECONDS_LEFT).toNanos();
-    while (leases.size() < leasesOfAPlayer
-        && player.stage().clock().nowNanos() - startNanos < grantNanosMax) {
-      Long lease = player.grant(ttlSeconds);
+    while (leases.size() < leasesPerClient
+        && client.context().clock().nowNanos() - startNanos < grantNanosMax) {
+      Long lease = client.grant(ttlSeconds);
       if (lease != null) {
-        player.put("storm/" + lease, lease);
+        client.put("storm/" + lease, lease);
         leases.add(lease);
       }
-      player.rest(lease == null ? REFUSED_REST_MILLIS : 0);
+      client.sleep(lease == null ? REFUSED_REST_MILLIS : 0);
     }
     try {
       allGranted.await();
     } catch (BrokenBarrierException e) {
-      // The stage was ended while another player waited.
+      // The context was ended while another client waited.
       throw new InterruptedException();
     }
     // Once, and never again within a storm.
     leases.forEach(lease -> keeper.keep(lease, ttlSeconds, Duration.ofHours(1), Duration.ZERO));
-    player.rest(ttlSeconds * 1000L + 1000);
+    client.sleep(ttlSeconds * 1000L + 1000);
     leases.forEach(keeper::forget);
   }
 
-  private static void keepSteady(WorkloadClient player, LeaseKeeper keeper, Set<Long> steady)
+  private static void keepSteady(WorkloadClient client, LeaseKeeper keeper, Set<Long> steady)
       throws InterruptedException {
     if (steady.size() < STEADY) {
-      Long lease = player.grant(STEADY_TTL_SECONDS);
+      Long lease = client.grant(STEADY_TTL_SECONDS);
       if (lease != null) {
         Duration interval = Duration.ofMillis(STEADY_TTL_SECONDS * 300L);
         keeper.keep(lease, STEADY_TTL_SECONDS, interval, interval);
-        player.put("steady/" + lease, lease);
+        client.put("steady/" + lease, lease);
         steady.add(lease);
       }
     }
-    player.rest(100);
+    client.sleep(100);
   }
 
   @Override

@@ -9,21 +9,21 @@ public final class LastingLeases {
 
   private LastingLeases() {}
 
-  public static void begin(WorkloadContext stage) {
+  public static void begin(WorkloadContext context) {
     AtomicInteger granted = new AtomicInteger();
-    stage.play(
+    context.startClient(
         "lasting",
         1,
-        player -> {
+        client -> {
           if (granted.get() < LEASES_MAX) {
-            Long lease = player.grant(WorkloadContext.LASTING_TTL_SECONDS);
+            Long lease = client.grant(WorkloadContext.LASTING_TTL_SECONDS);
             if (lease != null) {
               granted.incrementAndGet();
-              stage.lasts(lease);
-              player.put("lasting/" + lease, lease);
+              context.lasts(lease);
+              client.put("lasting/" + lease, lease);
             }
           }
-          player.restAbout(REST_MILLIS);
+          client.sleepAbout(REST_MILLIS);
         });
   }
 }

@@ -21,29 +21,29 @@ final class LeaseBatch implements Workload {
   private static final long REST_MILLIS = 200;
 
   @Override
-  public void begin(WorkloadContext stage) {
+  public void begin(WorkloadContext context) {
     for (int i = 0; i < LeaseRenew.TENANTS; i++) {
-      stage.play("tenant-" + i, i, new LeaseRenew.Tenant(stage.batchingKeeper(i)));
+      context.startClient("tenant-" + i, i, new LeaseRenew.Tenant(context.batchingKeeper(i)));
     }
     for (int i = 0; i < PATIENT_KEEPERS_PER_MEMBER; i++) {
-      for (String member : stage.members()) {
-        LeaseKeeper keeper = stage.patientBatchingKeeper(member, PATIENCE);
-        stage.play("patient-" + member + "-" + i, i, player -> keepSome(player, keeper));
+      for (String member : context.members()) {
+        LeaseKeeper keeper = context.patientBatchingKeeper(member, PATIENCE);
+        context.startClient("patient-" + member + "-" + i, i, client -> keepSome(client, keeper));
       }
     }
   }
 
   /** Leases that are gone are replaced. */
-  private static void keepSome(WorkloadClient player, LeaseKeeper keeper)
+  private static void keepSome(WorkloadClient client, LeaseKeeper keeper)
       throws InterruptedException {
     if (keeper.kept().size() < PATIENT_LEASES) {
-      Long lease = player.grant(PATIENT_TTL_SECONDS);
+      Long lease = client.grant(PATIENT_TTL_SECONDS);
       if (lease != null) {
         keeper.keep(lease, PATIENT_TTL_SECONDS, PATIENT_INTERVAL, Duration.ZERO);
-        player.put("patient/" + lease, lease);
+        client.put("patient/" + lease, lease);
       }
     }
-    player.restAbout(REST_MILLIS);
+    client.sleepAbout(REST_MILLIS);
   }
 
   @Override

@@ -20,39 +20,39 @@ final class LeaseIdleElections implements Workload {
   private static final int[] TTL_SECONDS = {4, 6, 8, 10, 15, 20, 30};
 
   @Override
-  public void begin(WorkloadContext stage) {
+  public void begin(WorkloadContext context) {
     Queue<Long> alive = new ConcurrentLinkedQueue<>();
     AtomicInteger aliveCount = new AtomicInteger();
-    stage.playSeveral(
+    context.startClients(
         2,
         "grantor",
-        player -> {
+        client -> {
           if (aliveCount.get() < LEASES_AT_A_TIME) {
-            Long lease = player.grant(TTL_SECONDS[player.random().nextInt(TTL_SECONDS.length)]);
+            Long lease = client.grant(TTL_SECONDS[client.random().nextInt(TTL_SECONDS.length)]);
             if (lease != null) {
-              player.put("idle/" + lease, lease);
+              client.put("idle/" + lease, lease);
               alive.add(lease);
               aliveCount.incrementAndGet();
             }
           }
-          player.restAbout(100);
+          client.sleepAbout(100);
         });
-    stage.playSeveral(
+    context.startClients(
         WATCHERS,
         "onlooker",
-        player -> {
+        client -> {
           Long lease = alive.poll();
           if (lease == null) {
-            player.rest(50);
+            client.sleep(50);
             return;
           }
-          Op op = player.call(new Request.TimeToLive(lease, false));
+          Op op = client.call(new Request.TimeToLive(lease, false));
           if (op.answer() instanceof Answer.TimeLeft left && left.isGone()) {
             aliveCount.decrementAndGet();
           } else {
             alive.add(lease);
           }
-          player.rest(40);
+          client.sleep(40);
         });
   }
 

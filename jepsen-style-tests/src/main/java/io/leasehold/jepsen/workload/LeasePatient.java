@@ -21,22 +21,22 @@ final class LeasePatient implements Workload {
   private static final int RENEWALS_MAX = 40;
 
   @Override
-  public void begin(WorkloadContext stage) {
+  public void begin(WorkloadContext context) {
     for (int i = 0; i < CLIENTS_PER_MEMBER; i++) {
-      stage.playOnEach("patient-" + i, LeasePatient::turn);
+      context.startPinnedClients("patient-" + i, LeasePatient::turn);
     }
   }
 
-  private static void turn(WorkloadClient player) throws InterruptedException {
-    Long lease = player.grant(TTL_SECONDS);
+  private static void turn(WorkloadClient client) throws InterruptedException {
+    Long lease = client.grant(TTL_SECONDS);
     if (lease == null) {
-      player.rest(REST_MILLIS);
+      client.sleep(REST_MILLIS);
       return;
     }
-    player.put("patient/" + lease, lease);
-    for (int renewals = player.between(1, RENEWALS_MAX); renewals > 0; renewals--) {
-      player.restAbout(REST_MILLIS);
-      Op op = player.call(new Request.Renew(lease), PATIENCE);
+    client.put("patient/" + lease, lease);
+    for (int renewals = client.between(1, RENEWALS_MAX); renewals > 0; renewals--) {
+      client.sleepAbout(REST_MILLIS);
+      Op op = client.call(new Request.Renew(lease), PATIENCE);
       if (op.answer() instanceof Answer.Renewed renewed && !renewed.isAlive()) {
         return;
       }

@@ -19,16 +19,16 @@ final class LeaseRenew implements Workload {
   private static final long REST_MILLIS = 50;
 
   @Override
-  public void begin(WorkloadContext stage) {
+  public void begin(WorkloadContext context) {
     for (int i = 0; i < TENANTS; i++) {
-      stage.play("tenant-" + i, i, new Tenant(stage.keeper(i)));
+      context.startClient("tenant-" + i, i, new Tenant(context.keeper(i)));
     }
-    stage.play(
+    context.startClient(
         "lister",
         0,
-        player -> {
-          player.call(stage.listOfLeases());
-          player.rest(1000);
+        client -> {
+          client.call(context.listOfLeases());
+          client.sleep(1000);
         });
   }
 
@@ -49,45 +49,45 @@ final class LeaseRenew implements Workload {
     }
 
     @Override
-    public void take(WorkloadClient player) throws InterruptedException {
-      long nowNanos = player.stage().clock().nowNanos();
+    public void take(WorkloadClient client) throws InterruptedException {
+      long nowNanos = client.context().clock().nowNanos();
       for (Iterator<Held> each = held.iterator(); each.hasNext(); ) {
         Held lease = each.next();
         if (lease.untilNanos() < nowNanos) {
           each.remove();
-          giveUp(player, lease.leaseId());
+          giveUp(client, lease.leaseId());
         }
       }
       if (held.size() < LEASES_PER_TENANT) {
-        take(player, nowNanos);
+        take(client, nowNanos);
       }
-      if (!held.isEmpty() && player.chance(0.3)) {
-        Held any = held.get(player.random().nextInt(held.size()));
-        player.call(new Request.TimeToLive(any.leaseId(), player.chance(0.5)));
+      if (!held.isEmpty() && client.chance(0.3)) {
+        Held any = held.get(client.random().nextInt(held.size()));
+        client.call(new Request.TimeToLive(any.leaseId(), client.chance(0.5)));
       }
-      player.restAbout(REST_MILLIS);
+      client.sleepAbout(REST_MILLIS);
     }
 
-    private void take(WorkloadClient player, long nowNanos) {
-      int ttlSeconds = player.chance(0.7) ? player.between(5, 10) : player.between(2, 4);
-      Long lease = player.grant(ttlSeconds);
+    private void take(WorkloadClient client, long nowNanos) {
+      int ttlSeconds = client.chance(0.7) ? client.between(5, 10) : client.between(2, 4);
+      Long lease = client.grant(ttlSeconds);
       if (lease == null) {
         return;
       }
-      double manner = player.random().nextDouble();
+      double manner = client.random().nextDouble();
       if (manner < 0.65) {
         keep(
             lease,
             ttlSeconds,
-            ttlSeconds / 3.0 * (0.7 + 0.3 * player.random().nextDouble()),
-            player.random());
+            ttlSeconds / 3.0 * (0.7 + 0.3 * client.random().nextDouble()),
+            client.random());
       } else if (manner < 0.8) {
         // So seldom that one failure is enough to lose it.
-        keep(lease, ttlSeconds, ttlSeconds / 1.2, player.random());
+        keep(lease, ttlSeconds, ttlSeconds / 1.2, client.random());
       }
-      player.put("lease/" + lease, lease);
+      client.put("lease/" + lease, lease);
       held.add(
-          new Held(lease, nowNanos + Duration.ofMillis(player.between(3000, 25_000)).toNanos()));
+          new Held(lease, nowNanos + Duration.ofMillis(client.between(3000, 25_000)).toNanos()));
     }
 
     private void keep(long lease, long ttlSeconds, double intervalSeconds, Random random) {
@@ -99,10 +99,10 @@ final class LeaseRenew implements Workload {
           Duration.ofMillis((long) (millis * random.nextDouble())));
     }
 
-    private void giveUp(WorkloadClient player, long lease) {
+    private void giveUp(WorkloadClient client, long lease) {
       keeper.forget(lease);
-      if (player.chance(0.3)) {
-        player.call(new Request.Revoke(lease));
+      if (client.chance(0.3)) {
+        client.call(new Request.Revoke(lease));
       }
     }
   }

@@ -16,58 +16,58 @@ final class LeaseRevokeRace implements Workload {
   private static final long LIST_MILLIS = 500;
 
   @Override
-  public void begin(WorkloadContext stage) {
+  public void begin(WorkloadContext context) {
     AtomicLongArray leases = new AtomicLongArray(SLOTS);
-    stage.playOnEach("racer", player -> race(player, leases));
-    stage.playSeveral(3, "rover", player -> race(player, leases));
-    stage.play(
+    context.startPinnedClients("racer", client -> race(client, leases));
+    context.startClients(3, "rover", client -> race(client, leases));
+    context.startClient(
         "lister",
         0,
-        player -> {
+        client -> {
           // Only lists reveal the state of leases that are no longer queried.
-          player.call(stage.listOfLeases());
-          player.rest(LIST_MILLIS);
+          client.call(context.listOfLeases());
+          client.sleep(LIST_MILLIS);
         });
   }
 
-  private static void race(WorkloadClient player, AtomicLongArray leases)
+  private static void race(WorkloadClient client, AtomicLongArray leases)
       throws InterruptedException {
-    int slot = player.random().nextInt(SLOTS);
+    int slot = client.random().nextInt(SLOTS);
     long lease = leases.get(slot);
     if (lease == 0) {
-      Long granted = player.grant(TTL_SECONDS);
+      Long granted = client.grant(TTL_SECONDS);
       if (granted != null) {
         leases.compareAndSet(slot, 0, granted);
       }
     } else {
-      Op op = player.call(request(player, lease));
+      Op op = client.call(request(client, lease));
       if (showsItsEnd(op)) {
         leases.compareAndSet(slot, lease, 0);
       }
     }
-    player.restAbout(REST_MILLIS);
+    client.sleepAbout(REST_MILLIS);
   }
 
-  private static Request request(WorkloadClient player, long lease) {
-    String key = "race/" + lease + "/" + player.random().nextInt(KEYS);
-    double kind = player.random().nextDouble();
+  private static Request request(WorkloadClient client, long lease) {
+    String key = "race/" + lease + "/" + client.random().nextInt(KEYS);
+    double kind = client.random().nextDouble();
     if (kind < 0.45) {
       return new Request.Renew(lease);
     } else if (kind < 0.55) {
       return new Request.Revoke(lease);
     } else if (kind < 0.8) {
-      return new Request.Put(key, player.stage().value(), lease, player.chance(0.5));
+      return new Request.Put(key, client.context().value(), lease, client.chance(0.5));
     } else if (kind < 0.9) {
       return new Request.Txn(
           List.of(Request.Guard.created(key, Request.Relation.EQUAL, 0)),
-          List.of(new Request.Put(key, player.stage().value(), lease, false)),
+          List.of(client.newPut(key, lease)),
           List.of(Request.Range.of(key)));
     }
     return new Request.TimeToLive(lease, true);
   }
 
   private static boolean showsItsEnd(Op op) {
-    return op.refusedForWantOfItsLease()
+    return op.isLeaseNotFound()
         || op.answer() instanceof Answer.Revoked
         || (op.answer() instanceof Answer.Renewed renewed && !renewed.isAlive())
         || (op.answer() instanceof Answer.TimeLeft left && left.isGone());

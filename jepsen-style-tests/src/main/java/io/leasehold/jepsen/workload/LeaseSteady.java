@@ -19,9 +19,9 @@ final class LeaseSteady implements Workload {
   private static final long LOOK_MILLIS = 500;
 
   @Override
-  public void begin(WorkloadContext stage) {
+  public void begin(WorkloadContext context) {
     for (int i = 0; i < CLIENTS; i++) {
-      stage.play("steady-" + i, i, new Holder(stage.keeper(i)));
+      context.startClient("steady-" + i, i, new Holder(context.keeper(i)));
     }
   }
 
@@ -40,14 +40,14 @@ final class LeaseSteady implements Workload {
     }
 
     @Override
-    public void take(WorkloadClient player) throws InterruptedException {
+    public void take(WorkloadClient client) throws InterruptedException {
       if (held.size() == LEASES_PER_CLIENT) {
         // A lost lease also shows as the deletion of its key, which all watches cover.
-        player.rest(LOOK_MILLIS);
+        client.sleep(LOOK_MILLIS);
         return;
       }
-      int ttlSeconds = player.between(TTL_SECONDS_MIN, TTL_SECONDS_MAX);
-      Long lease = player.grant(ttlSeconds);
+      int ttlSeconds = client.between(TTL_SECONDS_MIN, TTL_SECONDS_MAX);
+      Long lease = client.grant(ttlSeconds);
       if (lease != null) {
         held.add(lease);
         long intervalMillis = ttlSeconds * 1000L / 3;
@@ -55,10 +55,10 @@ final class LeaseSteady implements Workload {
             lease,
             ttlSeconds,
             Duration.ofMillis(intervalMillis),
-            Duration.ofMillis(player.random().nextLong(intervalMillis)));
-        player.put("steady/" + lease, lease);
+            Duration.ofMillis(client.random().nextLong(intervalMillis)));
+        client.put("steady/" + lease, lease);
       }
-      player.restAbout(REST_MILLIS);
+      client.sleepAbout(REST_MILLIS);
     }
   }
 }

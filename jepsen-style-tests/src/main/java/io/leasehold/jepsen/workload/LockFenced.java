@@ -20,50 +20,50 @@ final class LockFenced implements Workload {
   private static final long STOP_MILLIS = 5500;
 
   @Override
-  public void begin(WorkloadContext stage) {
-    FencedStore store = new FencedStore(stage.clock()::nowNanos);
+  public void begin(WorkloadContext context) {
+    FencedStore store = new FencedStore(context.clock()::nowNanos);
     for (int i = 0; i < CLIENTS; i++) {
-      LeaseKeeper keeper = stage.keeper(i);
-      stage.play("locker-" + i, i, player -> turn(player, keeper, store));
+      LeaseKeeper keeper = context.keeper(i);
+      context.startClient("locker-" + i, i, client -> turn(client, keeper, store));
     }
   }
 
-  private static void turn(WorkloadClient player, LeaseKeeper keeper, FencedStore store)
+  private static void turn(WorkloadClient client, LeaseKeeper keeper, FencedStore store)
       throws InterruptedException {
-    Long lease = player.grant(TTL_SECONDS);
+    Long lease = client.grant(TTL_SECONDS);
     if (lease == null) {
-      player.rest(100);
+      client.sleep(100);
       return;
     }
     keeper.keep(lease, TTL_SECONDS, RENEWAL_INTERVAL, RENEWAL_INTERVAL);
-    String lock = "lock/" + player.random().nextInt(LOCKS);
+    String lock = "lock/" + client.random().nextInt(LOCKS);
     Answer.Acquired acquired =
-        player.call(new Request.Acquire(lock, lease), WAIT_MAX).answered(Answer.Acquired.class);
+        client.call(new Request.Acquire(lock, lease), WAIT_MAX).answered(Answer.Acquired.class);
     if (acquired != null) {
-      if (player.chance(0.15)) {
+      if (client.chance(0.15)) {
         keeper.forget(lease);
-        player.rest(STOP_MILLIS);
+        client.sleep(STOP_MILLIS);
       }
-      write(player, lock, acquired, store);
-      player.call(new Request.Release(lock, acquired.lockKey(), acquired.token()));
+      write(client, lock, acquired, store);
+      client.call(new Request.Release(lock, acquired.lockKey(), acquired.token()));
     }
     keeper.forget(lease);
-    player.call(new Request.Revoke(lease));
+    client.call(new Request.Revoke(lease));
   }
 
   private static void write(
-      WorkloadClient player, String lock, Answer.Acquired acquired, FencedStore store)
+      WorkloadClient client, String lock, Answer.Acquired acquired, FencedStore store)
       throws InterruptedException {
-    for (int writes = player.between(1, 4); writes > 0; writes--) {
-      player.call(
+    for (int writes = client.between(1, 4); writes > 0; writes--) {
+      client.call(
           new Request.Txn(
               List.of(
                   Request.Guard.created(
                       acquired.lockKey(), Request.Relation.EQUAL, acquired.token())),
-              List.of(new Request.Put("resource/" + lock, player.stage().value(), 0, false)),
+              List.of(client.newPut("resource/" + lock, 0)),
               List.of()));
-      player.stage().record(store.offer("store/" + lock, acquired.token()));
-      player.restAbout(60);
+      client.context().record(store.offer("store/" + lock, acquired.token()));
+      client.sleepAbout(60);
     }
   }
 

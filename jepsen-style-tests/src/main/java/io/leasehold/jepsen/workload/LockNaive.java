@@ -17,24 +17,24 @@ final class LockNaive implements Workload {
   private static final Duration WAIT_MAX = Duration.ofSeconds(10);
 
   @Override
-  public void begin(WorkloadContext stage) {
-    stage.playSeveral(CLIENTS, "believer", LockNaive::turn);
+  public void begin(WorkloadContext context) {
+    context.startClients(CLIENTS, "believer", LockNaive::turn);
   }
 
-  private static void turn(WorkloadClient player) throws InterruptedException {
-    Long lease = player.grant(TTL_SECONDS);
+  private static void turn(WorkloadClient client) throws InterruptedException {
+    Long lease = client.grant(TTL_SECONDS);
     if (lease == null) {
-      player.rest(100);
+      client.sleep(100);
       return;
     }
     String lock = "naive";
     Answer.Acquired acquired =
-        player.call(new Request.Acquire(lock, lease), WAIT_MAX).answered(Answer.Acquired.class);
+        client.call(new Request.Acquire(lock, lease), WAIT_MAX).answered(Answer.Acquired.class);
     if (acquired != null) {
-      player.rest(player.between(500, 6000));
-      player.call(new Request.Release(lock, acquired.lockKey(), acquired.token()));
+      client.sleep(client.between(500, 6000));
+      client.call(new Request.Release(lock, acquired.lockKey(), acquired.token()));
     }
-    player.rest(50);
+    client.sleep(50);
   }
 
   @Override

@@ -1,10 +1,9 @@
 package io.leasehold.jepsen.workload;
 
 import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.KeyRange;
 import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.history.Op.Result;
 import io.leasehold.jepsen.history.Request;
-import io.leasehold.jepsen.history.Result;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,19 +11,19 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Uses keys as registers: put, get, delete and compare-and-set. */
 final class Register implements Workload {
-  private static final int PLAYERS = 5;
+  private static final int CLIENTS = 5;
   private static final int KEYS_AT_A_TIME = 3;
 
   /** Bounds the linearizability search, which runs per key. */
   private static final int CALLS_OF_A_GENERATION = 450;
 
   @Override
-  public void begin(WorkloadContext stage) {
+  public void begin(WorkloadContext context) {
     AtomicLong calls = new AtomicLong();
-    for (int i = 0; i < PLAYERS; i++) {
-      stage.play("register-" + i, i, new Writer(calls));
+    for (int i = 0; i < CLIENTS; i++) {
+      context.startClient("register-" + i, i, new Writer(calls));
     }
-    stage.playOnEach("register", new Writer(calls));
+    context.startPinnedClients("register", new Writer(calls));
   }
 
   @Override
@@ -42,26 +41,26 @@ final class Register implements Workload {
     }
 
     @Override
-    public void take(WorkloadClient player) throws InterruptedException {
+    public void take(WorkloadClient client) throws InterruptedException {
       long generation = calls.getAndIncrement() / CALLS_OF_A_GENERATION;
-      String key = "register/" + generation + "/" + player.random().nextInt(KEYS_AT_A_TIME);
-      Op op = player.call(request(player, key));
+      String key = "register/" + generation + "/" + client.random().nextInt(KEYS_AT_A_TIME);
+      Op op = client.call(request(client, key));
       if (op.result() == Result.INFO) {
         // It may still happen, and so overlaps all that follows on this key.
         calls.addAndGet(CALLS_OF_A_GENERATION);
       }
       note(key, op);
-      player.restAbout(30);
+      client.sleepAbout(30);
     }
 
-    private Request request(WorkloadClient player, String key) {
-      double kind = player.random().nextDouble();
+    private Request request(WorkloadClient client, String key) {
+      double kind = client.random().nextDouble();
       if (kind < 0.4) {
         return Request.Range.of(key);
       } else if (kind < 0.65) {
-        return new Request.Put(key, player.stage().value(), 0, player.chance(0.3));
+        return new Request.Put(key, client.context().value(), 0, client.chance(0.3));
       } else if (kind < 0.7) {
-        return new Request.Delete(KeyRange.one(key), false);
+        return Request.Delete.of(key);
       }
       String expected = seen.get(key);
       Request.Guard guard =
@@ -69,9 +68,7 @@ final class Register implements Workload {
               ? Request.Guard.created(key, Request.Relation.EQUAL, 0)
               : Request.Guard.value(key, Request.Relation.EQUAL, expected);
       return new Request.Txn(
-          List.of(guard),
-          List.of(new Request.Put(key, player.stage().value(), 0, false)),
-          List.of(Request.Range.of(key)));
+          List.of(guard), List.of(client.newPut(key, 0)), List.of(Request.Range.of(key)));
     }
 
     private void note(String key, Op op) {

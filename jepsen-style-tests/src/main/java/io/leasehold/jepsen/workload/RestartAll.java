@@ -1,7 +1,7 @@
 package io.leasehold.jepsen.workload;
 
 import io.leasehold.jepsen.client.LeaseKeeper;
-import io.leasehold.jepsen.history.KeyRange;
+import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.Request;
 import java.time.Duration;
 import java.util.Map;
@@ -11,40 +11,40 @@ import java.util.Map;
  * unrenewed leases, and reads immediately afterwards.
  */
 final class RestartAll implements Workload {
-  private static final int PLAYERS = 4;
+  private static final int CLIENTS = 4;
   private static final int KEYS = 300;
 
   @Override
-  public void begin(WorkloadContext stage) {
-    for (int i = 0; i < PLAYERS; i++) {
-      LeaseKeeper keeper = stage.keeper(i);
-      stage.play("resident-" + i, i, player -> turn(player, keeper));
+  public void begin(WorkloadContext context) {
+    for (int i = 0; i < CLIENTS; i++) {
+      LeaseKeeper keeper = context.keeper(i);
+      context.startClient("resident-" + i, i, client -> turn(client, keeper));
     }
   }
 
-  private static void turn(WorkloadClient player, LeaseKeeper keeper) throws InterruptedException {
-    String key = "plain/" + player.random().nextInt(KEYS);
-    double kind = player.random().nextDouble();
+  private static void turn(WorkloadClient client, LeaseKeeper keeper) throws InterruptedException {
+    String key = "plain/" + client.random().nextInt(KEYS);
+    double kind = client.random().nextDouble();
     if (kind < 0.4) {
-      player.put(key, 0);
+      client.put(key, 0);
     } else if (kind < 0.7) {
-      player.call(Request.Range.of(key));
+      client.call(Request.Range.of(key));
     } else if (kind < 0.75) {
-      player.call(new Request.Delete(KeyRange.one(key), true));
+      client.call(new Request.Delete(RecordedKeyRange.one(key), true));
     } else if (kind < 0.9) {
-      int ttlSeconds = player.between(5, 12);
-      Long lease = player.grant(ttlSeconds);
+      int ttlSeconds = client.between(5, 12);
+      Long lease = client.grant(ttlSeconds);
       if (lease != null) {
-        if (player.chance(0.5)) {
+        if (client.chance(0.5)) {
           Duration interval = Duration.ofMillis(ttlSeconds * 300L);
           keeper.keep(lease, ttlSeconds, interval, interval);
         }
-        player.put("leased/" + lease, lease);
+        client.put("leased/" + lease, lease);
       }
     } else {
-      player.call(player.stage().listOfLeases());
+      client.call(client.context().listOfLeases());
     }
-    player.restAbout(60);
+    client.sleepAbout(60);
   }
 
   @Override

@@ -13,21 +13,21 @@ import java.util.concurrent.atomic.AtomicLong;
  * meanwhile.
  */
 final class TxnAppend implements Workload {
-  private static final int PLAYERS = 6;
+  private static final int CLIENTS = 6;
   private static final int LISTS_AT_A_TIME = 5;
   private static final int TURNS_OF_A_GENERATION = 200;
 
   @Override
-  public void begin(WorkloadContext stage) {
+  public void begin(WorkloadContext context) {
     AtomicLong turns = new AtomicLong();
-    stage.playSeveral(PLAYERS, "appender", player -> append(player, turns));
-    stage.playOnEach("appender", player -> append(player, turns));
+    context.startClients(CLIENTS, "appender", client -> append(client, turns));
+    context.startPinnedClients("appender", client -> append(client, turns));
   }
 
-  private static void append(WorkloadClient player, AtomicLong turns) throws InterruptedException {
+  private static void append(WorkloadClient client, AtomicLong turns) throws InterruptedException {
     long generation = turns.getAndIncrement() / TURNS_OF_A_GENERATION;
-    int first = player.random().nextInt(LISTS_AT_A_TIME);
-    int lists = player.between(1, 3);
+    int first = client.random().nextInt(LISTS_AT_A_TIME);
+    int lists = client.between(1, 3);
     List<String> keys = new ArrayList<>();
     List<Request.OnKeys> reads = new ArrayList<>();
     for (int i = 0; i < lists; i++) {
@@ -35,7 +35,7 @@ final class TxnAppend implements Workload {
       keys.add(key);
       reads.add(Request.Range.of(key));
     }
-    var read = player.call(new Request.Txn(List.of(), reads, List.of()));
+    var read = client.call(Request.Txn.of(reads));
     if (read.answer() instanceof Answer.Decided decided) {
       List<Request.Guard> guards = new ArrayList<>();
       List<Request.OnKeys> writes = new ArrayList<>();
@@ -47,11 +47,11 @@ final class TxnAppend implements Workload {
                 keys.get(i),
                 Request.Relation.EQUAL,
                 found.isEmpty() ? 0 : found.get(0).modRevision()));
-        writes.add(new Request.Put(keys.get(i), before + player.stage().value(), 0, false));
+        writes.add(new Request.Put(keys.get(i), before + client.context().value(), 0, false));
       }
-      player.call(new Request.Txn(guards, writes, reads));
+      client.call(new Request.Txn(guards, writes, reads));
     }
-    player.restAbout(50);
+    client.sleepAbout(50);
   }
 
   @Override

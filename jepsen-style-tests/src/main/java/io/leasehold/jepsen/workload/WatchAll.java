@@ -2,8 +2,8 @@ package io.leasehold.jepsen.workload;
 
 import io.leasehold.jepsen.client.RecordedWatch;
 import io.leasehold.jepsen.client.WatchPlan;
-import io.leasehold.jepsen.history.KeyRange;
 import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.Request;
 import java.util.List;
 import java.util.Map;
@@ -36,73 +36,72 @@ final class WatchAll implements Workload {
   private static final long READ_LONG_MILLIS = 6500;
 
   @Override
-  public void begin(WorkloadContext stage) {
+  public void begin(WorkloadContext context) {
     AtomicLong head = new AtomicLong(1);
-    stage.playSeveral(WRITERS, "writer", player -> write(player, head));
-    stage.play("large-writer", 0, player -> writeLarge(player, head));
-    for (String member : stage.members()) {
-      stage.play("sleeper-" + member, 0, player -> watchAsleep(player, member, head));
+    context.startClients(WRITERS, "writer", client -> write(client, head));
+    context.startClient("large-writer", 0, client -> writeLarge(client, head));
+    for (String member : context.members()) {
+      context.startClient("sleeper-" + member, 0, client -> watchAsleep(client, member, head));
     }
     for (int i = 0; i < WATCHERS_PER_MEMBER; i++) {
-      for (String member : stage.members()) {
-        stage.play("watcher-" + i + "-" + member, 0, player -> watch(player, member, head));
+      for (String member : context.members()) {
+        context.startClient(
+            "watcher-" + i + "-" + member, 0, client -> watch(client, member, head));
       }
     }
   }
 
-  private static void write(WorkloadClient player, AtomicLong head) throws InterruptedException {
-    double kind = player.random().nextDouble();
+  private static void write(WorkloadClient client, AtomicLong head) throws InterruptedException {
+    double kind = client.random().nextDouble();
     Op op;
     if (kind < 0.6) {
-      op = player.put(key(player), 0);
+      op = client.put(key(client), 0);
     } else if (kind < 0.75) {
-      op = player.call(new Request.Delete(KeyRange.one(key(player)), false));
+      op = client.call(Request.Delete.of(key(client)));
     } else if (kind < 0.9) {
-      int first = player.random().nextInt(KEYS - 3);
+      int first = client.random().nextInt(KEYS - 3);
       op =
-          player.call(
-              new Request.Txn(
-                  List.of(),
+          client.call(
+              Request.Txn.of(
                   List.of(
-                      new Request.Put(key(first), player.stage().value(), 0, false),
-                      new Request.Put(key(first + 1), player.stage().value(), 0, false),
-                      new Request.Put(key(first + 2), player.stage().value(), 0, false)),
-                  List.of()));
+                      client.newPut(key(first), 0),
+                      client.newPut(key(first + 1), 0),
+                      client.newPut(key(first + 2), 0))));
     } else {
-      Long lease = player.grant(2);
-      op = player.put(key(player), lease == null ? 0 : lease);
+      Long lease = client.grant(2);
+      op = client.put(key(client), lease == null ? 0 : lease);
     }
     head.accumulateAndGet(op.revision(), Math::max);
-    player.restAbout(60);
+    client.sleepAbout(60);
   }
 
-  private static void writeLarge(WorkloadClient player, AtomicLong head)
+  private static void writeLarge(WorkloadClient client, AtomicLong head)
       throws InterruptedException {
-    String value = player.stage().value() + "-".repeat(player.between(1, LARGE_CHARS_MAX));
-    String key = "wide/" + player.random().nextInt(KEYS);
-    Op op = player.call(new Request.Put(key, value, 0, false));
+    String value = client.context().value() + "-".repeat(client.between(1, LARGE_CHARS_MAX));
+    String key = "wide/" + client.random().nextInt(KEYS);
+    Op op = client.call(new Request.Put(key, value, 0, false));
     head.accumulateAndGet(op.revision(), Math::max);
-    player.restAbout(150);
+    client.sleepAbout(150);
   }
 
-  private static String key(WorkloadClient player) {
-    return key(player.random().nextInt(KEYS));
+  private static String key(WorkloadClient client) {
+    return key(client.random().nextInt(KEYS));
   }
 
   private static String key(int number) {
     return "watch/" + (char) ('a' + number);
   }
 
-  private static void watch(WorkloadClient player, String member, AtomicLong head)
+  private static void watch(WorkloadClient client, String member, AtomicLong head)
       throws InterruptedException {
-    WatchPlan plan = plan(player, head.get());
-    for (int lives = player.between(1, 4); lives > 0; lives--) {
-      RecordedWatch watch = player.stage().watch(member, plan);
+    WatchPlan plan = plan(client, head.get());
+    for (int lives = client.between(1, 4); lives > 0; lives--) {
+      RecordedWatch watch = client.context().watch(member, plan);
       try {
-        player.restAbout(1500);
-        if (player.chance(0.5)) {
+        client.sleepAbout(1500);
+        if (client.chance(0.5)) {
           watch.askProgress();
-          player.rest(300);
+          client.sleep(300);
         }
       } finally {
         watch.close();
@@ -114,18 +113,18 @@ final class WatchAll implements Workload {
   }
 
   /** Leaves a watch unread, then drains it, and resumes with another where it ended. */
-  private static void watchAsleep(WorkloadClient player, String member, AtomicLong head)
+  private static void watchAsleep(WorkloadClient client, String member, AtomicLong head)
       throws InterruptedException {
-    WatchPlan plan = WatchPlan.of(KeyRange.prefix(ALL_KEYS), Math.max(1, head.get()));
-    for (int lives = player.between(1, 4); lives > 0; lives--) {
-      RecordedWatch watch = player.stage().watch(member, plan, RecordedWatch.Reading.WHEN_TOLD);
+    WatchPlan plan = WatchPlan.of(RecordedKeyRange.prefix(ALL_KEYS), Math.max(1, head.get()));
+    for (int lives = client.between(1, 4); lives > 0; lives--) {
+      RecordedWatch watch = client.context().watch(member, plan, RecordedWatch.Reading.WHEN_TOLD);
       try {
-        player.restAbout(UNREAD_MILLIS);
+        client.sleepAbout(UNREAD_MILLIS);
         watch.read();
-        if (player.chance(0.3)) {
-          player.rest(READ_LONG_MILLIS);
+        if (client.chance(0.3)) {
+          client.sleep(READ_LONG_MILLIS);
         } else {
-          player.restAbout(READ_MILLIS);
+          client.sleepAbout(READ_MILLIS);
         }
       } finally {
         watch.close();
@@ -134,17 +133,19 @@ final class WatchAll implements Workload {
     }
   }
 
-  private static WatchPlan plan(WorkloadClient player, long head) {
-    KeyRange range =
-        player.chance(0.5)
-            ? KeyRange.prefix("watch/")
-            : player.chance(0.5) ? KeyRange.one(key(player)) : new KeyRange(key(2), key(7));
+  private static WatchPlan plan(WorkloadClient client, long head) {
+    RecordedKeyRange range =
+        client.chance(0.5)
+            ? RecordedKeyRange.prefix("watch/")
+            : client.chance(0.5)
+                ? RecordedKeyRange.one(key(client))
+                : new RecordedKeyRange(key(2), key(7));
     long start =
-        player.chance(0.3)
+        client.chance(0.3)
             ? 0
-            : Math.max(1, head + player.between(-REVISIONS_AROUND, REVISIONS_AROUND));
-    double filter = player.random().nextDouble();
-    return new WatchPlan(range, start, player.chance(0.5), filter < 0.15, filter > 0.85, false);
+            : Math.max(1, head + client.between(-REVISIONS_AROUND, REVISIONS_AROUND));
+    double filter = client.random().nextDouble();
+    return new WatchPlan(range, start, client.chance(0.5), filter < 0.15, filter > 0.85, false);
   }
 
   @Override

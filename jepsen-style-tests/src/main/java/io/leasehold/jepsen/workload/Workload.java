@@ -8,7 +8,7 @@ import java.util.Set;
 /** Defines what clients do. An instance serves one run. */
 public interface Workload {
   /** Starts the clients, which run until they are stopped. */
-  void begin(WorkloadContext stage);
+  void begin(WorkloadContext context);
 
   /** Minimum counts per second for a valid run, by counter name. */
   Map<String, Double> minimumsPerSecond();

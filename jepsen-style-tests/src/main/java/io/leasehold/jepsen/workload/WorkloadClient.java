@@ -10,18 +10,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs one workload client on its own thread and records every operation. */
 final class WorkloadClient {
-  private final WorkloadContext stage;
+  private final WorkloadContext context;
   private final Client client;
   private final Random random;
 
-  WorkloadClient(WorkloadContext stage, Client client, Random random) {
-    this.stage = stage;
+  WorkloadClient(WorkloadContext context, Client client, Random random) {
+    this.context = context;
     this.client = client;
     this.random = random;
   }
 
-  WorkloadContext stage() {
-    return stage;
+  WorkloadContext context() {
+    return context;
   }
 
   Random random() {
@@ -29,11 +29,11 @@ final class WorkloadClient {
   }
 
   Op call(Request request) {
-    return stage.record(client.call(request));
+    return context.record(client.call(request));
   }
 
   Op call(Request request, Duration deadline) {
-    return stage.record(client.call(request, deadline));
+    return context.record(client.call(request, deadline));
   }
 
   /** Returns the ID of a new lease; null if the grant is not known to have succeeded. */
@@ -44,7 +44,12 @@ final class WorkloadClient {
 
   /** Writes a value that no other request of the run writes. */
   Op put(String key, long leaseId) {
-    return call(new Request.Put(key, stage.value(), leaseId, false));
+    return call(newPut(key, leaseId));
+  }
+
+  /** Returns the request of {@link #put}, without sending it. */
+  Request.Put newPut(String key, long leaseId) {
+    return new Request.Put(key, context.value(), leaseId, false);
   }
 
   /** Whether chance says so. */
@@ -58,12 +63,12 @@ final class WorkloadClient {
   }
 
   /** Sleeps like an idle client; wakes early if the workload ends. */
-  void rest(long millis) throws InterruptedException {
+  void sleep(long millis) throws InterruptedException {
     Thread.sleep(millis);
   }
 
   /** As above, about so long. */
-  void restAbout(long millis) throws InterruptedException {
-    rest(millis / 2 + random.nextLong(millis + 1));
+  void sleepAbout(long millis) throws InterruptedException {
+    sleep(millis / 2 + random.nextLong(millis + 1));
   }
 }

@@ -5,7 +5,7 @@ import io.leasehold.jepsen.client.Connections;
 import io.leasehold.jepsen.client.LeaseKeeper;
 import io.leasehold.jepsen.client.LeaseKeeper.Manner;
 import io.leasehold.jepsen.client.MemberChoice;
-import io.leasehold.jepsen.client.Processes;
+import io.leasehold.jepsen.client.ProcessNumbers;
 import io.leasehold.jepsen.client.RecordedWatch;
 import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.client.WatchPlan;
@@ -39,14 +39,14 @@ public final class WorkloadContext implements AutoCloseable {
 
   private final Connections connections;
   private final RunClock clock;
-  private final Processes processes = new Processes();
+  private final ProcessNumbers processes = new ProcessNumbers();
   private final long seed;
   private final boolean listsAreLinearizable;
   private final Consumer<? super Entry> history;
   private final AtomicLong values = new AtomicLong();
   private final AtomicLong streams = new AtomicLong();
   private final Set<Long> lasting = ConcurrentHashMap.newKeySet();
-  private final List<Thread> players = new ArrayList<>();
+  private final List<Thread> clients = new ArrayList<>();
   private final List<LeaseKeeper> keepers = new ArrayList<>();
   private volatile boolean isOver;
 
@@ -70,9 +70,9 @@ public final class WorkloadContext implements AutoCloseable {
     this.history = history;
   }
 
-  /** What a player does once, and then again. */
+  /** What a client does once, and then again. */
   interface Turn {
-    void take(WorkloadClient player) throws InterruptedException;
+    void take(WorkloadClient client) throws InterruptedException;
   }
 
   public List<String> members() {
@@ -131,36 +131,36 @@ public final class WorkloadContext implements AutoCloseable {
   }
 
   /** Starts a client that begins at the given member and switches after each failure. */
-  void play(String name, int first, Turn turn) {
-    play(name, movingOn(first), turn);
+  void startClient(String name, int first, Turn turn) {
+    startClient(name, movingOn(first), turn);
   }
 
   /** Starts several clients, each beginning at a different member. */
-  void playSeveral(int players, String name, Turn turn) {
-    for (int i = 0; i < players; i++) {
-      play(name + "-" + i, i, turn);
+  void startClients(int clients, String name, Turn turn) {
+    for (int i = 0; i < clients; i++) {
+      startClient(name + "-" + i, i, turn);
     }
   }
 
   /** Starts one client pinned to each member. */
-  void playOnEach(String name, Turn turn) {
+  void startPinnedClients(String name, Turn turn) {
     for (String member : members()) {
-      play(name + "-" + member, pinned(member), turn);
+      startClient(name + "-" + member, pinned(member), turn);
     }
   }
 
-  private void play(String name, Client client, Turn turn) {
-    WorkloadClient player = new WorkloadClient(this, client, random(name));
-    Thread thread = new Thread(() -> act(player, turn), name);
+  private void startClient(String name, Client connection, Turn turn) {
+    WorkloadClient client = new WorkloadClient(this, connection, random(name));
+    Thread thread = new Thread(() -> act(client, turn), name);
     thread.setDaemon(true);
-    players.add(thread);
+    clients.add(thread);
     thread.start();
   }
 
-  private void act(WorkloadClient player, Turn turn) {
+  private void act(WorkloadClient client, Turn turn) {
     try {
       while (!isOver) {
-        turn.take(player);
+        turn.take(client);
       }
     } catch (InterruptedException e) {
       // The workload was stopped while this client slept.
@@ -169,13 +169,13 @@ public final class WorkloadContext implements AutoCloseable {
   }
 
   /** Returns a keeper of leases that starts with the given member. */
-  LeaseKeeper keeper(int first, Consumer<? super Op> alsoTold) {
+  LeaseKeeper keeper(int first, Consumer<? super Op> listener) {
     return keeper(
-        Manner.ONE_BY_ONE, MemberChoice.movingOn(members(), first), RENEWAL_DEADLINE, alsoTold);
+        Manner.ONE_BY_ONE, MemberChoice.movingOn(members(), first), RENEWAL_DEADLINE, listener);
   }
 
   private LeaseKeeper keeper(
-      Manner manner, MemberChoice choice, Duration deadline, Consumer<? super Op> alsoTold) {
+      Manner manner, MemberChoice choice, Duration deadline, Consumer<? super Op> listener) {
     LeaseKeeper keeper =
         new LeaseKeeper(
             manner,
@@ -186,7 +186,7 @@ public final class WorkloadContext implements AutoCloseable {
             clock,
             op -> {
               record(op);
-              alsoTold.accept(op);
+              listener.accept(op);
             });
     keepers.add(keeper);
     return keeper;
@@ -229,7 +229,7 @@ public final class WorkloadContext implements AutoCloseable {
     isOver = true;
     Cleanup all = new Cleanup();
     // In-flight calls have a deadline; only sleeping clients are woken.
-    players.forEach(thread -> all.attempt(() -> endResting(thread)));
+    clients.forEach(thread -> all.attempt(() -> endResting(thread)));
     keepers.forEach(keeper -> all.attempt(keeper::close));
     all.finish("the workload did not end");
   }

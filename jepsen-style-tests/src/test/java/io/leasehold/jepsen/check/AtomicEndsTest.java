@@ -1,9 +1,12 @@
 package io.leasehold.jepsen.check;
 
+import static io.leasehold.jepsen.check.HistoryBuilder.deletes;
+import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
+import static io.leasehold.jepsen.check.HistoryBuilder.puts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.KeyRange;
+import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.RecordedKeyValue;
 import io.leasehold.jepsen.history.Request;
 import java.util.List;
@@ -15,9 +18,7 @@ class AtomicEndsTest {
   @Test
   void allKeysGoAtOneRevision() {
     Verdict verdict =
-        twoKeysOfOne()
-            .told(1, 4000, HistoryBuilder.deletes("a", 4), HistoryBuilder.deletes("b", 4))
-            .judgedBy(checker);
+        twoKeysOfOne().watched(1, 4000, deletes("a", 4), deletes("b", 4)).judgedBy(checker);
     assertThat(verdict.ruling()).isEqualTo(Ruling.OK);
     assertThat(verdict.figure("keys that went with leases")).isEqualTo(2);
   }
@@ -25,29 +26,22 @@ class AtomicEndsTest {
   @Test
   void anEndInTwoRevisionsIsRefused() {
     twoKeysOfOne()
-        .told(1, 4000, HistoryBuilder.deletes("a", 4))
-        .told(1, 4001, HistoryBuilder.deletes("b", 5))
+        .watched(1, 4000, deletes("a", 4))
+        .watched(1, 4001, deletes("b", 5))
         .isRefused(checker, "deletes [a] but to lease 1 were attached [a, b]");
   }
 
   @Test
   void aKeyThatIsLeftBehindIsRefused() {
-    twoKeysOfOne()
-        .told(1, 4000, HistoryBuilder.deletes("b", 4))
-        .isRefused(checker, "deletes [b] but");
+    twoKeysOfOne().watched(1, 4000, deletes("b", 4)).isRefused(checker, "deletes [b] but");
   }
 
   @Test
   void aKeyOfAnotherLeaseDoesNotGoAlong() {
     twoKeysOfOne()
         .put("c", "vc", 2, 4, 60, 70)
-        .told(1, 70, HistoryBuilder.puts("c", "vc", 4, 4, 1, 2))
-        .told(
-            1,
-            4000,
-            HistoryBuilder.deletes("a", 5),
-            HistoryBuilder.deletes("b", 5),
-            HistoryBuilder.deletes("c", 5))
+        .watched(1, 70, puts("c", "vc", 4, 4, 1, 2))
+        .watched(1, 4000, deletes("a", 5), deletes("b", 5), deletes("c", 5))
         .isRefused(checker, "of the leases [1, 2] together");
   }
 
@@ -55,13 +49,8 @@ class AtomicEndsTest {
   void aKeyWithoutLeaseDoesNotGoAlong() {
     twoKeysOfOne()
         .put("c", "vc", 0, 4, 60, 70)
-        .told(1, 70, HistoryBuilder.puts("c", "vc", 4, 4, 1))
-        .told(
-            1,
-            4000,
-            HistoryBuilder.deletes("a", 5),
-            HistoryBuilder.deletes("b", 5),
-            HistoryBuilder.deletes("c", 5))
+        .watched(1, 70, puts("c", "vc", 4, 4, 1))
+        .watched(1, 4000, deletes("a", 5), deletes("b", 5), deletes("c", 5))
         .isRefused(checker, "deletes [a, b, c]");
   }
 
@@ -69,13 +58,13 @@ class AtomicEndsTest {
   void aKeyThatWasPutAgainWithoutLeaseStays() {
     twoKeysOfOne()
         .put("b", "again", 0, 4, 60, 70)
-        .told(1, 70, HistoryBuilder.puts("b", "again", 3, 4, 2))
-        .told(1, 4000, HistoryBuilder.deletes("a", 5))
+        .watched(1, 70, puts("b", "again", 3, 4, 2))
+        .watched(1, 4000, deletes("a", 5))
         .isFine(checker);
     twoKeysOfOne()
         .put("b", "again", 0, 4, 60, 70)
-        .told(1, 70, HistoryBuilder.puts("b", "again", 3, 4, 2))
-        .told(1, 4000, HistoryBuilder.deletes("a", 5), HistoryBuilder.deletes("b", 5))
+        .watched(1, 70, puts("b", "again", 3, 4, 2))
+        .watched(1, 4000, deletes("a", 5), deletes("b", 5))
         .isRefused(checker, "deletes [a, b]");
   }
 
@@ -83,54 +72,48 @@ class AtomicEndsTest {
   void aKeyThatMovedToAnotherLeaseGoesWithThatOne() {
     twoKeysOfOne()
         .put("b", "again", 2, 4, 60, 70)
-        .told(1, 70, HistoryBuilder.puts("b", "again", 3, 4, 2, 2))
-        .told(1, 4000, HistoryBuilder.deletes("a", 5))
-        .told(1, 5000, HistoryBuilder.deletes("b", 6))
+        .watched(1, 70, puts("b", "again", 3, 4, 2, 2))
+        .watched(1, 4000, deletes("a", 5))
+        .watched(1, 5000, deletes("b", 6))
         .isFine(checker);
   }
 
   @Test
   void aKeyThatItsOwnerDeletedIsNoEnd() {
     twoKeysOfOne()
-        .ok(
-            new Request.Delete(KeyRange.one("a"), false),
-            new Answer.Deleted(1, List.of()),
-            4,
-            60,
-            70)
-        .told(1, 70, HistoryBuilder.deletes("a", 4))
-        .told(1, 4000, HistoryBuilder.deletes("b", 5))
+        .deleted("a", 4, 60, 70)
+        .watched(1, 70, deletes("a", 4))
+        .watched(1, 4000, deletes("b", 5))
         .isFine(checker);
   }
 
   @Test
   void aDeleteOfUnknownOutcomeIsNotTakenForTheEnd() {
-    new HistoryBuilder()
-        .granted(1, 4, 0, 10)
+    leaseOf(4)
         .put("a", "va", 1, 2, 20, 30)
-        .unknown(new Request.Delete(KeyRange.one("a"), false), 40, 50)
+        .unknown(Request.Delete.of("a"), 40, 50)
         .put("a", "later", 1, 4, 60, 70)
         .canonical(1)
-        .told(1, 30, HistoryBuilder.puts("a", "va", 2, 2, 1, 1))
-        .told(1, 55, HistoryBuilder.deletes("a", 3))
-        .told(1, 70, HistoryBuilder.puts("a", "later", 4, 4, 1, 1))
+        .watched(1, 30, puts("a", "va", 2, 2, 1, 1))
+        .watched(1, 55, deletes("a", 3))
+        .watched(1, 70, puts("a", "later", 4, 4, 1, 1))
         .doesNotApply(checker);
   }
 
   @Test
   void nothingIsAttachedAfterTheEnd() {
     twoKeysOfOne()
-        .told(1, 4000, HistoryBuilder.deletes("a", 4), HistoryBuilder.deletes("b", 4))
+        .watched(1, 4000, deletes("a", 4), deletes("b", 4))
         .put("a", "again", 1, 5, 5000, 5010)
-        .told(1, 5000, HistoryBuilder.puts("a", "again", 5, 5, 1, 1))
+        .watched(1, 5000, puts("a", "again", 5, 5, 1, 1))
         .isRefused(checker, "a is attached at revision 5 to lease 1, which ended at 4");
   }
 
   @Test
   void nothingIsReadAtTheRevisionOfTheEndOrLater() {
-    HistoryBuilder tale =
+    HistoryBuilder history =
         ended().read("a", 3, 3990, 4000, new RecordedKeyValue("a", "va", 2, 2, 1, 1));
-    tale.isFine(checker);
+    history.isFine(checker);
     ended()
         .read("a", 4, 3990, 4000, new RecordedKeyValue("a", "va", 2, 2, 1, 1))
         .isRefused(checker, "a is read at revision 4, after its lease 1 ended at 4");
@@ -140,7 +123,7 @@ class AtomicEndsTest {
   void historyMayStillBeRead() {
     ended()
         .ok(
-            new Request.Range(KeyRange.one("a"), 3, false, 0, false, Request.Order.KEY),
+            new Request.Range(RecordedKeyRange.one("a"), 3, false, 0, false, Request.Order.KEY),
             new Answer.Ranged(List.of(new RecordedKeyValue("a", "va", 2, 2, 1, 1)), 1, false),
             9,
             5000,
@@ -152,13 +135,13 @@ class AtomicEndsTest {
   void aRevokeTakesTheKeysBeforeItIsAcknowledged() {
     twoKeysOfOne()
         .ok(new Request.Revoke(1), new Answer.Revoked(), 4, 60, 70)
-        .told(1, 70, HistoryBuilder.deletes("a", 4), HistoryBuilder.deletes("b", 4))
+        .watched(1, 70, deletes("a", 4), deletes("b", 4))
         .isFine(checker);
     twoKeysOfOne()
         .ok(new Request.Revoke(1), new Answer.Revoked(), 4, 60, 70)
         .put("c", "vc", 0, 4, 60, 70)
-        .told(1, 70, HistoryBuilder.puts("c", "vc", 4, 4, 1))
-        .told(1, 71, HistoryBuilder.deletes("a", 5), HistoryBuilder.deletes("b", 5))
+        .watched(1, 70, puts("c", "vc", 4, 4, 1))
+        .watched(1, 71, deletes("a", 5), deletes("b", 5))
         .isRefused(checker, "lease 1 was revoked by revision 4, and keeps [a, b]");
   }
 
@@ -167,37 +150,34 @@ class AtomicEndsTest {
     twoKeysOfOne()
         .gone(1, 5000, 5010)
         .put("marker", "end", 0, 4, 5011, 5020)
-        .told(1, 5020, HistoryBuilder.puts("marker", "end", 4, 4, 1))
+        .watched(1, 5020, puts("marker", "end", 4, 4, 1))
         .isRefused(checker, "lease 1 is gone, and leaves [a, b] behind");
   }
 
   @Test
   void aLogThatLacksItsBeginningTellsNothing() {
-    new HistoryBuilder()
-        .granted(1, 4, 0, 10)
+    leaseOf(4)
         .canonical(1)
-        .told(1, 70, HistoryBuilder.deletes("a", 9))
-        .cannotBeTold(checker, "nothing from revision 2 to 8");
+        .watched(1, 70, deletes("a", 9))
+        .isInconclusive(checker, "nothing from revision 2 to 8");
   }
 
   @Test
   void withoutLogThereIsNothingToJudge() {
-    new HistoryBuilder().granted(1, 4, 0, 10).doesNotApply(checker);
+    leaseOf(4).doesNotApply(checker);
   }
 
   private static HistoryBuilder ended() {
-    return twoKeysOfOne()
-        .told(1, 4000, HistoryBuilder.deletes("a", 4), HistoryBuilder.deletes("b", 4));
+    return twoKeysOfOne().watched(1, 4000, deletes("a", 4), deletes("b", 4));
   }
 
   private static HistoryBuilder twoKeysOfOne() {
-    return new HistoryBuilder()
-        .granted(1, 4, 0, 10)
+    return leaseOf(4)
         .granted(2, 4, 0, 10)
         .put("a", "va", 1, 2, 20, 30)
         .put("b", "vb", 1, 3, 40, 50)
         .canonical(1)
-        .told(1, 30, HistoryBuilder.puts("a", "va", 2, 2, 1, 1))
-        .told(1, 50, HistoryBuilder.puts("b", "vb", 3, 3, 1, 1));
+        .watched(1, 30, puts("a", "va", 2, 2, 1, 1))
+        .watched(1, 50, puts("b", "vb", 3, 3, 1, 1));
   }
 }

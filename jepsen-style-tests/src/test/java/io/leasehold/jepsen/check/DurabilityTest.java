@@ -1,9 +1,12 @@
 package io.leasehold.jepsen.check;
 
+import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
+import static io.leasehold.jepsen.check.HistoryBuilder.nanos;
+
 import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.KeyRange;
 import io.leasehold.jepsen.history.MemberState;
 import io.leasehold.jepsen.history.Phase;
+import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.RecordedKeyValue;
 import io.leasehold.jepsen.history.Request;
 import java.util.List;
@@ -19,7 +22,7 @@ class DurabilityTest {
     written().read("k", 2, 1010, 1020, KEPT).isFine(checker);
     written()
         .ok(
-            Request.Range.of(KeyRange.all()),
+            Request.Range.of(RecordedKeyRange.all()),
             new Answer.Ranged(List.of(KEPT), 1, false),
             2,
             1010,
@@ -32,7 +35,12 @@ class DurabilityTest {
     written().read("k", 2, 1010, 1020).isRefused(checker, "k is lost in the end, on n1");
     written()
         .on("n3")
-        .ok(Request.Range.of(KeyRange.all()), new Answer.Ranged(List.of(), 0, false), 2, 1010, 1020)
+        .ok(
+            Request.Range.of(RecordedKeyRange.all()),
+            new Answer.Ranged(List.of(), 0, false),
+            2,
+            1010,
+            1020)
         .isRefused(checker, "k is lost in the end, on n3");
   }
 
@@ -53,19 +61,14 @@ class DurabilityTest {
 
   @Test
   void aPossiblyDeletedKeyMayBeMissing() {
-    deleting(new Request.Delete(KeyRange.one("k"), false)).isFine(checker);
-    deleting(new Request.Delete(KeyRange.prefix("k"), false)).isFine(checker);
+    deleting(Request.Delete.of("k")).isFine(checker);
+    deleting(new Request.Delete(RecordedKeyRange.prefix("k"), false)).isFine(checker);
     deleting(new Request.Put("k", "w", 9, false)).isFine(checker);
-    deleting(new Request.Delete(KeyRange.one("other"), false)).isRefused(checker, "k is lost");
+    deleting(Request.Delete.of("other")).isRefused(checker, "k is lost");
     new HistoryBuilder()
         .put("k", "v", 0, 2, 20, 30)
-        .ok(
-            new Request.Delete(KeyRange.one("k"), false),
-            new Answer.Deleted(1, List.of()),
-            3,
-            40,
-            50)
-        .with(new Phase(Phase.FINAL, HistoryBuilder.nanos(1000)))
+        .deleted("k", 3, 40, 50)
+        .with(new Phase(Phase.FINAL, nanos(1000)))
         .read("k", 3, 1010, 1020)
         .isFine(checker);
   }
@@ -73,14 +76,9 @@ class DurabilityTest {
   @Test
   void aWriteAfterTheDeleteIsThere() {
     new HistoryBuilder()
-        .ok(
-            new Request.Delete(KeyRange.one("k"), false),
-            new Answer.Deleted(1, List.of()),
-            3,
-            10,
-            15)
+        .deleted("k", 3, 10, 15)
         .put("k", "v", 0, 4, 20, 30)
-        .with(new Phase(Phase.FINAL, HistoryBuilder.nanos(1000)))
+        .with(new Phase(Phase.FINAL, nanos(1000)))
         .read("k", 4, 1010, 1020)
         .isRefused(checker, "k is lost in the end");
   }
@@ -108,11 +106,7 @@ class DurabilityTest {
   @Test
   void aLeaseThatWasRevokedIsGoneOnEveryMember() {
     HistoryBuilder revoked =
-        new HistoryBuilder()
-            .granted(1, 60, 0, 10)
-            .revoked(1, 20, 30)
-            .with(new Phase(Phase.FINAL, HistoryBuilder.nanos(1000)))
-            .on("n2");
+        leaseOf(60).revoked(1, 20, 30).with(new Phase(Phase.FINAL, nanos(1000))).on("n2");
     revoked.gone(1, 1010, 1020).isFine(checker);
     revoked.left(1, 50, 60, 1030, 1040).isRefused(checker, "lease 1 was gone, and is there");
   }
@@ -162,28 +156,24 @@ class DurabilityTest {
 
   private static MemberState state(
       String node, long applied, long revision, long leases, String digest) {
-    return new MemberState(
-        node, HistoryBuilder.nanos(1100), 1, false, applied, revision, leases, digest);
+    return new MemberState(node, nanos(1100), 1, false, applied, revision, leases, digest);
   }
 
   private static HistoryBuilder written() {
     return new HistoryBuilder()
         .put("k", "v", 0, 2, 20, 30)
-        .with(new Phase(Phase.FINAL, HistoryBuilder.nanos(1000)));
+        .with(new Phase(Phase.FINAL, nanos(1000)));
   }
 
   private static HistoryBuilder deleting(Request unknown) {
     return new HistoryBuilder()
         .put("k", "v", 0, 2, 20, 30)
         .unknown(unknown, 40, 50)
-        .with(new Phase(Phase.FINAL, HistoryBuilder.nanos(1000)))
+        .with(new Phase(Phase.FINAL, nanos(1000)))
         .read("k", 3, 1010, 1020);
   }
 
   private static HistoryBuilder attached(long ttl) {
-    return new HistoryBuilder()
-        .granted(1, ttl, 0, 10)
-        .put("k", "v", 1, 2, 20, 30)
-        .with(new Phase(Phase.FINAL, HistoryBuilder.nanos(1000)));
+    return leaseOf(ttl).put("k", "v", 1, 2, 20, 30).with(new Phase(Phase.FINAL, nanos(1000)));
   }
 }

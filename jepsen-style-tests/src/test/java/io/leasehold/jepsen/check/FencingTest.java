@@ -1,5 +1,8 @@
 package io.leasehold.jepsen.check;
 
+import static io.leasehold.jepsen.check.HistoryBuilder.deletes;
+import static io.leasehold.jepsen.check.HistoryBuilder.nanos;
+import static io.leasehold.jepsen.check.HistoryBuilder.puts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.history.Answer;
@@ -33,8 +36,8 @@ class FencingTest {
     new HistoryBuilder()
         .with(acquired("l", 1, "l/1", 3, 3, 10))
         .canonical(1)
-        .told(1, 10, HistoryBuilder.puts("l/1", "", 2, 2, 1, 1))
-        .told(1, 20, HistoryBuilder.puts("x", "x", 3, 3, 1))
+        .watched(1, 10, puts("l/1", "", 2, 2, 1, 1))
+        .watched(1, 20, puts("x", "x", 3, 3, 1))
         .isRefused(checker, "token 3 is no create revision of l/1");
   }
 
@@ -43,7 +46,7 @@ class FencingTest {
     new HistoryBuilder()
         .with(acquired("l", 1, "l/1", 2, 2, 10))
         .canonical(1)
-        .told(1, 10, HistoryBuilder.puts("l/1", "", 2, 2, 1))
+        .watched(1, 10, puts("l/1", "", 2, 2, 1))
         .isRefused(checker, "a lock was granted on lease 1, and its key hangs on 0");
   }
 
@@ -53,9 +56,9 @@ class FencingTest {
         .with(acquired("l", 1, "l/1", 2, 2, 10))
         .with(acquired("l", 2, "l/2", 3, 3, 20))
         .canonical(1)
-        .told(1, 10, HistoryBuilder.puts("l/1", "", 2, 2, 1, 1))
-        .told(1, 15, HistoryBuilder.puts("l/2", "", 3, 3, 1, 2))
-        .told(1, 18, HistoryBuilder.deletes("l/1", 4))
+        .watched(1, 10, puts("l/1", "", 2, 2, 1, 1))
+        .watched(1, 15, puts("l/2", "", 3, 3, 1, 2))
+        .watched(1, 18, deletes("l/1", 4))
         .isRefused(checker, "a lock was granted at revision 3, though another had it until 4");
   }
 
@@ -65,8 +68,8 @@ class FencingTest {
     new HistoryBuilder()
         .with(acquired("l", 2, "l/2", 3, 3, 20))
         .canonical(1)
-        .told(1, 10, HistoryBuilder.puts("l/1", "", 2, 2, 1, 1))
-        .told(1, 15, HistoryBuilder.puts("l/2", "", 3, 3, 1, 2))
+        .watched(1, 10, puts("l/1", "", 2, 2, 1, 1))
+        .watched(1, 15, puts("l/2", "", 3, 3, 1, 2))
         .isRefused(checker, "though another had it");
   }
 
@@ -76,8 +79,8 @@ class FencingTest {
         .with(acquired("l", 1, "l/1", 2, 2, 10))
         .with(acquired("m", 2, "m/2", 3, 3, 20))
         .canonical(1)
-        .told(1, 10, HistoryBuilder.puts("l/1", "", 2, 2, 1, 1))
-        .told(1, 15, HistoryBuilder.puts("m/2", "", 3, 3, 1, 2))
+        .watched(1, 10, puts("l/1", "", 2, 2, 1, 1))
+        .watched(1, 15, puts("m/2", "", 3, 3, 1, 2))
         .isFine(checker);
   }
 
@@ -86,14 +89,14 @@ class FencingTest {
     new HistoryBuilder()
         .with(acquired("l", 1, "l/1", 2, 3, 20))
         .canonical(1)
-        .told(1, 10, HistoryBuilder.puts("l/1", "", 2, 2, 1, 1))
-        .told(1, 25, HistoryBuilder.deletes("l/1", 3))
+        .watched(1, 10, puts("l/1", "", 2, 2, 1, 1))
+        .watched(1, 25, deletes("l/1", 3))
         .isRefused(checker, "though its key was there from 2 to 3 only");
     new HistoryBuilder()
         .with(acquired("l", 1, "l/1", 2, 0, 20))
         .canonical(1)
-        .told(1, 5, HistoryBuilder.puts("l/1", "", 2, 2, 1, 1))
-        .told(1, 10, HistoryBuilder.deletes("l/1", 3))
+        .watched(1, 5, puts("l/1", "", 2, 2, 1, 1))
+        .watched(1, 10, deletes("l/1", 3))
         .isRefused(checker, "whose key was seen to be gone before");
   }
 
@@ -101,11 +104,11 @@ class FencingTest {
   void aGuardedWriteNeedsItsHoldersKey() {
     twoHolders()
         .ok(guarded(2), done(), 4, 40, 50)
-        .told(1, 50, HistoryBuilder.puts("x", "x", 5, 5, 1))
+        .watched(1, 50, puts("x", "x", 5, 5, 1))
         .isFine(checker);
     twoHolders()
         .ok(guarded(2), done(), 5, 40, 50)
-        .told(1, 50, HistoryBuilder.puts("x", "x", 5, 5, 1))
+        .watched(1, 50, puts("x", "x", 5, 5, 1))
         .isRefused(checker, "a write guarded by token 2 took effect at revision 5");
   }
 
@@ -130,7 +133,7 @@ class FencingTest {
   void withoutLogOnlyTokensAreJudged() {
     new HistoryBuilder()
         .with(acquired("l", 1, "l/1", 2, 2, 10))
-        .cannotBeTold(checker, "no canonical");
+        .isInconclusive(checker, "no canonical");
   }
 
   @Test
@@ -158,9 +161,9 @@ class FencingTest {
         .with(acquired("l", 1, "l/1", 2, 2, 10))
         .with(acquired("l", 2, "l/2", 3, 4, 30))
         .canonical(1)
-        .told(1, 10, HistoryBuilder.puts("l/1", "", 2, 2, 1, 1))
-        .told(1, 15, HistoryBuilder.puts("l/2", "", 3, 3, 1, 2))
-        .told(1, 25, HistoryBuilder.deletes("l/1", 4));
+        .watched(1, 10, puts("l/1", "", 2, 2, 1, 1))
+        .watched(1, 15, puts("l/2", "", 3, 3, 1, 2))
+        .watched(1, 25, deletes("l/1", 4));
   }
 
   static Op acquired(String lock, long leaseId, String key, long token, long held, long at) {
@@ -171,7 +174,7 @@ class FencingTest {
         new Answer.Acquired(key, token, held),
         held,
         1,
-        HistoryBuilder.nanos(at),
-        HistoryBuilder.nanos(at + 5));
+        nanos(at),
+        nanos(at + 5));
   }
 }

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Entry;
 import io.leasehold.jepsen.history.Event;
+import io.leasehold.jepsen.history.FaultWindow;
 import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.KeyRange;
 import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.history.Op.Result;
+import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.RecordedKeyValue;
 import io.leasehold.jepsen.history.Request;
-import io.leasehold.jepsen.history.Result;
+import io.leasehold.jepsen.history.Stall;
 import io.leasehold.jepsen.history.WatchAnswer;
 import io.leasehold.jepsen.history.WatchOpened;
 import java.util.ArrayList;
@@ -43,6 +45,19 @@ final class HistoryBuilder {
 
   static long nanos(long millis) {
     return millis * MILLI;
+  }
+
+  /** Begins a history in which lease 1 is granted from 0 to 10. */
+  static HistoryBuilder leaseOf(long ttl) {
+    return new HistoryBuilder().granted(1, ttl, 0, 10);
+  }
+
+  HistoryBuilder fault(String kind, String target, long from, long to) {
+    return with(new FaultWindow(kind, target, nanos(from), nanos(to)));
+  }
+
+  HistoryBuilder stalled(long from, long to) {
+    return with(new Stall(nanos(from), nanos(to)));
   }
 
   HistoryBuilder ok(Request request, Answer answer, long revision, long from, long to) {
@@ -100,6 +115,10 @@ final class HistoryBuilder {
         new Request.Put(key, value, leaseId, false), new Answer.Written(null), revision, from, to);
   }
 
+  HistoryBuilder deleted(String key, long revision, long from, long to) {
+    return ok(Request.Delete.of(key), new Answer.Deleted(1, List.of()), revision, from, to);
+  }
+
   HistoryBuilder read(String key, long revision, long from, long to, RecordedKeyValue... found) {
     return ok(
         Request.Range.of(key),
@@ -112,10 +131,11 @@ final class HistoryBuilder {
   /** A canonical watch, on the member that was named last. */
   HistoryBuilder canonical(long stream) {
     return with(
-        new WatchOpened(stream, node, KeyRange.all(), 2, 1, false, false, false, true, nanos(0)));
+        new WatchOpened(
+            stream, node, RecordedKeyRange.all(), 2, 1, false, false, false, true, nanos(0)));
   }
 
-  HistoryBuilder told(long stream, long at, Event... events) {
+  HistoryBuilder watched(long stream, long at, Event... events) {
     long revision = events.length == 0 ? 1 : events[events.length - 1].revision();
     return with(new WatchAnswer(stream, revision, List.of(events), nanos(at)));
   }
@@ -145,6 +165,10 @@ final class HistoryBuilder {
     return checker.check(new Evidence(history()), parameters);
   }
 
+  Ruling rulingOf(Checker checker, RunParameters parameters) {
+    return judgedBy(checker, parameters).ruling();
+  }
+
   void isFine(Checker checker) {
     Verdict verdict = judgedBy(checker);
     assertThat(verdict.ruling()).as(verdict.toString()).isEqualTo(Ruling.OK);
@@ -168,7 +192,7 @@ final class HistoryBuilder {
     assertThat(verdict.reason()).isNotEmpty();
   }
 
-  void cannotBeTold(Checker checker, String words) {
+  void isInconclusive(Checker checker, String words) {
     Verdict verdict = judgedBy(checker);
     assertThat(verdict.ruling()).as(verdict.toString()).isEqualTo(Ruling.UNKNOWN);
     assertThat(verdict.reason()).contains(words);

@@ -1,5 +1,7 @@
 package io.leasehold.jepsen.check;
 
+import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
+import static io.leasehold.jepsen.check.HistoryBuilder.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.history.Counter;
@@ -52,9 +54,9 @@ class JudgeTest {
 
   @Test
   void aHarnessThatWasStalledTooLongIsNotValid() {
-    assertThat(judge(good().with(new Stall(0, HistoryBuilder.nanos(1000))), Map.of()).ruling())
+    assertThat(judge(good().with(new Stall(0, nanos(1000))), Map.of()).ruling())
         .isEqualTo(Ruling.OK);
-    Verdicts verdicts = judge(good().with(new Stall(0, HistoryBuilder.nanos(1500))), Map.of());
+    Verdicts verdicts = judge(good().with(new Stall(0, nanos(1500))), Map.of());
     assertThat(verdicts.ruling()).isEqualTo(Ruling.INVALID);
     assertThat(verdicts.missing().get(0)).contains("stalled");
   }
@@ -103,17 +105,13 @@ class JudgeTest {
   void operationsAcknowledgedBeforeTheLastFaultAreAtStake() {
     Verdicts verdicts =
         judge(
-            new HistoryBuilder()
-                .granted(1, 4, 0, 10)
+            leaseOf(4)
                 .put("a", "1", 0, 2, 20, 30)
                 .put("b", "2", 0, 3, 40, 50)
                 .put("c", "3", 0, 4, 60, 70)
                 .granted(2, 4, 60, 70)
-                .with(
-                    new FaultWindow("cut", "n1", HistoryBuilder.nanos(5), HistoryBuilder.nanos(6)))
-                .with(
-                    new FaultWindow(
-                        "cut", "n1", HistoryBuilder.nanos(60), HistoryBuilder.nanos(61))),
+                .fault("cut", "n1", 5, 6)
+                .fault("cut", "n1", 60, 61),
             Map.of());
 
     assertThat(verdicts.counters())
@@ -144,11 +142,11 @@ class JudgeTest {
         .isEqualTo(Ruling.OK);
   }
 
-  private static Verdicts judge(HistoryBuilder tale, Map<String, Double> minimums) {
-    return Judge.judge(tale.history(), RunParameters.defaults().withMinimums(minimums));
+  private static Verdicts judge(HistoryBuilder history, Map<String, Double> minimums) {
+    return Judge.judge(history.history(), RunParameters.defaults().withMinimums(minimums));
   }
 
   private static HistoryBuilder good() {
-    return new HistoryBuilder().granted(1, 4, 0, 10).gone(1, 5000, 5010);
+    return leaseOf(4).gone(1, 5000, 5010);
   }
 }

@@ -1,11 +1,14 @@
 package io.leasehold.jepsen.check;
 
+import static io.leasehold.jepsen.check.HistoryBuilder.deletes;
+import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
+import static io.leasehold.jepsen.check.HistoryBuilder.nanos;
+import static io.leasehold.jepsen.check.HistoryBuilder.puts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.history.FaultWindow;
 import io.leasehold.jepsen.history.MemberState;
 import io.leasehold.jepsen.history.Request;
-import io.leasehold.jepsen.history.Stall;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -24,15 +27,13 @@ class LatenessTest {
 
   @Test
   void latenessCountsFromTheAnswerOfTheLastRenewal() {
-    new HistoryBuilder()
-        .granted(1, 4, 0, 10)
+    leaseOf(4)
         .renewed(1, 4, 3000, 3500)
         .left(1, 0, 4, 8000, 8001)
         .left(1, 1, 4, 7800, 7801)
         .gone(1, 8400, 8500)
         .isFine(checker);
-    new HistoryBuilder()
-        .granted(1, 4, 0, 10)
+    leaseOf(4)
         .renewed(1, 4, 3000, 3500)
         .left(1, 1, 4, 7800, 7801)
         .gone(1, 8400, 8501)
@@ -46,9 +47,8 @@ class LatenessTest {
 
   @Test
   void anUnobservedEndIsSkipped() {
-    new HistoryBuilder().granted(1, 4, 0, 10).gone(1, 90_000, 90_010).doesNotApply(checker);
-    new HistoryBuilder()
-        .granted(1, 4, 0, 10)
+    leaseOf(4).gone(1, 90_000, 90_010).doesNotApply(checker);
+    leaseOf(4)
         .granted(2, 4, 0, 10)
         .left(2, 1, 4, 3500, 3510)
         .gone(1, 90_000, 90_010)
@@ -58,46 +58,37 @@ class LatenessTest {
 
   @Test
   void aRenewalThatALinkHeldUpMayArriveLongAfterItWasGivenUp() {
-    HistoryBuilder tale =
-        new HistoryBuilder()
-            .granted(1, 4, 0, 10)
+    HistoryBuilder history =
+        leaseOf(4)
             .renewalUnknown(1, 1000, 1100)
             .renewed(1, 4, 2000, 2010)
             .left(1, 1, 4, 7000, 7010)
             .gone(1, 7590, 7600);
-    FaultWindow lossy =
-        new FaultWindow(
-            "LOSSY_LINKS_ALL", "n1", HistoryBuilder.nanos(500), HistoryBuilder.nanos(1500));
+    FaultWindow lossy = new FaultWindow("LOSSY_LINKS_ALL", "n1", nanos(500), nanos(1500));
 
-    tale.isRefused(checker, "1590 ms late");
-    tale.with(lossy).doesNotApply(checker);
+    history.isRefused(checker, "1590 ms late");
+    history.with(lossy).doesNotApply(checker);
   }
 
   @Test
   void aRenewalThatWasNotHeldUpIsOverWhenItIsGivenUp() {
-    new HistoryBuilder()
-        .granted(1, 4, 0, 10)
+    leaseOf(4)
         .renewalUnknown(1, 1000, 1100)
         .renewed(1, 4, 2000, 2010)
         .left(1, 1, 4, 7000, 7010)
         .gone(1, 7590, 7600)
-        .with(
-            new FaultWindow(
-                "LOSSY_LINKS_ALL", "n1", HistoryBuilder.nanos(100), HistoryBuilder.nanos(900)))
-        .with(
-            new FaultWindow(
-                "KILL_LEADER", "n1", HistoryBuilder.nanos(900), HistoryBuilder.nanos(1500)))
+        .fault("LOSSY_LINKS_ALL", "n1", 100, 900)
+        .fault("KILL_LEADER", "n1", 900, 1500)
         .isRefused(checker, "1590 ms late");
   }
 
   @Test
   void aWatchObservesTheEnd() {
-    new HistoryBuilder()
-        .granted(1, 4, 0, 10)
+    leaseOf(4)
         .put("k", "v", 1, 2, 20, 30)
         .canonical(1)
-        .told(1, 30, HistoryBuilder.puts("k", "v", 2, 2, 1, 1))
-        .told(1, 5020, HistoryBuilder.deletes("k", 3))
+        .watched(1, 30, puts("k", "v", 2, 2, 1, 1))
+        .watched(1, 5020, deletes("k", 3))
         .isRefused(checker, "1010 ms late");
   }
 
@@ -107,8 +98,7 @@ class LatenessTest {
         leftAlone().renewalUnknown(1, 3900, 3950).gone(1, 6000, 6010).judgedBy(checker);
     assertThat(verdict.ruling()).isEqualTo(Ruling.NOT_APPLICABLE);
     // One that was given up before the last acknowledged one was sent is over.
-    new HistoryBuilder()
-        .granted(1, 4, 0, 10)
+    leaseOf(4)
         .renewalUnknown(1, 100, 200)
         .renewed(1, 4, 201, 210)
         .left(1, 1, 4, 5000, 5010)
@@ -127,16 +117,14 @@ class LatenessTest {
    * @param cutEndMillis when the cut was healed; -1 for none
    */
   private static HistoryBuilder aRenewalGivenUpAfterACutUntil(long cutEndMillis) {
-    HistoryBuilder tale = new HistoryBuilder().granted(1, 4, 0, 10);
+    HistoryBuilder history = leaseOf(4);
     if (cutEndMillis >= 0) {
-      tale.with(
-          new FaultWindow(
-              "PARTITION_LEADER",
-              "n1",
-              HistoryBuilder.nanos(500),
-              HistoryBuilder.nanos(cutEndMillis)));
+      history.fault("PARTITION_LEADER", "n1", 500, cutEndMillis);
     }
-    return tale.renewalUnknown(1, 1700, 2100).renewed(1, 4, 2300, 2310).left(1, 1, 4, 8900, 8910);
+    return history
+        .renewalUnknown(1, 1700, 2100)
+        .renewed(1, 4, 2300, 2310)
+        .left(1, 1, 4, 8900, 8910);
   }
 
   @Test
@@ -149,31 +137,23 @@ class LatenessTest {
 
   @Test
   void theHarnesssOwnStallsAreTakenOff() {
-    leftAlone()
-        .with(new Stall(HistoryBuilder.nanos(4500), HistoryBuilder.nanos(4800)))
-        .gone(1, 4990, 5310)
-        .isFine(checker);
-    leftAlone()
-        .with(new Stall(HistoryBuilder.nanos(3000), HistoryBuilder.nanos(3900)))
-        .gone(1, 4990, 5310)
-        .isRefused(checker, "lease 1");
+    leftAlone().stalled(4500, 4800).gone(1, 4990, 5310).isFine(checker);
+    leftAlone().stalled(3000, 3900).gone(1, 4990, 5310).isRefused(checker, "lease 1");
   }
 
   @Test
   void aFaultHasItsOwnBudget() {
     RunParameters parameters =
         RunParameters.defaults()
-            .withObservationNanosMax(HistoryBuilder.nanos(10_000))
-            .withLatenessNanosMaxByFault(Map.of("pause", HistoryBuilder.nanos(5000)));
-    FaultWindow during =
-        new FaultWindow("pause", "n1", HistoryBuilder.nanos(3500), HistoryBuilder.nanos(4500));
-    FaultWindow after =
-        new FaultWindow("pause", "n1", HistoryBuilder.nanos(9500), HistoryBuilder.nanos(9600));
-    assertThat(leftAlone().with(during).gone(1, 9000, 9010).judgedBy(checker, parameters).ruling())
+            .withObservationNanosMax(nanos(10_000))
+            .withLatenessNanosMaxByFault(Map.of("pause", nanos(5000)));
+    FaultWindow during = new FaultWindow("pause", "n1", nanos(3500), nanos(4500));
+    FaultWindow after = new FaultWindow("pause", "n1", nanos(9500), nanos(9600));
+    assertThat(leftAlone().with(during).gone(1, 9000, 9010).rulingOf(checker, parameters))
         .isEqualTo(Ruling.OK);
-    assertThat(leftAlone().with(during).gone(1, 9000, 9011).judgedBy(checker, parameters).ruling())
+    assertThat(leftAlone().with(during).gone(1, 9000, 9011).rulingOf(checker, parameters))
         .isEqualTo(Ruling.VIOLATED);
-    assertThat(leftAlone().with(after).gone(1, 9000, 9010).judgedBy(checker, parameters).ruling())
+    assertThat(leftAlone().with(after).gone(1, 9000, 9010).rulingOf(checker, parameters))
         .isEqualTo(Ruling.VIOLATED);
   }
 
@@ -181,38 +161,32 @@ class LatenessTest {
   void eachFurtherFaultMayAddWhatALeaderChangeAdds() {
     RunParameters parameters =
         RunParameters.defaults()
-            .withObservationNanosMax(HistoryBuilder.nanos(10_000))
-            .withLeaderChangeNanosMax(HistoryBuilder.nanos(2000))
-            .withLatenessNanosMaxByFault(Map.of("kill", HistoryBuilder.nanos(5000), "clock", 0L));
-    FaultWindow first =
-        new FaultWindow("kill", "n1", HistoryBuilder.nanos(3500), HistoryBuilder.nanos(3600));
-    FaultWindow second =
-        new FaultWindow("kill", "n2", HistoryBuilder.nanos(4500), HistoryBuilder.nanos(4600));
-    FaultWindow harmless =
-        new FaultWindow("clock", "n2", HistoryBuilder.nanos(4500), HistoryBuilder.nanos(4600));
+            .withObservationNanosMax(nanos(10_000))
+            .withLeaderChangeNanosMax(nanos(2000))
+            .withLatenessNanosMaxByFault(Map.of("kill", nanos(5000), "clock", 0L));
+    FaultWindow first = new FaultWindow("kill", "n1", nanos(3500), nanos(3600));
+    FaultWindow second = new FaultWindow("kill", "n2", nanos(4500), nanos(4600));
+    FaultWindow harmless = new FaultWindow("clock", "n2", nanos(4500), nanos(4600));
     assertThat(
             leftAlone()
                 .with(first)
                 .with(second)
                 .gone(1, 11_000, 11_010)
-                .judgedBy(checker, parameters)
-                .ruling())
+                .rulingOf(checker, parameters))
         .isEqualTo(Ruling.OK);
     assertThat(
             leftAlone()
                 .with(first)
                 .with(second)
                 .gone(1, 11_000, 11_011)
-                .judgedBy(checker, parameters)
-                .ruling())
+                .rulingOf(checker, parameters))
         .isEqualTo(Ruling.VIOLATED);
     assertThat(
             leftAlone()
                 .with(first)
                 .with(harmless)
                 .gone(1, 9000, 9011)
-                .judgedBy(checker, parameters)
-                .ruling())
+                .rulingOf(checker, parameters))
         .isEqualTo(Ruling.VIOLATED);
   }
 
@@ -220,24 +194,17 @@ class LatenessTest {
   void whileNoMajorityIsUpNoTimeRuns() {
     RunParameters parameters =
         RunParameters.defaults()
-            .withObservationNanosMax(HistoryBuilder.nanos(100_000))
+            .withObservationNanosMax(nanos(100_000))
             .withQuorumLossFaults(Set.of("kill all"));
     // Half a second is left of the lease when the fault comes.
-    FaultWindow fault =
-        new FaultWindow(
-            "kill all", "all", HistoryBuilder.nanos(3510), HistoryBuilder.nanos(60_000));
-    assertThat(
-            leftAlone().with(fault).gone(1, 61_400, 61_500).judgedBy(checker, parameters).ruling())
+    FaultWindow fault = new FaultWindow("kill all", "all", nanos(3510), nanos(60_000));
+    assertThat(leftAlone().with(fault).gone(1, 61_400, 61_500).rulingOf(checker, parameters))
         .isEqualTo(Ruling.OK);
-    assertThat(
-            leftAlone().with(fault).gone(1, 61_400, 61_501).judgedBy(checker, parameters).ruling())
+    assertThat(leftAlone().with(fault).gone(1, 61_400, 61_501).rulingOf(checker, parameters))
         .isEqualTo(Ruling.VIOLATED);
     // One that comes when the lease is over takes no time off.
-    FaultWindow after =
-        new FaultWindow(
-            "kill all", "all", HistoryBuilder.nanos(4011), HistoryBuilder.nanos(60_000));
-    assertThat(
-            leftAlone().with(after).gone(1, 61_400, 61_500).judgedBy(checker, parameters).ruling())
+    FaultWindow after = new FaultWindow("kill all", "all", nanos(4011), nanos(60_000));
+    assertThat(leftAlone().with(after).gone(1, 61_400, 61_500).rulingOf(checker, parameters))
         .isEqualTo(Ruling.VIOLATED);
   }
 
@@ -272,15 +239,12 @@ class LatenessTest {
     RunParameters parameters =
         RunParameters.defaults().withLeaderChangeNanosMax(TimeUnit.SECONDS.toNanos(6));
 
-    assertThat(
-            ofNewLeader(100, 3000).gone(1, 10_990, 11_010).judgedBy(checker, parameters).ruling())
+    assertThat(ofNewLeader(100, 3000).gone(1, 10_990, 11_010).rulingOf(checker, parameters))
         .isEqualTo(Ruling.OK);
-    assertThat(
-            ofNewLeader(100, 3000).gone(1, 10_990, 11_011).judgedBy(checker, parameters).ruling())
+    assertThat(ofNewLeader(100, 3000).gone(1, 10_990, 11_011).rulingOf(checker, parameters))
         .isEqualTo(Ruling.VIOLATED);
     // Nor is anything given by a leader that comes when the lease is over.
-    assertThat(
-            ofNewLeader(100, 11_100).gone(1, 10_990, 11_000).judgedBy(checker, parameters).ruling())
+    assertThat(ofNewLeader(100, 11_100).gone(1, 10_990, 11_000).rulingOf(checker, parameters))
         .isEqualTo(Ruling.VIOLATED);
   }
 
@@ -289,24 +253,17 @@ class LatenessTest {
     RunParameters parameters =
         RunParameters.defaults().withLeaderChangeNanosMax(TimeUnit.SECONDS.toNanos(6));
 
-    assertThat(renewedAfterChange(12_010).judgedBy(checker, parameters).ruling())
-        .isEqualTo(Ruling.OK);
-    assertThat(renewedAfterChange(12_011).judgedBy(checker, parameters).ruling())
-        .isEqualTo(Ruling.VIOLATED);
+    assertThat(renewedAfterChange(12_010).rulingOf(checker, parameters)).isEqualTo(Ruling.OK);
+    assertThat(renewedAfterChange(12_011).rulingOf(checker, parameters)).isEqualTo(Ruling.VIOLATED);
   }
 
   private static HistoryBuilder ofNewLeader(long first, long second) {
-    return new HistoryBuilder()
-        .granted(1, 4, 0, 10)
-        .with(leader(1, first))
-        .with(leader(2, second))
-        .left(1, 1, 4, 10_500, 10_501);
+    return leaseOf(4).with(leader(1, first)).with(leader(2, second)).left(1, 1, 4, 10_500, 10_501);
   }
 
   /** Changed at 1000, renewed from 3500 on, due at 7510. */
   private static HistoryBuilder renewedAfterChange(long goneMillis) {
-    return new HistoryBuilder()
-        .granted(1, 4, 0, 10)
+    return leaseOf(4)
         .with(leader(1, 100))
         .with(leader(2, 1000))
         .renewed(1, 4, 3500, 3510)
@@ -315,16 +272,16 @@ class LatenessTest {
   }
 
   private static MemberState leader(long term, long atMillis) {
-    return new MemberState("n" + term, HistoryBuilder.nanos(atMillis), term, true, 1, 1, 0, "");
+    return new MemberState("n" + term, nanos(atMillis), term, true, 1, 1, 0, "");
   }
 
   @Test
   void withoutEndsThereIsNothingToJudge() {
-    new HistoryBuilder().granted(1, 4, 0, 10).doesNotApply(checker);
+    leaseOf(4).doesNotApply(checker);
   }
 
   /** Due at 4010, seen alive at 4500 still. */
   private static HistoryBuilder leftAlone() {
-    return new HistoryBuilder().granted(1, 4, 0, 10).left(1, 1, 4, 4500, 4501);
+    return leaseOf(4).left(1, 1, 4, 4500, 4501);
   }
 }

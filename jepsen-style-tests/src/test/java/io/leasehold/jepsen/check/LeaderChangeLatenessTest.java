@@ -1,5 +1,9 @@
 package io.leasehold.jepsen.check;
 
+import static io.leasehold.jepsen.check.HistoryBuilder.deletes;
+import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
+import static io.leasehold.jepsen.check.HistoryBuilder.nanos;
+import static io.leasehold.jepsen.check.HistoryBuilder.puts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.history.MemberState;
@@ -7,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class LeaderChangeLatenessTest {
   private static final RunParameters PARAMETERS =
-      RunParameters.defaults().withLeaderChangeNanosMax(HistoryBuilder.nanos(2000));
+      RunParameters.defaults().withLeaderChangeNanosMax(nanos(2000));
 
   private final Checker checker = new LeaderChangeLateness();
 
@@ -38,19 +42,19 @@ class LeaderChangeLatenessTest {
     return changes(1)
         .put("k", "v", 1, 2, 20, 30)
         .canonical(1)
-        .told(1, 31, HistoryBuilder.puts("k", "v", 2, 2, 1, 1))
-        .told(1, at, HistoryBuilder.deletes("k", 3));
+        .watched(1, 31, puts("k", "v", 2, 2, 1, 1))
+        .watched(1, at, deletes("k", 3));
   }
 
   @Test
   void onlyChangesWithinTheLeasesLifeCount() {
-    HistoryBuilder tale =
+    HistoryBuilder history =
         new HistoryBuilder().with(leader(1, 0)).with(leader(2, 5)).with(leader(3, 1000));
-    busy(tale).granted(1, 4, 10, 20).left(1, 1, 4, 6900, 6905);
-    assertThat(ruling(tale)).isEqualTo(Ruling.OK);
-    assertThat(tale.judgedBy(checker, PARAMETERS).figure("most leader changes of one lease"))
+    busy(history).granted(1, 4, 10, 20).left(1, 1, 4, 6900, 6905);
+    assertThat(ruling(history)).isEqualTo(Ruling.OK);
+    assertThat(history.judgedBy(checker, PARAMETERS).figure("most leader changes of one lease"))
         .isEqualTo(1);
-    assertThat(ruling(tale.left(1, 1, 4, 7100, 7101))).isEqualTo(Ruling.VIOLATED);
+    assertThat(ruling(history.left(1, 1, 4, 7100, 7101))).isEqualTo(Ruling.VIOLATED);
   }
 
   @Test
@@ -79,27 +83,27 @@ class LeaderChangeLatenessTest {
         .doesNotApply(checker);
   }
 
-  private Ruling ruling(HistoryBuilder tale) {
-    return tale.judgedBy(checker, PARAMETERS).ruling();
+  private Ruling ruling(HistoryBuilder history) {
+    return history.rulingOf(checker, PARAMETERS);
   }
 
   /** A lease granted at 10, and so many changes a second apart. */
   private static HistoryBuilder changes(int count) {
-    HistoryBuilder tale = new HistoryBuilder().granted(1, 4, 0, 10);
+    HistoryBuilder history = leaseOf(4);
     for (int term = 1; term <= count + 1; term++) {
-      tale.with(leader(term, term * 1000L - 1000));
+      history.with(leader(term, term * 1000L - 1000));
     }
-    return busy(tale);
+    return busy(history);
   }
 
-  private static HistoryBuilder busy(HistoryBuilder tale) {
+  private static HistoryBuilder busy(HistoryBuilder history) {
     for (int at = 0; at < 13_000; at += 100) {
-      tale.read("other", 1, at, at + 10);
+      history.read("other", 1, at, at + 10);
     }
-    return tale;
+    return history;
   }
 
   private static MemberState leader(long term, long at) {
-    return new MemberState("n" + term, HistoryBuilder.nanos(at), term, true, 1, 1, 0, "");
+    return new MemberState("n" + term, nanos(at), term, true, 1, 1, 0, "");
   }
 }

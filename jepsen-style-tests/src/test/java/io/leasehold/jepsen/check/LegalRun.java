@@ -3,11 +3,11 @@ package io.leasehold.jepsen.check;
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Entry;
 import io.leasehold.jepsen.history.Event;
-import io.leasehold.jepsen.history.KeyRange;
 import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.history.Op.Result;
+import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.RecordedKeyValue;
 import io.leasehold.jepsen.history.Request;
-import io.leasehold.jepsen.history.Result;
 import io.leasehold.jepsen.history.WatchAnswer;
 import io.leasehold.jepsen.history.WatchOpened;
 import java.util.ArrayList;
@@ -52,10 +52,10 @@ final class LegalRun {
     for (int i = 0; i < requests; i++) {
       run.step();
     }
-    run.watch(1, "n1", KeyRange.all(), 2, false, true);
-    run.watch(2, "n2", KeyRange.all(), 2, false, true);
+    run.watch(1, "n1", RecordedKeyRange.all(), 2, false, true);
+    run.watch(2, "n2", RecordedKeyRange.all(), 2, false, true);
     long start = 2L + run.random.nextInt((int) run.revision);
-    run.watch(3, "n3", KeyRange.one("k1"), start, true, false);
+    run.watch(3, "n3", RecordedKeyRange.one("k1"), start, true, false);
     return run.entries;
   }
 
@@ -65,8 +65,8 @@ final class LegalRun {
     Request.OnKeys request =
         switch (kind) {
           case 0, 1, 2 -> put();
-          case 3 -> new Request.Delete(KeyRange.one(key()), random.nextBoolean());
-          case 4 -> new Request.Delete(new KeyRange("k0", "k2"), false);
+          case 3 -> new Request.Delete(RecordedKeyRange.one(key()), random.nextBoolean());
+          case 4 -> new Request.Delete(new RecordedKeyRange("k0", "k2"), false);
           case 5, 6 -> Request.Range.of(key());
           case 7 -> range();
           default -> txn();
@@ -115,7 +115,7 @@ final class LegalRun {
   private Request.Range range() {
     Request.Order[] orders = Request.Order.values();
     return new Request.Range(
-        new KeyRange("k1", "k3"),
+        new RecordedKeyRange("k1", "k3"),
         0,
         false,
         random.nextInt(3),
@@ -136,7 +136,12 @@ final class LegalRun {
   }
 
   private void watch(
-      long stream, String node, KeyRange range, long start, boolean previous, boolean canonical) {
+      long stream,
+      String node,
+      RecordedKeyRange range,
+      long start,
+      boolean previous,
+      boolean canonical) {
     WatchOpened opened =
         new WatchOpened(stream, node, range, start, 1, previous, false, false, canonical, 900);
     entries.add(opened);

@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.check;
 
+import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.history.Answer;
@@ -108,39 +109,29 @@ class LockBeliefTest {
   void differingClocksLeaveAMargin() {
     RunParameters differing = RunParameters.defaults().withRho(0.25);
     // 4 s x 0.75 / 1.25 = 2.4 s
-    assertThat(
-            leases()
-                .with(acquired(1, 100))
-                .with(acquired(2, 2395))
-                .judgedBy(checker, differing)
-                .ruling())
+    assertThat(leases().with(acquired(1, 100)).with(acquired(2, 2395)).rulingOf(checker, differing))
         .isEqualTo(Ruling.OK);
-    assertThat(
-            leases()
-                .with(acquired(1, 100))
-                .with(acquired(2, 2394))
-                .judgedBy(checker, differing)
-                .ruling())
+    assertThat(leases().with(acquired(1, 100)).with(acquired(2, 2394)).rulingOf(checker, differing))
         .isEqualTo(Ruling.VIOLATED);
   }
 
   @Test
   void theNaiveClientIsRefused() {
-    HistoryBuilder tale =
+    HistoryBuilder history =
         leases().with(acquired(1, 100)).with(acquired(2, 5000)).by(1).read("x", 1, 6000, 6010);
-    assertThat(tale.judgedBy(checker).ruling()).isEqualTo(Ruling.OK);
-    assertThat(tale.judgedBy(checker, NAIVE).ruling()).isEqualTo(Ruling.VIOLATED);
+    assertThat(history.judgedBy(checker).ruling()).isEqualTo(Ruling.OK);
+    assertThat(history.rulingOf(checker, NAIVE)).isEqualTo(Ruling.VIOLATED);
   }
 
   @Test
   void theNaiveClientThatReleasedInTimeIsFine() {
-    HistoryBuilder tale =
+    HistoryBuilder history =
         leases()
             .with(acquired(1, 100))
             .by(1)
             .ok(new Request.Release("l", "l/1", 1), new Answer.Released(), 5, 200, 210)
             .with(acquired(2, 300));
-    assertThat(tale.judgedBy(checker, NAIVE).ruling()).isEqualTo(Ruling.OK);
+    assertThat(history.rulingOf(checker, NAIVE)).isEqualTo(Ruling.OK);
   }
 
   @Test
@@ -149,7 +140,7 @@ class LockBeliefTest {
   }
 
   private static HistoryBuilder leases() {
-    return new HistoryBuilder().granted(1, 4, 0, 10).granted(2, 60, 0, 10).granted(3, 60, 0, 10);
+    return leaseOf(4).granted(2, 60, 0, 10).granted(3, 60, 0, 10);
   }
 
   /** Answered 5 ms after. */

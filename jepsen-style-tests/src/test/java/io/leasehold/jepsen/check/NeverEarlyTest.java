@@ -1,5 +1,8 @@
 package io.leasehold.jepsen.check;
 
+import static io.leasehold.jepsen.check.HistoryBuilder.deletes;
+import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
+import static io.leasehold.jepsen.check.HistoryBuilder.puts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.history.Answer;
@@ -29,13 +32,9 @@ class NeverEarlyTest {
 
   @Test
   void theTtlCountsFromWhenTheRenewalWasSent() {
-    HistoryBuilder renewed = new HistoryBuilder().granted(1, 4, 0, 10).renewed(1, 4, 2000, 3000);
+    HistoryBuilder renewed = leaseOf(4).renewed(1, 4, 2000, 3000);
     renewed.gone(1, 5990, 6000).isFine(checker);
-    new HistoryBuilder()
-        .granted(1, 4, 0, 10)
-        .renewed(1, 4, 2000, 3000)
-        .gone(1, 5980, 5999)
-        .isRefused(checker, "1.0 ms");
+    leaseOf(4).renewed(1, 4, 2000, 3000).gone(1, 5980, 5999).isRefused(checker, "1.0 ms");
   }
 
   @Test
@@ -57,48 +56,32 @@ class NeverEarlyTest {
 
   @Test
   void aRenewalOfUnknownOutcomePromisesNothing() {
-    new HistoryBuilder()
-        .granted(1, 4, 0, 10)
-        .renewalUnknown(1, 2000, 3000)
-        .gone(1, 4000, 4001)
-        .isFine(checker);
+    leaseOf(4).renewalUnknown(1, 2000, 3000).gone(1, 4000, 4001).isFine(checker);
   }
 
   @Test
   void aRenewalThatWasRefusedPromisesNothing() {
-    new HistoryBuilder()
-        .granted(1, 4, 0, 10)
-        .notFound(new Request.Renew(1), 4001, 4002)
-        .isFine(checker);
+    leaseOf(4).notFound(new Request.Renew(1), 4001, 4002).isFine(checker);
   }
 
   @Test
   void aRevokedLeaseMayEndAtOnce() {
-    new HistoryBuilder().granted(1, 4, 0, 10).revoked(1, 20, 30).gone(1, 30, 40).isFine(checker);
+    leaseOf(4).revoked(1, 20, 30).gone(1, 30, 40).isFine(checker);
   }
 
   @Test
   void aLeaseMayEndWhileARevokeIsUnderWay() {
-    new HistoryBuilder()
-        .granted(1, 4, 0, 10)
-        .unknown(new Request.Revoke(1), 20, 9000)
-        .gone(1, 25, 30)
-        .isFine(checker);
+    leaseOf(4).unknown(new Request.Revoke(1), 20, 9000).gone(1, 25, 30).isFine(checker);
   }
 
   @Test
   void aLeaseMayNotEndBeforeTheRevokeWasSent() {
-    new HistoryBuilder()
-        .granted(1, 4, 0, 10)
-        .gone(1, 20, 30)
-        .revoked(1, 31, 40)
-        .isRefused(checker, "lease 1");
+    leaseOf(4).gone(1, 20, 30).revoked(1, 31, 40).isRefused(checker, "lease 1");
   }
 
   @Test
   void aRevokeThatWasCertainlyNotExecutedIsNoExcuse() {
-    new HistoryBuilder()
-        .granted(1, 4, 0, 10)
+    leaseOf(4)
         .failed(new Request.Revoke(1), "UNAVAILABLE: no leader", 20, 25)
         .gone(1, 30, 40)
         .isRefused(checker, "lease 1");
@@ -112,10 +95,7 @@ class NeverEarlyTest {
     granted().notFound(new Request.Put("k", "v", 1, false), 50, 60).isRefused(checker, "lease 1");
     granted().listed(50, 60, 2L).isRefused(checker, "lease 1");
     granted()
-        .notFound(
-            new Request.Txn(List.of(), List.of(new Request.Put("k", "v", 1, false)), List.of()),
-            50,
-            60)
+        .notFound(Request.Txn.of(List.of(new Request.Put("k", "v", 1, false))), 50, 60)
         .isRefused(checker, "lease 1");
   }
 
@@ -124,8 +104,8 @@ class NeverEarlyTest {
     granted()
         .put("k", "v", 1, 2, 20, 30)
         .canonical(1)
-        .told(1, 30, HistoryBuilder.puts("k", "v", 2, 2, 1, 1))
-        .told(1, 500, HistoryBuilder.deletes("k", 3))
+        .watched(1, 30, puts("k", "v", 2, 2, 1, 1))
+        .watched(1, 500, deletes("k", 3))
         .isRefused(checker, "lease 1 was gone 3500.0 ms before");
   }
 
@@ -157,15 +137,9 @@ class NeverEarlyTest {
   @Test
   void theClocksRateIsAllowedFor() {
     RunParameters fast = RunParameters.defaults().withRho(0.25);
-    HistoryBuilder tale = new HistoryBuilder().granted(1, 4, 0, 10).gone(1, 3199, 3200);
-    assertThat(tale.judgedBy(checker, fast).ruling()).isEqualTo(Ruling.OK);
-    assertThat(
-            new HistoryBuilder()
-                .granted(1, 4, 0, 10)
-                .gone(1, 3198, 3199)
-                .judgedBy(checker, fast)
-                .ruling())
-        .isEqualTo(Ruling.VIOLATED);
+    HistoryBuilder history = leaseOf(4).gone(1, 3199, 3200);
+    assertThat(history.rulingOf(checker, fast)).isEqualTo(Ruling.OK);
+    assertThat(leaseOf(4).gone(1, 3198, 3199).rulingOf(checker, fast)).isEqualTo(Ruling.VIOLATED);
   }
 
   @Test
@@ -176,6 +150,6 @@ class NeverEarlyTest {
   }
 
   private static HistoryBuilder granted() {
-    return new HistoryBuilder().granted(1, 4, 0, 10).granted(2, 4, 0, 10);
+    return leaseOf(4).granted(2, 4, 0, 10);
   }
 }

@@ -1,7 +1,11 @@
 package io.leasehold.jepsen.check;
 
+import static io.leasehold.jepsen.check.HistoryBuilder.deletes;
+import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
+import static io.leasehold.jepsen.check.HistoryBuilder.puts;
+
 import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.KeyRange;
+import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.RecordedKeyValue;
 import io.leasehold.jepsen.history.Request;
 import java.util.List;
@@ -14,30 +18,17 @@ class OneLifeTest {
 
   @Test
   void aLifeIsOneInterval() {
-    new HistoryBuilder()
-        .granted(1, 4, 0, 10)
-        .renewed(1, 4, 100, 110)
-        .revoked(1, 200, 210)
-        .gone(1, 220, 230)
-        .isFine(checker);
+    leaseOf(4).renewed(1, 4, 100, 110).revoked(1, 200, 210).gone(1, 220, 230).isFine(checker);
   }
 
   @Test
   void overlappingOperationsMayDisagree() {
-    new HistoryBuilder()
-        .granted(1, 4, 0, 10)
-        .gone(1, 100, 130)
-        .renewed(1, 4, 120, 140)
-        .isFine(checker);
+    leaseOf(4).gone(1, 100, 130).renewed(1, 4, 120, 140).isFine(checker);
   }
 
   @Test
   void aTieOfTheClockProvesNothing() {
-    new HistoryBuilder()
-        .granted(1, 4, 0, 10)
-        .gone(1, 100, 120)
-        .renewed(1, 4, 120, 140)
-        .isFine(checker);
+    leaseOf(4).gone(1, 100, 120).renewed(1, 4, 120, 140).isFine(checker);
   }
 
   @Test
@@ -58,7 +49,7 @@ class OneLifeTest {
         .isRefused(checker, words);
     ended()
         .ok(
-            new Request.Txn(List.of(), List.of(new Request.Put("k", "v", 1, false)), List.of()),
+            Request.Txn.of(List.of(new Request.Put("k", "v", 1, false))),
             new Answer.Decided(true, List.of(new Answer.Written(null))),
             2,
             121,
@@ -68,21 +59,16 @@ class OneLifeTest {
 
   @Test
   void aRenewalIsNotAcknowledgedAfterTheRevokeWas() {
-    new HistoryBuilder()
-        .granted(1, 4, 0, 10)
-        .revoked(1, 20, 30)
-        .renewed(1, 4, 31, 40)
-        .isRefused(checker, "lease 1");
+    leaseOf(4).revoked(1, 20, 30).renewed(1, 4, 31, 40).isRefused(checker, "lease 1");
   }
 
   @Test
   void observingTheKeyDeletionProvesTheLeaseEnded() {
-    new HistoryBuilder()
-        .granted(1, 4, 0, 10)
+    leaseOf(4)
         .put("k", "v", 1, 2, 20, 30)
         .canonical(1)
-        .told(1, 30, HistoryBuilder.puts("k", "v", 2, 2, 1, 1))
-        .told(1, 5000, HistoryBuilder.deletes("k", 3))
+        .watched(1, 30, puts("k", "v", 2, 2, 1, 1))
+        .watched(1, 5000, deletes("k", 3))
         .renewed(1, 4, 5001, 5002)
         .isRefused(checker, "lease 1");
   }
@@ -91,7 +77,7 @@ class OneLifeTest {
   void staleReadsAreNoLife() {
     ended()
         .ok(
-            new Request.Range(KeyRange.one("k"), 0, true, 0, false, Request.Order.KEY),
+            new Request.Range(RecordedKeyRange.one("k"), 0, true, 0, false, Request.Order.KEY),
             new Answer.Ranged(List.of(ATTACHED), 1, false),
             2,
             130,
@@ -99,7 +85,7 @@ class OneLifeTest {
         .isFine(checker);
     ended()
         .ok(
-            new Request.Range(KeyRange.one("k"), 2, false, 0, false, Request.Order.KEY),
+            new Request.Range(RecordedKeyRange.one("k"), 2, false, 0, false, Request.Order.KEY),
             new Answer.Ranged(List.of(ATTACHED), 1, false),
             3,
             130,
@@ -114,7 +100,7 @@ class OneLifeTest {
   void aBranchThatWasNotTakenIsNoLife() {
     ended()
         .ok(
-            new Request.Txn(List.of(), List.of(new Request.Put("k", "v", 1, false)), List.of()),
+            Request.Txn.of(List.of(new Request.Put("k", "v", 1, false))),
             new Answer.Decided(false, List.of()),
             2,
             121,
@@ -137,17 +123,16 @@ class OneLifeTest {
 
   @Test
   void oneSightingAmongManyIsEnough() {
-    HistoryBuilder tale = new HistoryBuilder().granted(1, 4, 0, 10);
+    HistoryBuilder history = leaseOf(4);
     for (long i = 1; i <= 50; i++) {
-      tale.renewed(1, 4, 100 * i, 100 * i + 10);
+      history.renewed(1, 4, 100 * i, 100 * i + 10);
     }
-    tale.gone(1, 4990, 4995).isRefused(checker, "lease 1");
+    history.gone(1, 4990, 4995).isRefused(checker, "lease 1");
   }
 
   @Test
   void aLeaseIsMissedByTheListThatFirstLacksIt() {
-    new HistoryBuilder()
-        .granted(1, 4, 0, 10)
+    leaseOf(4)
         .granted(2, 4, 0, 10)
         .listed(20, 30, 1L, 2L)
         .listed(40, 50, 2L)
@@ -161,6 +146,6 @@ class OneLifeTest {
   }
 
   private static HistoryBuilder ended() {
-    return new HistoryBuilder().granted(1, 4, 0, 10).gone(1, 100, 120);
+    return leaseOf(4).gone(1, 100, 120);
   }
 }

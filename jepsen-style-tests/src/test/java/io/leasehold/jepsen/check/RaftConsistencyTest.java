@@ -1,5 +1,7 @@
 package io.leasehold.jepsen.check;
 
+import static io.leasehold.jepsen.check.HistoryBuilder.nanos;
+
 import io.leasehold.jepsen.history.MemberState;
 import org.junit.jupiter.api.Test;
 
@@ -66,7 +68,6 @@ class RaftConsistencyTest {
 
   private static MemberState state(
       String node, long at, long term, boolean leader, long applied, String digest) {
-    return new MemberState(
-        node, HistoryBuilder.nanos(at), term, leader, applied, applied, 0, digest);
+    return new MemberState(node, nanos(at), term, leader, applied, applied, 0, digest);
   }
 }

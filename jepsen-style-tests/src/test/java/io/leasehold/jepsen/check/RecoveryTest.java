@@ -1,10 +1,9 @@
 package io.leasehold.jepsen.check;
 
+import static io.leasehold.jepsen.check.HistoryBuilder.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.history.FaultWindow;
 import io.leasehold.jepsen.history.Request;
-import io.leasehold.jepsen.history.Stall;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -46,7 +45,7 @@ class RecoveryTest {
   void aRunThatEndsTooSoonTellsNothing() {
     broken()
         .unknown(new Request.Put("a", "3", 0, false), 2000, 9000)
-        .cannotBeTold(checker, "n1 was not asked long enough");
+        .isInconclusive(checker, "n1 was not asked long enough");
   }
 
   @Test
@@ -68,12 +67,9 @@ class RecoveryTest {
 
   @Test
   void harnessStallsDoNotCountAsLateness() {
+    broken().stalled(3000, 4000).put("a", "1", 0, 2, 2000, 11_999).isFine(checker);
     broken()
-        .with(new Stall(HistoryBuilder.nanos(3000), HistoryBuilder.nanos(4000)))
-        .put("a", "1", 0, 2, 2000, 11_999)
-        .isFine(checker);
-    broken()
-        .with(new Stall(HistoryBuilder.nanos(3000), HistoryBuilder.nanos(4000)))
+        .stalled(3000, 4000)
         .put("a", "1", 0, 2, 2000, 12_001)
         .isRefused(checker, "n1 served a write only 10.0 s after");
   }
@@ -81,8 +77,7 @@ class RecoveryTest {
   @Test
   void theLastFaultCounts() {
     broken()
-        .with(
-            new FaultWindow("kill", "n2", HistoryBuilder.nanos(5000), HistoryBuilder.nanos(30_000)))
+        .fault("kill", "n2", 5000, 30_000)
         .put("a", "1", 0, 2, 20_000, 20_001)
         .put("a", "2", 0, 3, 30_001, 31_000)
         .isFine(checker);
@@ -92,18 +87,17 @@ class RecoveryTest {
   void anUnaffectedMemberGetsNoStartupAllowance() {
     RunParameters slow =
         RunParameters.defaults()
-            .withRecoveryNanosMax(HistoryBuilder.nanos(40_000))
+            .withRecoveryNanosMax(nanos(40_000))
             .withQuorumLossFaults(Set.of("kill all"));
 
-    assertThat(writtenLate("n1", "kill").judgedBy(checker, slow).ruling()).isEqualTo(Ruling.OK);
-    assertThat(writtenLate("n2", "kill").judgedBy(checker, slow).ruling())
-        .isEqualTo(Ruling.VIOLATED);
-    assertThat(writtenLate("n2", "kill all").judgedBy(checker, slow).ruling()).isEqualTo(Ruling.OK);
+    assertThat(writtenLate("n1", "kill").rulingOf(checker, slow)).isEqualTo(Ruling.OK);
+    assertThat(writtenLate("n2", "kill").rulingOf(checker, slow)).isEqualTo(Ruling.VIOLATED);
+    assertThat(writtenLate("n2", "kill all").rulingOf(checker, slow)).isEqualTo(Ruling.OK);
   }
 
   private static HistoryBuilder writtenLate(String member, String fault) {
     return new HistoryBuilder()
-        .with(new FaultWindow(fault, "n1", HistoryBuilder.nanos(500), HistoryBuilder.nanos(1000)))
+        .fault(fault, "n1", 500, 1000)
         .on(member)
         .put("a", "1", 0, 2, 2000, 11_001);
   }
@@ -115,7 +109,6 @@ class RecoveryTest {
   }
 
   private static HistoryBuilder broken() {
-    return new HistoryBuilder()
-        .with(new FaultWindow("kill", "n1", HistoryBuilder.nanos(500), HistoryBuilder.nanos(1000)));
+    return new HistoryBuilder().fault("kill", "n1", 500, 1000);
   }
 }

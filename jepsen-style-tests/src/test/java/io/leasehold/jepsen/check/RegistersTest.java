@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.KeyRange;
+import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.RecordedKeyValue;
 import io.leasehold.jepsen.history.Request;
 import java.util.List;
@@ -37,14 +37,7 @@ class RegistersTest {
   @Test
   void aDeleteIsAWriteOfNothing() {
     HistoryBuilder deleted =
-        new HistoryBuilder()
-            .put("a", "1", 0, 2, 20, 30)
-            .ok(
-                new Request.Delete(KeyRange.one("a"), false),
-                new Answer.Deleted(1, List.of()),
-                3,
-                40,
-                50);
+        new HistoryBuilder().put("a", "1", 0, 2, 20, 30).deleted("a", 3, 40, 50);
     deleted.read("a", 3, 60, 70).isFine(checker);
     deleted.read("a", 3, 80, 90, A).isRefused(checker, "a: after");
   }
@@ -80,7 +73,7 @@ class RegistersTest {
     new HistoryBuilder().put("a", "1", 7, 2, 20, 30).read("a", 3, 5000, 5010).doesNotApply(checker);
     new HistoryBuilder()
         .put("a", "1", 0, 2, 20, 30)
-        .unknown(new Request.Delete(KeyRange.prefix("a"), false), 32, 34)
+        .unknown(new Request.Delete(RecordedKeyRange.prefix("a"), false), 32, 34)
         .read("a", 3, 60, 70)
         .doesNotApply(checker);
     new HistoryBuilder()

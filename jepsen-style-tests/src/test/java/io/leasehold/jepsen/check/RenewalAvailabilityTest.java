@@ -1,9 +1,9 @@
 package io.leasehold.jepsen.check;
 
+import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.history.Request;
-import io.leasehold.jepsen.history.Stall;
 import org.junit.jupiter.api.Test;
 
 class RenewalAvailabilityTest {
@@ -25,11 +25,11 @@ class RenewalAvailabilityTest {
 
   @Test
   void attemptsThatFailAreAttempts() {
-    HistoryBuilder tale = new HistoryBuilder().granted(1, 6, 0, 10);
+    HistoryBuilder history = leaseOf(6);
     for (int at = 2000; at <= 8000; at += 2000) {
-      tale.renewalUnknown(1, at, at + 500);
+      history.renewalUnknown(1, at, at + 500);
     }
-    tale.gone(1, 9000, 9010).isRefused(checker, "lease 1");
+    history.gone(1, 9000, 9010).isRefused(checker, "lease 1");
   }
 
   @Test
@@ -42,19 +42,16 @@ class RenewalAvailabilityTest {
   @Test
   void aPauseOfTheClientIsNoFaultOfTheCluster() {
     renewing(10_000).renewed(1, 6, 15_000, 15_010).gone(1, 15_500, 15_510).doesNotApply(checker);
-    renewing(10_000)
-        .with(new Stall(HistoryBuilder.nanos(8000), HistoryBuilder.nanos(9800)))
-        .gone(1, 10_500, 10_510)
-        .doesNotApply(checker);
+    renewing(10_000).stalled(8000, 9800).gone(1, 10_500, 10_510).doesNotApply(checker);
   }
 
   @Test
   void aShortTtlIsNotPromised() {
-    HistoryBuilder tale = new HistoryBuilder().granted(1, 4, 0, 10);
+    HistoryBuilder history = leaseOf(4);
     for (int at = 1000; at <= 9000; at += 1000) {
-      tale.renewed(1, 4, at, at + 10);
+      history.renewed(1, 4, at, at + 10);
     }
-    tale.gone(1, 9500, 9510).doesNotApply(checker);
+    history.gone(1, 9500, 9510).doesNotApply(checker);
   }
 
   @Test
@@ -73,14 +70,14 @@ class RenewalAvailabilityTest {
 
   @Test
   void withoutRenewalsThereIsNothingToJudge() {
-    new HistoryBuilder().granted(1, 6, 0, 10).gone(1, 7000, 7010).doesNotApply(checker);
+    leaseOf(6).gone(1, 7000, 7010).doesNotApply(checker);
   }
 
   private static HistoryBuilder renewing(long until) {
-    HistoryBuilder tale = new HistoryBuilder().granted(1, 6, 0, 10);
+    HistoryBuilder history = leaseOf(6);
     for (long at = 2000; at <= until; at += 2000) {
-      tale.renewed(1, 6, at, at + 10);
+      history.renewed(1, 6, at, at + 10);
     }
-    return tale;
+    return history;
   }
 }

@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.check;
 
+import static io.leasehold.jepsen.check.HistoryBuilder.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.history.Entry;
@@ -17,15 +18,15 @@ class SilentMembersTest {
   }
 
   private static FaultWindow fault(String kind, String target) {
-    return new FaultWindow(kind, target, HistoryBuilder.nanos(1000), HistoryBuilder.nanos(5000));
+    return new FaultWindow(kind, target, nanos(1000), nanos(5000));
   }
 
   private static MemberState state(String member, long index, long atMillis) {
-    return new MemberState(member, HistoryBuilder.nanos(atMillis), 1, false, index, index, -1, "");
+    return new MemberState(member, nanos(atMillis), 1, false, index, index, -1, "");
   }
 
   private static MemberEnd end(String member, long atMillis) {
-    return new MemberEnd(member, 1, HistoryBuilder.nanos(atMillis));
+    return new MemberEnd(member, 1, nanos(atMillis));
   }
 
   @Test
@@ -75,7 +76,7 @@ class SilentMembersTest {
 
   @Test
   void harnessStallsDoNotCountAsLateness() {
-    Stall stall = new Stall(HistoryBuilder.nanos(2000), HistoryBuilder.nanos(3000));
+    Stall stall = new Stall(nanos(2000), nanos(3000));
 
     assertThat(judge(List.of(), stall, state("n1", 7, 0), state("n2", 6, 10_999)).ruling())
         .isEqualTo(Ruling.NOT_APPLICABLE);

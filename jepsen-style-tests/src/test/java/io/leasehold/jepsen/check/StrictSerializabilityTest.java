@@ -1,16 +1,19 @@
 package io.leasehold.jepsen.check;
 
+import static io.leasehold.jepsen.check.HistoryBuilder.deletes;
+import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
+import static io.leasehold.jepsen.check.HistoryBuilder.puts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Entry;
 import io.leasehold.jepsen.history.Event;
 import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.KeyRange;
 import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.history.Op.Result;
+import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.RecordedKeyValue;
 import io.leasehold.jepsen.history.Request;
-import io.leasehold.jepsen.history.Result;
 import io.leasehold.jepsen.history.WatchAnswer;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +57,8 @@ class StrictSerializabilityTest {
 
   @Test
   void aSerializableReadMayBeStaleButNotWrong() {
-    Request stale = new Request.Range(KeyRange.one("a"), 0, true, 0, false, Request.Order.KEY);
+    Request stale =
+        new Request.Range(RecordedKeyRange.one("a"), 0, true, 0, false, Request.Order.KEY);
     twoWrites().ok(stale, new Answer.Ranged(List.of(A1), 1, false), 2, 500, 510).isFine(checker);
     twoWrites()
         .ok(stale, new Answer.Ranged(List.of(A2), 1, false), 2, 500, 510)
@@ -63,7 +67,8 @@ class StrictSerializabilityTest {
 
   @Test
   void historyIsReadAsItWas() {
-    Request old = new Request.Range(KeyRange.one("a"), 2, false, 0, false, Request.Order.KEY);
+    Request old =
+        new Request.Range(RecordedKeyRange.one("a"), 2, false, 0, false, Request.Order.KEY);
     twoWrites().ok(old, new Answer.Ranged(List.of(A1), 1, false), 3, 500, 510).isFine(checker);
     twoWrites()
         .ok(old, new Answer.Ranged(List.of(A2), 1, false), 3, 500, 510)
@@ -76,7 +81,7 @@ class StrictSerializabilityTest {
         .put("a", "1", 0, 3, 20, 30)
         .put("a", "2", 0, 2, 40, 50)
         .canonical(1)
-        .told(1, 60, HistoryBuilder.puts("a", "2", 2, 2, 1), HistoryBuilder.puts("a", "1", 2, 3, 2))
+        .watched(1, 60, puts("a", "2", 2, 2, 1), puts("a", "1", 2, 3, 2))
         .isRefused(checker, "a write took revision 2, though 3 had been seen");
   }
 
@@ -86,17 +91,17 @@ class StrictSerializabilityTest {
         .put("a", "1", 0, 2, 20, 30)
         .put("b", "x", 0, 2, 40, 50)
         .canonical(1)
-        .told(1, 60, HistoryBuilder.puts("b", "x", 2, 2, 1))
+        .watched(1, 60, puts("b", "x", 2, 2, 1))
         .isRefused(checker, "revision 2 was answered to two writes");
   }
 
   @Test
   void aWriteOfUnknownOutcomeMayHappenOnceOrNever() {
     unknownWrite().isFine(checker);
-    unknownWrite().told(1, 60, HistoryBuilder.puts("b", "x", 4, 4, 1)).isFine(checker);
+    unknownWrite().watched(1, 60, puts("b", "x", 4, 4, 1)).isFine(checker);
     unknownWrite()
-        .told(1, 60, HistoryBuilder.puts("b", "x", 4, 4, 1))
-        .told(1, 61, HistoryBuilder.puts("b", "x", 4, 5, 2))
+        .watched(1, 60, puts("b", "x", 4, 4, 1))
+        .watched(1, 61, puts("b", "x", 4, 5, 2))
         .isRefused(checker, "which happened once already");
   }
 
@@ -106,8 +111,8 @@ class StrictSerializabilityTest {
         .put("a", "1", 0, 3, 20, 30)
         .unknown(new Request.Put("b", "x", 0, false), 40, 50)
         .canonical(1)
-        .told(1, 60, HistoryBuilder.puts("b", "x", 2, 2, 1))
-        .told(1, 61, HistoryBuilder.puts("a", "1", 3, 3, 1))
+        .watched(1, 60, puts("b", "x", 2, 2, 1))
+        .watched(1, 61, puts("a", "1", 3, 3, 1))
         .isRefused(checker, "a write took revision 2, though 3 had been seen");
   }
 
@@ -115,7 +120,7 @@ class StrictSerializabilityTest {
   void aWriteThatWasRefusedDoesNotHappen() {
     twoWrites()
         .failed(new Request.Put("b", "x", 0, false), "UNAVAILABLE: no leader", 60, 70)
-        .told(1, 80, HistoryBuilder.puts("b", "x", 4, 4, 1))
+        .watched(1, 80, puts("b", "x", 4, 4, 1))
         .isRefused(checker, "though that was refused");
   }
 
@@ -124,42 +129,40 @@ class StrictSerializabilityTest {
     new HistoryBuilder()
         .put("a", "1", 0, 1, 20, 30)
         .canonical(1)
-        .told(1, 30)
+        .watched(1, 30)
         .isRefused(checker, "a write took revision 1");
   }
 
   @Test
   void aDeleteIsTracedToARequestThatWasSentBefore() {
     twoWrites()
-        .unknown(new Request.Delete(KeyRange.one("a"), false), 52, 53)
+        .unknown(Request.Delete.of("a"), 52, 53)
         .put("b", "x", 0, 5, 54, 60)
-        .unknown(new Request.Delete(KeyRange.one("a"), false), 61, 70)
-        .told(1, 60, HistoryBuilder.deletes("a", 4))
-        .told(1, 60, HistoryBuilder.puts("b", "x", 5, 5, 1))
+        .unknown(Request.Delete.of("a"), 61, 70)
+        .watched(1, 60, deletes("a", 4))
+        .watched(1, 60, puts("b", "x", 5, 5, 1))
         .isFine(checker);
     twoWrites()
         .put("b", "x", 0, 5, 54, 60)
-        .unknown(new Request.Delete(KeyRange.one("a"), false), 61, 70)
-        .told(1, 60, HistoryBuilder.deletes("a", 4))
-        .told(1, 60, HistoryBuilder.puts("b", "x", 5, 5, 1))
+        .unknown(Request.Delete.of("a"), 61, 70)
+        .watched(1, 60, deletes("a", 4))
+        .watched(1, 60, puts("b", "x", 5, 5, 1))
         .isRefused(checker, "deletes [a], which nobody asked for");
   }
 
   @Test
   void anAcknowledgedWriteDoesNotHappenAgain() {
     twoWrites()
-        .told(1, 80, HistoryBuilder.puts("a", "1", 2, 4, 3))
+        .watched(1, 80, puts("a", "1", 2, 4, 3))
         .isRefused(checker, "though that was acknowledged at revision 2");
   }
 
   @Test
   void aValueNeverWrittenIsRejected() {
     twoWrites()
-        .told(1, 80, HistoryBuilder.puts("a", "9", 2, 4, 3))
+        .watched(1, 80, puts("a", "9", 2, 4, 3))
         .isRefused(checker, "to a value that nobody wrote");
-    twoWrites()
-        .told(1, 80, HistoryBuilder.deletes("a", 4))
-        .isRefused(checker, "which nobody asked for");
+    twoWrites().watched(1, 80, deletes("a", 4)).isRefused(checker, "which nobody asked for");
   }
 
   @Test
@@ -169,8 +172,8 @@ class StrictSerializabilityTest {
         .with(FencingTest.acquired("l", 1, "l/1", 3, 3, 20))
         .ok(new Request.Release("m", "m/9", 1), new Answer.Released(), 3, 30, 40)
         .canonical(1)
-        .told(1, 60, HistoryBuilder.puts("a", "1", 2, 2, 1))
-        .told(1, 61, HistoryBuilder.puts("l/1", "", 3, 3, 1, 1))
+        .watched(1, 60, puts("a", "1", 2, 2, 1))
+        .watched(1, 61, puts("l/1", "", 3, 3, 1, 1))
         .isFine(checker);
   }
 
@@ -182,15 +185,15 @@ class StrictSerializabilityTest {
         .unknown(new Request.Acquire("l", 2), 26, 40)
         .put("a", "1", 0, 6, 50, 60)
         .canonical(1)
-        .told(1, 12, HistoryBuilder.puts("l/1", "", 2, 2, 1, 1))
-        .told(1, 22, HistoryBuilder.deletes("l/1", 3))
-        .told(1, 30, HistoryBuilder.puts("l/2", "", 4, 4, 1, 2))
-        .told(1, 41, HistoryBuilder.deletes("l/2", 5))
-        .told(1, 60, HistoryBuilder.puts("a", "1", 6, 6, 1))
+        .watched(1, 12, puts("l/1", "", 2, 2, 1, 1))
+        .watched(1, 22, deletes("l/1", 3))
+        .watched(1, 30, puts("l/2", "", 4, 4, 1, 2))
+        .watched(1, 41, deletes("l/2", 5))
+        .watched(1, 60, puts("a", "1", 6, 6, 1))
         .isFine(checker);
     twoWrites()
         .ok(new Request.Release("l", "l/1", 2), new Answer.Released(), 4, 60, 70)
-        .told(1, 80, HistoryBuilder.deletes("a", 4))
+        .watched(1, 80, deletes("a", 4))
         .isRefused(checker, "which nobody asked for");
   }
 
@@ -199,8 +202,8 @@ class StrictSerializabilityTest {
     twoWrites()
         .on("n2")
         .canonical(2)
-        .told(2, 60, HistoryBuilder.puts("a", "1", 2, 2, 1))
-        .told(2, 60, HistoryBuilder.puts("a", "other", 2, 3, 2))
+        .watched(2, 60, puts("a", "1", 2, 2, 1))
+        .watched(2, 60, puts("a", "other", 2, 3, 2))
         .isRefused(checker, "two watches tell different things about revision 3");
   }
 
@@ -209,7 +212,7 @@ class StrictSerializabilityTest {
     twoWrites()
         .on("n2")
         .canonical(2)
-        .told(2, 60, HistoryBuilder.puts("a", "2", 2, 3, 2))
+        .watched(2, 60, puts("a", "2", 2, 3, 2))
         .isRefused(checker, "the canonical watch on n2 tells of revision 3 where 2 was next");
   }
 
@@ -222,7 +225,7 @@ class StrictSerializabilityTest {
             List.of(Request.Range.of("a")));
     twoWrites()
         .ok(txn, new Answer.Decided(true, List.of(new Answer.Written(null))), 4, 60, 70)
-        .told(1, 80, HistoryBuilder.puts("a", "3", 2, 4, 3))
+        .watched(1, 80, puts("a", "3", 2, 4, 3))
         .isFine(checker);
     twoWrites()
         .ok(
@@ -240,25 +243,25 @@ class StrictSerializabilityTest {
         .put("a", "1", 0, 2, 20, 30)
         .put("a", "2", 0, 3, 40, 50)
         .canonical(1)
-        .told(1, 30, HistoryBuilder.puts("a", "1", 2, 2, 1))
-        .told(1, 50, HistoryBuilder.puts("a", "2", 2, 3, 1))
+        .watched(1, 30, puts("a", "1", 2, 2, 1))
+        .watched(1, 50, puts("a", "2", 2, 3, 1))
         .isRefused(checker, "where this request makes");
   }
 
   @Test
   void anIncompleteLogTellsNothing() {
-    new HistoryBuilder().put("a", "1", 0, 2, 20, 30).cannotBeTold(checker, "no canonical watch");
+    new HistoryBuilder().put("a", "1", 0, 2, 20, 30).isInconclusive(checker, "no canonical watch");
     new HistoryBuilder()
         .put("a", "1", 0, 2, 20, 30)
         .put("a", "2", 0, 3, 40, 50)
         .canonical(1)
-        .told(1, 30, HistoryBuilder.puts("a", "1", 2, 2, 1))
-        .cannotBeTold(checker, "ends at revision 2, but 3 was answered");
+        .watched(1, 30, puts("a", "1", 2, 2, 1))
+        .isInconclusive(checker, "ends at revision 2, but 3 was answered");
   }
 
   @Test
   void withoutRequestsOnKeysThereIsNothingToJudge() {
-    new HistoryBuilder().granted(1, 4, 0, 10).doesNotApply(checker);
+    leaseOf(4).doesNotApply(checker);
   }
 
   @Test
@@ -298,7 +301,7 @@ class StrictSerializabilityTest {
       @Override
       @Nullable Entry replace(Op op) {
         return op.answer() instanceof Answer.Ranged ranged && !ranged.found().isEmpty()
-            ? with(op, new Answer.Ranged(List.of(wrong(ranged.found().get(0))), 1, false))
+            ? op.withAnswer(new Answer.Ranged(List.of(wrong(ranged.found().get(0))), 1, false))
             : null;
       }
     },
@@ -306,7 +309,7 @@ class StrictSerializabilityTest {
       @Override
       @Nullable Entry replace(Op op) {
         return op.answer() instanceof Answer.Ranged ranged && ranged.count() > 0
-            ? with(op, new Answer.Ranged(List.of(), 0, false))
+            ? op.withAnswer(new Answer.Ranged(List.of(), 0, false))
             : null;
       }
     },
@@ -314,14 +317,7 @@ class StrictSerializabilityTest {
       @Override
       @Nullable Entry replace(Op op) {
         return op.answer() instanceof Answer.Written
-            ? Op.unanswered(
-                op.process(),
-                op.node(),
-                op.request(),
-                Result.FAIL,
-                "no",
-                op.invokedNanos(),
-                op.returnedNanos())
+            ? op.with().result(Result.FAIL).answer(null).revision(0).term(0).error("no").build()
             : null;
       }
     },
@@ -329,7 +325,7 @@ class StrictSerializabilityTest {
       @Override
       @Nullable Entry replace(Op op) {
         return op.answer() instanceof Answer.Decided decided
-            ? with(op, new Answer.Decided(!decided.succeeded(), decided.parts()))
+            ? op.withAnswer(new Answer.Decided(!decided.succeeded(), decided.parts()))
             : null;
       }
     },
@@ -337,7 +333,7 @@ class StrictSerializabilityTest {
       @Override
       @Nullable Entry replace(Op op) {
         return op.answer() instanceof Answer.Deleted deleted && deleted.count() > 0
-            ? with(op, new Answer.Deleted(deleted.count() + 1, deleted.previous()))
+            ? op.withAnswer(new Answer.Deleted(deleted.count() + 1, deleted.previous()))
             : null;
       }
     },
@@ -347,17 +343,7 @@ class StrictSerializabilityTest {
         long later = op.returnedNanos() + 400;
         // Something changed in between, and a client observed it.
         return op.isOk() && op.request() instanceof Request.OnKeys && op.invokedNanos() < 1500
-            ? new Op(
-                op.process(),
-                op.node(),
-                op.request(),
-                op.result(),
-                op.answer(),
-                op.revision(),
-                op.term(),
-                later,
-                later + 1,
-                "")
+            ? op.with().invokedNanos(later).returnedNanos(later + 1).build()
             : null;
       }
     },
@@ -408,18 +394,6 @@ class StrictSerializabilityTest {
           : entry instanceof WatchAnswer answer ? replace(answer) : null;
     }
 
-    private static Op with(Op op, Answer answer) {
-      return Op.ok(
-          op.process(),
-          op.node(),
-          op.request(),
-          answer,
-          op.revision(),
-          op.term(),
-          op.invokedNanos(),
-          op.returnedNanos());
-    }
-
     private static RecordedKeyValue wrong(RecordedKeyValue right) {
       return new RecordedKeyValue(
           right.key(),
@@ -440,7 +414,7 @@ class StrictSerializabilityTest {
         .put("a", "1", 0, 2, 20, 30)
         .put("a", "2", 0, 3, 40, 50)
         .canonical(1)
-        .told(1, 50, HistoryBuilder.puts("a", "1", 2, 2, 1))
-        .told(1, 51, HistoryBuilder.puts("a", "2", 2, 3, 2));
+        .watched(1, 50, puts("a", "1", 2, 2, 1))
+        .watched(1, 51, puts("a", "2", 2, 3, 2));
   }
 }

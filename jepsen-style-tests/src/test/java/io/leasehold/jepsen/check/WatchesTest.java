@@ -1,13 +1,16 @@
 package io.leasehold.jepsen.check;
 
+import static io.leasehold.jepsen.check.HistoryBuilder.deletes;
+import static io.leasehold.jepsen.check.HistoryBuilder.nanos;
+import static io.leasehold.jepsen.check.HistoryBuilder.puts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Event;
 import io.leasehold.jepsen.history.FaultWindow;
 import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.KeyRange;
 import io.leasehold.jepsen.history.Phase;
+import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.RecordedKeyValue;
 import io.leasehold.jepsen.history.Request;
 import io.leasehold.jepsen.history.WatchAnswer;
@@ -20,92 +23,86 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
 class WatchesTest {
-  private static final Event A2 = HistoryBuilder.puts("a", "1", 2, 2, 1);
-  private static final Event B2 = HistoryBuilder.puts("b", "1", 2, 2, 1);
-  private static final Event A3 = HistoryBuilder.puts("a", "2", 2, 3, 2);
-  private static final Event A4 = HistoryBuilder.deletes("a", 4);
+  private static final Event A2 = puts("a", "1", 2, 2, 1);
+  private static final Event B2 = puts("b", "1", 2, 2, 1);
+  private static final Event A3 = puts("a", "2", 2, 3, 2);
+  private static final Event A4 = deletes("a", 4);
 
   private final Checker checker = new Watches();
 
   @Test
   void aWatchTellsAllFromItsStart() {
-    log().with(watch(2)).told(5, 60, A2, B2).told(5, 61, A3, A4).isFine(checker);
-    log().with(watch(3)).told(5, 60, A3).told(5, 61, A4).isFine(checker);
+    log().with(watch(2)).watched(5, 60, A2, B2).watched(5, 61, A3, A4).isFine(checker);
+    log().with(watch(3)).watched(5, 60, A3).watched(5, 61, A4).isFine(checker);
     log().with(watch(90)).isFine(checker);
   }
 
   @Test
   void aWatchWithoutStartTellsWhatFollowsItsCreation() {
     WatchOpened opened =
-        new WatchOpened(5, "n2", KeyRange.all(), 0, 2, false, false, false, false, 0);
-    log().with(opened).told(5, 61, A3, A4).isFine(checker);
+        new WatchOpened(5, "n2", RecordedKeyRange.all(), 0, 2, false, false, false, false, 0);
+    log().with(opened).watched(5, 61, A3, A4).isFine(checker);
     log()
         .with(opened)
-        .told(5, 61, A2, B2)
+        .watched(5, 61, A2, B2)
         .isRefused(checker, "tells of revision 2, before its start");
   }
 
   @Test
   void nothingIsLeftOut() {
-    log().with(watch(2)).told(5, 60, A2, B2).told(5, 61, A4).isRefused(checker, "leaves out");
+    log().with(watch(2)).watched(5, 60, A2, B2).watched(5, 61, A4).isRefused(checker, "leaves out");
   }
 
   @Test
   void noEventIsDeliveredTwice() {
     log()
         .with(watch(2))
-        .told(5, 60, A2, B2)
-        .told(5, 61, A3)
-        .told(5, 62, A3)
+        .watched(5, 60, A2, B2)
+        .watched(5, 61, A3)
+        .watched(5, 62, A3)
         .isRefused(checker, "again, or too late");
   }
 
   @Test
   void theOrderIsKept() {
-    log().with(watch(2)).told(5, 60, B2, A2).isRefused(checker, "where");
-    log().with(watch(3)).told(5, 60, A4).told(5, 61, A3).isRefused(checker, "leaves out");
+    log().with(watch(2)).watched(5, 60, B2, A2).isRefused(checker, "where");
+    log().with(watch(3)).watched(5, 60, A4).watched(5, 61, A3).isRefused(checker, "leaves out");
   }
 
   @Test
   void aRevisionComesInOneAnswer() {
     log()
         .with(watch(2))
-        .told(5, 60, A2)
-        .told(5, 61, B2)
+        .watched(5, 60, A2)
+        .watched(5, 61, B2)
         .isRefused(checker, "tells of revision 2 in parts");
   }
 
   @Test
   void valuesAreTrue() {
-    log()
-        .with(watch(3))
-        .told(5, 60, HistoryBuilder.puts("a", "wrong", 2, 3, 2))
-        .isRefused(checker, "where");
-    log()
-        .with(watch(3))
-        .told(5, 60, HistoryBuilder.puts("a", "2", 3, 3, 1))
-        .isRefused(checker, "where");
-    log().with(watch(3)).told(5, 60, HistoryBuilder.deletes("a", 3)).isRefused(checker, "where");
+    log().with(watch(3)).watched(5, 60, puts("a", "wrong", 2, 3, 2)).isRefused(checker, "where");
+    log().with(watch(3)).watched(5, 60, puts("a", "2", 3, 3, 1)).isRefused(checker, "where");
+    log().with(watch(3)).watched(5, 60, deletes("a", 3)).isRefused(checker, "where");
   }
 
   @Test
   void onlyRequestedEventsAreDelivered() {
     WatchOpened ofB =
-        new WatchOpened(5, "n2", KeyRange.one("b"), 2, 1, false, false, false, false, 0);
-    log().with(ofB).told(5, 60, B2).isFine(checker);
-    log().with(ofB).told(5, 60, A2, B2).isRefused(checker, "which it did not ask for");
+        new WatchOpened(5, "n2", RecordedKeyRange.one("b"), 2, 1, false, false, false, false, 0);
+    log().with(ofB).watched(5, 60, B2).isFine(checker);
+    log().with(ofB).watched(5, 60, A2, B2).isRefused(checker, "which it did not ask for");
     WatchOpened deletes =
-        new WatchOpened(5, "n2", KeyRange.all(), 2, 1, false, true, false, false, 0);
-    log().with(deletes).told(5, 60, A4).isFine(checker);
-    log().with(deletes).told(5, 60, A3).isRefused(checker, "which it did not ask for");
+        new WatchOpened(5, "n2", RecordedKeyRange.all(), 2, 1, false, true, false, false, 0);
+    log().with(deletes).watched(5, 60, A4).isFine(checker);
+    log().with(deletes).watched(5, 60, A3).isRefused(checker, "which it did not ask for");
     WatchOpened puts =
-        new WatchOpened(5, "n2", KeyRange.one("a"), 2, 1, false, false, true, false, 0);
-    log().with(puts).told(5, 60, A2).told(5, 61, A3).isFine(checker);
+        new WatchOpened(5, "n2", RecordedKeyRange.one("a"), 2, 1, false, false, true, false, 0);
+    log().with(puts).watched(5, 60, A2).watched(5, 61, A3).isFine(checker);
     log()
         .with(puts)
-        .told(5, 60, A2)
-        .told(5, 61, A3)
-        .told(5, 62, A4)
+        .watched(5, 60, A2)
+        .watched(5, 61, A3)
+        .watched(5, 62, A4)
         .isRefused(checker, "which it did not ask for");
   }
 
@@ -113,19 +110,19 @@ class WatchesTest {
   void thePreviousValueIsIncludedIfRequested() {
     RecordedKeyValue before = A2.now();
     WatchOpened opened =
-        new WatchOpened(5, "n2", KeyRange.one("a"), 3, 1, true, false, true, false, 0);
-    log().with(opened).told(5, 60, with(A3, before)).isFine(checker);
-    log().with(opened).told(5, 60, A3).isRefused(checker, "before");
+        new WatchOpened(5, "n2", RecordedKeyRange.one("a"), 3, 1, true, false, true, false, 0);
+    log().with(opened).watched(5, 60, with(A3, before)).isFine(checker);
+    log().with(opened).watched(5, 60, A3).isRefused(checker, "before");
     log()
         .with(opened)
-        .told(5, 60, with(A3, new RecordedKeyValue("a", "9", 2, 2, 1, 0)))
+        .watched(5, 60, with(A3, new RecordedKeyValue("a", "9", 2, 2, 1, 0)))
         .isRefused(checker, "before");
-    log().with(watch(3)).told(5, 60, with(A3, before)).isRefused(checker, "before");
+    log().with(watch(3)).watched(5, 60, with(A3, before)).isRefused(checker, "before");
     // What was compacted cannot be shown any more.
     log()
         .ok(new Request.Compact(3), new Answer.Compacted(), 4, 55, 56)
         .with(opened)
-        .told(5, 60, A3)
+        .watched(5, 60, A3)
         .isFine(checker);
   }
 
@@ -133,13 +130,13 @@ class WatchesTest {
   void progressImpliesThatAllEventsWereDelivered() {
     log()
         .with(watch(2))
-        .told(5, 60, A2, B2)
+        .watched(5, 60, A2, B2)
         .with(new WatchAnswer(5, 2, List.of(), 61))
-        .told(5, 62, A3)
+        .watched(5, 62, A3)
         .isFine(checker);
     log()
         .with(watch(2))
-        .told(5, 60, A2, B2)
+        .watched(5, 60, A2, B2)
         .with(new WatchAnswer(5, 3, List.of(), 61))
         .isRefused(checker, "says that all was told up to 3, without 3");
   }
@@ -159,12 +156,12 @@ class WatchesTest {
 
   @Test
   void aHealthyWatchTellsInTime() {
-    HistoryBuilder tale = log().with(watch(2)).told(5, 60, A2, B2);
-    tale.isFine(checker);
+    HistoryBuilder history = log().with(watch(2)).watched(5, 60, A2, B2);
+    history.isFine(checker);
     log()
         .with(watch(2))
-        .told(5, 60, A2, B2)
-        .with(new Phase(Phase.FINAL, HistoryBuilder.nanos(20_000)))
+        .watched(5, 60, A2, B2)
+        .with(new Phase(Phase.FINAL, nanos(20_000)))
         .isRefused(checker, "watch 5 on n2 never told of revision 3");
   }
 
@@ -176,8 +173,7 @@ class WatchesTest {
 
   @Test
   void afterAFaultMembersMayFirstFindOutWhatHappened() {
-    FaultWindow fault =
-        new FaultWindow("kill all", "n2", HistoryBuilder.nanos(1000), HistoryBuilder.nanos(2000));
+    FaultWindow fault = new FaultWindow("kill all", "n2", nanos(1000), nanos(2000));
 
     assertThat(lastingUntil(3000, 11_999).with(fault).judgedBy(checker).ruling())
         .isEqualTo(Ruling.OK);
@@ -186,35 +182,20 @@ class WatchesTest {
 
   /** A watch from the first revision that receives nothing. */
   private static HistoryBuilder lastingUntil(long openedMillis, long closedMillis) {
-    return log()
-        .with(
-            new WatchOpened(
-                5,
-                "n2",
-                KeyRange.all(),
-                2,
-                1,
-                false,
-                false,
-                false,
-                false,
-                HistoryBuilder.nanos(openedMillis)))
-        .with(new WatchClosed(5, 0, "", HistoryBuilder.nanos(closedMillis)));
+    return log().with(watch(2, openedMillis)).with(new WatchClosed(5, 0, "", nanos(closedMillis)));
   }
 
   @Test
   void aWatchOnABrokenClusterMayBeLate() {
     log()
         .with(watch(2))
-        .with(
-            new FaultWindow(
-                "partition", "n2", HistoryBuilder.nanos(40), HistoryBuilder.nanos(19_000)))
-        .with(new Phase(Phase.FINAL, HistoryBuilder.nanos(20_000)))
+        .fault("partition", "n2", 40, 19_000)
+        .with(new Phase(Phase.FINAL, nanos(20_000)))
         .isFine(checker);
     log()
         .with(watch(2))
-        .with(new WatchClosed(5, 0, "UNAVAILABLE", HistoryBuilder.nanos(70)))
-        .with(new Phase(Phase.FINAL, HistoryBuilder.nanos(20_000)))
+        .with(new WatchClosed(5, 0, "UNAVAILABLE", nanos(70)))
+        .with(new Phase(Phase.FINAL, nanos(20_000)))
         .isFine(checker);
   }
 
@@ -224,16 +205,16 @@ class WatchesTest {
         log()
             .ok(new Request.Compact(4), new Answer.Compacted(), 4, 55, 56)
             .with(watch(2))
-            .with(new WatchClosed(5, 4, "compacted", HistoryBuilder.nanos(70)));
+            .with(new WatchClosed(5, 4, "compacted", nanos(70)));
     compacted.isFine(checker);
     log()
         .ok(new Request.Compact(4), new Answer.Compacted(), 4, 55, 56)
         .with(watch(4))
-        .with(new WatchClosed(5, 4, "compacted", HistoryBuilder.nanos(70)))
+        .with(new WatchClosed(5, 4, "compacted", nanos(70)))
         .isRefused(checker, "though it needed nothing before 4");
     log()
         .with(watch(2))
-        .with(new WatchClosed(5, 4, "compacted", HistoryBuilder.nanos(70)))
+        .with(new WatchClosed(5, 4, "compacted", nanos(70)))
         .isRefused(checker, "which nobody asked for");
   }
 
@@ -241,8 +222,8 @@ class WatchesTest {
   void anIncompleteLogTellsNothing() {
     new HistoryBuilder()
         .with(watch(2))
-        .told(5, 60, A2, B2)
-        .cannotBeTold(checker, "no canonical watch");
+        .watched(5, 60, A2, B2)
+        .isInconclusive(checker, "no canonical watch");
   }
 
   @Test
@@ -264,17 +245,21 @@ class WatchesTest {
   }
 
   private static WatchOpened watch(long start) {
+    return watch(start, 50);
+  }
+
+  private static WatchOpened watch(long start, long openedMillis) {
     return new WatchOpened(
-        5, "n2", KeyRange.all(), start, 1, false, false, false, false, HistoryBuilder.nanos(50));
+        5, "n2", RecordedKeyRange.all(), start, 1, false, false, false, false, nanos(openedMillis));
   }
 
   private static HistoryBuilder log() {
     return new HistoryBuilder()
         .on("n1")
         .canonical(1)
-        .told(1, 51, A2, B2)
-        .told(1, 52, A3)
-        .told(1, 53, A4)
+        .watched(1, 51, A2, B2)
+        .watched(1, 52, A3)
+        .watched(1, 53, A4)
         .on("n2");
   }
 }

@@ -17,11 +17,11 @@ import io.leasehold.api.v3lockpb.LockRequest;
 import io.leasehold.api.v3lockpb.LockResponse;
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.history.Op.Result;
 import io.leasehold.jepsen.history.Request;
-import io.leasehold.jepsen.history.Result;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -32,14 +32,22 @@ final class ClientTest {
   private static final Request PUT = new Request.Put("k", "v", 0, false);
 
   private final AtomicInteger puts = new AtomicInteger();
+  private volatile boolean answersReads = true;
+  private final FakeEtcdMember member = new FakeEtcdMember(new Keys(), new Locks());
+  private final Client client =
+      new Client(
+          member.connections(),
+          MemberChoice.pinned("n1"),
+          LONG,
+          new ProcessNumbers(),
+          new RunClock());
+
+  @AfterEach
+  void stop() {
+    member.close();
+  }
 
   private final class Keys extends KVGrpc.KVImplBase {
-    private final boolean answersReads;
-
-    Keys(boolean answersReads) {
-      this.answersReads = answersReads;
-    }
-
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> observer) {
       puts.incrementAndGet();
@@ -88,96 +96,74 @@ final class ClientTest {
     }
   }
 
-  private static Client client(FakeEtcdMember member, Duration deadline) {
-    return new Client(
-        member.connections(), MemberChoice.pinned("n1"), deadline, new Processes(), new RunClock());
-  }
-
   private static Request put(String key) {
     return new Request.Put(key, "v", 0, false);
   }
 
   @Test
-  void anAnswerIsOkWithItsHeader() throws IOException {
-    try (FakeEtcdMember member = new FakeEtcdMember(new Keys(true))) {
-      Op op = client(member, LONG).call(PUT);
+  void anAnswerIsOkWithItsHeader() {
+    Op op = client.call(PUT);
 
-      assertThat(op.result()).isEqualTo(Result.OK);
-      assertThat(op.answer()).isEqualTo(new Answer.Written(null));
-      assertThat(op.revision()).isEqualTo(7);
-      assertThat(op.term()).isEqualTo(3);
-      assertThat(op.node()).isEqualTo("n1");
-      assertThat(op.returnedNanos()).isGreaterThan(op.invokedNanos());
-    }
+    assertThat(op.result()).isEqualTo(Result.OK);
+    assertThat(op.answer()).isEqualTo(new Answer.Written(null));
+    assertThat(op.revision()).isEqualTo(7);
+    assertThat(op.term()).isEqualTo(3);
+    assertThat(op.node()).isEqualTo("n1");
+    assertThat(op.returnedNanos()).isGreaterThan(op.invokedNanos());
   }
 
   @Test
-  void aRefusalIsAFailureOfTheSameProcess() throws IOException {
-    try (FakeEtcdMember member = new FakeEtcdMember(new Keys(true))) {
-      Client client = client(member, LONG);
-      long process = client.process();
+  void aRefusalIsAFailureOfTheSameProcess() {
+    long process = client.process();
 
-      Op op = client.call(put("refused"));
+    Op op = client.call(put("refused"));
 
-      assertThat(op.result()).isEqualTo(Result.FAIL);
-      assertThat(op.refusedForWantOfItsLease()).isTrue();
-      assertThat(client.process()).isEqualTo(process);
-    }
+    assertThat(op.result()).isEqualTo(Result.FAIL);
+    assertThat(op.isLeaseNotFound()).isTrue();
+    assertThat(client.process()).isEqualTo(process);
   }
 
   @Test
-  void aServerThatIsUnavailableAfterItWasAskedLeavesTheOutcomeOpenAndIsAskedOnce()
-      throws IOException {
-    try (FakeEtcdMember member = new FakeEtcdMember(new Keys(true))) {
-      Client client = client(member, LONG);
-      long process = client.process();
+  void aServerThatIsUnavailableAfterItWasAskedLeavesTheOutcomeOpenAndIsAskedOnce() {
+    long process = client.process();
 
-      Op op = client.call(put("unavailable"));
+    Op op = client.call(put("unavailable"));
 
-      assertThat(op.result()).isEqualTo(Result.INFO);
-      assertThat(puts).hasValue(1);
-      assertThat(op.process()).isEqualTo(process);
-      assertThat(client.process()).isNotEqualTo(process);
-    }
+    assertThat(op.result()).isEqualTo(Result.INFO);
+    assertThat(puts).hasValue(1);
+    assertThat(op.process()).isEqualTo(process);
+    assertThat(client.process()).isNotEqualTo(process);
   }
 
   @Test
-  void silenceUntilTheDeadlineLeavesTheOutcomeOpen() throws IOException {
-    try (FakeEtcdMember member = new FakeEtcdMember(new Keys(true))) {
-      Client client = client(member, LONG);
-      assertThat(client.call(PUT).isOk()).isTrue();
+  void silenceUntilTheDeadlineLeavesTheOutcomeOpen() {
+    assertThat(client.call(PUT).isOk()).isTrue();
 
-      assertThat(client.call(put("silence"), SHORT).result()).isEqualTo(Result.INFO);
-    }
+    assertThat(client.call(put("silence"), SHORT).result()).isEqualTo(Result.INFO);
   }
 
   @Test
-  void aRequestToAClosedPortFails() throws IOException, InterruptedException {
-    try (FakeEtcdMember member = new FakeEtcdMember(new Keys(true))) {
-      member.end();
+  void aRequestToAClosedPortFails() throws InterruptedException {
+    member.end();
 
-      Op op = client(member, LONG).call(PUT);
+    Op op = client.call(PUT);
 
-      assertThat(op.result()).isEqualTo(Result.FAIL);
-      assertThat(op.error()).startsWith("UNAVAILABLE");
-    }
+    assertThat(op.result()).isEqualTo(Result.FAIL);
+    assertThat(op.error()).startsWith("UNAVAILABLE");
   }
 
   @Test
-  void aLockIsHeldWithItsToken() throws IOException {
-    try (FakeEtcdMember member = new FakeEtcdMember(new Keys(true), new Locks())) {
-      Op op = client(member, LONG).call(new Request.Acquire("lock", 1));
+  void aLockIsHeldWithItsToken() {
+    Op op = client.call(new Request.Acquire("lock", 1));
 
-      assertThat(op.answer()).isEqualTo(new Answer.Acquired("lock/1", 5, 9));
-    }
+    assertThat(op.answer()).isEqualTo(new Answer.Acquired("lock/1", 5, 9));
   }
 
   @Test
-  void aLockWhoseTokenCannotBeReadMayBeHeld() throws IOException {
-    try (FakeEtcdMember member = new FakeEtcdMember(new Keys(false), new Locks())) {
-      Op op = client(member, LONG).call(new Request.Acquire("lock", 1));
+  void aLockWhoseTokenCannotBeReadMayBeHeld() {
+    answersReads = false;
+    Op op = client.call(new Request.Acquire("lock", 1));
 
-      assertThat(op.result()).isEqualTo(Result.INFO);
-    }
+    assertThat(op.result()).isEqualTo(Result.INFO);
   }
 }

@@ -5,6 +5,7 @@ import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.leasehold.jepsen.cluster.HostPort;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -14,13 +15,17 @@ final class FakeEtcdMember implements AutoCloseable {
   private final Server server;
   private final Connections connections;
 
-  FakeEtcdMember(BindableService... services) throws IOException {
+  FakeEtcdMember(BindableService... services) {
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     for (BindableService service : services) {
       builder.addService(service);
     }
-    server = builder.build().start();
+    try {
+      server = builder.build().start();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
     connections = new Connections(Map.of("n1", new HostPort("127.0.0.1", server.getPort())));
   }
 

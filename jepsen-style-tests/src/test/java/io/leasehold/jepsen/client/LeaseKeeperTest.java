@@ -12,15 +12,15 @@ import io.leasehold.api.v1.RenewBatchResponse;
 import io.leasehold.api.v1.RenewalsGrpc;
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.history.Op.Result;
 import io.leasehold.jepsen.history.Request;
-import io.leasehold.jepsen.history.Result;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -36,6 +36,12 @@ final class LeaseKeeperTest {
   private static final long UNDECIDED = 16;
 
   private final BlockingQueue<Op> ops = new LinkedBlockingQueue<>();
+  private final FakeEtcdMember member = new FakeEtcdMember(new Leases(), new Renewals());
+
+  @AfterEach
+  void stop() {
+    member.close();
+  }
 
   private static final class Leases extends LeaseGrpc.LeaseImplBase {
     @Override
@@ -95,17 +101,17 @@ final class LeaseKeeperTest {
     }
   }
 
-  private LeaseKeeper keeper(FakeEtcdMember member, Duration deadline) {
-    return keeper(LeaseKeeper.Manner.ONE_BY_ONE, member, deadline);
+  private LeaseKeeper keeper(Duration deadline) {
+    return keeper(LeaseKeeper.Manner.ONE_BY_ONE, deadline);
   }
 
-  private LeaseKeeper keeper(LeaseKeeper.Manner manner, FakeEtcdMember member, Duration deadline) {
+  private LeaseKeeper keeper(LeaseKeeper.Manner manner, Duration deadline) {
     return new LeaseKeeper(
         manner,
         member.connections(),
         MemberChoice.pinned("n1"),
         deadline,
-        new Processes(),
+        new ProcessNumbers(),
         new RunClock(),
         ops::add);
   }
@@ -117,9 +123,8 @@ final class LeaseKeeperTest {
   }
 
   @Test
-  void aLeaseIsRenewedAgainAndAgainUnderOneNumber() throws IOException, InterruptedException {
-    try (FakeEtcdMember member = new FakeEtcdMember(new Leases());
-        LeaseKeeper keeper = keeper(member, LONG)) {
+  void aLeaseIsRenewedAgainAndAgainUnderOneNumber() throws InterruptedException {
+    try (LeaseKeeper keeper = keeper(LONG)) {
       keeper.keep(1, 5, OFTEN, Duration.ZERO);
 
       Op first = next();
@@ -133,9 +138,8 @@ final class LeaseKeeperTest {
   }
 
   @Test
-  void aLeaseThatIsGoneIsRenewedNoMore() throws IOException, InterruptedException {
-    try (FakeEtcdMember member = new FakeEtcdMember(new Leases());
-        LeaseKeeper keeper = keeper(member, LONG)) {
+  void aLeaseThatIsGoneIsRenewedNoMore() throws InterruptedException {
+    try (LeaseKeeper keeper = keeper(LONG)) {
       keeper.keep(GONE, 5, OFTEN, Duration.ZERO);
 
       assertThat(next().answer()).isEqualTo(new Answer.Renewed(0));
@@ -144,10 +148,8 @@ final class LeaseKeeperTest {
   }
 
   @Test
-  void aRenewalWithoutAnAnswerIsUnknownAndAllGoOnOverANewStream()
-      throws IOException, InterruptedException {
-    try (FakeEtcdMember member = new FakeEtcdMember(new Leases());
-        LeaseKeeper keeper = keeper(member, SHORT)) {
+  void aRenewalWithoutAnAnswerIsUnknownAndAllGoOnOverANewStream() throws InterruptedException {
+    try (LeaseKeeper keeper = keeper(SHORT)) {
       keeper.keep(1, 5, OFTEN, Duration.ZERO);
       assertThat(next().isOk()).isTrue();
       keeper.keep(SILENT, 5, OFTEN, Duration.ZERO);
@@ -168,9 +170,8 @@ final class LeaseKeeperTest {
 
   @Test
   void aStreamThatBreaksLeavesWhatWasUnderWayUnknownAndChangesTheNumber()
-      throws IOException, InterruptedException {
-    try (FakeEtcdMember member = new FakeEtcdMember(new Leases());
-        LeaseKeeper keeper = keeper(member, LONG)) {
+      throws InterruptedException {
+    try (LeaseKeeper keeper = keeper(LONG)) {
       keeper.keep(ENDS_THE_STREAM, 5, OFTEN, Duration.ZERO);
 
       Op first = next();
@@ -182,10 +183,8 @@ final class LeaseKeeperTest {
   }
 
   @Test
-  void batchedLeasesAreReportedIndividuallyWithTheirOwnTtl()
-      throws IOException, InterruptedException {
-    try (FakeEtcdMember member = new FakeEtcdMember(new Renewals());
-        LeaseKeeper keeper = keeper(LeaseKeeper.Manner.IN_BATCHES, member, LONG)) {
+  void batchedLeasesAreReportedIndividuallyWithTheirOwnTtl() throws InterruptedException {
+    try (LeaseKeeper keeper = keeper(LeaseKeeper.Manner.IN_BATCHES, LONG)) {
       keeper.keep(1, 5, LONG, Duration.ZERO);
       keeper.keep(2, 7, LONG, Duration.ZERO);
       keeper.keep(GONE, 3, LONG, Duration.ZERO);
@@ -206,10 +205,8 @@ final class LeaseKeeperTest {
   }
 
   @Test
-  void aTtlThatIsNotTheShortestOfABatchIsReportedUnchanged()
-      throws IOException, InterruptedException {
-    try (FakeEtcdMember member = new FakeEtcdMember(new Renewals());
-        LeaseKeeper keeper = keeper(LeaseKeeper.Manner.IN_BATCHES, member, LONG)) {
+  void aTtlThatIsNotTheShortestOfABatchIsReportedUnchanged() throws InterruptedException {
+    try (LeaseKeeper keeper = keeper(LeaseKeeper.Manner.IN_BATCHES, LONG)) {
       keeper.keep(1, 9, LONG, Duration.ZERO);
 
       assertThat(next().answer()).isEqualTo(new Answer.Renewed(5));
@@ -217,9 +214,8 @@ final class LeaseKeeperTest {
   }
 
   @Test
-  void aMemberThatIsAwayLeavesNothingUnknown() throws IOException, InterruptedException {
-    try (FakeEtcdMember member = new FakeEtcdMember(new Leases());
-        LeaseKeeper keeper = keeper(member, LONG)) {
+  void aMemberThatIsAwayLeavesNothingUnknown() throws InterruptedException {
+    try (LeaseKeeper keeper = keeper(LONG)) {
       member.end();
       keeper.keep(1, 5, OFTEN, Duration.ZERO);
 
@@ -228,18 +224,16 @@ final class LeaseKeeperTest {
   }
 
   @Test
-  void closingTellsWhatWasUnderWay() throws IOException, InterruptedException {
-    try (FakeEtcdMember member = new FakeEtcdMember(new Leases())) {
-      try (LeaseKeeper keeper = keeper(member, LONG)) {
-        keeper.keep(1, 5, LONG, Duration.ZERO);
-        assertThat(next().isOk()).isTrue();
-        keeper.keep(SILENT, 5, OFTEN, Duration.ZERO);
-        // Answered after it: the silent one was sent.
-        keeper.keep(2, 5, LONG, Duration.ZERO);
-        assertThat(next().isOk()).isTrue();
-      }
-
-      assertThat(ops.poll()).extracting(Op::result).isEqualTo(Result.INFO);
+  void closingReportsRenewalsInFlight() throws InterruptedException {
+    try (LeaseKeeper keeper = keeper(LONG)) {
+      keeper.keep(1, 5, LONG, Duration.ZERO);
+      assertThat(next().isOk()).isTrue();
+      keeper.keep(SILENT, 5, OFTEN, Duration.ZERO);
+      // Answered after it: the silent one was sent.
+      keeper.keep(2, 5, LONG, Duration.ZERO);
+      assertThat(next().isOk()).isTrue();
     }
+
+    assertThat(ops.poll()).extracting(Op::result).isEqualTo(Result.INFO);
   }
 }

@@ -13,7 +13,7 @@ import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.api.mvccpb.Event;
 import io.leasehold.api.mvccpb.KeyValue;
 import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.KeyRange;
+import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.WatchAnswer;
 import java.time.Duration;
 import java.util.List;
@@ -74,7 +74,7 @@ class RecordedWatchTest {
                 1,
                 member.connections(),
                 "n1",
-                WatchPlan.of(KeyRange.prefix("k"), 1),
+                WatchPlan.of(RecordedKeyRange.prefix("k"), 1),
                 RecordedWatch.Reading.WHEN_TOLD,
                 new RunClock(),
                 told::add)) {

@@ -17,7 +17,7 @@ final class BackendTest {
     assertThat(containers.reasonUnlike(ClusterPlan.of(Path.of("home"), ServerProgram.ETCD)))
         .contains("no image of ETCD");
     assertThat(containers.reasonUnlike(PLAN.withSize(4))).contains("3 and for 5");
-    assertThat(containers.reasonUnlike(PLAN.withDisks(100))).contains("disks");
+    assertThat(containers.reasonUnlike(PLAN.withDiskMebibytes(100))).contains("disks");
     assertThat(
             containers.reasonUnlike(
                 PLAN.withTampering(new Tampering(false, false, false, List.of(1.05)))))

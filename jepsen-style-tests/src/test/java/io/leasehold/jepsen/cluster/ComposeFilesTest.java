@@ -42,7 +42,7 @@ final class ComposeFilesTest {
     assertThat(member.at("/restart").asText()).isEqualTo("no");
     assertThat(member.at("/environment/LEASEHOLD_SNAPSHOT_COUNT").asText()).isEqualTo("200");
     assertThat(member.at("/labels").get(ComposeFiles.OWNER_LABEL).asText())
-        .isEqualTo(Owner.current());
+        .isEqualTo(RunTag.current());
     ContainerCluster.Places places = files.places().get("n2");
     assertThat(member.at("/ports/0").asText()).isEqualTo(places.metrics() + ":2381");
     assertThat(files.asked()).containsEntry("LEASEHOLD_BIND", places.client().host());
@@ -77,7 +77,7 @@ final class ComposeFilesTest {
   }
 
   @Test
-  void packetsWithoutAWayAreReadFromTheKernelsPage() {
+  void unroutablePacketsAreReadFromKernelCounters() {
     String page =
         """
         Ip: Forwarding DefaultTTL OutRequests OutNoRoutes ReasmTimeout
@@ -86,8 +86,8 @@ final class ComposeFilesTest {
         Icmp: 5 6
         """;
 
-    assertThat(KernelCounters.withoutWay(page)).isEqualTo(17);
-    assertThatThrownBy(() -> KernelCounters.withoutWay("Ip: Forwarding\nIp: 1\n"))
+    assertThat(KernelCounters.unroutable(page)).isEqualTo(17);
+    assertThatThrownBy(() -> KernelCounters.unroutable("Ip: Forwarding\nIp: 1\n"))
         .isInstanceOf(HarnessException.class)
         .hasMessageContaining("OutNoRoutes");
   }

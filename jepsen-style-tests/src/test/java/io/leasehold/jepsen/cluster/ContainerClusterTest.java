@@ -8,7 +8,6 @@ import io.leasehold.harness.HarnessException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,7 +24,7 @@ final class ContainerClusterTest {
   private static final String REPLACE = "--replace-member=true";
 
   @TempDir private Path home;
-  private final MadeUpEngine engine = new MadeUpEngine(MEMBERS);
+  private final FakeContainerEngine engine = new FakeContainerEngine(MEMBERS);
   private final List<String> unexpected = new ArrayList<>();
   private FaultCluster cluster;
 
@@ -38,7 +37,7 @@ final class ContainerClusterTest {
     engine.calls.clear();
   }
 
-  private FaultCluster open(MadeUpEngine with) {
+  private FaultCluster open(FakeContainerEngine with) {
     // Nothing listens there: this test does not need member responses.
     HostPort nowhere = new HostPort("127.0.0.1", 1);
     Map<String, ContainerCluster.Places> places =
@@ -57,7 +56,7 @@ final class ContainerClusterTest {
 
   @Test
   void aMemberThatEndsAtOnceEndsTheStartWithWhatItWrote() {
-    MadeUpEngine other = new MadeUpEngine(MEMBERS);
+    FakeContainerEngine other = new FakeContainerEngine(MEMBERS);
     other.endingAtOnce.add("n2");
     try (FaultCluster begun = open(other)) {
       assertThatThrownBy(begun::start)
@@ -162,7 +161,7 @@ final class ContainerClusterTest {
   }
 
   @Test
-  void packetsThatFoundNoWayAreTheCutsOwn() {
+  void onlyPacketsDroppedDuringAPartitionCount() {
     engine.packets.put("n2", 5L);
     cluster.cut(isolated("n2"));
     assertThat(cluster.packetsCut()).isZero();
@@ -227,13 +226,6 @@ final class ContainerClusterTest {
   }
 
   private static Set<DirectedPair> isolated(String member) {
-    Set<DirectedPair> cuts = new HashSet<>();
-    for (String other : MEMBERS) {
-      if (!other.equals(member)) {
-        cuts.add(new DirectedPair(member, other));
-        cuts.add(new DirectedPair(other, member));
-      }
-    }
-    return cuts;
+    return DirectedPair.around(member, MEMBERS);
   }
 }

@@ -20,12 +20,12 @@ final class LeftoversIT {
 
   static ClusterPlan plan(Path home) {
     ClusterPlan plan = ClusterPlan.of(home, ServerProgram.LEASEHOLD).withSize(1);
-    return LoopDisk.reasonMissing() == null ? plan.withDisks(DISK_MEBIBYTES) : plan;
+    return LoopDisk.reasonMissing() == null ? plan.withDiskMebibytes(DISK_MEBIBYTES) : plan;
   }
 
   @ParameterizedTest
   @EnumSource(names = {"PROCESS", "NETNS"})
-  void whatARunThatDiedLeftIsGoneWhenTheNextOneBegins(Backend backend) throws Exception {
+  void leftoversOfACrashedRunAreRemovedByTheNext(Backend backend) throws Exception {
     Skips.unless(backend, plan(home));
     Path left = home.resolve("left");
     Process run =

@@ -1,13 +1,10 @@
 package io.leasehold.jepsen.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.harness.HostPrograms;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,25 +23,15 @@ final class NetnsClusterIT {
       cluster.start();
       String leader = cluster.leader().orElseThrow();
 
-      Set<DirectedPair> cuts = new HashSet<>();
-      for (String other : cluster.members()) {
-        if (!other.equals(leader)) {
-          cuts.add(new DirectedPair(leader, other));
-          cuts.add(new DirectedPair(other, leader));
-        }
-      }
-      cluster.cut(cuts);
-      await("another leads")
-          .atMost(CHANGE_MAX)
-          .ignoreExceptions()
-          .until(() -> !cluster.leader().orElseThrow().equals(leader));
+      cluster.cut(DirectedPair.around(leader, cluster.members()));
+      ProcessClusterIT.awaitOtherLeader(cluster, leader);
       assertThat(cluster.status(leader).getVersion()).isNotEmpty();
       assertThat(cluster.packetsCut()).isPositive();
 
       cluster.heal();
       cluster.awaitReady(CHANGE_MAX);
     }
-    String tag = "lj" + Owner.currentPid();
+    String tag = "lj" + RunTag.currentPid();
     assertThat(HostPrograms.run("ip", "netns", "list")).doesNotContain(tag);
     assertThat(HostPrograms.run("ip", "link", "show")).doesNotContain(tag);
     assertThat(HostPrograms.run("nft", "list", "tables")).doesNotContain(tag);

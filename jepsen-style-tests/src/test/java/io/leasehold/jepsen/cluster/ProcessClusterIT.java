@@ -18,17 +18,13 @@ final class ProcessClusterIT {
 
   @Test
   void aKilledLeaderIsReplacedAndComesBack() throws IOException {
-    try (FaultCluster cluster =
-        Backend.PROCESS.open(ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD))) {
+    try (FaultCluster cluster = open()) {
       cluster.start();
       String leader = cluster.leader().orElseThrow();
 
       cluster.kill(leader);
       assertThat(cluster.isRunning(leader)).isFalse();
-      await("another leads")
-          .atMost(CHANGE_MAX)
-          .ignoreExceptions()
-          .until(() -> !leaderOf(cluster).equals(leader));
+      awaitOtherLeader(cluster, leader);
 
       cluster.start(leader);
       cluster.awaitReady(CHANGE_MAX);
@@ -39,18 +35,14 @@ final class ProcessClusterIT {
 
   @Test
   void aFrozenLeaderIsReplacedAndGoesOn() {
-    try (FaultCluster cluster =
-        Backend.PROCESS.open(ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD))) {
+    try (FaultCluster cluster = open()) {
       cluster.start();
       String leader = cluster.leader().orElseThrow();
 
       cluster.pause(leader);
       assertThat(cluster.isPaused(leader)).isTrue();
       assertThat(cluster.isRunning(leader)).isTrue();
-      await("another leads")
-          .atMost(CHANGE_MAX)
-          .ignoreExceptions()
-          .until(() -> !leaderOf(cluster).equals(leader));
+      awaitOtherLeader(cluster, leader);
 
       cluster.resume(leader);
       cluster.awaitReady(CHANGE_MAX);
@@ -60,8 +52,7 @@ final class ProcessClusterIT {
 
   @Test
   void whateverStateMembersAreInClosingEndsThem() {
-    FaultCluster cluster =
-        Backend.PROCESS.open(ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD));
+    FaultCluster cluster = open();
     try (cluster) {
       cluster.start();
       cluster.pause("n1");
@@ -77,8 +68,7 @@ final class ProcessClusterIT {
 
   @Test
   void restoringBringsBackWhatFaultsLeft() {
-    try (FaultCluster cluster =
-        Backend.PROCESS.open(ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD))) {
+    try (FaultCluster cluster = open()) {
       cluster.start();
       cluster.pause("n1");
       cluster.kill("n2");
@@ -99,14 +89,18 @@ final class ProcessClusterIT {
       String leader = cluster.leader().orElseThrow();
 
       cluster.kill(leader);
-      await("another leads")
-          .atMost(CHANGE_MAX)
-          .ignoreExceptions()
-          .until(() -> !leaderOf(cluster).equals(leader));
+      awaitOtherLeader(cluster, leader);
     }
   }
 
-  private static String leaderOf(FaultCluster cluster) {
-    return cluster.leader().orElseThrow();
+  private FaultCluster open() {
+    return Backend.PROCESS.open(ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD));
+  }
+
+  static void awaitOtherLeader(FaultCluster cluster, String former) {
+    await("another leads")
+        .atMost(CHANGE_MAX)
+        .ignoreExceptions()
+        .until(() -> !cluster.leader().orElseThrow().equals(former));
   }
 }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 final class ServerProgramTest {
   @Test
-  void membersThatAreNotQuiteTheProductDoNotTakeItsClassesFromAnArchive() {
+  void patchedMembersUseNoClassArchive() {
     assertThat(
             ServerProgram.withoutArchives(
                 List.of("-Xmx1g", "-XX:AOTCache=m.aot", "-XX:SharedArchiveFile=m.jsa", "-Da=b")))

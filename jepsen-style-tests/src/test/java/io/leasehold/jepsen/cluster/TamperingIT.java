@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.leasehold.jepsen.client.Client;
 import io.leasehold.jepsen.client.Connections;
 import io.leasehold.jepsen.client.MemberChoice;
-import io.leasehold.jepsen.client.Processes;
+import io.leasehold.jepsen.client.ProcessNumbers;
 import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Op;
@@ -36,47 +36,45 @@ final class TamperingIT {
 
   private final RunClock clock = new RunClock();
 
-  private ClusterPlan plan(int size, Tampering tampering) {
-    return ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD)
-        .withSize(size)
-        .withTampering(tampering);
-  }
-
-  private static ClusterPlan skippedUnlessPossible(Backend backend, ClusterPlan plan) {
+  /** Creates a cluster, or skips the test if this machine cannot run it. */
+  private FaultCluster open(Backend backend, int size, Tampering tampering) {
+    ClusterPlan plan =
+        ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD)
+            .withSize(size)
+            .withTampering(tampering);
     Skips.unless(backend, plan);
-    return plan;
+    return backend.open(plan);
   }
 
   private Client client(Connections connections) {
-    return new Client(connections, MemberChoice.pinned("n1"), MAX, new Processes(), clock);
+    return new Client(connections, MemberChoice.pinned("n1"), MAX, new ProcessNumbers(), clock);
   }
 
   /** Grants a lease, and returns how long it lived by the harness's clock. */
-  private Duration lifeOf(Client client, long ttlSeconds) {
-    Op granted = client.call(new Request.Grant(0, ttlSeconds));
-    long lease = granted.answered(Answer.Granted.class).leaseId();
-    await("the lease ends")
-        .atMost(MAX)
-        .ignoreExceptions()
-        .until(
-            () ->
-                client
-                    .call(new Request.TimeToLive(lease, false))
-                    .answered(Answer.TimeLeft.class)
-                    .isGone());
-    return Duration.ofNanos(clock.nowNanos() - granted.invokedNanos());
+  private Duration lifeOf(FaultCluster cluster, long ttlSeconds) {
+    try (Connections connections = new Connections(cluster)) {
+      Client client = client(connections);
+      Op granted = client.call(new Request.Grant(0, ttlSeconds));
+      long lease = granted.answered(Answer.Granted.class).leaseId();
+      await("the lease ends")
+          .atMost(MAX)
+          .ignoreExceptions()
+          .until(
+              () ->
+                  client
+                      .call(new Request.TimeToLive(lease, false))
+                      .answered(Answer.TimeLeft.class)
+                      .isGone());
+      return Duration.ofNanos(clock.nowNanos() - granted.invokedNanos());
+    }
   }
 
   @Test
   void aMembersClockRunsAtTheRateThatItWasGiven() throws IOException {
     Tampering fast = new Tampering(false, false, false, List.of(2.0));
-    ClusterPlan plan = skippedUnlessPossible(Backend.PROCESS, plan(1, fast));
-    try (FaultCluster cluster = Backend.PROCESS.open(plan)) {
+    try (FaultCluster cluster = open(Backend.PROCESS, 1, fast)) {
       cluster.start();
-      try (Connections connections = new Connections(cluster)) {
-        assertThat(lifeOf(client(connections), 8))
-            .isBetween(Duration.ofMillis(3990), Duration.ofMillis(6500));
-      }
+      assertThat(lifeOf(cluster, 8)).isBetween(Duration.ofMillis(3990), Duration.ofMillis(6500));
     }
     try (Stream<Path> left = Files.list(Path.of("/dev/shm"))) {
       assertThat(left.map(Path::toString).filter(file -> file.contains("faketime")))
@@ -88,14 +86,10 @@ final class TamperingIT {
   @Test
   void aWallClockJumpsAndLeasesDoNotNotice() throws IOException {
     Tampering shim = new Tampering(true, false, false, List.of());
-    ClusterPlan plan = skippedUnlessPossible(Backend.PROCESS, plan(1, shim));
-    try (FaultCluster cluster = Backend.PROCESS.open(plan)) {
+    try (FaultCluster cluster = open(Backend.PROCESS, 1, shim)) {
       cluster.start();
       cluster.wallClock("n1").move(3600);
-      try (Connections connections = new Connections(cluster)) {
-        assertThat(lifeOf(client(connections), 3))
-            .isBetween(Duration.ofSeconds(3), Duration.ofSeconds(6));
-      }
+      assertThat(lifeOf(cluster, 3)).isBetween(Duration.ofSeconds(3), Duration.ofSeconds(6));
       cluster.kill("n1");
       cluster.start();
 
@@ -110,16 +104,12 @@ final class TamperingIT {
   @Test
   void aMonotonicClockStandsStillAndLeasesEndInTime() {
     Tampering shim = new Tampering(true, false, false, List.of());
-    ClusterPlan plan = skippedUnlessPossible(Backend.PROCESS, plan(1, shim));
-    try (FaultCluster cluster = Backend.PROCESS.open(plan)) {
+    try (FaultCluster cluster = open(Backend.PROCESS, 1, shim)) {
       cluster.start();
       cluster.pause("n1");
       cluster.wallClock("n1").holdBack(Duration.ofMillis(1));
       cluster.resume("n1");
-      try (Connections connections = new Connections(cluster)) {
-        assertThat(lifeOf(client(connections), 3))
-            .isBetween(Duration.ofSeconds(3), Duration.ofSeconds(6));
-      }
+      assertThat(lifeOf(cluster, 3)).isBetween(Duration.ofSeconds(3), Duration.ofSeconds(6));
       assertThat(cluster.wallClock("n1").readsHeldBack()).isPositive();
     }
   }
@@ -127,8 +117,7 @@ final class TamperingIT {
   @Test
   void syncsOfDataAreDelayedAndRefused() {
     Tampering shim = new Tampering(true, false, false, List.of());
-    ClusterPlan plan = skippedUnlessPossible(Backend.PROCESS, plan(1, shim));
-    try (FaultCluster cluster = Backend.PROCESS.open(plan)) {
+    try (FaultCluster cluster = open(Backend.PROCESS, 1, shim)) {
       cluster.start();
       ConcurrentLinkedQueue<String> ended = new ConcurrentLinkedQueue<>();
       cluster.onUnexpectedEnd((member, exitCode) -> ended.add(member + " " + exitCode));
@@ -159,8 +148,7 @@ final class TamperingIT {
   @Test
   void monotonicClocksBeginFarApartAndMembersAgree() {
     Tampering bases = new Tampering(false, false, true, List.of());
-    ClusterPlan plan = skippedUnlessPossible(Backend.PROCESS, plan(3, bases));
-    try (FaultCluster cluster = Backend.PROCESS.open(plan)) {
+    try (FaultCluster cluster = open(Backend.PROCESS, 3, bases)) {
       cluster.start();
       assertThat(cluster.leader()).isPresent();
       cluster.pause("n1");
@@ -173,8 +161,7 @@ final class TamperingIT {
   @Test
   void packetsBetweenMembersAreDelayedAndThoseOfClientsAreNot() {
     Tampering wires = new Tampering(false, true, false, List.of());
-    ClusterPlan plan = skippedUnlessPossible(Backend.NETNS, plan(3, wires));
-    try (FaultCluster cluster = Backend.NETNS.open(plan)) {
+    try (FaultCluster cluster = open(Backend.NETNS, 3, wires)) {
       cluster.start();
       cluster.degrade(Set.of("n1", "n2", "n3"), LinkQuality.delayed(100, 0));
       try (Connections connections = new Connections(cluster)) {
@@ -194,7 +181,7 @@ final class TamperingIT {
 
   @Test
   void aMemberThatIsKilledDidNotEndByItself() {
-    try (FaultCluster cluster = Backend.PROCESS.open(plan(1, Tampering.NONE))) {
+    try (FaultCluster cluster = open(Backend.PROCESS, 1, Tampering.NONE)) {
       ConcurrentLinkedQueue<String> ended = new ConcurrentLinkedQueue<>();
       cluster.onUnexpectedEnd((member, exitCode) -> ended.add(member));
       cluster.start();

@@ -3,6 +3,8 @@ package io.leasehold.jepsen.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leasehold.jepsen.history.HistoryReader.DamagedHistoryException;
+import io.leasehold.jepsen.history.Op.Result;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -165,8 +167,9 @@ class HistoryFileTest {
     List<Request.OnKeys> parts =
         List.of(
             new Request.Put("k", "v", 7, true),
-            new Request.Delete(KeyRange.prefix("k"), false),
-            new Request.Range(KeyRange.all(), 5, true, 3, false, Request.Order.MOD_DESCENDING),
+            new Request.Delete(RecordedKeyRange.prefix("k"), false),
+            new Request.Range(
+                RecordedKeyRange.all(), 5, true, 3, false, Request.Order.MOD_DESCENDING),
             new Request.Txn(List.of(), List.of(), List.of()));
     Request txn =
         new Request.Txn(
@@ -199,7 +202,8 @@ class HistoryFileTest {
     entries.add(new MemberState("n1", 1, 2, true, 3, 4, 5, "abc"));
     entries.add(new Counter("renewals", "n1", 5));
     entries.add(new FencedWrite("r", 1, 2, true, 3));
-    entries.add(new WatchOpened(1, "n1", KeyRange.one("k"), 0, 2, true, false, true, false, 3));
+    entries.add(
+        new WatchOpened(1, "n1", RecordedKeyRange.one("k"), 0, 2, true, false, true, false, 3));
     entries.add(
         new WatchAnswer(
             1,

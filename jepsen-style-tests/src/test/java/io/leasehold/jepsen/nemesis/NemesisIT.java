@@ -8,7 +8,7 @@ import io.leasehold.jepsen.client.Connections;
 import io.leasehold.jepsen.client.LeaseKeeper;
 import io.leasehold.jepsen.client.MemberChoice;
 import io.leasehold.jepsen.client.MemberPoll;
-import io.leasehold.jepsen.client.Processes;
+import io.leasehold.jepsen.client.ProcessNumbers;
 import io.leasehold.jepsen.client.RecordedWatch;
 import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.client.WatchPlan;
@@ -20,9 +20,9 @@ import io.leasehold.jepsen.cluster.Skips;
 import io.leasehold.jepsen.cluster.Tampering;
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.KeyRange;
 import io.leasehold.jepsen.history.MemberState;
 import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.Request;
 import io.leasehold.jepsen.history.WatchAnswer;
 import io.leasehold.jepsen.nemesis.Schedule.Step;
@@ -44,15 +44,19 @@ final class NemesisIT {
   @TempDir private Path home;
 
   private final RunClock clock = new RunClock();
-  private final Processes processes = new Processes();
+  private final ProcessNumbers processes = new ProcessNumbers();
   private final Queue<Entry> entries = new ConcurrentLinkedQueue<>();
 
   private static Step step(FaultKind kind, long lengthMillis) {
     return new Step(kind, 1, 500, lengthMillis);
   }
 
-  /** Breaks a cluster while a lease is kept, and returns what became of the faults. */
-  private List<FaultReport> breakWhileALeaseIsKept(Backend backend, ClusterPlan plan, Step... steps)
+  private ClusterPlan plan() {
+    return ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD);
+  }
+
+  /** Injects faults while a lease is kept. Each must take effect and be healed. */
+  private void breakWhileALeaseIsKept(Backend backend, ClusterPlan plan, Step... steps)
       throws InterruptedException {
     Skips.unless(backend, plan);
     try (FaultCluster cluster = backend.open(plan)) {
@@ -73,7 +77,7 @@ final class NemesisIT {
                   1,
                   connections,
                   "n1",
-                  WatchPlan.of(KeyRange.prefix("k"), 1),
+                  WatchPlan.of(RecordedKeyRange.prefix("k"), 1),
                   RecordedWatch.Reading.ALL_THE_TIME,
                   clock,
                   entries::add)) {
@@ -120,7 +124,7 @@ final class NemesisIT {
           assertThat(poll.leaderChanges()).isPositive();
         }
         assertThat(entries.stream().filter(MemberState.class::isInstance)).isNotEmpty();
-        return reports;
+        assertThat(reports).allMatch(FaultReport::hasHappened).allMatch(FaultReport::isClean);
       }
     }
   }
@@ -144,108 +148,69 @@ final class NemesisIT {
 
   @Test
   void processesAreKilledPausedAndRestored() throws InterruptedException {
-    ClusterPlan plan = ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD);
-
-    assertThat(
-            breakWhileALeaseIsKept(
-                Backend.PROCESS,
-                plan,
-                step(FaultKind.KILL_LEADER, 2000),
-                step(FaultKind.PAUSE_LEADER, 3000),
-                step(FaultKind.LEADER_TRANSFERS, 3000),
-                step(FaultKind.ROLLING_RESTART, 0),
-                step(FaultKind.KILL_ALL, 500)))
-        .allMatch(FaultReport::hasHappened)
-        .allMatch(FaultReport::isClean);
+    breakWhileALeaseIsKept(
+        Backend.PROCESS,
+        plan(),
+        step(FaultKind.KILL_LEADER, 2000),
+        step(FaultKind.PAUSE_LEADER, 3000),
+        step(FaultKind.LEADER_TRANSFERS, 3000),
+        step(FaultKind.ROLLING_RESTART, 0),
+        step(FaultKind.KILL_ALL, 500));
   }
 
   @Test
   void aMemberThatLostItsDataOrFindsItDamagedComesBack() throws InterruptedException {
-    ClusterPlan plan = ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD);
-
-    List<FaultReport> reports =
-        breakWhileALeaseIsKept(
-            Backend.PROCESS, plan, step(FaultKind.WIPE_ONE, 2000), step(FaultKind.FLIP_LOG, 0));
-
-    assertThat(reports).allMatch(FaultReport::hasHappened).allMatch(FaultReport::isClean);
+    breakWhileALeaseIsKept(
+        Backend.PROCESS, plan(), step(FaultKind.WIPE_ONE, 2000), step(FaultKind.FLIP_LOG, 0));
   }
 
   @Test
   void membersAreAddedReplacedAndRemoved() throws InterruptedException {
-    ClusterPlan plan = ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD).withSpares(2);
-
-    assertThat(
-            breakWhileALeaseIsKept(
-                Backend.PROCESS,
-                plan,
-                step(FaultKind.GROW_AND_SHRINK, 2000),
-                step(FaultKind.REPLACE_LEADER, 0)))
-        .allMatch(FaultReport::hasHappened)
-        .allMatch(FaultReport::isClean);
+    breakWhileALeaseIsKept(
+        Backend.PROCESS,
+        plan().withSpares(2),
+        step(FaultKind.GROW_AND_SHRINK, 2000),
+        step(FaultKind.REPLACE_LEADER, 0));
   }
 
   @Test
   void membersAreCutOffInEveryShapeAndReachEachOtherAgain() throws InterruptedException {
-    ClusterPlan plan = ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD);
-
-    assertThat(
-            breakWhileALeaseIsKept(
-                Backend.NETNS,
-                plan,
-                step(FaultKind.PARTITION_LEADER, 3000),
-                step(FaultKind.PARTITION_LEADER_MUTE, 3000),
-                step(FaultKind.PARTITION_LEADER_DEAF, 3000),
-                step(FaultKind.PARTITION_BRIDGE, 3000),
-                step(FaultKind.PARTITION_RING, 3000)))
-        .allMatch(FaultReport::hasHappened)
-        .allMatch(FaultReport::isClean);
+    breakWhileALeaseIsKept(
+        Backend.NETNS,
+        plan(),
+        step(FaultKind.PARTITION_LEADER, 3000),
+        step(FaultKind.PARTITION_LEADER_MUTE, 3000),
+        step(FaultKind.PARTITION_LEADER_DEAF, 3000),
+        step(FaultKind.PARTITION_BRIDGE, 3000),
+        step(FaultKind.PARTITION_RING, 3000));
   }
 
   @Test
   void linksLoseHoldUpAndDelayWhatPasses() throws InterruptedException {
-    ClusterPlan plan =
-        ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD)
-            .withTampering(new Tampering(false, true, false, List.of()));
-
-    assertThat(
-            breakWhileALeaseIsKept(
-                Backend.NETNS,
-                plan,
-                step(FaultKind.LOSSY_LINKS_ALL, 3000),
-                step(FaultKind.SLOW_LINKS_LEADER, 3000),
-                step(FaultKind.LATE_LINKS_ALL, 3000)))
-        .allMatch(FaultReport::hasHappened)
-        .allMatch(FaultReport::isClean);
+    breakWhileALeaseIsKept(
+        Backend.NETNS,
+        plan().withTampering(new Tampering(false, true, false, List.of())),
+        step(FaultKind.LOSSY_LINKS_ALL, 3000),
+        step(FaultKind.SLOW_LINKS_LEADER, 3000),
+        step(FaultKind.LATE_LINKS_ALL, 3000));
   }
 
   @Test
   void wallClocksJumpAndDisksAreSlowAndFail() throws InterruptedException {
-    ClusterPlan plan =
-        ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD)
-            .withTampering(new Tampering(true, false, false, List.of()));
-
-    assertThat(
-            breakWhileALeaseIsKept(
-                Backend.PROCESS,
-                plan,
-                step(FaultKind.CLOCK_JUMP_ALL, 3000),
-                step(FaultKind.SLOW_DISK_LEADER, 3000),
-                step(FaultKind.FAILING_DISK_LEADER, 3000)))
-        .allMatch(FaultReport::hasHappened)
-        .allMatch(FaultReport::isClean);
+    breakWhileALeaseIsKept(
+        Backend.PROCESS,
+        plan().withTampering(new Tampering(true, false, false, List.of())),
+        step(FaultKind.CLOCK_JUMP_ALL, 3000),
+        step(FaultKind.SLOW_DISK_LEADER, 3000),
+        step(FaultKind.FAILING_DISK_LEADER, 3000));
   }
 
   @Test
   void disksFillUpAndLosePowerAndTheClusterGoesOn() throws InterruptedException {
-    ClusterPlan plan = ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD).withDisks(256);
-
-    assertThat(
-            breakWhileALeaseIsKept(
-                Backend.PROCESS,
-                plan,
-                step(FaultKind.POWER_CUT_ALL, 500),
-                step(FaultKind.DISK_FULL_ONE, 3000)))
-        .allMatch(FaultReport::hasHappened)
-        .allMatch(FaultReport::isClean);
+    breakWhileALeaseIsKept(
+        Backend.PROCESS,
+        plan().withDiskMebibytes(256),
+        step(FaultKind.POWER_CUT_ALL, 500),
+        step(FaultKind.DISK_FULL_ONE, 3000));
   }
 }

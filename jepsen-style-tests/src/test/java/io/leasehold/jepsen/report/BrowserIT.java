@@ -24,7 +24,7 @@ class BrowserIT {
 
   @Test
   void everyPlotIsDrawnAndAnAddressNamesAPartOfTheRun() throws Exception {
-    new MadeUpRun(1, 60, 30_000).withEarlyEnd(77, 6_000).store(directory);
+    new FakeRun(1, 60, 30_000).withEarlyEnd(77, 6_000).store(directory);
     Report.write(directory);
     for (String page : List.of(Report.REPORT, Report.TIMELINE + "#6-9")) {
       Document drawn = open(page);

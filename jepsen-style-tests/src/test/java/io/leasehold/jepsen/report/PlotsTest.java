@@ -70,7 +70,7 @@ class PlotsTest {
 
   @Test
   void ofTooManyOperationsNoneIsLeftOutThatFailedOrProvesSomething() {
-    MadeUpRun run = new MadeUpRun(5, 60, 20_000).withEarlyEnd(77, 16_000);
+    FakeRun run = new FakeRun(5, 60, 20_000).withEarlyEnd(77, 16_000);
     Proofs proofs = Proofs.of(run.verdicts());
     List<Op> ops = run.history().ops();
     List<Op> failed = ops.stream().filter(op -> !op.isOk()).toList();
@@ -83,7 +83,7 @@ class PlotsTest {
   @Test
   void everyLeaseIsInOneBinOfItsLateness() {
     LeaseEndPlots ends =
-        new LeaseEndPlots(new MadeUpRun(1, 30, 45_000).history(), MadeUpRun.PARAMETERS);
+        new LeaseEndPlots(new FakeRun(1, 30, 45_000).history(), FakeRun.PARAMETERS);
     LeaseEndPlots.Spread all = ends.spreads().get("all leases");
     assertThat(ends.bins().stream().mapToLong(bin -> bin.quiet() + bin.broken()).sum())
         .isEqualTo(all.leases());

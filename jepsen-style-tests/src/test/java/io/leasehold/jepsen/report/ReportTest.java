@@ -9,9 +9,9 @@ import io.leasehold.jepsen.check.Verdicts;
 import io.leasehold.jepsen.history.FaultWindow;
 import io.leasehold.jepsen.history.Json;
 import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.history.Op.Result;
 import io.leasehold.jepsen.history.Phase;
 import io.leasehold.jepsen.history.Request;
-import io.leasehold.jepsen.history.Result;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -36,7 +36,7 @@ class ReportTest {
 
   @Test
   void everyPropertyHasARowWithItsRuling() throws IOException {
-    MadeUpRun run = new MadeUpRun(1, 9, 30_000);
+    FakeRun run = new FakeRun(1, 9, 30_000);
     Document page = write(run, Report.REPORT);
     for (Verdict verdict : run.verdicts().each()) {
       Element row = page.selectXpath("//tr[td[1]='" + verdict.property() + "']").first();
@@ -50,7 +50,7 @@ class ReportTest {
   @Test
   void aViolationIsShownWithTheLinesThatProveItAndWhatWasAskedAboutTheSameLease()
       throws IOException {
-    Document page = write(new MadeUpRun(1, 3, 20_000).withEarlyEnd(77, 6_000), Report.REPORT);
+    Document page = write(new FakeRun(1, 3, 20_000).withEarlyEnd(77, 6_000), Report.REPORT);
     assertThat(page.select(".banner").text()).startsWith("VIOLATED");
     assertThat(page.select("#violation-1").text())
         .contains("P1", "lease 77", "6.900 s", "7.80", "n3", "ok: gone");
@@ -64,7 +64,7 @@ class ReportTest {
 
   @Test
   void theTimelineHasEveryOperationAndAllThatProvesSomething() throws IOException {
-    MadeUpRun run = new MadeUpRun(5, 6, 20_000).withEarlyEnd(77, 6_000).withTwoLeaders(9_000);
+    FakeRun run = new FakeRun(5, 6, 20_000).withEarlyEnd(77, 6_000).withTwoLeaders(9_000);
     List<JsonNode> bars = bars(write(run, Report.TIMELINE).selectFirst("#timeline"));
     for (Result result : Result.values()) {
       String kind = result.name().toLowerCase(Locale.ROOT);
@@ -77,7 +77,7 @@ class ReportTest {
 
   @Test
   void behindThePlotsLiesWhatWasBroken() throws IOException {
-    MadeUpRun run = new MadeUpRun(8, 3, 45_000).with(new Phase(Phase.FINAL, 40_000_000_000L));
+    FakeRun run = new FakeRun(8, 3, 45_000).with(new Phase(Phase.FINAL, 40_000_000_000L));
     JsonNode bands = json(write(run, Report.REPORT).selectFirst("#background")).get("bands");
     List<FaultWindow> faults = run.history().faults();
     for (int i = 0; i < faults.size(); i++) {
@@ -91,8 +91,8 @@ class ReportTest {
 
   @Test
   void runDataIsEscaped() throws IOException {
-    MadeUpRun run =
-        new MadeUpRun(11, 3, 20_000)
+    FakeRun run =
+        new FakeRun(11, 3, 20_000)
             .with(new FaultWindow(HOSTILE, HOSTILE, 1_000_000_000L, 2_000_000_000L))
             .with(
                 Op.unanswered(
@@ -123,7 +123,7 @@ class ReportTest {
 
   @Test
   void pagesFetchNothingAndEveryLinkLeadsSomewhere() throws IOException {
-    new MadeUpRun(13, 9, 40_000).withEarlyEnd(5, 3_000).withTwoLeaders(9_000).store(directory);
+    new FakeRun(13, 9, 40_000).withEarlyEnd(5, 3_000).withTwoLeaders(9_000).store(directory);
     Report.write(directory);
     for (String file : List.of(Report.REPORT, Report.TIMELINE)) {
       Document page = read(file);
@@ -142,7 +142,7 @@ class ReportTest {
 
   @Test
   void theReportHasPlanLogsAndTheCommandThatRepeatsTheRun() throws IOException {
-    Document page = write(new MadeUpRun(14, 3, 20_000), Report.REPORT);
+    Document page = write(new FakeRun(14, 3, 20_000), Report.REPORT);
     assertThat(page.select("pre").text()).isEqualTo("./jepsen replay plan.json");
     assertThat(page.text())
         .contains("lease-renew", "KILL_LEADER", "quietMillis", "5 s", "the disk is <full>");
@@ -150,7 +150,7 @@ class ReportTest {
 
   @Test
   void aRunThatWasKilledIsShownWithoutAVerdict() throws IOException {
-    new MadeUpRun(15, 3, 20_000).storeHistory(directory);
+    new FakeRun(15, 3, 20_000).storeHistory(directory);
     Path history = directory.resolve("history.jsonl");
     Files.writeString(history, "{\"is\":\"op\",\"pro", StandardOpenOption.APPEND);
     Report.write(directory);
@@ -168,7 +168,7 @@ class ReportTest {
 
   @Test
   void missedMinimumsAreReported() throws IOException {
-    MadeUpRun run = new MadeUpRun(16, 3, 20_000);
+    FakeRun run = new FakeRun(16, 3, 20_000);
     run.store(directory);
     Verdicts judged = run.verdicts();
     Verdicts lacking = new Verdicts(judged.each(), judged.counters(), List.of("fault kill: 0"));
@@ -180,7 +180,7 @@ class ReportTest {
   @ParameterizedTest
   @ValueSource(strings = {"plan.json", "verdict.json"})
   void aDamagedFileIsRefusedByName(String file) throws IOException {
-    new MadeUpRun(17, 3, 20_000).store(directory);
+    new FakeRun(17, 3, 20_000).store(directory);
     Files.writeString(directory.resolve(file), "{\"seed\": ");
     assertThatThrownBy(() -> Report.write(directory))
         .isInstanceOf(IOException.class)
@@ -190,12 +190,12 @@ class ReportTest {
   @Test
   void pagesAreWrittenAgainOverOldOnes() throws IOException {
     Files.writeString(directory.resolve(Report.REPORT), "old");
-    write(new MadeUpRun(18, 3, 20_000), Report.REPORT);
+    write(new FakeRun(18, 3, 20_000), Report.REPORT);
     assertThat(directory.resolve(Report.REPORT)).content().startsWith("<!DOCTYPE html>");
     assertThat(directory).isDirectoryNotContaining("glob:**.unfinished");
   }
 
-  private Document write(MadeUpRun run, String file) throws IOException {
+  private Document write(FakeRun run, String file) throws IOException {
     run.store(directory);
     Report.write(directory);
     return read(file);

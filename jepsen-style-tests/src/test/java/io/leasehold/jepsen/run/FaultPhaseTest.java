@@ -43,7 +43,7 @@ class FaultPhaseTest {
   }
 
   @Test
-  void faultsThatCameAboutAreNoComplaint() {
+  void faultsThatTookEffectAreNotReported() {
     assertThat(
             complaints(
                 new FakeFaultCluster(home), FaultKind.PARTITION_RING, FaultKind.SLOW_DISK_LEADER))

@@ -29,7 +29,7 @@ final class RunIT {
 
   @Test
   void leadersAreKilledWhileClientsRenew() throws IOException {
-    RunResult result = carryOut("lease-renew", "leader-kill");
+    RunResult result = execute("lease-renew", "leader-kill");
     assertNothingUnsafe(result);
     assertThat(result.verdicts().of("P1").ruling()).isEqualTo(Ruling.OK);
     assertThat(result.verdicts().of("P2").ruling()).isEqualTo(Ruling.OK);
@@ -44,8 +44,8 @@ final class RunIT {
 
   @Test
   @Tag("long")
-  void tokensGuardWhatALockIsForWhileMembersAreFrozen() throws IOException {
-    RunResult result = carryOut("lock-fenced", "pause");
+  void fencingTokensHoldWhileMembersArePaused() throws IOException {
+    RunResult result = execute("lock-fenced", "pause");
     assertNothingUnsafe(result);
     assertThat(result.verdicts().of("P3a").ruling()).isEqualTo(Ruling.OK);
   }
@@ -53,15 +53,15 @@ final class RunIT {
   @Test
   @Tag("long")
   void membersComeAndGoWhileClientsRenew() throws IOException {
-    RunResult result = carryOut("lease-steady", "members");
+    RunResult result = execute("lease-steady", "members");
     assertNothingUnsafe(result);
     assertThat(result.verdicts().of("P1").ruling()).isEqualTo(Ruling.OK);
   }
 
   @Test
   @Tag("long")
-  void twoHoldersAreFoundWhereALockIsBelievedInWithoutRenewals() throws IOException {
-    RunResult result = carryOut("lock-naive", "none");
+  void twoHoldersAreFoundIfClientsNeverRenew() throws IOException {
+    RunResult result = execute("lock-naive", "none");
     assertThat(result.verdicts().of("P3b").violations()).isNotEmpty();
   }
 
@@ -69,7 +69,7 @@ final class RunIT {
   @Test
   @Tag("containers")
   void leaderInAContainerIsCutOffWhileClientsRenew() throws IOException {
-    RunResult result = carryOut("lease-renew", "partition-leader", Backend.CONTAINERS);
+    RunResult result = execute("lease-renew", "partition-leader", Backend.CONTAINERS);
     assertNothingUnsafe(result);
     assertThat(result.verdicts().of("P1").ruling()).isEqualTo(Ruling.OK);
     assertThat(result.counter("leader changes")).isPositive();
@@ -80,18 +80,18 @@ final class RunIT {
   @Test
   @Tag("long")
   void leasesOfAClosedClusterOutliveItsLeaders() throws IOException {
-    RunResult result = carryOut(order("lease-renew", "leader-kill", Backend.PROCESS).withTls(true));
+    RunResult result = execute(order("lease-renew", "leader-kill", Backend.PROCESS).withTls(true));
     assertNothingUnsafe(result);
     assertThat(result.verdicts().of("P1").ruling()).isEqualTo(Ruling.OK);
     assertThat(result.counter("leader changes")).isPositive();
   }
 
-  private RunResult carryOut(String workload, String faults) throws IOException {
-    return carryOut(workload, faults, Backend.PROCESS);
+  private RunResult execute(String workload, String faults) throws IOException {
+    return execute(workload, faults, Backend.PROCESS);
   }
 
-  private RunResult carryOut(String workload, String faults, Backend backend) throws IOException {
-    return carryOut(order(workload, faults, backend));
+  private RunResult execute(String workload, String faults, Backend backend) throws IOException {
+    return execute(order(workload, faults, backend));
   }
 
   private static RunOrder order(String workload, String faults, Backend backend) {
@@ -107,12 +107,12 @@ final class RunIT {
         RunOrder.SNAPSHOT_COUNT);
   }
 
-  private RunResult carryOut(RunOrder order) throws IOException {
+  private RunResult execute(RunOrder order) throws IOException {
     RunPlan plan = RunPlan.of(order);
     Path directory = home.resolve(order.workload() + "-" + order.faults());
     Skips.unless(order.backend(), plan.cluster(directory));
     Files.createDirectories(directory);
-    RunResult result = new Run(plan, directory, System.out, Report::write).carryOut();
+    RunResult result = new Run(plan, directory, System.out, Report::write).execute();
     result.print(System.out);
     return result;
   }

@@ -54,29 +54,16 @@ class RunPlanTest {
 
   @Test
   void cutsAreLeftOutWhereNothingCanBeCut() {
-    RunOrder mixed =
-        new RunOrder(
-            "lease-renew", "mixed", 600, 7, 3, Backend.PROCESS, ServerProgram.LEASEHOLD, 5, 2000);
+    RunOrder mixed = ORDER.with().faults("mixed").seconds(600).build();
 
     assertThat(RunPlan.of(mixed).schedule().steps())
         .isNotEmpty()
         .noneMatch(step -> step.kind().name().startsWith("PARTITION"));
     assertThat(RunPlan.of(mixed.withFaults("mixed")).schedule().steps())
         .anyMatch(step -> step.kind().name().startsWith("PARTITION"));
-    assertThatThrownBy(
-            () ->
-                RunPlan.of(
-                    new RunOrder(
-                        "set",
-                        "partition",
-                        60,
-                        7,
-                        3,
-                        Backend.PROCESS,
-                        ServerProgram.ETCD,
-                        5,
-                        2000)))
-        .hasMessageContaining("not possible");
+    RunOrder partition =
+        ORDER.with().workload("set").faults("partition").target(ServerProgram.ETCD).build();
+    assertThatThrownBy(() -> RunPlan.of(partition)).hasMessageContaining("not possible");
   }
 
   private static RunOrder inContainers(String faults) {
@@ -85,7 +72,7 @@ class RunPlanTest {
   }
 
   @Test
-  void ofAGroupContainersDoWhatTheyCanAndTheRunSaysWhatIsLeftOut() {
+  void containersSkipAndReportUnsupportedFaultsOfAGroup() {
     RunPlan mixed = RunPlan.of(inContainers("mixed"));
 
     assertThat(mixed.schedule().steps().stream().map(step -> step.kind()).distinct())
@@ -291,6 +278,6 @@ class RunPlanTest {
 
   private static int exitCode(ByteArrayOutputStream printed, String... words) {
     PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
-    return Main.commandLine(new Main(out, run -> {}), out).execute(words);
+    return JepsenCommands.commandLine(new JepsenCommands(out, run -> {}), out).execute(words);
   }
 }

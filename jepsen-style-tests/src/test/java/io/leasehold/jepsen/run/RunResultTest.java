@@ -58,8 +58,8 @@ class RunResultTest {
             Map.of("stalled share", 0.3),
             List.of("the harness was stalled for 30 % of the run"));
 
-    assertThat(RunResult.asFarAsTold(found, 0.3)).isEqualTo(found);
-    Verdicts told = RunResult.asFarAsTold(found, 0.2);
+    assertThat(RunResult.withoutTimingIfStalled(found, 0.3)).isEqualTo(found);
+    Verdicts told = RunResult.withoutTimingIfStalled(found, 0.2);
     assertThat(told.of("L4").ruling()).isEqualTo(Ruling.UNKNOWN);
     assertThat(told.of("L4").reason()).endsWith("late");
     assertThat(told.of("LOG").ruling()).isEqualTo(Ruling.VIOLATED);
@@ -74,8 +74,8 @@ class RunResultTest {
             Map.of(),
             List.of());
 
-    assertThat(RunResult.asFarAsRead(found, ServerProgram.LEASEHOLD)).isEqualTo(found);
-    assertThat(RunResult.asFarAsRead(found, ServerProgram.ETCD).of("P10").ruling())
+    assertThat(RunResult.withoutUnobservable(found, ServerProgram.LEASEHOLD)).isEqualTo(found);
+    assertThat(RunResult.withoutUnobservable(found, ServerProgram.ETCD).of("P10").ruling())
         .isEqualTo(Ruling.NOT_APPLICABLE);
   }
 

@@ -50,11 +50,11 @@ class WorkloadContextTest {
   @MethodSource("workloads")
   void clientsThatReachNobodyRecordItAndEndWhenTheStageDoes(String name) {
     try (Connections connections = new Connections(nobody())) {
-      WorkloadContext stage =
+      WorkloadContext context =
           new WorkloadContext(connections, new RunClock(), 1, true, entries::add);
-      try (stage) {
-        Workloads.of(name).begin(stage);
-        LastingLeases.begin(stage);
+      try (context) {
+        Workloads.of(name).begin(context);
+        LastingLeases.begin(context);
         await("something is tried").atMost(SOON).until(() -> ops().findAny().isPresent());
       }
       long recorded = ops().count();
@@ -63,7 +63,7 @@ class WorkloadContextTest {
           .until(() -> ops().count() == recorded);
 
       assertThat(ops()).hasSize((int) recorded).noneMatch(Op::mayHaveHappened);
-      assertThat(stage.lasting()).isEmpty();
+      assertThat(context.lasting()).isEmpty();
     }
   }
 
@@ -80,9 +80,9 @@ class WorkloadContextTest {
             new WorkloadContext(connections, new RunClock(), 5, true, entries::add);
         WorkloadContext other =
             new WorkloadContext(connections, new RunClock(), 6, true, entries::add)) {
-      long drawn = one.random("player").nextLong();
-      assertThat(same.random("player").nextLong()).isEqualTo(drawn);
-      assertThat(other.random("player").nextLong()).isNotEqualTo(drawn);
+      long drawn = one.random("client").nextLong();
+      assertThat(same.random("client").nextLong()).isEqualTo(drawn);
+      assertThat(other.random("client").nextLong()).isNotEqualTo(drawn);
       assertThat(one.random("another").nextLong()).isNotEqualTo(drawn);
     }
   }

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Fakes a container engine that records calls and fails on demand. */
-final class MadeUpEngine implements ContainerEngine {
+final class FakeContainerEngine implements ContainerEngine {
   static final int KILLED = 137;
 
   final List<String> calls = new ArrayList<>();
@@ -25,7 +25,7 @@ final class MadeUpEngine implements ContainerEngine {
   private final Map<String, Integer> containers = new HashMap<>();
   private final Set<String> paused = new HashSet<>();
 
-  MadeUpEngine(List<String> members) {
+  FakeContainerEngine(List<String> members) {
     this.members = members;
   }
 
@@ -69,7 +69,7 @@ final class MadeUpEngine implements ContainerEngine {
   }
 
   @Override
-  public void makeAnew(String member, boolean replacesLost) {
+  public void recreate(String member, boolean replacesLost) {
     called("make " + member + (replacesLost ? " for the lost one" : ""));
     containers.merge(member, 1, Integer::sum);
     begin(member);
@@ -132,7 +132,7 @@ final class MadeUpEngine implements ContainerEngine {
   }
 
   @Override
-  public long packetsWithoutWay(String member) {
+  public long unroutablePackets(String member) {
     return packets.getOrDefault(member, 0L);
   }
 

@@ -9,7 +9,7 @@ import io.grpc.Metadata;
  * Detects whether a call reached a connection; if not, it cannot have been executed. In doubt, it
  * counts as sent.
  */
-final class SendWatch extends ClientStreamTracer.Factory {
+final class SendTracer extends ClientStreamTracer.Factory {
   private volatile boolean maybeSent;
 
   @Override

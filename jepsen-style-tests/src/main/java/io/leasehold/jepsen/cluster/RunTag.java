@@ -15,13 +15,13 @@ import java.util.Optional;
  * Identifies the run that owns a resource. Members carry the tag in their environment, so a run can
  * find the leftovers of a killed run without touching an active one.
  */
-final class Owner {
+final class RunTag {
   static final String VARIABLE = "JEPSEN_OWNER";
 
   private static final Path PROCESSES = Path.of("/proc");
   private static final Duration EXIT_MAX = Duration.ofSeconds(10);
 
-  private Owner() {}
+  private RunTag() {}
 
   /** Returns the mark of this run. */
   static String current() {
@@ -38,7 +38,7 @@ final class Owner {
   }
 
   /** Kills the members of runs that are over. */
-  static void sweepProcesses() {
+  static void killLeftovers() {
     if (!Files.isDirectory(PROCESSES)) {
       return;
     }

@@ -6,21 +6,22 @@ package io.leasehold.jepsen.history;
  *
  * @param end empty for the one key alone; {@link #NO_END} for all that follow
  */
-public record KeyRange(String key, String end) {
+public record RecordedKeyRange(String key, String end) {
   public static final String NO_END = "\0";
 
-  public static KeyRange one(String key) {
-    return new KeyRange(key, "");
+  public static RecordedKeyRange one(String key) {
+    return new RecordedKeyRange(key, "");
   }
 
   /** The keys that start with this. */
-  public static KeyRange prefix(String prefix) {
+  public static RecordedKeyRange prefix(String prefix) {
     int last = prefix.length() - 1;
-    return new KeyRange(prefix, prefix.substring(0, last) + (char) (prefix.charAt(last) + 1));
+    return new RecordedKeyRange(
+        prefix, prefix.substring(0, last) + (char) (prefix.charAt(last) + 1));
   }
 
-  public static KeyRange all() {
-    return new KeyRange(NO_END, NO_END);
+  public static RecordedKeyRange all() {
+    return new RecordedKeyRange(NO_END, NO_END);
   }
 
   public boolean isOneKey() {

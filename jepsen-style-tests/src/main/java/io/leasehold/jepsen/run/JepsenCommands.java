@@ -25,11 +25,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 
-/** Runs the commands. The exit code is 0 only if all that was run is OK. */
+/** Runs the commands of the fault tests. The exit code is 0 only if every run is OK. */
 @Command(
     name = "jepsen",
     description = "Lets clients use a real cluster, breaks it, and judges what was recorded.")
-public final class Main {
+public final class JepsenCommands {
   private static final List<String> MATRIX_FAULTS =
       List.of("kill", "pause", "partition", "restart-all", "mixed");
   private static final List<String> SOAK_FAULTS =
@@ -83,7 +83,7 @@ public final class Main {
   private final Run.RunReport report;
   private final SeriesRunner runner;
 
-  Main(PrintStream out, Run.RunReport report) {
+  JepsenCommands(PrintStream out, Run.RunReport report) {
     this.out = out;
     this.report = report;
     this.runner = new SeriesRunner(out, report);
@@ -98,11 +98,11 @@ public final class Main {
 
   public static void main(String[] arguments) {
     PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
-    System.exit(commandLine(new Main(out, Report::write), out).execute(arguments));
+    System.exit(commandLine(new JepsenCommands(out, Report::write), out).execute(arguments));
   }
 
   /** Returns the parser: 2 is the exit code for wrong arguments, 1 for a run without a verdict. */
-  static CommandLine commandLine(Main main, PrintStream out) {
+  static CommandLine commandLine(JepsenCommands main, PrintStream out) {
     return new CommandLine(main)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setErr(new PrintWriter(out, true, StandardCharsets.UTF_8))
@@ -130,7 +130,7 @@ public final class Main {
 
   private int run(RunPlan plan, Path runs) throws IOException {
     RunResult result =
-        new Run(plan, SeriesRunner.directory(runs, plan.order()), out, report).carryOut();
+        new Run(plan, SeriesRunner.directory(runs, plan.order()), out, report).execute();
     result.print(out);
     if (result.isOk()) {
       Run.deleteMembersData(result.directory());

@@ -7,15 +7,17 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Compiles the small C helpers for fault injection on the machine of the run. */
-final class Native {
+final class NativeHelpers {
   private static final String SHIM = "faultshim";
   private static final String WIRE = "wire";
 
-  private Native() {}
+  private NativeHelpers() {}
 
   /** Returns a one-line reason why this is unavailable on this machine; null if it is available. */
   static @Nullable String reasonMissing() {
@@ -48,7 +50,7 @@ final class Native {
 
   private static void compile(String name, Path directory, String... options) {
     Path source = directory.resolve(name + ".c");
-    try (InputStream in = Native.class.getResourceAsStream(name + ".c")) {
+    try (InputStream in = NativeHelpers.class.getResourceAsStream(name + ".c")) {
       if (in == null) {
         throw new HarnessException("no " + name + ".c beside the classes");
       }
@@ -56,10 +58,9 @@ final class Native {
     } catch (IOException e) {
       throw new HarnessException("cannot write " + source + ": " + e.getMessage(), e);
     }
-    String[] command = new String[5 + options.length];
-    System.arraycopy(new String[] {"gcc", "-O2", "-Wall", source.toString()}, 0, command, 0, 4);
-    System.arraycopy(options, 0, command, 4, options.length);
-    command[command.length - 1] = "-ldl";
-    HostPrograms.run(command);
+    List<String> command = new ArrayList<>(List.of("gcc", "-O2", "-Wall", source.toString()));
+    command.addAll(List.of(options));
+    command.add("-ldl");
+    HostPrograms.run(command.toArray(String[]::new));
   }
 }

@@ -11,8 +11,8 @@ import io.leasehold.jepsen.history.HistoryWriter;
 import io.leasehold.jepsen.history.Json;
 import io.leasehold.jepsen.history.MemberState;
 import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.history.Op.Result;
 import io.leasehold.jepsen.history.Request;
-import io.leasehold.jepsen.history.Result;
 import io.leasehold.jepsen.history.Stall;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * member is broken every eight seconds, and some requests are never answered. Times are in
  * milliseconds.
  */
-final class MadeUpRun {
+final class FakeRun {
   private static final long MILLI = 1_000_000;
   private static final long TTL_SECONDS = 4;
   private static final List<String> NODES = List.of("n1", "n2", "n3");
@@ -46,7 +46,7 @@ final class MadeUpRun {
   private long clients;
   private long leases = 7_587_880_000L;
 
-  MadeUpRun(long seed, int clients, long length) {
+  FakeRun(long seed, int clients, long length) {
     this.random = new Random(seed);
     this.length = length;
     for (long from = 5000; from + 4000 < length; from += 8000) {
@@ -66,13 +66,13 @@ final class MadeUpRun {
     }
   }
 
-  MadeUpRun with(Entry entry) {
+  FakeRun with(Entry entry) {
     entries.add(entry);
     return this;
   }
 
   /** Adds a lease that was seen gone long before its TTL was over, which violates P1. */
-  MadeUpRun withEarlyEnd(long lease, long from) {
+  FakeRun withEarlyEnd(long lease, long from) {
     op(9001, new Request.Grant(lease, 4), new Answer.Granted(lease, 4), from, 3);
     op(9001, new Request.Renew(lease), new Answer.Renewed(4), from + 900, 4);
     look(9002, lease, -1, from + 1800);
@@ -80,7 +80,7 @@ final class MadeUpRun {
   }
 
   /** Adds a member that takes itself for the leader of another's term, which violates P10. */
-  MadeUpRun withTwoLeaders(long at) {
+  FakeRun withTwoLeaders(long at) {
     String other = NODES.get((int) ((elections(at) + 1) % NODES.size()));
     return with(new MemberState(other, at * MILLI, 2 + elections(at), true, at, at, 20, ""));
   }

@@ -3,7 +3,7 @@ package io.leasehold.jepsen.client;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Allocates client process numbers that are unique within a run. Thread-safe. */
-public final class Processes {
+public final class ProcessNumbers {
   private final AtomicLong last = new AtomicLong();
 
   public long next() {

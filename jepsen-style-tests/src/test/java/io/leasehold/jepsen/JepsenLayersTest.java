@@ -9,7 +9,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-final class LayersTest {
+final class JepsenLayersTest {
   private final JavaClasses harness =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())

@@ -1,0 +1,29 @@
+package io.leasehold.jepsen.run;
+
+import io.leasehold.jepsen.client.RepeatingTask;
+import io.leasehold.jepsen.client.RunClock;
+import io.leasehold.jepsen.history.Stall;
+import java.util.function.Consumer;
+
+/** Detects stalls of the harness by sleeping briefly and recording when it oversleeps. */
+final class StallDetector {
+  private static final long SLEEP_MILLIS = 10;
+
+  /** Sleeping is never exact. */
+  private static final long STALL_NANOS_MIN = 50_000_000;
+
+  private StallDetector() {}
+
+  static RepeatingTask start(RunClock clock, Consumer<? super Stall> history) {
+    return new RepeatingTask(
+        "stall-detector",
+        round -> {
+          long fromNanos = clock.nowNanos();
+          Thread.sleep(SLEEP_MILLIS);
+          long toNanos = clock.nowNanos();
+          if (toNanos - fromNanos >= STALL_NANOS_MIN) {
+            history.accept(new Stall(fromNanos, toNanos));
+          }
+        });
+  }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package io.leasehold.jepsen.bugs;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests of the clients. */
-@NullMarked
-package io.leasehold.jepsen.client;
-
-import org.jspecify.annotations.NullMarked;

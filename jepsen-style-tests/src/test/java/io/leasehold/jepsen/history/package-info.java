@@ -1,5 +1,0 @@
-/** Tests of the history. */
-@NullMarked
-package io.leasehold.jepsen.history;
-
-import org.jspecify.annotations.NullMarked;

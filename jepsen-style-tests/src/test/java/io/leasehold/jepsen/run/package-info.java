@@ -1,4 +1,0 @@
-@NullMarked
-package io.leasehold.jepsen.run;
-
-import org.jspecify.annotations.NullMarked;

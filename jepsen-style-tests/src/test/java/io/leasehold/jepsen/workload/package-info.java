@@ -1,4 +1,0 @@
-@NullMarked
-package io.leasehold.jepsen.workload;
-
-import org.jspecify.annotations.NullMarked;
