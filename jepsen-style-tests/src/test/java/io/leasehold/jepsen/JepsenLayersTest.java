@@ -7,6 +7,8 @@ import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.library.Architectures.LayeredArchitecture;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class JepsenLayersTest {
@@ -16,7 +18,7 @@ final class JepsenLayersTest {
           .importPackages("io.leasehold.jepsen");
 
   @Test
-  void productIsKnownByItsWireAlone() {
+  void dependsOnlyOnTheProductsApi() {
     noClasses()
         .should()
         .dependOnClassesThat()
@@ -42,27 +44,22 @@ final class JepsenLayersTest {
   }
 
   @Test
-  void arrowsPointOneWay() {
-    layeredArchitecture()
-        .consideringOnlyDependenciesInLayers()
-        .layer("history")
-        .definedBy("..jepsen.history..")
-        .layer("check")
-        .definedBy("..jepsen.check..")
-        .layer("cluster")
-        .definedBy("..jepsen.cluster..")
-        .layer("client")
-        .definedBy("..jepsen.client..")
-        .layer("nemesis")
-        .definedBy("..jepsen.nemesis..")
-        .layer("workload")
-        .definedBy("..jepsen.workload..")
-        .layer("report")
-        .definedBy("..jepsen.report..")
-        .layer("bugs")
-        .definedBy("..jepsen.bugs..")
-        .layer("run")
-        .definedBy("..jepsen.run..")
+  void packagesAreLayered() {
+    LayeredArchitecture layers = layeredArchitecture().consideringOnlyDependenciesInLayers();
+    for (String name :
+        List.of(
+            "history",
+            "check",
+            "cluster",
+            "client",
+            "nemesis",
+            "workload",
+            "report",
+            "bugs",
+            "run")) {
+      layers = layers.layer(name).definedBy("..jepsen." + name + "..");
+    }
+    layers
         .whereLayer("run")
         .mayNotBeAccessedByAnyLayer()
         .whereLayer("bugs")

@@ -1,11 +1,11 @@
 package io.leasehold.jepsen.check;
 
 import io.leasehold.jepsen.history.Entry;
+import io.leasehold.jepsen.history.Entry.WatchAnswer;
+import io.leasehold.jepsen.history.Entry.WatchOpened;
 import io.leasehold.jepsen.history.Event;
 import io.leasehold.jepsen.history.History;
 import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.WatchAnswer;
-import io.leasehold.jepsen.history.WatchOpened;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -68,13 +68,8 @@ public final class CanonicalLog {
       long next = reached.getOrDefault(opened.stream(), opened.firstRevision() - 1) + 1;
       if (revision != next) {
         conflict(
-            "the canonical watch on "
-                + opened.node()
-                + " tells of revision "
-                + revision
-                + " where "
-                + next
-                + " was next",
+            "the canonical watch on %s tells of revision %d where %d was next"
+                .formatted(opened.node(), revision, next),
             opened,
             answer);
       }

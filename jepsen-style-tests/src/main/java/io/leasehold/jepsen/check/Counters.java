@@ -1,13 +1,13 @@
 package io.leasehold.jepsen.check;
 
 import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Counter;
-import io.leasehold.jepsen.history.FaultWindow;
+import io.leasehold.jepsen.history.Entry.Counter;
+import io.leasehold.jepsen.history.Entry.FaultWindow;
+import io.leasehold.jepsen.history.Entry.WatchAnswer;
 import io.leasehold.jepsen.history.History;
 import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.Op.Result;
 import io.leasehold.jepsen.history.Request;
-import io.leasehold.jepsen.history.WatchAnswer;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -32,7 +32,7 @@ public final class Counters {
         history.faults().stream().mapToLong(FaultWindow::fromNanos).max().orElse(0);
     for (Op op : history.ops()) {
       add(counters, "ops", 1);
-      add(counters, "ops " + name(op.result()), 1);
+      add(counters, "ops " + op.result().name().toLowerCase(Locale.ROOT), 1);
       if (op.answer() instanceof Answer.Granted) {
         add(counters, "leases", 1);
       } else if (op.answer() instanceof Answer.Renewed renewed && renewed.isAlive()) {
@@ -77,14 +77,6 @@ public final class Counters {
     } else if (op.request() instanceof Request.Txn) {
       add(counters, "transactions at stake", 1);
     }
-  }
-
-  private static String name(Result result) {
-    return switch (result) {
-      case OK -> "ok";
-      case FAIL -> "fail";
-      case INFO -> "info";
-    };
   }
 
   private static void add(Map<String, Double> counters, String name, double count) {

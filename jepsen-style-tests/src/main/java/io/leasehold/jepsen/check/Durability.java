@@ -1,16 +1,15 @@
 package io.leasehold.jepsen.check;
 
 import io.leasehold.jepsen.history.Answer;
+import io.leasehold.jepsen.history.Entry.MemberState;
+import io.leasehold.jepsen.history.Entry.Phase;
 import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.MemberState;
 import io.leasehold.jepsen.history.Op;
 import io.leasehold.jepsen.history.Op.Result;
-import io.leasehold.jepsen.history.Phase;
 import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.RecordedKeyValue;
 import io.leasehold.jepsen.history.Request;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -117,30 +116,22 @@ final class Durability implements Checker {
         }
       }
     }
-    MemberState first = null;
     for (MemberState state : last.values()) {
-      if (first == null) {
-        first = state;
-      } else if (first.revision() != state.revision()) {
+      MemberState first = last.values().iterator().next();
+      if (first.revision() != state.revision()) {
         findings.violated("members do not agree in the end", first, state);
       } else if (first.appliedIndex() == state.appliedIndex()
           && !first.digest().equals(state.digest())) {
         findings.violated("members differ in the end at the same index", first, state);
       }
     }
-    judgeLeases(counted.values(), findings);
-    return last.size();
-  }
-
-  private static void judgeLeases(Collection<MemberState> counted, Findings findings) {
-    MemberState first = null;
-    for (MemberState state : counted) {
-      if (first == null) {
-        first = state;
-      } else if (first.leases() != state.leases()) {
+    for (MemberState state : counted.values()) {
+      MemberState first = counted.values().iterator().next();
+      if (first.leases() != state.leases()) {
         findings.violated("members do not have as many leases in the end", first, state);
       }
     }
+    return last.size();
   }
 
   /**

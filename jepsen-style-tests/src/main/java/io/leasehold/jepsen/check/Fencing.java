@@ -1,8 +1,8 @@
 package io.leasehold.jepsen.check;
 
 import io.leasehold.jepsen.history.Answer;
+import io.leasehold.jepsen.history.Entry.FencedWrite;
 import io.leasehold.jepsen.history.Event;
-import io.leasehold.jepsen.history.FencedWrite;
 import io.leasehold.jepsen.history.Op;
 import io.leasehold.jepsen.history.Request;
 import java.util.ArrayList;
@@ -33,12 +33,10 @@ final class Fencing implements Checker {
   @Override
   public Verdict check(Evidence evidence, RunParameters parameters) {
     Findings findings = new Findings(PROPERTY);
-    List<Op> acquired = new ArrayList<>();
-    for (Op op : evidence.history().ops()) {
-      if (op.answer() instanceof Answer.Acquired) {
-        acquired.add(op);
-      }
-    }
+    List<Op> acquired =
+        evidence.history().ops().stream()
+            .filter(op -> op.answer() instanceof Answer.Acquired)
+            .toList();
     List<FencedWrite> offered = evidence.history().all(FencedWrite.class);
     if (acquired.isEmpty() && offered.isEmpty()) {
       return Verdict.notApplicable(PROPERTY, "no client acquired a lock");
@@ -53,12 +51,12 @@ final class Fencing implements Checker {
     }
     Set<String> locks = new HashSet<>();
     acquired.forEach(op -> locks.add(((Request.Acquire) op.request()).lock()));
-    Map<String, Line> lines = lines(evidence.log(), locks);
+    Map<String, LockQueue> queues = queues(evidence.log(), locks);
     for (Op op : acquired) {
-      Line line = lines.get(((Request.Acquire) op.request()).lock());
-      judgeHold(op, line == null ? new Line() : line, evidence.log(), findings);
+      LockQueue queue = queues.get(((Request.Acquire) op.request()).lock());
+      judgeHold(op, queue == null ? new LockQueue() : queue, evidence.log(), findings);
     }
-    judgeGuards(evidence, lines, locks, findings);
+    judgeGuards(evidence, queues, locks, findings);
     return findings.verdict();
   }
 
@@ -103,7 +101,7 @@ final class Fencing implements Checker {
   }
 
   /** The queue of one lock: the keys of its waiters and holders, in creation order. */
-  private static final class Line {
+  private static final class LockQueue {
     private final NavigableMap<Long, Hold> holds = new TreeMap<>();
     private final NavigableMap<Long, Long> allGoneBefore = new TreeMap<>();
 
@@ -140,24 +138,24 @@ final class Fencing implements Checker {
   }
 
   /** A lock's key is the lock name itself, or has it as a prefix as in etcd's recipe. */
-  private static Map<String, Line> lines(CanonicalLog log, Set<String> locks) {
-    Map<String, Line> lines = new HashMap<>();
+  private static Map<String, LockQueue> queues(CanonicalLog log, Set<String> locks) {
+    Map<String, LockQueue> queues = new HashMap<>();
     for (CanonicalLog.Change change : log.changes()) {
       for (Event event : change.events()) {
         String lock = lockOf(event.key(), locks);
         if (lock.isEmpty()) {
           continue;
         }
-        Line line = lines.computeIfAbsent(lock, name -> new Line());
+        LockQueue queue = queues.computeIfAbsent(lock, name -> new LockQueue());
         if (event.type() == Event.Type.DELETE) {
-          line.deleted(event.key(), change.revision());
+          queue.deleted(event.key(), change.revision());
         } else if (event.now().createRevision() == change.revision()) {
-          line.created(event.key(), event.now().leaseId(), change.revision());
+          queue.created(event.key(), event.now().leaseId(), change.revision());
         }
       }
     }
-    lines.values().forEach(Line::close);
-    return lines;
+    queues.values().forEach(LockQueue::close);
+    return queues;
   }
 
   private static String lockOf(String key, Set<String> locks) {
@@ -168,13 +166,13 @@ final class Fencing implements Checker {
     return locks.contains(parent) ? parent : "";
   }
 
-  private static void judgeHold(Op op, Line line, CanonicalLog log, Findings findings) {
+  private static void judgeHold(Op op, LockQueue queue, CanonicalLog log, Findings findings) {
     Answer.Acquired acquired = (Answer.Acquired) answer(op);
     if (Math.max(acquired.token(), acquired.heldRevision()) > log.last()) {
       findings.unknown("the canonical log ends at revision " + log.last());
       return;
     }
-    Hold own = line.find(acquired.token(), acquired.lockKey());
+    Hold own = queue.find(acquired.token(), acquired.lockKey());
     if (own == null) {
       findings.violated(
           "token %d is no create revision of %s".formatted(acquired.token(), acquired.lockKey()),
@@ -202,16 +200,16 @@ final class Fencing implements Checker {
               .formatted(held, own.created(), own.deleted()),
           op);
     }
-    if (held < line.firstAt(own)) {
+    if (held < queue.firstAt(own)) {
       findings.violated(
           "a lock was granted at revision %d, though another had it until %d"
-              .formatted(held, line.firstAt(own)),
+              .formatted(held, queue.firstAt(own)),
           op);
     }
   }
 
   private static void judgeGuards(
-      Evidence evidence, Map<String, Line> lines, Set<String> locks, Findings findings) {
+      Evidence evidence, Map<String, LockQueue> queues, Set<String> locks, Findings findings) {
     long guarded = 0;
     for (Op op : evidence.history().ops()) {
       boolean written =
@@ -222,16 +220,16 @@ final class Fencing implements Checker {
         continue;
       }
       for (Request.Guard guard : txn.guards()) {
-        Line line = lines.get(lockOf(guard.key(), locks));
+        LockQueue queue = queues.get(lockOf(guard.key(), locks));
         boolean isToken =
             guard.target() == Request.Target.CREATE
                 && guard.relation() == Request.Relation.EQUAL
                 && guard.number() > 0;
-        if (line == null || !isToken) {
+        if (queue == null || !isToken) {
           continue;
         }
         guarded++;
-        Hold hold = line.find(guard.number(), guard.key());
+        Hold hold = queue.find(guard.number(), guard.key());
         if (hold == null || op.revision() <= hold.created() || op.revision() > hold.deleted()) {
           findings.violated(
               "a write guarded by token %d took effect at revision %d, without its key"

@@ -29,7 +29,7 @@ public final class Judge {
   private Judge() {}
 
   public static Verdicts judge(History history, RunParameters parameters) {
-    Evidence evidence = new Evidence(history);
+    Evidence evidence = Evidence.of(history);
     List<Verdict> verdicts = new ArrayList<>();
     for (Checker checker : CHECKERS) {
       verdicts.add(checker.check(evidence, parameters));

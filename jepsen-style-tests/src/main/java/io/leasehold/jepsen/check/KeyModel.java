@@ -28,6 +28,10 @@ final class KeyModel {
   /** What a request would do and answer. */
   record Run(List<Event> events, Answer answer) {}
 
+  /** Collects the events of a request under evaluation, and the values to restore afterwards. */
+  private record Trial(
+      long revision, List<Event> events, Map<String, @Nullable RecordedKeyValue> undo) {}
+
   @Nullable RecordedKeyValue get(String key) {
     return keys.get(key);
   }
@@ -44,32 +48,23 @@ final class KeyModel {
   /** Applies the events reported for one revision. */
   void apply(List<Event> events) {
     for (Event event : events) {
-      if (event.type() == Event.Type.PUT) {
-        set(event.key(), event.now());
-      } else {
-        set(event.key(), null);
-      }
+      set(event.key(), event.type() == Event.Type.PUT ? event.now() : null);
     }
   }
 
   /** Evaluates a request as if it created this revision. Does not change the model. */
   Run run(Request.OnKeys request, long revision) {
-    List<Event> events = new ArrayList<>();
-    Map<String, @Nullable RecordedKeyValue> undo = new TreeMap<>();
-    Answer answer = execute(request, revision, events, undo);
-    undo.forEach(this::set);
-    return new Run(events, answer);
+    Trial trial = new Trial(revision, new ArrayList<>(), new TreeMap<>());
+    Answer answer = execute(request, trial);
+    trial.undo().forEach(this::set);
+    return new Run(trial.events(), answer);
   }
 
-  private Answer execute(
-      Request.OnKeys request,
-      long revision,
-      List<Event> events,
-      Map<String, @Nullable RecordedKeyValue> undo) {
+  private Answer execute(Request.OnKeys request, Trial trial) {
     if (request instanceof Request.Put put) {
-      return put(put, revision, events, undo);
+      return put(put, trial);
     } else if (request instanceof Request.Delete delete) {
-      return delete(delete, revision, events, undo);
+      return delete(delete, trial);
     } else if (request instanceof Request.Range range) {
       return read(range);
     }
@@ -77,39 +72,31 @@ final class KeyModel {
     boolean succeeded = txn.guards().stream().allMatch(this::holds);
     List<Answer> parts = new ArrayList<>();
     for (Request.OnKeys part : txn.branch(succeeded)) {
-      parts.add(execute(part, revision, events, undo));
+      parts.add(execute(part, trial));
     }
     return new Answer.Decided(succeeded, parts);
   }
 
-  private Answer put(
-      Request.Put put,
-      long revision,
-      List<Event> events,
-      Map<String, @Nullable RecordedKeyValue> undo) {
+  private Answer put(Request.Put put, Trial trial) {
     RecordedKeyValue before = keys.get(put.key());
     RecordedKeyValue now =
         new RecordedKeyValue(
             put.key(),
             put.value(),
-            before == null ? revision : before.createRevision(),
-            revision,
+            before == null ? trial.revision() : before.createRevision(),
+            trial.revision(),
             before == null ? 1 : before.version() + 1,
             put.leaseId());
-    change(put.key(), now, undo);
-    events.add(Event.put(now));
+    change(put.key(), now, trial.undo());
+    trial.events().add(Event.put(now));
     return new Answer.Written(put.previous() ? before : null);
   }
 
-  private Answer delete(
-      Request.Delete delete,
-      long revision,
-      List<Event> events,
-      Map<String, @Nullable RecordedKeyValue> undo) {
+  private Answer delete(Request.Delete delete, Trial trial) {
     List<RecordedKeyValue> gone = List.copyOf(in(delete.range()));
     for (RecordedKeyValue each : gone) {
-      change(each.key(), null, undo);
-      events.add(Event.delete(each.key(), revision));
+      change(each.key(), null, trial.undo());
+      trial.events().add(Event.delete(each.key(), trial.revision()));
     }
     return new Answer.Deleted(gone.size(), delete.previous() ? gone : List.of());
   }

@@ -2,10 +2,10 @@ package io.leasehold.jepsen.check;
 
 import io.leasehold.jepsen.check.LeaseLife.Promise;
 import io.leasehold.jepsen.check.LeaseLife.Sighting;
-import io.leasehold.jepsen.history.FaultWindow;
+import io.leasehold.jepsen.history.Entry.FaultWindow;
+import io.leasehold.jepsen.history.Entry.WatchAnswer;
 import io.leasehold.jepsen.history.History;
 import io.leasehold.jepsen.history.Op;
-import io.leasehold.jepsen.history.WatchAnswer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

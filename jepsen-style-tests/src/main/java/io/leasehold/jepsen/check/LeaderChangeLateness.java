@@ -3,7 +3,7 @@ package io.leasehold.jepsen.check;
 import io.leasehold.jepsen.check.LeaseLife.Promise;
 import io.leasehold.jepsen.check.LeaseLife.Sighting;
 import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.MemberState;
+import io.leasehold.jepsen.history.Entry.MemberState;
 import io.leasehold.jepsen.history.Op;
 import java.util.ArrayList;
 import java.util.Collections;

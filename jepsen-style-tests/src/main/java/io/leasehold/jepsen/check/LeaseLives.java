@@ -2,11 +2,11 @@ package io.leasehold.jepsen.check;
 
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Entry;
+import io.leasehold.jepsen.history.Entry.WatchAnswer;
 import io.leasehold.jepsen.history.History;
 import io.leasehold.jepsen.history.Op;
 import io.leasehold.jepsen.history.RecordedKeyValue;
 import io.leasehold.jepsen.history.Request;
-import io.leasehold.jepsen.history.WatchAnswer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

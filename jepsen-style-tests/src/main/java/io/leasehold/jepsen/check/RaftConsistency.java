@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.MemberState;
+import io.leasehold.jepsen.history.Entry.MemberState;
 import java.util.HashMap;
 import java.util.Map;
 

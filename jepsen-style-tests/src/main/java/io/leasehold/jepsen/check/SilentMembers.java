@@ -1,8 +1,8 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.FaultWindow;
+import io.leasehold.jepsen.history.Entry.FaultWindow;
+import io.leasehold.jepsen.history.Entry.MemberState;
 import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.MemberState;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

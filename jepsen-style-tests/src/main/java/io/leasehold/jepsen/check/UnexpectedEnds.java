@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.check;
 
-import io.leasehold.jepsen.history.FaultWindow;
+import io.leasehold.jepsen.history.Entry.FaultWindow;
 import io.leasehold.jepsen.history.History;
 import java.util.Arrays;
 import java.util.List;

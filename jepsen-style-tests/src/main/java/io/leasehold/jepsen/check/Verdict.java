@@ -39,4 +39,9 @@ public record Verdict(
   public double figure(String name) {
     return figures.getOrDefault(name, 0.0);
   }
+
+  /** Returns a copy with another ruling and reason, and the same violations and figures. */
+  public Verdict overruled(Ruling other, String why) {
+    return new Verdict(property, other, why, violations, figures);
+  }
 }

@@ -4,6 +4,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -56,5 +58,13 @@ public record Verdicts(List<Verdict> each, Map<String, Double> counters, List<St
 
   private boolean any(Ruling ruling) {
     return each.stream().anyMatch(verdict -> verdict.ruling() == ruling);
+  }
+
+  /** Returns a copy in which the verdicts that match are replaced. */
+  public Verdicts replacing(Predicate<Verdict> which, UnaryOperator<Verdict> replacement) {
+    return new Verdicts(
+        each.stream().map(one -> which.test(one) ? replacement.apply(one) : one).toList(),
+        counters,
+        missing);
   }
 }

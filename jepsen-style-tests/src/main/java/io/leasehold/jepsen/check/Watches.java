@@ -1,14 +1,14 @@
 package io.leasehold.jepsen.check;
 
+import io.leasehold.jepsen.history.Entry.FaultWindow;
+import io.leasehold.jepsen.history.Entry.WatchAnswer;
+import io.leasehold.jepsen.history.Entry.WatchClosed;
+import io.leasehold.jepsen.history.Entry.WatchOpened;
 import io.leasehold.jepsen.history.Event;
-import io.leasehold.jepsen.history.FaultWindow;
 import io.leasehold.jepsen.history.History;
 import io.leasehold.jepsen.history.Op;
 import io.leasehold.jepsen.history.RecordedKeyValue;
 import io.leasehold.jepsen.history.Request;
-import io.leasehold.jepsen.history.WatchAnswer;
-import io.leasehold.jepsen.history.WatchClosed;
-import io.leasehold.jepsen.history.WatchOpened;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.leasehold.jepsen.client;
 
 import io.leasehold.jepsen.cluster.FaultCluster;
-import io.leasehold.jepsen.history.MemberState;
+import io.leasehold.jepsen.history.Entry.MemberState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

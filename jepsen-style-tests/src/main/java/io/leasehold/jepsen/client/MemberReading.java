@@ -3,7 +3,7 @@ package io.leasehold.jepsen.client;
 import io.grpc.StatusRuntimeException;
 import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.jepsen.cluster.FaultCluster;
-import io.leasehold.jepsen.history.MemberState;
+import io.leasehold.jepsen.history.Entry.MemberState;
 import java.io.IOException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

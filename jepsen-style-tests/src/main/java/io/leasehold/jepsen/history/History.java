@@ -1,5 +1,14 @@
 package io.leasehold.jepsen.history;
 
+import io.leasehold.jepsen.history.Entry.Counter;
+import io.leasehold.jepsen.history.Entry.FaultWindow;
+import io.leasehold.jepsen.history.Entry.FencedWrite;
+import io.leasehold.jepsen.history.Entry.MemberState;
+import io.leasehold.jepsen.history.Entry.Phase;
+import io.leasehold.jepsen.history.Entry.Stall;
+import io.leasehold.jepsen.history.Entry.WatchAnswer;
+import io.leasehold.jepsen.history.Entry.WatchClosed;
+import io.leasehold.jepsen.history.Entry.WatchOpened;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.nemesis;
 
-import io.leasehold.jepsen.history.FaultWindow;
+import io.leasehold.jepsen.history.Entry.FaultWindow;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;

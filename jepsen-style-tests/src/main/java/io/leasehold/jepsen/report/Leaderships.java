@@ -4,8 +4,8 @@ import static io.leasehold.jepsen.report.Picture.seconds;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
+import io.leasehold.jepsen.history.Entry.MemberState;
 import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.MemberState;
 import io.leasehold.jepsen.report.Picture.Bar;
 import java.util.ArrayList;
 import java.util.Comparator;

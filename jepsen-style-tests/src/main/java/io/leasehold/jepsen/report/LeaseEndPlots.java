@@ -5,7 +5,7 @@ import static io.leasehold.jepsen.report.Picture.seconds;
 import io.leasehold.jepsen.check.Evidence;
 import io.leasehold.jepsen.check.LeaseEnd;
 import io.leasehold.jepsen.check.RunParameters;
-import io.leasehold.jepsen.history.FaultWindow;
+import io.leasehold.jepsen.history.Entry.FaultWindow;
 import io.leasehold.jepsen.history.History;
 import io.leasehold.jepsen.report.Picture.Dot;
 import io.leasehold.jepsen.report.Picture.Plot;
@@ -30,7 +30,7 @@ public final class LeaseEndPlots {
 
   LeaseEndPlots(History history, RunParameters parameters) {
     all =
-        LeaseEnd.observed(new Evidence(history), parameters).stream()
+        LeaseEnd.observed(Evidence.of(history), parameters).stream()
             .map(end -> Late.of(end, history.faults()))
             .sorted(Comparator.comparingDouble(Late::millis))
             .toList();

@@ -2,7 +2,7 @@ package io.leasehold.jepsen.report;
 
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.FaultWindow;
+import io.leasehold.jepsen.history.Entry.FaultWindow;
 import io.leasehold.jepsen.history.Op;
 import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.Request;

@@ -3,11 +3,11 @@ package io.leasehold.jepsen.report;
 import static io.leasehold.jepsen.report.Picture.seconds;
 
 import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.FaultWindow;
+import io.leasehold.jepsen.history.Entry.FaultWindow;
+import io.leasehold.jepsen.history.Entry.Phase;
+import io.leasehold.jepsen.history.Entry.Stall;
 import io.leasehold.jepsen.history.History;
 import io.leasehold.jepsen.history.Json;
-import io.leasehold.jepsen.history.Phase;
-import io.leasehold.jepsen.history.Stall;
 import io.leasehold.jepsen.report.Picture.Plot;
 import io.leasehold.jepsen.report.Proofs.Numbered;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static io.leasehold.jepsen.report.Picture.seconds;
 
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.FaultWindow;
+import io.leasehold.jepsen.history.Entry.FaultWindow;
 import io.leasehold.jepsen.history.History;
 import io.leasehold.jepsen.history.Op;
 import io.leasehold.jepsen.history.Op.Result;

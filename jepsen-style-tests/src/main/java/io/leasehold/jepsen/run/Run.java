@@ -17,7 +17,7 @@ import io.leasehold.jepsen.cluster.Cleanup;
 import io.leasehold.jepsen.cluster.ClusterPlan;
 import io.leasehold.jepsen.cluster.FaultCluster;
 import io.leasehold.jepsen.cluster.ServerProgram;
-import io.leasehold.jepsen.history.Counter;
+import io.leasehold.jepsen.history.Entry.Counter;
 import io.leasehold.jepsen.history.History;
 import io.leasehold.jepsen.history.HistoryReader;
 import io.leasehold.jepsen.history.Json;

@@ -23,21 +23,10 @@ record RunResult(RunPlan plan, Path directory, Verdicts verdicts) {
     if (target == ServerProgram.LEASEHOLD) {
       return found;
     }
-    return new Verdicts(
-        found.each().stream()
-            .map(
-                verdict ->
-                    verdict.property().equals("P10")
-                        ? new Verdict(
-                            verdict.property(),
-                            Ruling.NOT_APPLICABLE,
-                            target + " says who leads and in which term at two moments",
-                            List.of(),
-                            Map.of())
-                        : verdict)
-            .toList(),
-        found.counters(),
-        found.missing());
+    String why = target + " says who leads and in which term at two moments";
+    return found.replacing(
+        verdict -> verdict.property().equals("P10"),
+        verdict -> new Verdict("P10", Ruling.NOT_APPLICABLE, why, List.of(), Map.of()));
   }
 
   /**
@@ -48,23 +37,13 @@ record RunResult(RunPlan plan, Path directory, Verdicts verdicts) {
     if (found.counters().getOrDefault("stalled share", 0.0) <= stalledShareMax) {
       return found;
     }
-    return new Verdicts(
-        found.each().stream()
-            .map(
-                verdict ->
-                    verdict.ruling() == Ruling.VIOLATED
-                            && verdict.property().startsWith("L")
-                            && !verdict.property().equals("LOG")
-                        ? new Verdict(
-                            verdict.property(),
-                            Ruling.UNKNOWN,
-                            "the harness stood still for too long to tell: " + verdict.reason(),
-                            verdict.violations(),
-                            verdict.figures())
-                        : verdict)
-            .toList(),
-        found.counters(),
-        found.missing());
+    String why = "the harness stood still for too long to tell: ";
+    return found.replacing(
+        verdict ->
+            verdict.ruling() == Ruling.VIOLATED
+                && verdict.property().startsWith("L")
+                && !verdict.property().equals("LOG"),
+        verdict -> verdict.overruled(Ruling.UNKNOWN, why + verdict.reason()));
   }
 
   /**
@@ -80,12 +59,8 @@ record RunResult(RunPlan plan, Path directory, Verdicts verdicts) {
         each.add(verdict);
       } else if (verdict.ruling() == Ruling.VIOLATED) {
         each.add(
-            new Verdict(
-                verdict.property(),
-                Ruling.OK,
-                "violated, as it must be with these clients: " + verdict.reason(),
-                verdict.violations(),
-                verdict.figures()));
+            verdict.overruled(
+                Ruling.OK, "violated, as it must be with these clients: " + verdict.reason()));
       } else {
         each.add(verdict);
         missing.add(verdict.property() + " had to be violated by these clients, and was not");

@@ -2,7 +2,6 @@ package io.leasehold.jepsen.run;
 
 import io.leasehold.jepsen.history.Json;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -76,11 +75,8 @@ final class Series {
     runs.add(run);
     if (log != null) {
       Files.createDirectories(log.toAbsolutePath().getParent());
-      Files.write(
-          log,
-          (Json.write(run) + "\n").getBytes(StandardCharsets.UTF_8),
-          StandardOpenOption.CREATE,
-          StandardOpenOption.APPEND);
+      Files.writeString(
+          log, Json.write(run) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
   }
 
@@ -111,33 +107,28 @@ final class Series {
             |---|---|---:|---|---:|---:|---:|---:|---:|
             """);
     for (RunSummary run : runs) {
+      RunOrder order = run.order();
       table.append(
-          String.format(
-              Locale.ROOT,
-              "| %s | %s | %d | %s | %,.0f | %,.0f | %.0f | %.0f | %.0f |%n",
-              run.order().workload(),
-              run.order().faults(),
-              run.order().seed(),
-              run.verdict(),
-              run.figure(RunSummary.OPS),
-              run.figure(RunSummary.LEASES),
-              run.figure(RunSummary.LEADER_CHANGES),
-              run.figure(RunSummary.FAULTS),
-              run.figure(RunSummary.VIOLATIONS)));
+          counts(
+              "%s | %s | %s | %s"
+                  .formatted(order.workload(), order.faults(), order.seed(), run.verdict()),
+              List.of(run)));
     }
     return table
-        .append(
-            String.format(
-                Locale.ROOT,
-                "| **all %d runs** | | | %s | %,.0f | %,.0f | %.0f | %.0f | %.0f |%n",
-                runs.size(),
-                verdicts(runs),
-                sum(runs, RunSummary.OPS),
-                sum(runs, RunSummary.LEASES),
-                sum(runs, RunSummary.LEADER_CHANGES),
-                sum(runs, RunSummary.FAULTS),
-                sum(runs, RunSummary.VIOLATIONS)))
+        .append(counts("**all " + runs.size() + " runs** | | | " + verdicts(runs), runs))
         .toString();
+  }
+
+  private static String counts(String firstCells, List<RunSummary> runs) {
+    return String.format(
+        Locale.ROOT,
+        "| %s | %,.0f | %,.0f | %.0f | %.0f | %.0f |%n",
+        firstCells,
+        sum(runs, RunSummary.OPS),
+        sum(runs, RunSummary.LEASES),
+        sum(runs, RunSummary.LEADER_CHANGES),
+        sum(runs, RunSummary.FAULTS),
+        sum(runs, RunSummary.VIOLATIONS));
   }
 
   /** Returns two Markdown tables: results by workload and by fault group. */

@@ -2,7 +2,7 @@ package io.leasehold.jepsen.run;
 
 import io.leasehold.jepsen.client.RepeatingTask;
 import io.leasehold.jepsen.client.RunClock;
-import io.leasehold.jepsen.history.Stall;
+import io.leasehold.jepsen.history.Entry.Stall;
 import java.util.function.Consumer;
 
 /** Detects stalls of the harness by sleeping briefly and recording when it oversleeps. */

@@ -4,8 +4,8 @@ import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
 import static io.leasehold.jepsen.check.HistoryBuilder.nanos;
 
 import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.MemberState;
-import io.leasehold.jepsen.history.Phase;
+import io.leasehold.jepsen.history.Entry.MemberState;
+import io.leasehold.jepsen.history.Entry.Phase;
 import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.RecordedKeyValue;
 import io.leasehold.jepsen.history.Request;

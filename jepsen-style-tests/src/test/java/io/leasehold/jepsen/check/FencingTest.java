@@ -6,7 +6,7 @@ import static io.leasehold.jepsen.check.HistoryBuilder.puts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.FencedWrite;
+import io.leasehold.jepsen.history.Entry.FencedWrite;
 import io.leasehold.jepsen.history.Op;
 import io.leasehold.jepsen.history.Request;
 import java.util.List;

@@ -4,17 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Entry;
+import io.leasehold.jepsen.history.Entry.FaultWindow;
+import io.leasehold.jepsen.history.Entry.Stall;
+import io.leasehold.jepsen.history.Entry.WatchAnswer;
+import io.leasehold.jepsen.history.Entry.WatchOpened;
 import io.leasehold.jepsen.history.Event;
-import io.leasehold.jepsen.history.FaultWindow;
 import io.leasehold.jepsen.history.History;
 import io.leasehold.jepsen.history.Op;
 import io.leasehold.jepsen.history.Op.Result;
 import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.RecordedKeyValue;
 import io.leasehold.jepsen.history.Request;
-import io.leasehold.jepsen.history.Stall;
-import io.leasehold.jepsen.history.WatchAnswer;
-import io.leasehold.jepsen.history.WatchOpened;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -162,7 +162,7 @@ final class HistoryBuilder {
   }
 
   Verdict judgedBy(Checker checker, RunParameters parameters) {
-    return checker.check(new Evidence(history()), parameters);
+    return checker.check(Evidence.of(history()), parameters);
   }
 
   Ruling rulingOf(Checker checker, RunParameters parameters) {

@@ -4,12 +4,12 @@ import static io.leasehold.jepsen.check.HistoryBuilder.leaseOf;
 import static io.leasehold.jepsen.check.HistoryBuilder.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.history.Counter;
-import io.leasehold.jepsen.history.FaultWindow;
+import io.leasehold.jepsen.history.Entry.Counter;
+import io.leasehold.jepsen.history.Entry.FaultWindow;
+import io.leasehold.jepsen.history.Entry.MemberState;
+import io.leasehold.jepsen.history.Entry.Stall;
 import io.leasehold.jepsen.history.History;
 import io.leasehold.jepsen.history.Json;
-import io.leasehold.jepsen.history.MemberState;
-import io.leasehold.jepsen.history.Stall;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

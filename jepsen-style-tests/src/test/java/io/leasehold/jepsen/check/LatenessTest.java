@@ -6,8 +6,8 @@ import static io.leasehold.jepsen.check.HistoryBuilder.nanos;
 import static io.leasehold.jepsen.check.HistoryBuilder.puts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.history.FaultWindow;
-import io.leasehold.jepsen.history.MemberState;
+import io.leasehold.jepsen.history.Entry.FaultWindow;
+import io.leasehold.jepsen.history.Entry.MemberState;
 import io.leasehold.jepsen.history.Request;
 import java.util.Map;
 import java.util.Set;

@@ -6,7 +6,7 @@ import static io.leasehold.jepsen.check.HistoryBuilder.nanos;
 import static io.leasehold.jepsen.check.HistoryBuilder.puts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.history.MemberState;
+import io.leasehold.jepsen.history.Entry.MemberState;
 import org.junit.jupiter.api.Test;
 
 class LeaderChangeLatenessTest {

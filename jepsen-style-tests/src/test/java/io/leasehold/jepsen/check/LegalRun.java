@@ -2,14 +2,14 @@ package io.leasehold.jepsen.check;
 
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Entry;
+import io.leasehold.jepsen.history.Entry.WatchAnswer;
+import io.leasehold.jepsen.history.Entry.WatchOpened;
 import io.leasehold.jepsen.history.Event;
 import io.leasehold.jepsen.history.Op;
 import io.leasehold.jepsen.history.Op.Result;
 import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.RecordedKeyValue;
 import io.leasehold.jepsen.history.Request;
-import io.leasehold.jepsen.history.WatchAnswer;
-import io.leasehold.jepsen.history.WatchOpened;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

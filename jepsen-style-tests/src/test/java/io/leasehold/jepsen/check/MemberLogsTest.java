@@ -3,7 +3,7 @@ package io.leasehold.jepsen.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.FaultWindow;
+import io.leasehold.jepsen.history.Entry.FaultWindow;
 import io.leasehold.jepsen.history.History;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.leasehold.jepsen.check;
 
 import static io.leasehold.jepsen.check.HistoryBuilder.nanos;
 
-import io.leasehold.jepsen.history.MemberState;
+import io.leasehold.jepsen.history.Entry.MemberState;
 import org.junit.jupiter.api.Test;
 
 class RaftConsistencyTest {

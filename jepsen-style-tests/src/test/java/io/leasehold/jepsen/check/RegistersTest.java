@@ -85,7 +85,7 @@ class RegistersTest {
   @Test
   void bothWitnessesAgreeOnWhatACorrectClusterDoes() {
     for (int seed = 0; seed < 50; seed++) {
-      Evidence evidence = new Evidence(new History(LegalRun.of(seed, 100)));
+      Evidence evidence = Evidence.of(new History(LegalRun.of(seed, 100)));
       assertThat(checker.check(evidence, RunParameters.defaults()).ruling())
           .as("seed %s", seed)
           .isIn(Ruling.OK, Ruling.NOT_APPLICABLE);

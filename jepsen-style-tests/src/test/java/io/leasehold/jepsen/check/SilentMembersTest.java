@@ -4,10 +4,10 @@ import static io.leasehold.jepsen.check.HistoryBuilder.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.FaultWindow;
+import io.leasehold.jepsen.history.Entry.FaultWindow;
+import io.leasehold.jepsen.history.Entry.MemberState;
+import io.leasehold.jepsen.history.Entry.Stall;
 import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.MemberState;
-import io.leasehold.jepsen.history.Stall;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Entry;
+import io.leasehold.jepsen.history.Entry.WatchAnswer;
 import io.leasehold.jepsen.history.Event;
 import io.leasehold.jepsen.history.History;
 import io.leasehold.jepsen.history.Op;
@@ -14,7 +15,6 @@ import io.leasehold.jepsen.history.Op.Result;
 import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.RecordedKeyValue;
 import io.leasehold.jepsen.history.Request;
-import io.leasehold.jepsen.history.WatchAnswer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -292,7 +292,7 @@ class StrictSerializabilityTest {
   }
 
   private Verdict judge(List<Entry> entries) {
-    return checker.check(new Evidence(new History(entries)), RunParameters.defaults());
+    return checker.check(Evidence.of(new History(entries)), RunParameters.defaults());
   }
 
   /** One thing that a correct cluster never does. */

@@ -2,7 +2,7 @@ package io.leasehold.jepsen.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.history.FaultWindow;
+import io.leasehold.jepsen.history.Entry.FaultWindow;
 import io.leasehold.jepsen.history.History;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -6,16 +6,16 @@ import static io.leasehold.jepsen.check.HistoryBuilder.puts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.history.Answer;
+import io.leasehold.jepsen.history.Entry.FaultWindow;
+import io.leasehold.jepsen.history.Entry.Phase;
+import io.leasehold.jepsen.history.Entry.WatchAnswer;
+import io.leasehold.jepsen.history.Entry.WatchClosed;
+import io.leasehold.jepsen.history.Entry.WatchOpened;
 import io.leasehold.jepsen.history.Event;
-import io.leasehold.jepsen.history.FaultWindow;
 import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.Phase;
 import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.RecordedKeyValue;
 import io.leasehold.jepsen.history.Request;
-import io.leasehold.jepsen.history.WatchAnswer;
-import io.leasehold.jepsen.history.WatchClosed;
-import io.leasehold.jepsen.history.WatchOpened;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -235,7 +235,7 @@ class WatchesTest {
   void aCorrectHistoryPasses() {
     for (int seed = 0; seed < 100; seed++) {
       History history = new History(LegalRun.of(seed, 100));
-      Verdict verdict = checker.check(new Evidence(history), RunParameters.defaults());
+      Verdict verdict = checker.check(Evidence.of(history), RunParameters.defaults());
       assertThat(verdict.ruling()).as("seed %s: %s", seed, verdict).isEqualTo(Ruling.OK);
     }
   }

@@ -3,6 +3,15 @@ package io.leasehold.jepsen.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leasehold.jepsen.history.Entry.Counter;
+import io.leasehold.jepsen.history.Entry.FaultWindow;
+import io.leasehold.jepsen.history.Entry.FencedWrite;
+import io.leasehold.jepsen.history.Entry.MemberState;
+import io.leasehold.jepsen.history.Entry.Phase;
+import io.leasehold.jepsen.history.Entry.Stall;
+import io.leasehold.jepsen.history.Entry.WatchAnswer;
+import io.leasehold.jepsen.history.Entry.WatchClosed;
+import io.leasehold.jepsen.history.Entry.WatchOpened;
 import io.leasehold.jepsen.history.HistoryReader.DamagedHistoryException;
 import io.leasehold.jepsen.history.Op.Result;
 import java.io.IOException;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.leasehold.jepsen.history.Answer;
+import io.leasehold.jepsen.history.Entry.MemberState;
 import io.leasehold.jepsen.history.History;
-import io.leasehold.jepsen.history.MemberState;
 import io.leasehold.jepsen.history.Op;
 import io.leasehold.jepsen.history.Request;
 import io.leasehold.jepsen.nemesis.FaultKind;

@@ -8,7 +8,7 @@ import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.cluster.FaultCluster;
 import io.leasehold.jepsen.cluster.HostPort;
 import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.FencedWrite;
+import io.leasehold.jepsen.history.Entry.FencedWrite;
 import io.leasehold.jepsen.history.Op;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
