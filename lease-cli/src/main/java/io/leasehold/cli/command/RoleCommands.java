@@ -19,7 +19,6 @@ import java.util.Locale;
 
 /** Implements the {@code role} commands. */
 final class RoleCommands {
-  private static final ByteString OPEN_END = ByteString.copyFrom(new byte[1]);
   private static final Flag PREFIX = Flag.toggle("prefix", "all keys that begin with the key");
   private static final Flag FROM_KEY = Flag.toggle("from-key", "all keys from the key on");
 
@@ -30,7 +29,10 @@ final class RoleCommands {
         CliCommand.of("role add", "<role name>", "Adds a role", RoleCommands::add),
         CliCommand.of("role delete", "<role name>", "Deletes a role", RoleCommands::delete),
         CliCommand.of(
-            "role get", "<role name>", "Shows the permissions of a role", RoleCommands::get),
+            "role get",
+            "<role name>",
+            "Shows the permissions of a role",
+            call -> show(call, name(call, "role get"))),
         CliCommand.of("role list", "", "Lists all roles", RoleCommands::list),
         CliCommand.of(
             "role grant-permission",
@@ -64,19 +66,10 @@ final class RoleCommands {
     call.changeAndPrint(AuthGrpc.getRoleDeleteMethod(), request, "Role " + role + " deleted");
   }
 
-  private static void get(Invocation call) throws InterruptedException {
-    String role = name(call, "role get");
-    call.print(
-        shown(
-            call,
-            role,
-            call.ask(
-                AuthGrpc.getRoleGetMethod(),
-                AuthRoleGetRequest.newBuilder().setRole(role).build())));
-  }
-
-  /** Returns what is printed of a role. */
-  static ByteString shown(Invocation call, String role, AuthRoleGetResponse answer) {
+  /** Prints the permissions of a role. */
+  static void show(Invocation call, String role) throws InterruptedException {
+    AuthRoleGetRequest request = AuthRoleGetRequest.newBuilder().setRole(role).build();
+    AuthRoleGetResponse answer = call.ask(AuthGrpc.getRoleGetMethod(), request);
     StringBuilder text = new StringBuilder("Role " + role + "\nKV Read:\n");
     for (Permission permission : answer.getPermList()) {
       if (permission.getPermType() != Permission.Type.WRITE) {
@@ -89,7 +82,7 @@ final class RoleCommands {
         add(text, permission);
       }
     }
-    return call.printer().response(answer, text.toString());
+    call.printResponse(answer, text.toString());
   }
 
   private static void add(StringBuilder text, Permission permission) {
@@ -100,7 +93,7 @@ final class RoleCommands {
       return;
     }
     text.append("\t[").append(key);
-    text.append(end.equals(OPEN_END) ? ", <open ended>" : ", " + end.toStringUtf8() + ")");
+    text.append(rangeEnd(end));
     if (Range.prefix(permission.getKey()).end().equals(end)) {
       text.append(" (prefix ").append(key).append(')');
     }
@@ -168,12 +161,11 @@ final class RoleCommands {
   }
 
   private static String named(String key, ByteString end) {
-    if (end.isEmpty()) {
-      return "key " + key;
-    }
-    return "range ["
-        + key
-        + (end.equals(OPEN_END) ? ", <open ended>" : ", " + end.toStringUtf8() + ")");
+    return end.isEmpty() ? "key " + key : "range [" + key + rangeEnd(end);
+  }
+
+  private static String rangeEnd(ByteString end) {
+    return end.equals(KeyRequests.NUL) ? ", <open ended>" : ", " + end.toStringUtf8() + ")";
   }
 
   /** An empty key means the smallest possible key, because no real key is empty. */
@@ -194,7 +186,7 @@ final class RoleCommands {
     if (isPrefix) {
       return Range.prefix(key);
     }
-    ByteString first = key.isEmpty() ? OPEN_END : key;
-    return new Range(first, isFromKey ? OPEN_END : ByteString.EMPTY);
+    ByteString first = key.isEmpty() ? KeyRequests.NUL : key;
+    return new Range(first, isFromKey ? KeyRequests.NUL : ByteString.EMPTY);
   }
 }

@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Implements the {@code snapshot} commands, except {@link RestoreCommand}. */
 final class SnapshotCommands {
@@ -47,7 +46,9 @@ final class SnapshotCommands {
     }
     Duration most =
         call.flags().has("command-timeout") ? call.flags().duration("command-timeout") : null;
-    Iterator<SnapshotResponse> parts = parts(call, endpoints.get(0), most);
+    SnapshotRequest request = SnapshotRequest.getDefaultInstance();
+    Iterator<SnapshotResponse> parts =
+        call.wire().answers(endpoints.get(0), MaintenanceGrpc.getSnapshotMethod(), request, most);
     // A refusal comes before a file is made.
     boolean unused = parts.hasNext();
     try {
@@ -56,16 +57,6 @@ final class SnapshotCommands {
       throw failure(file, e);
     }
     call.print("Snapshot saved at " + file + "\n");
-  }
-
-  private static Iterator<SnapshotResponse> parts(
-      Invocation call, String endpoint, @Nullable Duration most) throws InterruptedException {
-    return call.wire()
-        .answers(
-            endpoint,
-            MaintenanceGrpc.getSnapshotMethod(),
-            SnapshotRequest.getDefaultInstance(),
-            most);
   }
 
   /** Reports progress every 10%, at a limited rate. */

@@ -2,7 +2,6 @@ package io.leasehold.cli.command;
 
 import io.leasehold.api.authpb.UserAddOptions;
 import io.leasehold.api.etcdserverpb.AuthGrpc;
-import io.leasehold.api.etcdserverpb.AuthRoleGetRequest;
 import io.leasehold.api.etcdserverpb.AuthUserAddRequest;
 import io.leasehold.api.etcdserverpb.AuthUserChangePasswordRequest;
 import io.leasehold.api.etcdserverpb.AuthUserDeleteRequest;
@@ -116,13 +115,7 @@ final class UserCommands {
     call.print("User: " + user + "\n");
     for (String role : answer.getRolesList()) {
       call.print("\n");
-      call.print(
-          RoleCommands.shown(
-              call,
-              role,
-              call.ask(
-                  AuthGrpc.getRoleGetMethod(),
-                  AuthRoleGetRequest.newBuilder().setRole(role).build())));
+      RoleCommands.show(call, role);
     }
   }
 

@@ -95,14 +95,8 @@ final class WatchCommand {
       throw CommandException.badArguments("bad number of arguments");
     }
     ByteString key = ByteString.copyFromUtf8(arguments.get(0));
-    Range range =
-        isPrefix
-            ? Range.prefix(key)
-            : new Range(
-                key,
-                arguments.size() == 2
-                    ? ByteString.copyFromUtf8(arguments.get(1))
-                    : ByteString.EMPTY);
+    ByteString end = ByteString.copyFromUtf8(arguments.size() == 2 ? arguments.get(1) : "");
+    Range range = isPrefix ? Range.prefix(key) : new Range(key, end);
     WatchCreateRequest request =
         WatchCreateRequest.newBuilder()
             .setKey(range.from())

@@ -1,5 +1,6 @@
 package io.leasehold.cli.flag;
 
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -79,11 +80,6 @@ public final class Durations {
   }
 
   private static String decimal(long nanos, long unitNanos) {
-    String fraction = Long.toString(unitNanos + nanos % unitNanos).substring(1);
-    int end = fraction.length();
-    while (end > 0 && fraction.charAt(end - 1) == '0') {
-      end--;
-    }
-    return nanos / unitNanos + (end == 0 ? "" : "." + fraction.substring(0, end));
+    return BigDecimal.valueOf(nanos).divide(BigDecimal.valueOf(unitNanos)).toPlainString();
   }
 }

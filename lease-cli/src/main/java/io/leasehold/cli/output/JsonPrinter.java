@@ -33,12 +33,15 @@ public final class JsonPrinter implements Printer {
     return line(new GoJson().message(answer));
   }
 
+  /** Opens an object that begins with a header's fields, as Go embeds them. */
+  private static GoJson headed(Message header) {
+    return new GoJson().open('{').fields(header);
+  }
+
   @Override
   public ByteString granted(LeaseGrantResponse answer) {
     return line(
-        new GoJson()
-            .open('{')
-            .fields(answer.getHeader())
+        headed(answer.getHeader())
             .field("ID", answer.getID())
             .field("TTL", answer.getTTL())
             .field("Error", answer.getError())
@@ -53,9 +56,7 @@ public final class JsonPrinter implements Printer {
   @Override
   public ByteString kept(LeaseKeepAliveResponse answer) {
     return line(
-        new GoJson()
-            .open('{')
-            .fields(answer.getHeader())
+        headed(answer.getHeader())
             .field("ID", answer.getID())
             .field("TTL", answer.getTTL())
             .close('}'));
@@ -64,9 +65,7 @@ public final class JsonPrinter implements Printer {
   @Override
   public ByteString timeToLive(LeaseTimeToLiveResponse answer, boolean withKeys) {
     GoJson json =
-        new GoJson()
-            .open('{')
-            .fields(answer.getHeader())
+        headed(answer.getHeader())
             .field("id", answer.getID())
             .field("ttl", answer.getTTL())
             .field("granted-ttl", answer.getGrantedTTL())
@@ -83,7 +82,7 @@ public final class JsonPrinter implements Printer {
 
   @Override
   public ByteString leases(LeaseLeasesResponse answer) {
-    GoJson json = new GoJson().open('{').fields(answer.getHeader()).name("leases").open('[');
+    GoJson json = headed(answer.getHeader()).name("leases").open('[');
     answer.getLeasesList().forEach(lease -> json.open('{').field("id", lease.getID()).close('}'));
     return line(json.close(']').close('}'));
   }

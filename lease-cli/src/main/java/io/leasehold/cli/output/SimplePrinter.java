@@ -26,8 +26,8 @@ import io.leasehold.api.mvccpb.KeyValue;
 import io.leasehold.api.v1.VersionResponse;
 import io.leasehold.backup.FileStatus;
 import io.leasehold.cli.flag.Durations;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -49,9 +49,7 @@ public class SimplePrinter implements Printer {
     if (!isHex) {
       return bytes;
     }
-    StringBuilder hex = new StringBuilder();
-    bytes.forEach(b -> hex.append(String.format(Locale.ROOT, "\\x%02x", b)));
-    return Text.of(hex.toString());
+    return Text.of(HexFormat.of().withPrefix("\\x").formatHex(bytes.toByteArray()));
   }
 
   private Text entry(Text text, KeyValue entry) {
