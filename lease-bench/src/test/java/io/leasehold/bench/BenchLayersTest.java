@@ -6,6 +6,8 @@ import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.library.Architectures.LayeredArchitecture;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class BenchLayersTest {
@@ -16,7 +18,7 @@ final class BenchLayersTest {
           .importPackages("io.leasehold.bench");
 
   @Test
-  void productIsKnownByItsWireAlone() {
+  void dependsOnlyOnTheProductsApi() {
     noClasses()
         .should()
         .dependOnClassesThat()
@@ -42,25 +44,13 @@ final class BenchLayersTest {
   }
 
   @Test
-  void arrowsPointOneWay() {
-    layeredArchitecture()
-        .consideringOnlyDependenciesInLayers()
-        .layer("wire")
-        .definedBy("..bench.wire..")
-        .layer("load")
-        .definedBy("..bench.load..")
-        .layer("etcd")
-        .definedBy("..bench.etcd..")
-        .layer("measure")
-        .definedBy("..bench.measure..")
-        .layer("report")
-        .definedBy("..bench.report..")
-        .layer("cluster")
-        .definedBy("..bench.cluster..")
-        .layer("scenario")
-        .definedBy("..bench.scenario..")
-        .layer("run")
-        .definedBy("..bench.run..")
+  void packagesAreLayered() {
+    LayeredArchitecture layers = layeredArchitecture().consideringOnlyDependenciesInLayers();
+    for (String name :
+        List.of("wire", "load", "etcd", "measure", "report", "cluster", "scenario", "run")) {
+      layers = layers.layer(name).definedBy("..bench." + name + "..");
+    }
+    layers
         .whereLayer("run")
         .mayNotBeAccessedByAnyLayer()
         .whereLayer("scenario")

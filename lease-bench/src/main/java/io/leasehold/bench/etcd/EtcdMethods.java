@@ -1,5 +1,7 @@
 package io.leasehold.bench.etcd;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
 import io.leasehold.bench.wire.Method;
 
 /** Lists the methods of etcd's gRPC services. */
@@ -18,4 +20,13 @@ public final class EtcdMethods {
   public static final Method UNLOCK = Method.of("v3lockpb.Lock/Unlock");
 
   private EtcdMethods() {}
+
+  /** Parses a response. A member that sends an invalid one invalidates the run. */
+  static <M> M parse(Parser<M> parser, byte[] response) {
+    try {
+      return parser.parseFrom(response);
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException(e);
+    }
+  }
 }

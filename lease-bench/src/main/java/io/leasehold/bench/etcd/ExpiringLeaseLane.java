@@ -1,6 +1,5 @@
 package io.leasehold.bench.etcd;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.api.etcdserverpb.LeaseGrantResponse;
 import io.leasehold.api.etcdserverpb.PutRequest;
@@ -52,13 +51,14 @@ public final class ExpiringLeaseLane extends Lane {
         EtcdMethods.GRANT,
         request,
         (answer, atNanos) -> {
-          ends.granted(index, ttlOf(answer), nowNanos);
-          hangKeyOn(index, atNanos);
+          long ttl = EtcdMethods.parse(LeaseGrantResponse.parser(), answer).getTTL();
+          ends.granted(index, ttl, nowNanos);
+          attachKey(index, atNanos);
         });
     return true;
   }
 
-  private void hangKeyOn(int index, long nowNanos) {
+  private void attachKey(int index, long nowNanos) {
     if (!ends.isSeen(index)) {
       done(nowNanos);
       return;
@@ -70,13 +70,5 @@ public final class ExpiringLeaseLane extends Lane {
             .build()
             .toByteArray();
     call(link, EtcdMethods.PUT, put, (answer, atNanos) -> done(atNanos));
-  }
-
-  private static long ttlOf(byte[] answer) {
-    try {
-      return LeaseGrantResponse.parseFrom(answer).getTTL();
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException(e);
-    }
   }
 }

@@ -1,7 +1,6 @@
 package io.leasehold.bench.etcd;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.leasehold.api.etcdserverpb.Compare;
 import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.RangeRequest;
@@ -57,12 +56,7 @@ final class GuardedPuts {
 
   /** Learns the key's revision from a response; returns whether the key was written. */
   boolean isWritten(int number, byte[] answer) {
-    TxnResponse response;
-    try {
-      response = TxnResponse.parseFrom(answer);
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException(e);
-    }
+    TxnResponse response = EtcdMethods.parse(TxnResponse.parser(), answer);
     if (response.getSucceeded()) {
       revisions[number] = response.getHeader().getRevision();
       return true;

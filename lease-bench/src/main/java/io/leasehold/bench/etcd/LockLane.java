@@ -1,7 +1,6 @@
 package io.leasehold.bench.etcd;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.leasehold.api.v3lockpb.LockRequest;
 import io.leasehold.api.v3lockpb.LockResponse;
 import io.leasehold.api.v3lockpb.UnlockRequest;
@@ -55,21 +54,14 @@ public final class LockLane extends Lane {
     }
     contention.releasedNanos = nowNanos;
     contention.wasReleased = true;
+    ByteString key = EtcdMethods.parse(LockResponse.parser(), answer).getKey();
     call(
         link,
         EtcdMethods.UNLOCK,
-        UnlockRequest.newBuilder().setKey(key(answer)).build().toByteArray(),
+        UnlockRequest.newBuilder().setKey(key).build().toByteArray(),
         (any, atNanos) -> {
           record(UNLOCK, atNanos - nowNanos);
           done(atNanos);
         });
-  }
-
-  private static ByteString key(byte[] answer) {
-    try {
-      return LockResponse.parseFrom(answer).getKey();
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException(e);
-    }
   }
 }

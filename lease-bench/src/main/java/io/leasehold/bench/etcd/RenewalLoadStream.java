@@ -10,6 +10,7 @@ import io.leasehold.bench.wire.ReconnectingLink;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +34,7 @@ public final class RenewalLoadStream {
     this.renewals = renewals;
     this.waiting = new RenewalLane[renewals.count()];
     for (int i = 0; i < outstanding; i++) {
-      lanes.add(new RenewalLane(this));
+      lanes.add(new RenewalLane());
     }
   }
 
@@ -58,23 +59,23 @@ public final class RenewalLoadStream {
     return lanes;
   }
 
-  private static final class RenewalLane extends Lane {
-    private final RenewalLoadStream stream;
-
-    RenewalLane(RenewalLoadStream stream) {
-      super(stream.link.eventLoop());
-      this.stream = stream;
+  private final class RenewalLane extends Lane {
+    RenewalLane() {
+      super(link.eventLoop());
     }
 
     @Override
     protected boolean begin(long nowNanos) {
-      stream.renewNext(this, nowNanos);
+      renewNext(this, nowNanos);
       return true;
     }
 
     @Override
     protected void end() {
-      stream.end();
+      if (call != null) {
+        call.cancel();
+        call = null;
+      }
     }
 
     void answered(long nowNanos) {
@@ -106,13 +107,6 @@ public final class RenewalLoadStream {
     connection.flush();
   }
 
-  private void end() {
-    if (call != null) {
-      call.cancel();
-      call = null;
-    }
-  }
-
   /** Handles the responses of one call; a later call has its own listener. */
   private final class Answers implements CallListener {
     @Override
@@ -133,12 +127,7 @@ public final class RenewalLoadStream {
     @Override
     public void closed(Status.Code code, String message, long nowNanos) {
       call = null;
-      List<RenewalLane> open = new ArrayList<>();
-      for (RenewalLane lane : waiting) {
-        if (lane != null) {
-          open.add(lane);
-        }
-      }
+      List<RenewalLane> open = Arrays.stream(waiting).filter(Objects::nonNull).toList();
       Arrays.fill(waiting, null);
       open.forEach(lane -> lane.refused(code, message, nowNanos));
     }

@@ -4,24 +4,20 @@ import io.leasehold.bench.load.Lane;
 import io.leasehold.bench.wire.Method;
 import io.leasehold.bench.wire.ReconnectingLink;
 import java.util.function.LongFunction;
-import org.jspecify.annotations.Nullable;
 
 /** Calls one unary method repeatedly, one call at a time. */
 public final class UnaryLane extends Lane {
   private final ReconnectingLink link;
   private final Method method;
   private final Tickets tickets;
-  private final LongFunction<byte @Nullable []> requests;
+  private final LongFunction<byte[]> requests;
 
   /**
    * @param tickets numbers its calls; shared by lanes that work on the same task
-   * @param requests builds the request for a number; null when there is no call for it
+   * @param requests builds the request for a number
    */
   public UnaryLane(
-      ReconnectingLink link,
-      Method method,
-      Tickets tickets,
-      LongFunction<byte @Nullable []> requests) {
+      ReconnectingLink link, Method method, Tickets tickets, LongFunction<byte[]> requests) {
     super(link.eventLoop());
     this.link = link;
     this.method = method;
@@ -32,11 +28,10 @@ public final class UnaryLane extends Lane {
   @Override
   protected boolean begin(long nowNanos) {
     long ticket = tickets.next();
-    byte[] request = ticket < 0 ? null : requests.apply(ticket);
-    if (request == null) {
+    if (ticket < 0) {
       return false;
     }
-    call(link, method, request, (answer, atNanos) -> done(atNanos));
+    call(link, method, requests.apply(ticket), (answer, atNanos) -> done(atNanos));
     return true;
   }
 }

@@ -35,7 +35,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Gives a running scenario its cluster, connections, leases and measurement helpers. Main thread
@@ -168,7 +167,7 @@ public final class Bench implements AutoCloseable {
       int inFlight,
       Method method,
       Tickets tickets,
-      LongFunction<byte @Nullable []> requests) {
+      LongFunction<byte[]> requests) {
     List<UnaryLane> lanes = new ArrayList<>();
     for (int i = 0; i < inFlight; i++) {
       lanes.add(new UnaryLane(over.get(i % over.size()), method, tickets, requests));
