@@ -1,5 +1,7 @@
 package io.leasehold.backup;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
 import java.io.IOException;
 
 /** Reports a problem with a backup, in one line. */
@@ -12,5 +14,14 @@ public final class BackupException extends IOException {
 
   BackupException(String message, Throwable cause) {
     super(message, cause);
+  }
+
+  /** Parses an entry's message, or else reports the backup as damaged and names the entry. */
+  static <M> M parseOrThrow(Parser<M> parser, byte[] value, String what) throws BackupException {
+    try {
+      return parser.parseFrom(value);
+    } catch (InvalidProtocolBufferException e) {
+      throw new BackupException("it is damaged: " + what + " cannot be read", e);
+    }
   }
 }

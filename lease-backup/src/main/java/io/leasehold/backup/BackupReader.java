@@ -1,6 +1,7 @@
 package io.leasehold.backup;
 
-import com.google.protobuf.InvalidProtocolBufferException;
+import static io.leasehold.backup.BackupException.parseOrThrow;
+
 import io.leasehold.bolt.BoltReader;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.raft.proto.v1.BackupRecord;
@@ -84,7 +85,7 @@ public final class BackupReader implements StateSource, Closeable {
         Buckets.RECORDS,
         (key, value) -> {
           if (Arrays.equals(key, Buckets.DESCRIPTION_KEY)) {
-            found[0] = parse(value);
+            found[0] = parseOrThrow(BackupRecord.parser(), value, "its description");
           }
         });
     BackupRecord description = found[0];
@@ -104,14 +105,6 @@ public final class BackupReader implements StateSource, Closeable {
       throw new BackupException("it was written by a newer version of Leasehold: use that one");
     }
     return description;
-  }
-
-  private static BackupRecord parse(byte[] value) throws BackupException {
-    try {
-      return BackupRecord.parseFrom(value);
-    } catch (InvalidProtocolBufferException e) {
-      throw new BackupException("it is damaged: its description cannot be read", e);
-    }
   }
 
   /** The last revision may have no entry any more, when it is compacted. */
@@ -166,18 +159,10 @@ public final class BackupReader implements StateSource, Closeable {
     file.forEach(
         Buckets.LEASE,
         (key, value) -> {
-          EtcdLeaseRecord lease = lease(value);
+          EtcdLeaseRecord lease = parseOrThrow(EtcdLeaseRecord.parser(), value, "a lease");
           new LeaseRecord(lease.getId(), lease.getTtl() * MILLIS_PER_SECOND).write(visitor);
         });
     AuthRecords.write(EtcdAuth.read(file), visitor);
-  }
-
-  private static EtcdLeaseRecord lease(byte[] value) throws BackupException {
-    try {
-      return EtcdLeaseRecord.parseFrom(value);
-    } catch (InvalidProtocolBufferException e) {
-      throw new BackupException("it is damaged: a lease cannot be read", e);
-    }
   }
 
   @Override

@@ -1,7 +1,8 @@
 package io.leasehold.backup;
 
+import static io.leasehold.backup.BackupException.parseOrThrow;
+
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.leasehold.api.authpb.UserAddOptions;
 import io.leasehold.bolt.BoltReader;
@@ -133,35 +134,27 @@ final class EtcdAuth {
   }
 
   private static User user(byte[] value, long revision, long id) throws BackupException {
-    try {
-      var message = io.leasehold.api.authpb.User.parseFrom(value);
-      return new User(
-          message.getName().toStringUtf8(),
-          message.getPassword().toStringUtf8(),
-          message.getRolesList().stream().sorted().toList(),
-          revision,
-          id);
-    } catch (InvalidProtocolBufferException e) {
-      throw new BackupException("it is damaged: a user cannot be read", e);
-    }
+    var message = parseOrThrow(io.leasehold.api.authpb.User.parser(), value, "a user");
+    return new User(
+        message.getName().toStringUtf8(),
+        message.getPassword().toStringUtf8(),
+        message.getRolesList().stream().sorted().toList(),
+        revision,
+        id);
   }
 
   private static Role role(byte[] value) throws BackupException {
-    try {
-      var message = io.leasehold.api.authpb.Role.parseFrom(value);
-      List<Permission> permissions = new ArrayList<>();
-      for (var permission : message.getKeyPermissionList()) {
-        permissions.add(
-            new Permission(
-                kind(permission.getPermType()),
-                Bytes.wrap(permission.getKey().toByteArray()),
-                Bytes.wrap(permission.getRangeEnd().toByteArray())));
-      }
-      permissions.sort(ORDER);
-      return new Role(message.getName().toStringUtf8(), permissions);
-    } catch (InvalidProtocolBufferException e) {
-      throw new BackupException("it is damaged: a role cannot be read", e);
+    var message = parseOrThrow(io.leasehold.api.authpb.Role.parser(), value, "a role");
+    List<Permission> permissions = new ArrayList<>();
+    for (var permission : message.getKeyPermissionList()) {
+      permissions.add(
+          new Permission(
+              kind(permission.getPermType()),
+              Bytes.wrap(permission.getKey().toByteArray()),
+              Bytes.wrap(permission.getRangeEnd().toByteArray())));
     }
+    permissions.sort(ORDER);
+    return new Role(message.getName().toStringUtf8(), permissions);
   }
 
   private static Permission.Kind kind(io.leasehold.api.authpb.Permission.Type type)
