@@ -29,7 +29,6 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ScopeType;
 
 /** Runs the benchmark commands. Exits with 0 if all measurements succeeded. Main thread only. */
 @Command(
@@ -50,7 +49,6 @@ public final class BenchCommands {
   @Option(
       names = {"-h", "--help"},
       usageHelp = true,
-      scope = ScopeType.INHERIT,
       description = "print this help")
   boolean help;
 
