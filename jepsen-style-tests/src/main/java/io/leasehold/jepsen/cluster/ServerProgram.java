@@ -37,7 +37,7 @@ public enum ServerProgram {
         classPath.add(member.get(member.size() - 1));
         command.addAll(List.of("-cp", String.join(File.pathSeparator, classPath)));
       }
-      command.add("io.leasehold.server.JepsenCommands");
+      command.add("io.leasehold.server.Main");
       return command;
     }
   },

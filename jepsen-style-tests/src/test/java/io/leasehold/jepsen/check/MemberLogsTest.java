@@ -36,7 +36,7 @@ class MemberLogsTest {
         "ERROR: ld.so: object 'x.so' from LD_PRELOAD cannot be preloaded: ignored.",
         "\tat io.leasehold.core.Lessor.tick(Lessor.java:12)",
         "    at java.base/java.lang.Thread.run(Unknown Source)",
-        "\tat io.leasehold.core.Lessor$RunTag.lambda$run$0(Lessor.java:12)"
+        "\tat io.leasehold.core.Lessor$Owner.lambda$run$0(Lessor.java:12)"
       })
   void aLineThatMustNotBeThereIsFound(String line) throws IOException {
     Verdict verdict = judge(NOTHING_BROKEN, "INFO  all is well", line, "INFO  all is well");
