@@ -19,7 +19,6 @@ import java.util.Locale;
 
 /** Implements the {@code role} commands. */
 final class RoleCommands {
-  private static final ByteString OPEN_END = ByteString.copyFrom(new byte[1]);
   private static final Flag PREFIX = Flag.toggle("prefix", "all keys that begin with the key");
   private static final Flag FROM_KEY = Flag.toggle("from-key", "all keys from the key on");
 
@@ -30,7 +29,10 @@ final class RoleCommands {
         CliCommand.of("role add", "<role name>", "Adds a role", RoleCommands::add),
         CliCommand.of("role delete", "<role name>", "Deletes a role", RoleCommands::delete),
         CliCommand.of(
-            "role get", "<role name>", "Shows the permissions of a role", RoleCommands::get),
+            "role get",
+            "<role name>",
+            "Shows the permissions of a role",
+            call -> show(call, name(call, "role get"))),
         CliCommand.of("role list", "", "Lists all roles", RoleCommands::list),
         CliCommand.of(
             "role grant-permission",
@@ -49,41 +51,25 @@ final class RoleCommands {
   }
 
   private static String name(Invocation call, String command) {
-    return call.arguments(1, 1, command + " command requires role name as its argument").get(0);
+    return call.argument(command + " command requires role name as its argument");
   }
 
   private static void add(Invocation call) throws InterruptedException {
     String role = name(call, "role add");
     AuthRoleAddRequest request = AuthRoleAddRequest.newBuilder().setName(role).build();
-    call.print(
-        call.printer()
-            .told(
-                call.change(AuthGrpc.getRoleAddMethod(), request), "Role " + role + " created\n"));
+    call.changeAndPrint(AuthGrpc.getRoleAddMethod(), request, "Role " + role + " created");
   }
 
   private static void delete(Invocation call) throws InterruptedException {
     String role = name(call, "role delete");
     AuthRoleDeleteRequest request = AuthRoleDeleteRequest.newBuilder().setRole(role).build();
-    call.print(
-        call.printer()
-            .told(
-                call.change(AuthGrpc.getRoleDeleteMethod(), request),
-                "Role " + role + " deleted\n"));
+    call.changeAndPrint(AuthGrpc.getRoleDeleteMethod(), request, "Role " + role + " deleted");
   }
 
-  private static void get(Invocation call) throws InterruptedException {
-    String role = name(call, "role get");
-    call.print(
-        shown(
-            call,
-            role,
-            call.ask(
-                AuthGrpc.getRoleGetMethod(),
-                AuthRoleGetRequest.newBuilder().setRole(role).build())));
-  }
-
-  /** Returns what is printed of a role. */
-  static ByteString shown(Invocation call, String role, AuthRoleGetResponse answer) {
+  /** Prints the permissions of a role. */
+  static void show(Invocation call, String role) throws InterruptedException {
+    AuthRoleGetRequest request = AuthRoleGetRequest.newBuilder().setRole(role).build();
+    AuthRoleGetResponse answer = call.ask(AuthGrpc.getRoleGetMethod(), request);
     StringBuilder text = new StringBuilder("Role " + role + "\nKV Read:\n");
     for (Permission permission : answer.getPermList()) {
       if (permission.getPermType() != Permission.Type.WRITE) {
@@ -96,7 +82,7 @@ final class RoleCommands {
         add(text, permission);
       }
     }
-    return call.printer().told(answer, text.toString());
+    call.printResponse(answer, text.toString());
   }
 
   private static void add(StringBuilder text, Permission permission) {
@@ -107,7 +93,7 @@ final class RoleCommands {
       return;
     }
     text.append("\t[").append(key);
-    text.append(end.equals(OPEN_END) ? ", <open ended>" : ", " + end.toStringUtf8() + ")");
+    text.append(rangeEnd(end));
     if (Range.prefix(permission.getKey()).end().equals(end)) {
       text.append(" (prefix ").append(key).append(')');
     }
@@ -120,7 +106,7 @@ final class RoleCommands {
         call.ask(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance());
     StringBuilder text = new StringBuilder();
     answer.getRolesList().forEach(role -> text.append(role).append('\n'));
-    call.print(call.printer().told(answer, text.toString()));
+    call.printResponse(answer, text.toString());
   }
 
   private static void grantPermission(Invocation call) throws InterruptedException {
@@ -148,11 +134,8 @@ final class RoleCommands {
                     .setKey(range.from())
                     .setRangeEnd(range.end()))
             .build();
-    call.print(
-        call.printer()
-            .told(
-                call.change(AuthGrpc.getRoleGrantPermissionMethod(), request),
-                "Role " + arguments.get(0) + " updated\n"));
+    call.changeAndPrint(
+        AuthGrpc.getRoleGrantPermissionMethod(), request, "Role " + arguments.get(0) + " updated");
   }
 
   private static void revokePermission(Invocation call) throws InterruptedException {
@@ -168,24 +151,21 @@ final class RoleCommands {
             .setKey(range.from())
             .setRangeEnd(range.end())
             .build();
-    call.print(
-        call.printer()
-            .told(
-                call.change(AuthGrpc.getRoleRevokePermissionMethod(), request),
-                "Permission of "
-                    + named(arguments.get(1), range.end())
-                    + " is revoked from role "
-                    + arguments.get(0)
-                    + "\n"));
+    call.changeAndPrint(
+        AuthGrpc.getRoleRevokePermissionMethod(),
+        request,
+        "Permission of "
+            + named(arguments.get(1), range.end())
+            + " is revoked from role "
+            + arguments.get(0));
   }
 
   private static String named(String key, ByteString end) {
-    if (end.isEmpty()) {
-      return "key " + key;
-    }
-    return "range ["
-        + key
-        + (end.equals(OPEN_END) ? ", <open ended>" : ", " + end.toStringUtf8() + ")");
+    return end.isEmpty() ? "key " + key : "range [" + key + rangeEnd(end);
+  }
+
+  private static String rangeEnd(ByteString end) {
+    return end.equals(KeyRequests.NUL) ? ", <open ended>" : ", " + end.toStringUtf8() + ")";
   }
 
   /** An empty key means the smallest possible key, because no real key is empty. */
@@ -206,7 +186,7 @@ final class RoleCommands {
     if (isPrefix) {
       return Range.prefix(key);
     }
-    ByteString first = key.isEmpty() ? OPEN_END : key;
-    return new Range(first, isFromKey ? OPEN_END : ByteString.EMPTY);
+    ByteString first = key.isEmpty() ? KeyRequests.NUL : key;
+    return new Range(first, isFromKey ? KeyRequests.NUL : ByteString.EMPTY);
   }
 }

@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Implements the {@code snapshot} commands, except {@link RestoreCommand}. */
 final class SnapshotCommands {
@@ -39,7 +38,7 @@ final class SnapshotCommands {
   }
 
   private static void save(Invocation call) throws InterruptedException {
-    Path file = Path.of(call.arguments(1, 1, "snapshot save expects one argument").get(0));
+    Path file = Path.of(call.argument("snapshot save expects one argument"));
     List<String> endpoints = call.settings().endpoints();
     if (endpoints.size() != 1) {
       throw CommandException.badArguments(
@@ -47,7 +46,9 @@ final class SnapshotCommands {
     }
     Duration most =
         call.flags().has("command-timeout") ? call.flags().duration("command-timeout") : null;
-    Iterator<SnapshotResponse> parts = parts(call, endpoints.get(0), most);
+    SnapshotRequest request = SnapshotRequest.getDefaultInstance();
+    Iterator<SnapshotResponse> parts =
+        call.wire().answers(endpoints.get(0), MaintenanceGrpc.getSnapshotMethod(), request, most);
     // A refusal comes before a file is made.
     boolean unused = parts.hasNext();
     try {
@@ -56,16 +57,6 @@ final class SnapshotCommands {
       throw failure(file, e);
     }
     call.print("Snapshot saved at " + file + "\n");
-  }
-
-  private static Iterator<SnapshotResponse> parts(
-      Invocation call, String endpoint, @Nullable Duration most) throws InterruptedException {
-    return call.wire()
-        .answers(
-            endpoint,
-            MaintenanceGrpc.getSnapshotMethod(),
-            SnapshotRequest.getDefaultInstance(),
-            most);
   }
 
   /** Reports progress every 10%, at a limited rate. */
@@ -89,8 +80,7 @@ final class SnapshotCommands {
   }
 
   private static void status(Invocation call) {
-    Path file =
-        Path.of(call.arguments(1, 1, "snapshot status requires exactly one argument").get(0));
+    Path file = Path.of(call.argument("snapshot status requires exactly one argument"));
     try {
       call.print(call.printer().backup(FileStatus.of(file)));
     } catch (IOException e) {
@@ -100,8 +90,7 @@ final class SnapshotCommands {
 
   /** Returns the exception for a file that cannot be written or read. */
   static CommandException failure(Path file, IOException e) {
-    return new CommandException(
-        ExitCode.FAILED,
+    return CommandException.failed(
         file + ": " + (e instanceof NoSuchFileException ? "no such file" : e.getMessage()));
   }
 }

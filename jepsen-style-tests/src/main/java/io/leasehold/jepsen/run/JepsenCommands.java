@@ -1,0 +1,312 @@
+package io.leasehold.jepsen.run;
+
+import io.leasehold.harness.HarnessException;
+import io.leasehold.jepsen.bugs.Bug;
+import io.leasehold.jepsen.bugs.BugBank;
+import io.leasehold.jepsen.cluster.ServerProgram;
+import io.leasehold.jepsen.report.Report;
+import io.leasehold.jepsen.workload.Workloads;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ScopeType;
+
+/** Runs the commands of the fault tests. The exit code is 0 only if every run is OK. */
+@Command(
+    name = "jepsen",
+    description = "Lets clients use a real cluster, breaks it, and judges what was recorded.")
+public final class JepsenCommands {
+  private static final List<String> MATRIX_FAULTS =
+      List.of("kill", "pause", "partition", "restart-all", "mixed");
+  private static final List<String> SOAK_FAULTS =
+      List.of(
+          "kill",
+          "pause",
+          "partition",
+          "restart-all",
+          "mixed",
+          "rolling-restart",
+          "leader-transfer",
+          "data-loss",
+          "clock",
+          "slow-disk",
+          "failing-disk",
+          "slow-network");
+
+  /** Single-member faults that a client that renews on time must not notice. */
+  private static final List<String> RENEWALS_FAULTS =
+      List.of(
+          "kill-leader",
+          "kill-one",
+          "pause-leader",
+          "pause-one",
+          "partition-leader",
+          "partition-one",
+          "rolling-restart");
+
+  private static final List<String> COMPARED_WORKLOADS =
+      List.of("lease-renew", "lease-patient", "lease-idle-elections");
+  private static final List<String> COMPARED_FAULTS =
+      List.of("kill-leader", "pause-leader", "partition-leader");
+  private static final List<String> LOSSES_WORKLOADS =
+      List.of("lease-renew", "txn-append", "restart-all");
+  private static final List<String> LOSSES_FAULTS = List.of("POWER_CUT_ALL", "FLIP_LOG");
+  private static final String NO_BUG = "none";
+  private static final int MATRIX_SECONDS = 40;
+  private static final int LOSSES_SECONDS = 25;
+
+  /** Small enough that the log entries that a wiped member would need are already truncated. */
+  private static final int LOSSES_SNAPSHOT_COUNT = 50;
+
+  private static final int SOAK_SECONDS = 90;
+  private static final int RENEWALS_SECONDS = 40;
+  private static final int COMPARED_SECONDS = 40;
+  private static final int[] SIZES = {3, 3, 3, 5};
+  private static final int[] CHECKPOINT_SECONDS = {1, 5, 10};
+  private static final int[] SNAPSHOT_COUNTS = {500, 2000, 20_000};
+
+  private final PrintStream out;
+  private final Run.RunReport report;
+  private final SeriesRunner runner;
+
+  JepsenCommands(PrintStream out, Run.RunReport report) {
+    this.out = out;
+    this.report = report;
+    this.runner = new SeriesRunner(out, report);
+  }
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      scope = ScopeType.INHERIT,
+      description = "print this help")
+  boolean help;
+
+  public static void main(String[] arguments) {
+    PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
+    System.exit(commandLine(new JepsenCommands(out, Report::write), out).execute(arguments));
+  }
+
+  /** Returns the parser: 2 is the exit code for wrong arguments, 1 for a run without a verdict. */
+  static CommandLine commandLine(JepsenCommands main, PrintStream out) {
+    return new CommandLine(main)
+        .setCaseInsensitiveEnumValuesAllowed(true)
+        .setErr(new PrintWriter(out, true, StandardCharsets.UTF_8))
+        .setExecutionExceptionHandler(
+            (e, command, parsed) -> {
+              if (e instanceof IllegalArgumentException) {
+                out.println(e.getMessage() + "\n\n" + command.getUsageMessage());
+                return ExitCode.USAGE;
+              } else if (e instanceof HarnessException || e instanceof IOException) {
+                out.println("did not come to a verdict: " + e.getMessage());
+                return ExitCode.SOFTWARE;
+              }
+              throw e;
+            });
+  }
+
+  private static int exitCode(boolean isOk) {
+    return isOk ? ExitCode.OK : ExitCode.SOFTWARE;
+  }
+
+  @Command(description = "one run")
+  int run(@Mixin Arguments arguments) throws IOException {
+    return run(RunPlan.of(arguments.order()), arguments.runs());
+  }
+
+  private int run(RunPlan plan, Path runs) throws IOException {
+    RunResult result =
+        new Run(plan, SeriesRunner.directory(runs, plan.order()), out, report).execute();
+    result.print(out);
+    if (result.isOk()) {
+      Run.deleteMembersData(result.directory());
+    }
+    return exitCode(result.isOk());
+  }
+
+  @Command(description = "judge what a run recorded once more")
+  int check(@Parameters(paramLabel = "DIRECTORY") Path directory) throws IOException {
+    RunResult result = Run.judgeStored(directory, report);
+    result.print(out);
+    return exitCode(result.isOk());
+  }
+
+  @Command(description = "run the same plan again; processes are never quite the same")
+  int replay(
+      @Parameters(paramLabel = "DIRECTORY|plan.json") Path stored, @Mixin Arguments arguments)
+      throws IOException {
+    Path plan = Files.isDirectory(stored) ? stored.resolve(Run.PLAN) : stored;
+    return run(Run.storedPlan(plan), arguments.runs());
+  }
+
+  @Command(description = "all combinations of workloads and faults, then tables")
+  int matrix(@Mixin Arguments arguments) throws IOException {
+    RunOrder common = arguments.order(MATRIX_FAULTS.get(0), MATRIX_SECONDS);
+    Series series = runner.grid("matrix", arguments, Workloads.shortOnes(), MATRIX_FAULTS, common);
+    return conclude(series, series.table() + "\n" + series.summary());
+  }
+
+  @Command(description = "the power of all members fails, or a bit of one's log flips")
+  int losses(@Mixin Arguments arguments) throws IOException {
+    RunOrder common = arguments.order(LOSSES_FAULTS.get(0), LOSSES_SECONDS, LOSSES_SNAPSHOT_COUNT);
+    Series series = runner.grid("losses", arguments, LOSSES_WORKLOADS, LOSSES_FAULTS, common);
+    return conclude(series, series.lossesTable());
+  }
+
+  @Command(description = "a thousand steady leases, while each thing happens that one can suffer")
+  int renewals(@Mixin Arguments arguments) throws IOException {
+    List<String> kinds = Arguments.names(arguments.faults, RENEWALS_FAULTS);
+    RunOrder common = arguments.order(kinds.get(0), RENEWALS_SECONDS);
+    Series series = runner.begin("renewals", arguments);
+    for (String faults : kinds) {
+      runner.run(
+          common
+              .withWorkload(arguments.workload == null ? "lease-steady" : arguments.workload)
+              .withFaults(faults),
+          series,
+          arguments.runs(),
+          true);
+    }
+    return conclude(series, series.renewalsTable());
+  }
+
+  /** The comparison is meant to show etcd's violations; only Leasehold must pass. */
+  @Command(description = "the same on Leasehold and on etcd, side by side")
+  int compare(@Mixin Arguments arguments) throws IOException {
+    List<String> groups = Arguments.names(arguments.faults, COMPARED_FAULTS);
+    RunOrder common = arguments.order(groups.get(0), COMPARED_SECONDS);
+    Series series = runner.begin("compare", arguments);
+    for (String workload : Arguments.names(arguments.workload, COMPARED_WORKLOADS)) {
+      for (String faults : groups) {
+        RunOrder order = common.withWorkload(workload).withFaults(faults);
+        runner.run(order.withTarget(ServerProgram.LEASEHOLD), series, arguments.runs(), true);
+        runner.run(order.withTarget(ServerProgram.ETCD), series, arguments.runs(), false);
+      }
+    }
+    out.println("\n" + series.comparison());
+    return exitCode(
+        series.runs().stream()
+            .allMatch(run -> run.order().target() == ServerProgram.ETCD || run.isOk()));
+  }
+
+  @Command(description = "the tables of series that were written down")
+  int table(@Parameters(paramLabel = "FILE", arity = "1..*") List<Path> files) throws IOException {
+    Series series = Series.read(files);
+    return conclude(
+        series,
+        String.join(
+            "\n",
+            series.table(),
+            series.summary(),
+            series.renewalsTable(),
+            series.lossesTable(),
+            series.comparison()));
+  }
+
+  private int conclude(Series series, String tables) {
+    out.println("\n" + tables);
+    out.println(series.total());
+    return exitCode(series.isOk());
+  }
+
+  @Command(description = "runs of all kinds that chance chooses, for some hours")
+  int soak(
+      @Mixin Arguments arguments,
+      @Option(
+              names = "--hours",
+              paramLabel = "H",
+              defaultValue = "1",
+              description = "after which no run begins")
+          double hours,
+      @Option(
+              names = "--keep-going",
+              arity = "1",
+              paramLabel = "true|false",
+              defaultValue = "true",
+              description = "whether runs go on after one that is not OK")
+          boolean keepsGoing)
+      throws IOException {
+    long endNanos = System.nanoTime() + (long) (hours * Duration.ofHours(1).toNanos());
+    long seed = arguments.seed();
+    Random random = new Random(seed);
+    RunOrder common = arguments.order("none", SOAK_SECONDS);
+    Series series = runner.begin("soak", arguments);
+    out.println("soak, seed " + seed);
+    while (System.nanoTime() - endNanos < 0 && (keepsGoing || series.isOk() || series.isEmpty())) {
+      RunOrder order =
+          new RunOrder(
+                  any(Workloads.shortOnes(), random),
+                  "none",
+                  common.seconds(),
+                  random.nextInt(1_000_000),
+                  SIZES[random.nextInt(SIZES.length)],
+                  common.backend(),
+                  common.target(),
+                  CHECKPOINT_SECONDS[random.nextInt(CHECKPOINT_SECONDS.length)],
+                  SNAPSHOT_COUNTS[random.nextInt(SNAPSHOT_COUNTS.length)])
+              .withTls(common.isClosed())
+              .withFaults(any(SOAK_FAULTS, random));
+      runner.run(order, series, arguments.runs(), true);
+      out.println("so far: " + series.total());
+    }
+    return conclude(series, series.table() + "\n" + series.summary());
+  }
+
+  @Command(description = "members with known bugs, which must show; with none, nothing may show")
+  int bugs(
+      @Mixin Arguments arguments,
+      @Option(
+              names = "--bug",
+              paramLabel = "NAME|none",
+              defaultValue = "",
+              description = "one of the bank, or the product itself")
+          String name)
+      throws IOException {
+    if (name.equals(NO_BUG)) {
+      return withoutBugs(arguments);
+    }
+    BugHunt hunt = new BugHunt(out, report);
+    for (Bug bug : name.isEmpty() ? BugBank.all() : List.of(BugBank.of(name))) {
+      RunOrder order = changed(BugHunt.order(bug), arguments);
+      hunt.hunt(bug, order, SeriesRunner.directory(arguments.runs(), order));
+    }
+    out.println("\n" + hunt.table());
+    out.println(hunt.total());
+    return exitCode(hunt.isOk());
+  }
+
+  private int withoutBugs(Arguments arguments) throws IOException {
+    Set<RunOrder> orders = new LinkedHashSet<>();
+    for (Bug bug : BugBank.all()) {
+      orders.add(changed(BugHunt.order(bug), arguments));
+    }
+    Series series = runner.begin("bugs-none", arguments);
+    for (RunOrder order : orders) {
+      runner.run(order, series, arguments.runs(), true);
+    }
+    return conclude(series, series.table());
+  }
+
+  private static RunOrder changed(RunOrder order, Arguments arguments) {
+    RunOrder longEnough = arguments.seconds == null ? order : order.withSeconds(arguments.seconds);
+    return arguments.seed == null ? longEnough : longEnough.withSeed(arguments.seed);
+  }
+
+  private static String any(List<String> names, Random random) {
+    return names.get(random.nextInt(names.size()));
+  }
+}

@@ -1,0 +1,81 @@
+package io.leasehold.jepsen;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.library.Architectures.LayeredArchitecture;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class JepsenLayersTest {
+  private final JavaClasses harness =
+      new ClassFileImporter()
+          .withImportOption(new ImportOption.DoNotIncludeTests())
+          .importPackages("io.leasehold.jepsen");
+
+  @Test
+  void dependsOnlyOnTheProductsApi() {
+    noClasses()
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage(
+            "io.leasehold.core..",
+            "io.leasehold.raft..",
+            "io.leasehold.server..",
+            "io.leasehold.launch..")
+        .because("who judges the product must share no mistake with it")
+        .check(harness);
+  }
+
+  @Test
+  void checkersKnowHistoriesAlone() {
+    classes()
+        .that()
+        .resideInAPackage("..jepsen.check..")
+        .should()
+        .onlyDependOnClassesThat()
+        .resideInAnyPackage("..jepsen.check..", "..jepsen.history..", "java..", "org.jspecify..")
+        .because("a stored history is judged again without a cluster")
+        .check(harness);
+  }
+
+  @Test
+  void packagesAreLayered() {
+    LayeredArchitecture layers = layeredArchitecture().consideringOnlyDependenciesInLayers();
+    for (String name :
+        List.of(
+            "history",
+            "check",
+            "cluster",
+            "client",
+            "nemesis",
+            "workload",
+            "report",
+            "bugs",
+            "run")) {
+      layers = layers.layer(name).definedBy("..jepsen." + name + "..");
+    }
+    layers
+        .whereLayer("run")
+        .mayNotBeAccessedByAnyLayer()
+        .whereLayer("bugs")
+        .mayOnlyBeAccessedByLayers("run")
+        .whereLayer("report")
+        .mayOnlyBeAccessedByLayers("run")
+        .whereLayer("workload")
+        .mayOnlyBeAccessedByLayers("run")
+        .whereLayer("nemesis")
+        .mayOnlyBeAccessedByLayers("run")
+        .whereLayer("client")
+        .mayOnlyBeAccessedByLayers("nemesis", "workload", "run")
+        .whereLayer("cluster")
+        .mayOnlyBeAccessedByLayers("bugs", "client", "nemesis", "workload", "run")
+        .whereLayer("check")
+        .mayOnlyBeAccessedByLayers("workload", "report", "run")
+        .check(harness);
+  }
+}
