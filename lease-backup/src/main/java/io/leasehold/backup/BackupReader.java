@@ -35,7 +35,7 @@ public final class BackupReader implements StateSource, Closeable {
   /** Null for a snapshot of an etcd. */
   private final @Nullable BackupRecord description;
 
-  private final Moment moment;
+  private final Summary summary;
 
   private BackupReader(BoltReader file, long fileMillis, String origin) throws IOException {
     this.file = file;
@@ -43,11 +43,11 @@ public final class BackupReader implements StateSource, Closeable {
     this.description = describe(file);
     if (description == null) {
       this.savedMillis = fileMillis;
-      this.moment = new Moment(0, etcdRevision(file), 0, ClusterVersion.NONE);
+      this.summary = new Summary(0, etcdRevision(file), 0, ClusterVersion.NONE);
     } else {
       this.savedMillis = description.getSavedMillis();
-      this.moment =
-          new Moment(
+      this.summary =
+          new Summary(
               description.getClusterId(),
               description.getRevision(),
               description.getKeysHash(),
@@ -140,8 +140,8 @@ public final class BackupReader implements StateSource, Closeable {
   }
 
   @Override
-  public Moment moment() {
-    return moment;
+  public Summary summary() {
+    return summary;
   }
 
   @Override

@@ -7,7 +7,7 @@ import io.leasehold.core.auth.AuthState;
 import io.leasehold.raft.proto.v1.BackupRecord;
 import io.leasehold.raft.proto.v1.EtcdLeaseRecord;
 import io.leasehold.raft.state.StateSource;
-import io.leasehold.raft.state.StateSource.Moment;
+import io.leasehold.raft.state.StateSource.Summary;
 import io.leasehold.raft.storage.AuthRecords;
 import io.leasehold.raft.storage.LeaseRecord;
 import java.io.IOException;
@@ -125,16 +125,16 @@ public final class BackupWriter {
   }
 
   private void forEachRecord(EntryVisitor visitor) throws IOException {
-    Moment moment = state.moment();
+    Summary summary = state.summary();
     visitor.entry(
         Buckets.DESCRIPTION_KEY,
         BackupRecord.newBuilder()
             .setLayout(LAYOUT)
             .setSavedMillis(savedMillis)
-            .setClusterId(moment.clusterId())
-            .setRevision(moment.revision())
-            .setKeysHash(moment.keysHash())
-            .setClusterVersion(moment.clusterVersion())
+            .setClusterId(summary.clusterId())
+            .setRevision(summary.revision())
+            .setKeysHash(summary.keysHash())
+            .setClusterVersion(summary.clusterVersion())
             .setKeys(keys)
             .setLeases(leases)
             .setEntriesChecksum(checksum.value())
@@ -144,7 +144,7 @@ public final class BackupWriter {
   }
 
   private void forEachNumber(EntryVisitor visitor) throws IOException {
-    byte[] revision = EtcdChange.revision(state.moment().revision(), 0);
+    byte[] revision = EtcdChange.revision(state.summary().revision(), 0);
     visitor.entry(ascii("confState"), ascii(ETCD_VOTERS));
     visitor.entry(ascii("consistent_index"), number(1));
     // All history is compacted, and etcd continues from this revision even if no key has it.

@@ -12,7 +12,7 @@ import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.auth.Permission;
 import io.leasehold.core.auth.Role;
 import io.leasehold.core.auth.User;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -50,10 +50,10 @@ final class EtcdAuth {
 
   /** Gives the entries of the bucket {@link Buckets#USERS}. */
   static void forEachUser(AuthState auth, EntryVisitor visitor) throws IOException {
-    SortedMap<Bytes, byte[]> entries = new TreeMap<>();
+    SortedMap<ByteArray, byte[]> entries = new TreeMap<>();
     for (User user : auth.users()) {
       entries.put(
-          Bytes.utf8(user.name()),
+          ByteArray.utf8(user.name()),
           io.leasehold.api.authpb.User.newBuilder()
               .setName(ByteString.copyFromUtf8(user.name()))
               .setPassword(ByteString.copyFromUtf8(user.passwordHash()))
@@ -67,19 +67,19 @@ final class EtcdAuth {
 
   /** Gives the entries of the bucket {@link Buckets#ROLES}. */
   static void forEachRole(AuthState auth, EntryVisitor visitor) throws IOException {
-    SortedMap<Bytes, byte[]> entries = new TreeMap<>();
+    SortedMap<ByteArray, byte[]> entries = new TreeMap<>();
     for (Role role : auth.roles()) {
       var message =
           io.leasehold.api.authpb.Role.newBuilder().setName(ByteString.copyFromUtf8(role.name()));
       role.permissions().forEach(permission -> message.addKeyPermission(message(permission)));
-      entries.put(Bytes.utf8(role.name()), message.build().toByteArray());
+      entries.put(ByteArray.utf8(role.name()), message.build().toByteArray());
     }
     pass(entries, visitor);
   }
 
-  private static void pass(SortedMap<Bytes, byte[]> entries, EntryVisitor visitor)
+  private static void pass(SortedMap<ByteArray, byte[]> entries, EntryVisitor visitor)
       throws IOException {
-    for (Map.Entry<Bytes, byte[]> entry : entries.entrySet()) {
+    for (Map.Entry<ByteArray, byte[]> entry : entries.entrySet()) {
       visitor.entry(entry.getKey().array(), entry.getValue());
     }
   }
@@ -127,7 +127,7 @@ final class EtcdAuth {
     return AuthState.of(
         isEnabled[0] ? AuthMode.ON : AuthMode.OFF,
         revision[0],
-        isEnabled[0] ? Bytes.wrap(secret.digest()) : Bytes.EMPTY,
+        isEnabled[0] ? ByteArray.wrap(secret.digest()) : ByteArray.EMPTY,
         users,
         roles,
         List.of());
@@ -150,8 +150,8 @@ final class EtcdAuth {
       permissions.add(
           new Permission(
               kind(permission.getPermType()),
-              Bytes.wrap(permission.getKey().toByteArray()),
-              Bytes.wrap(permission.getRangeEnd().toByteArray())));
+              ByteArray.wrap(permission.getKey().toByteArray()),
+              ByteArray.wrap(permission.getRangeEnd().toByteArray())));
     }
     permissions.sort(ORDER);
     return new Role(message.getName().toStringUtf8(), permissions);

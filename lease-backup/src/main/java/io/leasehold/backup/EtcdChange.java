@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.leasehold.api.mvccpb.KeyValue;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyEvent;
 import java.nio.ByteBuffer;
 
@@ -68,14 +68,14 @@ final class EtcdChange {
     long revision = revisionOf(entryKey);
     try {
       KeyValue message = KeyValue.parseFrom(entryValue);
-      Bytes key = Bytes.wrap(message.getKey().toByteArray());
+      ByteArray key = ByteArray.wrap(message.getKey().toByteArray());
       if (isDeletion(entryKey)) {
         return new KeyEvent.Deleted(key, revision);
       }
       return new KeyEvent.Put(
           new io.leasehold.core.key.VersionedKeyValue(
               key,
-              Bytes.wrap(message.getValue().toByteArray()),
+              ByteArray.wrap(message.getValue().toByteArray()),
               message.getCreateRevision(),
               message.getModRevision(),
               message.getVersion(),
@@ -85,7 +85,7 @@ final class EtcdChange {
     }
   }
 
-  private static ByteString field(Bytes bytes) {
+  private static ByteString field(ByteArray bytes) {
     return UnsafeByteOperations.unsafeWrap(bytes.array());
   }
 }

@@ -27,7 +27,7 @@ public final class Restore {
   public static void member(
       BackupReader backup, RestoredMember member, long bump, RandomSource random)
       throws BackupException, RaftStartException {
-    if (member.clusterIdBySettings() == backup.moment().clusterId()) {
+    if (member.clusterIdBySettings() == backup.summary().clusterId()) {
       throw new BackupException(
           "it is of a cluster with the same members and the token "
               + member.token()

@@ -12,7 +12,7 @@ import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.auth.Permission;
 import io.leasehold.core.auth.User;
 import io.leasehold.core.command.ClusterVersion;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.raft.state.StateSource;
 import io.leasehold.raft.storage.AuthRecords;
@@ -72,7 +72,7 @@ class BackupTest {
       try (BackupReader backup = BackupReader.open(saved(state), true)) {
         assertThat(backup.isOfEtcd()).isFalse();
         assertThat(backup.savedMillis()).isEqualTo(SAVED_MILLIS);
-        assertThat(backup.moment()).isEqualTo(state.moment());
+        assertThat(backup.summary()).isEqualTo(state.summary());
         assertThat(records(backup)).isEqualTo(records(state));
         assertThat(changes(backup)).isEqualTo(state.changes());
       }
@@ -118,7 +118,7 @@ class BackupTest {
     try (BackupReader backup = BackupReader.open(OF_ETCD, true)) {
       assertThat(backup.isOfEtcd()).isTrue();
       assertThat(backup.savedMillis()).isEqualTo(Files.getLastModifiedTime(OF_ETCD).toMillis());
-      assertThat(backup.moment()).isEqualTo(new StateSource.Moment(0, 12, 0, ClusterVersion.NONE));
+      assertThat(backup.summary()).isEqualTo(new StateSource.Summary(0, 12, 0, ClusterVersion.NONE));
       List<LeaseRecord> leases = new ArrayList<>();
       backup.forEachRecord(
           (key, value) -> {
@@ -163,13 +163,15 @@ class BackupTest {
       assertThat(auth.user("web").roles()).containsExactly("app");
       assertThat(auth.role("app").permissions())
           .containsExactly(
-              new Permission(Permission.Kind.READ, Bytes.utf8("config/a"), Bytes.EMPTY),
+              new Permission(Permission.Kind.READ, ByteArray.utf8("config/a"), ByteArray.EMPTY),
               new Permission(
-                  Permission.Kind.READ_WRITE, Bytes.utf8("services/"), Bytes.utf8("services0")));
+                  Permission.Kind.READ_WRITE,
+                  ByteArray.utf8("services/"),
+                  ByteArray.utf8("services0")));
     }
   }
 
-  private static String text(Bytes bytes) {
+  private static String text(ByteArray bytes) {
     return new String(bytes.array(), StandardCharsets.UTF_8);
   }
 
@@ -192,7 +194,7 @@ class BackupTest {
     assertThatThrownBy(() -> BackupReader.open(changed, true)).hasMessageContaining("digest");
     try (BackupReader backup = BackupReader.open(changed, false)) {
       assertThat(backup.isOfEtcd()).isTrue();
-      assertThat(backup.moment().revision()).isEqualTo(new RandomState(1).moment().revision());
+      assertThat(backup.summary().revision()).isEqualTo(new RandomState(1).summary().revision());
       assertThat(changes(backup)).isEqualTo(new RandomState(1).changes());
       AuthState auth = AuthRecords.read(backup);
       assertThat(auth.mode()).isEqualTo(AuthMode.ON);

@@ -7,7 +7,7 @@ import io.leasehold.core.auth.Permission;
 import io.leasehold.core.auth.Role;
 import io.leasehold.core.auth.User;
 import io.leasehold.core.command.ClusterVersion;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.raft.state.StateSource;
@@ -24,7 +24,7 @@ final class RandomState implements StateSource {
       AuthState.of(
           AuthMode.ON,
           7,
-          Bytes.utf8("secret"),
+          ByteArray.utf8("secret"),
           List.of(
               new User("root", "$2a$10$hash", List.of("root"), 2, 2),
               new User("größe", "", List.of("app", "other"), 7, 5)),
@@ -33,17 +33,20 @@ final class RandomState implements StateSource {
               new Role(
                   "app",
                   List.of(
-                      new Permission(Permission.Kind.READ, Bytes.utf8("a"), Bytes.EMPTY),
-                      new Permission(Permission.Kind.WRITE, Bytes.utf8("b"), Bytes.utf8("c")),
+                      new Permission(Permission.Kind.READ, ByteArray.utf8("a"), ByteArray.EMPTY),
                       new Permission(
-                          Permission.Kind.READ_WRITE, Bytes.utf8("x"), Bytes.wrap(new byte[1]))))),
-          List.of(new Limit(Limit.Kind.PREFIX_KEYS, Bytes.utf8("a"), 9)));
+                          Permission.Kind.WRITE, ByteArray.utf8("b"), ByteArray.utf8("c")),
+                      new Permission(
+                          Permission.Kind.READ_WRITE,
+                          ByteArray.utf8("x"),
+                          ByteArray.wrap(new byte[1]))))),
+          List.of(new Limit(Limit.Kind.PREFIX_KEYS, ByteArray.utf8("a"), 9)));
 
   private static final int KEYS = 500;
 
   private final List<LeaseRecord> leases = new ArrayList<>();
   private final List<KeyEvent> changes = new ArrayList<>();
-  private final Moment moment;
+  private final Summary summary;
 
   RandomState(long seed) {
     Random random = new Random(seed);
@@ -60,16 +63,16 @@ final class RandomState implements StateSource {
       changes.add(
           new KeyEvent.Put(
               new VersionedKeyValue(
-                  Bytes.utf8("key " + i),
-                  Bytes.wrap(value),
+                  ByteArray.utf8("key " + i),
+                  ByteArray.wrap(value),
                   1 + random.nextInt((int) revision),
                   revision,
                   1 + random.nextInt(9),
                   leaseId)));
     }
     revision++;
-    changes.add(new KeyEvent.Deleted(Bytes.utf8("gone"), revision));
-    moment = new Moment(random.nextLong(), revision, random.nextLong(), ClusterVersion.NEWEST);
+    changes.add(new KeyEvent.Deleted(ByteArray.utf8("gone"), revision));
+    summary = new Summary(random.nextLong(), revision, random.nextLong(), ClusterVersion.NEWEST);
   }
 
   List<LeaseRecord> leases() {
@@ -81,8 +84,8 @@ final class RandomState implements StateSource {
   }
 
   @Override
-  public Moment moment() {
-    return moment;
+  public Summary summary() {
+    return summary;
   }
 
   @Override

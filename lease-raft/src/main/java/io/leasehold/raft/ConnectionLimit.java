@@ -26,7 +26,7 @@ public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
   private static final int HEAP_FRACTION = 4;
 
   private final String port;
-  private final OpenFiles files;
+  private final FileDescriptorBudget files;
   private final int connectionsMax;
   private final LogThrottle throttle;
   private final AtomicInteger connections = new AtomicInteger();
@@ -34,7 +34,7 @@ public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
   /**
    * @param port the port's name in log messages
    */
-  ConnectionLimit(String port, OpenFiles files, long heapBytes, LogThrottle throttle) {
+  ConnectionLimit(String port, FileDescriptorBudget files, long heapBytes, LogThrottle throttle) {
     this.port = port;
     this.files = files;
     this.connectionsMax =
@@ -45,7 +45,10 @@ public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
   /** Returns the limit of a port of this process. */
   public static ConnectionLimit ofProcess(String port, NanoClock clock) {
     return new ConnectionLimit(
-        port, OpenFiles.ofProcess(clock), Runtime.getRuntime().maxMemory(), new LogThrottle(clock));
+        port,
+        FileDescriptorBudget.ofProcess(clock),
+        Runtime.getRuntime().maxMemory(),
+        new LogThrottle(clock));
   }
 
   @Override

@@ -81,7 +81,7 @@ final class PeerChannels implements PeerNetwork, AutoCloseable {
   }
 
   /** Retries failed connections now, skipping gRPC's backoff. Call periodically. */
-  void hurry() {
+  void skipBackoff() {
     List<PeerConnection> current;
     synchronized (connections) {
       connections
@@ -98,7 +98,7 @@ final class PeerChannels implements PeerNetwork, AutoCloseable {
               });
       current = List.copyOf(connections.values());
     }
-    current.forEach(PeerConnection::hurry);
+    current.forEach(PeerConnection::skipBackoff);
   }
 
   @Override

@@ -55,7 +55,7 @@ final class PeerConnection extends Channel implements AutoCloseable {
    * Retries a failed connection now, skipping gRPC's backoff, at the member's next address if it
    * has one. Call periodically.
    */
-  synchronized void hurry() {
+  synchronized void skipBackoff() {
     if (isClosed) {
       return;
     }
@@ -70,7 +70,7 @@ final class PeerConnection extends Channel implements AutoCloseable {
         return;
       }
     }
-    PeerChannel.hurry(current.channel());
+    PeerChannel.skipBackoff(current.channel());
   }
 
   @Override

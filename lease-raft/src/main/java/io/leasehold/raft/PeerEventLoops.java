@@ -14,11 +14,11 @@ final class PeerEventLoops implements AutoCloseable {
   /** A member has a handful of connections from each of the few others. */
   private static final int SERVER_THREADS_MAX = 8;
 
-  private final EventLoopGroup acceptor = NativeLoops.group("peer-accept", 1);
+  private final EventLoopGroup acceptor = NettyEventLoops.group("peer-accept", 1);
   private final EventLoopGroup server =
-      NativeLoops.group(
+      NettyEventLoops.group(
           "peer-io", Math.min(SERVER_THREADS_MAX, 2 * Runtime.getRuntime().availableProcessors()));
-  private final EventLoopGroup links = NativeLoops.group("raft-link", 1);
+  private final EventLoopGroup links = NettyEventLoops.group("raft-link", 1);
 
   /** Returns the loop that accepts connections to the peer port. */
   EventLoopGroup acceptor() {

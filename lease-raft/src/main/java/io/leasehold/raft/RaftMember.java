@@ -14,7 +14,7 @@ import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.jraft.JraftReplica;
 import io.leasehold.raft.jraft.TermTracker;
 import io.leasehold.raft.jraft.lead.LeaderLease;
-import io.leasehold.raft.jraft.lead.VoteGate;
+import io.leasehold.raft.jraft.lead.LeaderStickiness;
 import io.leasehold.raft.jraft.lead.VoteWindow;
 import io.leasehold.raft.jraft.rpc.MemberNodeOptions;
 import io.leasehold.raft.jraft.rpc.PeerIdentity;
@@ -62,7 +62,7 @@ public final class RaftMember implements AutoCloseable {
 
   private static final int TIMER_THREADS = 2;
   private static final int MESSAGE_BYTES_MAX = 64 << 20;
-  private static final int HURRY_MILLIS = 200;
+  private static final int RECONNECT_MILLIS = 200;
   private static final int PERMIT_KEEP_ALIVE_SECONDS = 5;
 
   /** A dead machine does not close its streams, and its member may be about to start elsewhere. */
@@ -172,17 +172,18 @@ public final class RaftMember implements AutoCloseable {
     PeerEventLoops loops = new PeerEventLoops();
     RaftMember running = null;
     try {
-      directory.space().awaitRoom(timer);
+      directory.space().awaitSpace(timer);
       // Written before the directory's identity: without this file only the initial addresses are
       // valid.
       ClusterFile.write(directory.root(), member);
       long electionNanos = config.electionTimeoutMillis() * 1_000_000L;
-      VoteGate gate = new VoteGate(clock, VoteWindow.longest(electionNanos), electionNanos);
+      LeaderStickiness stickiness =
+          new LeaderStickiness(clock, VoteWindow.longest(electionNanos), electionNanos);
       TermTracker terms = new TermTracker();
       LeaderLease lease =
           new LeaderLease(
               clock, terms::term, config.usesLeaderLease(), new VoteWindow(electionNanos));
-      RaftLinkService links = new RaftLinkService(gate, workers, config.listenPeer().port());
+      RaftLinkService links = new RaftLinkService(stickiness, workers, config.listenPeer().port());
       JraftReplica replica =
           new JraftReplica(
               config,
@@ -194,7 +195,7 @@ public final class RaftMember implements AutoCloseable {
               timer,
               workers,
               terms,
-              gate,
+              stickiness,
               lease,
               observer,
               fatal);
@@ -204,7 +205,7 @@ public final class RaftMember implements AutoCloseable {
       Supplier<@Nullable Boolean> fresh =
           () -> (newDirectory || replica.isStarted()) ? (Boolean) replica.isFresh() : null;
       LeaderMemberChanges changes =
-          new LeaderMemberChanges(replica, roster, replica::isLevel, clock, timer, workers);
+          new LeaderMemberChanges(replica, roster, replica::isCaughtUp, clock, timer, workers);
       Server server =
           peerServer(
               config,
@@ -246,7 +247,7 @@ public final class RaftMember implements AutoCloseable {
               confirming);
       ScheduledFuture<?> unused =
           timer.scheduleWithFixedDelay(
-              channels::hurry, HURRY_MILLIS, HURRY_MILLIS, TimeUnit.MILLISECONDS);
+              channels::skipBackoff, RECONNECT_MILLIS, RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
       boolean isFounder = join.awaitAdmission();
       RaftTransport transport =
           new RaftTransport(
@@ -255,9 +256,9 @@ public final class RaftMember implements AutoCloseable {
               others(roster),
               loops.links(),
               addresses,
-              gate,
+              stickiness,
               lease,
-              replica::replicatesBy,
+              replica::setReplicators,
               replica.appends(),
               clock,
               timer,
@@ -390,7 +391,7 @@ public final class RaftMember implements AutoCloseable {
                 new InetSocketAddress(config.listenPeer().host(), config.listenPeer().port()),
                 tls.forServer())
             .channelFactory(
-                NativeLoops.serverChannels(ConnectionLimit.ofProcess("peer port", clock)))
+                NettyEventLoops.serverChannels(ConnectionLimit.ofProcess("peer port", clock)))
             .bossEventLoopGroup(loops.acceptor())
             .workerEventLoopGroup(loops.server())
             .directExecutor()

@@ -3,8 +3,8 @@ package io.leasehold.raft;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.event.EntryEvents;
 import io.leasehold.core.event.StoredEvents;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyReading;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.lessor.Lessor;
@@ -80,7 +80,7 @@ public interface Replica extends CommandLog, AutoCloseable {
   /**
    * Estimates the number of keys in a range; may return 0 if there are few. Does not read the disk.
    */
-  default long keysAbout(KeyRange range) {
+  default long keysAbout(KeyBounds range) {
     return 0;
   }
 
@@ -88,7 +88,7 @@ public interface Replica extends CommandLog, AutoCloseable {
    * Calls back once this member has prefetched the keys of a range whose deletion was announced and
    * applied here; at once if it is not prefetching them.
    */
-  default void whenReadAhead(KeyRange range, Runnable done) {
+  default void whenReadAhead(KeyBounds range, Runnable done) {
     done.run();
   }
 
@@ -121,7 +121,7 @@ public interface Replica extends CommandLog, AutoCloseable {
    * once if it already has; with false if it stops first. The compaction must have been applied
    * here.
    */
-  void whenScrubbed(long revision, Consumer<Boolean> done);
+  void whenPurged(long revision, Consumer<Boolean> done);
 
   /** Returns the member records as applied here, sorted by name. */
   List<MemberRecord> members();

@@ -4,7 +4,7 @@ import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.core.state.StateStoreException;
 import io.leasehold.core.time.RandomSource;
-import io.leasehold.raft.jraft.RaftSeed;
+import io.leasehold.raft.jraft.RestoredRaftFiles;
 import io.leasehold.raft.member.ClusterFile;
 import io.leasehold.raft.member.ClusterIdentity;
 import io.leasehold.raft.member.DataDirectory;
@@ -73,7 +73,7 @@ public record RestoredMember(
     requireEmpty(root);
     try {
       try (DataDirectory directory = DataDirectory.open(root, name, cluster.id(), random)) {
-        RaftSeed.write(
+        RestoredRaftFiles.write(
             directory,
             cluster.raftAddresses().entrySet().stream()
                 .filter(member -> voters.contains(member.getKey()))
@@ -85,14 +85,14 @@ public record RestoredMember(
                     snapshot,
                     source,
                     restoration,
-                    RaftSeed.INDEX,
-                    RaftSeed.TERM));
+                    RestoredRaftFiles.INDEX,
+                    RestoredRaftFiles.TERM));
         ClusterFile.write(root, MemberIdentity.ofFounder(cluster, name));
         directory.markStarted();
         // Written last: without an identity, the data belongs to no member.
         directory.establish();
         directory.requireClusterVersion(
-            Math.max(source.moment().clusterVersion(), ClusterVersion.REQUEST_IDS));
+            Math.max(source.summary().clusterVersion(), ClusterVersion.REQUEST_IDS));
       }
     } catch (IOException | DataDirectoryException | StateStoreException e) {
       empty(root);

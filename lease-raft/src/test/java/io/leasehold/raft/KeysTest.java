@@ -8,11 +8,11 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LeaseIds;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.command.RevokeCause;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.key.KeyReading;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.log.ProposalResult;
@@ -77,9 +77,9 @@ class KeysTest {
       }
       for (String name : cluster.names()) {
         Replica replica = cluster.replica(name);
-        CompletableFuture<Boolean> scrubbed = new CompletableFuture<>();
-        replica.whenScrubbed(11, scrubbed::complete);
-        assertThat(resultOf(scrubbed)).isTrue();
+        CompletableFuture<Boolean> purged = new CompletableFuture<>();
+        replica.whenPurged(11, purged::complete);
+        assertThat(resultOf(purged)).isTrue();
         assertThat(replica.revision()).isEqualTo(11);
       }
       assertThat(cluster.fatalLines()).isEmpty();
@@ -108,7 +108,7 @@ class KeysTest {
         try (KeyReading reading = cluster.replica(name).openKeys()) {
           long now = reading.revision();
           for (int i = 0; i < LONGEST_VALUES; i++) {
-            VersionedKeyValue found = reading.get(Bytes.utf8("k" + i), now);
+            VersionedKeyValue found = reading.get(ByteArray.utf8("k" + i), now);
             assertThat(found.value().length()).isEqualTo(LONGEST_VALUE_BYTES);
           }
         }
@@ -134,7 +134,7 @@ class KeysTest {
       cluster.awaitSameState();
       try (KeyReading reading = replica.openKeys();
           KeyReading leaders = cluster.replica(cluster.awaitLeader()).openKeys()) {
-        assertThat(reading.get(Bytes.utf8("k7"), 153)).isNotNull();
+        assertThat(reading.get(ByteArray.utf8("k7"), 153)).isNotNull();
         assertThat(reading.hash(153)).isEqualTo(leaders.hash(153));
       }
       assertThat(cluster.fatalLines()).isEmpty();
@@ -142,9 +142,9 @@ class KeysTest {
   }
 
   private static Command put(String key, int valueBytes, long leaseId) {
-    Bytes value = Bytes.wrap(new byte[valueBytes]);
+    ByteArray value = ByteArray.wrap(new byte[valueBytes]);
     return new Command.Transact(
-        Txn.of(new TxnOp.Put(Bytes.utf8(key), value, leaseId, false, false, false)));
+        Transaction.of(new TxnOp.Put(ByteArray.utf8(key), value, leaseId, false, false, false)));
   }
 
   /** Records notifications, and whether any arrived before its change was readable. */

@@ -10,7 +10,7 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LeaseIds;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.command.RevokeCause;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.key.KeyReading;
 import io.leasehold.core.key.VersionedKeyValue;
@@ -110,8 +110,8 @@ class ReleasedDataTest {
         assertThat(cluster.replica(name).leases().get(1)).isNull();
         assertThat(cluster.replica(name).leases().get(6)).isNotNull();
         try (KeyReading keys = cluster.replica(name).openKeys()) {
-          assertThat(keys.get(Bytes.utf8("attached/a"), keys.revision())).isNull();
-          assertThat(value(keys, "attached/a", revision())).isEqualTo(Bytes.utf8("a"));
+          assertThat(keys.get(ByteArray.utf8("attached/a"), keys.revision())).isNull();
+          assertThat(value(keys, "attached/a", revision())).isEqualTo(ByteArray.utf8("a"));
         }
       }
       assertThat(cluster.fatalLines()).isEmpty();
@@ -173,13 +173,13 @@ class ReleasedDataTest {
     assertThat(replica.revision()).isEqualTo(revision());
     try (KeyReading keys = replica.openKeys()) {
       assertThat(keys.compactedRevision()).isEqualTo(10);
-      assertThat(value(keys, "history", revision())).isEqualTo(Bytes.utf8("value 20"));
-      assertThat(value(keys, "history", 15)).isEqualTo(Bytes.utf8("value 14"));
-      assertThat(keys.get(Bytes.utf8("attached/a"), revision()).leaseId()).isEqualTo(1);
-      assertThat(value(keys, "attached/b", revision())).isEqualTo(Bytes.utf8("b"));
-      assertThat(keys.get(Bytes.utf8("ended"), revision())).isNull();
-      assertThat(value(keys, "ended", 24)).isEqualTo(Bytes.utf8("e"));
-      assertThat(keys.get(Bytes.utf8("deleted"), revision())).isNull();
+      assertThat(value(keys, "history", revision())).isEqualTo(ByteArray.utf8("value 20"));
+      assertThat(value(keys, "history", 15)).isEqualTo(ByteArray.utf8("value 14"));
+      assertThat(keys.get(ByteArray.utf8("attached/a"), revision()).leaseId()).isEqualTo(1);
+      assertThat(value(keys, "attached/b", revision())).isEqualTo(ByteArray.utf8("b"));
+      assertThat(keys.get(ByteArray.utf8("ended"), revision())).isNull();
+      assertThat(value(keys, "ended", 24)).isEqualTo(ByteArray.utf8("e"));
+      assertThat(keys.get(ByteArray.utf8("deleted"), revision())).isNull();
     }
   }
 
@@ -187,8 +187,8 @@ class ReleasedDataTest {
     return Long.parseLong(expected.getProperty("revision"));
   }
 
-  private static Bytes value(KeyReading keys, String key, long revision) {
-    VersionedKeyValue found = keys.get(Bytes.utf8(key), revision);
+  private static ByteArray value(KeyReading keys, String key, long revision) {
+    VersionedKeyValue found = keys.get(ByteArray.utf8(key), revision);
     assertThat(found).as(key).isNotNull();
     return found.value();
   }

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyReading;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.state.RestoreMarker;
@@ -34,20 +34,21 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class RestoredClusterTest {
   private static final RandomSource RANDOM = new Random(7)::nextLong;
   private static final long LEASE = 7;
-  private static final Bytes LOCK = Bytes.utf8("locks/nightly");
+  private static final ByteArray LOCK = ByteArray.utf8("locks/nightly");
   private static final long BUMP_MIN = 1_000_000_000;
 
   @TempDir Path root;
 
-  private static long put(LocalCluster cluster, Bytes key, long leaseId) {
+  private static long put(LocalCluster cluster, ByteArray key, long leaseId) {
     Outcome outcome =
         cluster.apply(
-            new Command.Transact(Txn.of(new TxnOp.Put(key, key, leaseId, false, false, false))));
+            new Command.Transact(
+                Transaction.of(new TxnOp.Put(key, key, leaseId, false, false, false))));
     assertThat(outcome).isInstanceOf(Outcome.Transacted.class);
     return ((Outcome.Transacted) outcome).revision();
   }
 
-  private static VersionedKeyValue key(Replica replica, Bytes key) {
+  private static VersionedKeyValue key(Replica replica, ByteArray key) {
     try (KeyReading keys = replica.openKeys()) {
       return keys.get(key, keys.revision());
     }
@@ -65,7 +66,7 @@ class RestoredClusterTest {
       long clusterId = cluster.member("n1").clusterId();
       cluster.awaitSameState();
       try (StateCopy copy = cluster.replica("n2").copyState()) {
-        long lost = put(cluster, Bytes.utf8("after the backup"), 0);
+        long lost = put(cluster, ByteArray.utf8("after the backup"), 0);
         cluster.stopAll();
         for (String name : cluster.names()) {
           cluster.wipe(name);
@@ -77,12 +78,12 @@ class RestoredClusterTest {
                   LocalCluster.TOKEN,
                   "5f0c",
                   Set.copyOf(cluster.names()));
-          assertThat(member.clusterIdBySettings()).isEqualTo(copy.moment().clusterId());
+          assertThat(member.clusterIdBySettings()).isEqualTo(copy.summary().clusterId());
           member.create(copy, now(), RANDOM);
         }
         cluster.startAll();
         cluster.awaitLeader();
-        assertThat(put(cluster, Bytes.utf8("next"), 0)).isGreaterThan(lost + BUMP_MIN);
+        assertThat(put(cluster, ByteArray.utf8("next"), 0)).isGreaterThan(lost + BUMP_MIN);
       }
       cluster.awaitSameState();
       for (String name : cluster.names()) {
@@ -123,7 +124,7 @@ class RestoredClusterTest {
         // In place of a file.
         Path spare = root.resolve("spare");
         try (StateCopy copy = survivor.copyState()) {
-          assertThat(copy.moment().revision()).isEqualTo(token);
+          assertThat(copy.summary().revision()).isEqualTo(token);
           new RestoredMember(spare, "n1", cluster.addresses(), "spare", "5f0c", Set.of("n1"))
               .create(copy, now(), RANDOM);
         }
@@ -136,7 +137,7 @@ class RestoredClusterTest {
       cluster.start("n1");
       assertThat(cluster.awaitLeader()).isEqualTo("n1");
       assertThat(cluster.replica("n1").voters()).containsExactly("n1");
-      assertThat(put(cluster, Bytes.utf8("next"), 0)).isGreaterThan(BUMP_MIN);
+      assertThat(put(cluster, ByteArray.utf8("next"), 0)).isGreaterThan(BUMP_MIN);
 
       // A member of the former cluster detects the mismatch and stops without disrupting the new
       // cluster.

@@ -22,19 +22,19 @@ import io.leasehold.server.config.ServerConfig;
 import io.leasehold.server.contact.ClientConnections;
 import io.leasehold.server.contact.LastRenewals;
 import io.leasehold.server.forward.ForwardClient;
-import io.leasehold.server.forward.LeaseLists;
+import io.leasehold.server.forward.LeaseLister;
 import io.leasehold.server.history.AutoCompactor;
 import io.leasehold.server.history.HistoryGrowth;
 import io.leasehold.server.insight.Insight;
 import io.leasehold.server.insight.InsightService;
-import io.leasehold.server.insight.MemberFacts;
+import io.leasehold.server.insight.MemberDiagnostics;
 import io.leasehold.server.insight.MemberInsightService;
 import io.leasehold.server.keys.KeyReads;
 import io.leasehold.server.keys.KvService;
 import io.leasehold.server.keys.ReadMemory;
-import io.leasehold.server.lease.Descriptions;
+import io.leasehold.server.lease.HolderHeaders;
+import io.leasehold.server.lease.KeepAliveContext;
 import io.leasehold.server.lease.KeepAliveFrames;
-import io.leasehold.server.lease.KeepAlives;
 import io.leasehold.server.lease.LeaseService;
 import io.leasehold.server.lease.RenewalsService;
 import io.leasehold.server.lock.ClientKeyAccess;
@@ -88,7 +88,7 @@ final class ClientServices {
   private final Backups backups;
   private final ClientConnections connections;
   private final LastRenewals lastRenewals;
-  private final KeepAlives keepAlives;
+  private final KeepAliveContext keepAlives;
   private final Insight insight;
   private final MemberGauges gauges;
 
@@ -158,7 +158,7 @@ final class ClientServices {
         new LastRenewals(
             replica.leases(), environment.leaseClock(), environment.wallClock(), connections);
     this.keepAlives =
-        new KeepAlives(
+        new KeepAliveContext(
             router,
             auth.callers(),
             auth.renewals(),
@@ -191,15 +191,15 @@ final class ClientServices {
   }
 
   private Insight newInsight(MemberInsightService peerInsight, MeterRegistry registry) {
-    MemberFacts facts =
-        new MemberFacts(
+    MemberDiagnostics facts =
+        new MemberDiagnostics(
             config,
             replica,
             engine.members(),
             environment.leaseClock(),
             environment.wallClock(),
-            () -> OpenPorts.open(config, checksPermissions()),
-            () -> OpenPorts.readable(config, checksPermissions()));
+            () -> UnsecuredPorts.open(config, checksPermissions()),
+            () -> UnsecuredPorts.readable(config, checksPermissions()));
     peerInsight.start(lastRenewals, facts);
     return new Insight(
         facts,
@@ -224,7 +224,7 @@ final class ClientServices {
         new LeaseService(
             auth.access(),
             keepAlives,
-            new LeaseLists(config.name(), replica, engine::channel),
+            new LeaseLister(config.name(), replica, engine::channel),
             config.minTtl(),
             threads.bulkReads,
             keyReads,
@@ -302,7 +302,7 @@ final class ClientServices {
 
   /** Returns the interceptors of all calls; the last runs first. */
   List<ServerInterceptor> interceptors() {
-    return List.of(keepAlives.requireLeader(), new Descriptions(), auth.interceptor());
+    return List.of(keepAlives.requireLeader(), new HolderHeaders(), auth.interceptor());
   }
 
   /** Prepares a new HTTP/2 connection before it reads anything. */

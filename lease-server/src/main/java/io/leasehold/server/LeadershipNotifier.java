@@ -31,7 +31,7 @@ final class LeadershipNotifier {
   synchronized void changed() {
     Leadership now = leadership.get();
     parts.forEach(part -> part.accept(now));
-    sayReady(now);
+    logReady(now);
   }
 
   /**
@@ -44,7 +44,7 @@ final class LeadershipNotifier {
     changed();
   }
 
-  private void sayReady(Leadership now) {
+  private void logReady(Leadership now) {
     Consumer<String> due = ready;
     if (due != null && now.leader() != null) {
       ready = null;

@@ -194,7 +194,7 @@ public final class LeaseholdServer implements AutoCloseable {
     } catch (IOException e) {
       throw cannotListen("--listen-metrics-urls", config.listenMetrics(), e);
     }
-    notifier.portsAreOpen(this::sayReady);
+    notifier.portsAreOpen(this::logReady);
   }
 
   /** Returns the port on which clients are served, the first if there are several. */
@@ -247,9 +247,9 @@ public final class LeaseholdServer implements AutoCloseable {
   }
 
   /** Transfers leadership before disconnecting clients, so that they find a leader elsewhere. */
-  private void handOver(Duration patience) {
+  private void handOver(Duration timeout) {
     Replica replica = engine.replica();
-    if (patience.isZero() || !replica.leadership().isLeader() || replica.voters().size() < 2) {
+    if (timeout.isZero() || !replica.leadership().isLeader() || replica.voters().size() < 2) {
       return;
     }
     CountDownLatch isHandedOver = new CountDownLatch(1);
@@ -261,8 +261,8 @@ public final class LeaseholdServer implements AutoCloseable {
         });
     replica.transferLeadership();
     try {
-      if (!isHandedOver.await(patience.toMillis(), TimeUnit.MILLISECONDS)) {
-        log.warn("no other member took over within {} s", patience.toSeconds());
+      if (!isHandedOver.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+        log.warn("no other member took over within {} s", timeout.toSeconds());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -276,8 +276,8 @@ public final class LeaseholdServer implements AutoCloseable {
     }
   }
 
-  private void sayReady(String leader) {
-    OpenPorts.warn(config, services.checksPermissions());
+  private void logReady(String leader) {
+    UnsecuredPorts.warn(config, services.checksPermissions());
     if (config.listenClient().stream().anyMatch(HttpUrl::isWildcard)) {
       log.info(
           "clients are told to connect to {}; --advertise-client-urls names another address",

@@ -41,7 +41,7 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) throws InterruptedException {
-    lookUpNamesAnew();
+    shortenDnsCache();
     List<String> all = List.of(arguments);
     if (all.contains("--help") || all.contains("-h")) {
       System.out.print(Usage.help());
@@ -73,7 +73,7 @@ public final class Main {
    * default, set in its security properties, caches that for 10 s. Call before the first lookup,
    * which freezes the setting.
    */
-  static void lookUpNamesAnew() {
+  static void shortenDnsCache() {
     Security.setProperty("networkaddress.cache.ttl", ADDRESS_SECONDS);
     Security.setProperty("networkaddress.cache.negative.ttl", NO_ADDRESS_SECONDS);
   }
@@ -92,7 +92,7 @@ public final class Main {
     }
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server), "stop"));
     try {
-      OpenJars.of(ClassLoader.getSystemClassLoader());
+      PinnedJars.of(ClassLoader.getSystemClassLoader());
     } catch (IOException e) {
       LoggerFactory.getLogger(Main.class).warn("jars must stay where they are: {}", e.toString());
     }

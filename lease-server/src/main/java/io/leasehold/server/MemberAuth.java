@@ -6,13 +6,13 @@ import io.leasehold.raft.Replica;
 import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.AuditLog;
 import io.leasehold.server.auth.AuthDryRun;
-import io.leasehold.server.auth.Callers;
+import io.leasehold.server.auth.Authenticator;
+import io.leasehold.server.auth.DryRunDenialLog;
 import io.leasehold.server.auth.KeyFileException;
 import io.leasehold.server.auth.KeyViews;
-import io.leasehold.server.auth.RefusalReports;
-import io.leasehold.server.auth.RenewalRights;
-import io.leasehold.server.auth.RequestRates;
+import io.leasehold.server.auth.RenewalAuthorizer;
 import io.leasehold.server.auth.Tokens;
+import io.leasehold.server.auth.UserLimiter;
 import io.leasehold.server.auth.UserServices;
 import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.call.ServerEventLoops;
@@ -45,9 +45,9 @@ final class MemberAuth implements AutoCloseable {
   private final Tokens tokens;
   private final @Nullable AuditLog audit;
   private final ExecutorService passwordThreads;
-  private final Callers callers;
+  private final Authenticator callers;
   private final AccessChecker access;
-  private final RenewalRights renewals;
+  private final RenewalAuthorizer renewals;
   private final WatchAccess watches;
   private final AccessInterceptor interceptor;
   private final List<BindableService> services;
@@ -83,18 +83,18 @@ final class MemberAuth implements AutoCloseable {
             new ArrayBlockingQueue<>(PASSWORDS_MAX),
             ServerThreads.named("passwords"));
     this.callers =
-        new Callers(
+        new Authenticator(
             replica::auth,
             tokens,
             new CertificateNames(settings.certificateName()),
             environment.wallClock());
     this.access = new AccessChecker(replica::auth, replica.leases());
     KeyViews views = (reader, failed) -> keyReads.read(false, reader::accept, failed);
-    RefusalReports reports = new RefusalReports(registry);
+    DryRunDenialLog reports = new DryRunDenialLog(registry);
     AuthDryRun reporter = new AuthDryRun(access, reports, views);
-    RequestRates rates = new RequestRates(environment.clock());
+    UserLimiter rates = new UserLimiter(environment.clock());
     this.renewals =
-        new RenewalRights(
+        new RenewalAuthorizer(
             access, replica.leases(), views, router, reports, audit, environment.clock());
     this.watches = new WatchAccess(access, reporter, rates, audit);
     this.interceptor =
@@ -139,7 +139,7 @@ final class MemberAuth implements AutoCloseable {
             tokens::refresh, KEYS_REFRESH_SECONDS, KEYS_REFRESH_SECONDS, TimeUnit.SECONDS);
   }
 
-  Callers callers() {
+  Authenticator callers() {
     return callers;
   }
 
@@ -147,7 +147,7 @@ final class MemberAuth implements AutoCloseable {
     return access;
   }
 
-  RenewalRights renewals() {
+  RenewalAuthorizer renewals() {
     return renewals;
   }
 

@@ -98,7 +98,7 @@ final class MainTest {
     private PrintNameCache() {}
 
     public static void main(String[] arguments) throws ReflectiveOperationException {
-      Main.lookUpNamesAnew();
+      Main.shortenDnsCache();
       Class<?> policy = Class.forName("sun.net.InetAddressCachePolicy");
       System.out.println(
           policy.getMethod("get").invoke(null)

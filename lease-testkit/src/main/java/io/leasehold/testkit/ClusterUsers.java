@@ -6,8 +6,8 @@ import io.leasehold.core.auth.AuthMode;
 import io.leasehold.core.auth.Permission;
 import io.leasehold.core.auth.Role;
 import io.leasehold.core.auth.User;
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.time.RandomSource;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +22,7 @@ final class ClusterUsers {
   private static final int BCRYPT_COST = 4;
 
   private static final int TOKEN_KEY_LONGS = 4;
-  private static final Bytes ZERO_BYTE = Bytes.wrap(new byte[1]);
+  private static final ByteArray ZERO_BYTE = ByteArray.wrap(new byte[1]);
 
   private record Login(String password, List<String> prefixes) {}
 
@@ -52,7 +52,7 @@ final class ClusterUsers {
     while (tokenKey.hasRemaining()) {
       tokenKey.putLong(random.nextLong());
     }
-    changes.add(new AuthChange.Enable(AuthMode.ON, Bytes.wrap(tokenKey.array())));
+    changes.add(new AuthChange.Enable(AuthMode.ON, ByteArray.wrap(tokenKey.array())));
     return changes;
   }
 
@@ -70,8 +70,8 @@ final class ClusterUsers {
   }
 
   private static Permission below(String prefix) {
-    Bytes first = prefix.isEmpty() ? ZERO_BYTE : Bytes.utf8(prefix);
-    Bytes end = KeyRange.prefix(Bytes.utf8(prefix)).end();
+    ByteArray first = prefix.isEmpty() ? ZERO_BYTE : ByteArray.utf8(prefix);
+    ByteArray end = KeyBounds.prefix(ByteArray.utf8(prefix)).end();
     return new Permission(Permission.Kind.READ_WRITE, first, end == null ? ZERO_BYTE : end);
   }
 }

@@ -152,6 +152,10 @@ final class WireTest {
   void lostConnectionEndsItsCalls() throws Exception {
     Received received = new Received();
     unary(TIME_TO_LIVE, new byte[0], received);
+    // A server that stops before it has accepted the connection leaves it open.
+    Received answered = new Received();
+    unary(GRANT, new byte[0], answered);
+    answered.awaitEnd();
     server.shutdownNow();
     received.awaitEnd();
     assertThat(received.code).isEqualTo(Status.Code.UNAVAILABLE);

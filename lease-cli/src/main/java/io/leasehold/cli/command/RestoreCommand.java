@@ -70,7 +70,7 @@ final class RestoreCommand {
           new RestoredMember(target, name, members, token, backup.origin(), members.keySet()),
           bump,
           new SecureRandomSource());
-      revision = backup.moment().revision();
+      revision = backup.summary().revision();
     } catch (IOException e) {
       throw SnapshotCommands.failure(file, e);
     } catch (RaftStartException e) {

@@ -1,7 +1,7 @@
 package io.leasehold.core.auth;
 
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ public final class AccessRules {
     long ownerOf(long leaseId);
 
     /** Returns the first key at or after {@code from} that is attached to a lease, or null. */
-    @Nullable Bytes nextAttached(long leaseId, Bytes from);
+    @Nullable ByteArray nextAttached(long leaseId, ByteArray from);
   }
 
   /**
@@ -33,10 +33,10 @@ public final class AccessRules {
    *
    * @param user empty when the request names none
    */
-  public static @Nullable Denial decide(
+  public static @Nullable DenialReason decide(
       AuthState auth, String user, List<RequiredPermission> needs, Leases leases) {
     for (RequiredPermission need : needs) {
-      Denial denial = decide(auth, user, need, leases);
+      DenialReason denial = decide(auth, user, need, leases);
       if (denial != null) {
         return denial;
       }
@@ -45,38 +45,38 @@ public final class AccessRules {
   }
 
   /** As {@link #decide(AuthState, String, List, Leases)}, for one permission. */
-  public static @Nullable Denial decide(
+  public static @Nullable DenialReason decide(
       AuthState auth, String user, RequiredPermission need, Leases leases) {
     if (auth.mode() == AuthMode.OFF) {
       return null;
     }
     if (user.isEmpty()) {
-      return Denial.NO_USER;
+      return DenialReason.NO_USER;
     }
     EffectivePermissions rights = auth.rightsOf(user);
     if (rights == null) {
-      return Denial.NO_RIGHT;
+      return DenialReason.NO_RIGHT;
     }
-    return rights.isAdmin() || has(rights, need, leases) ? null : Denial.NO_RIGHT;
+    return rights.isAdmin() || has(rights, need, leases) ? null : DenialReason.NO_RIGHT;
   }
 
   private static boolean has(EffectivePermissions rights, RequiredPermission need, Leases leases) {
     User user = rights.user();
     if (need instanceof RequiredPermission.Keys keys) {
       return rights.cover(keys.verb(), keys.range());
-    } else if (need instanceof RequiredPermission.HoldLease hold) {
+    } else if (need instanceof RequiredPermission.RenewLease hold) {
       long owner = leases.ownerOf(hold.leaseId());
       return owner == Leases.NO_LEASE
           || owner == user.id()
           || coversKeys(rights, Verb.WRITE, hold.leaseId(), leases, owner == User.NO_ID);
-    } else if (need instanceof RequiredPermission.EndLease end) {
+    } else if (need instanceof RequiredPermission.RevokeLease end) {
       long owner = leases.ownerOf(end.leaseId());
       return owner == Leases.NO_LEASE
           || coversKeys(
               rights, Verb.WRITE, end.leaseId(), leases, owner == User.NO_ID || owner == user.id());
     } else if (need instanceof RequiredPermission.ReadAttached read) {
       return coversKeys(rights, Verb.READ, read.leaseId(), leases, true);
-    } else if (need instanceof RequiredPermission.KnowLease know) {
+    } else if (need instanceof RequiredPermission.ViewLease know) {
       long owner = leases.ownerOf(know.leaseId());
       return owner == user.id()
           || (owner == User.NO_ID && coversKeys(rights, Verb.READ, know.leaseId(), leases, true));
@@ -84,8 +84,8 @@ public final class AccessRules {
       return read.name().equals(user.name());
     } else if (need instanceof RequiredPermission.ReadRole read) {
       return user.roles().contains(read.name());
-    } else if (need instanceof RequiredPermission.Standing standing) {
-      return standing == RequiredPermission.Standing.USER;
+    } else if (need instanceof RequiredPermission.Level level) {
+      return level == RequiredPermission.Level.USER;
     }
     throw new IllegalStateException("no rule for " + need);
   }
@@ -98,16 +98,16 @@ public final class AccessRules {
    */
   private static boolean coversKeys(
       EffectivePermissions rights, Verb verb, long leaseId, Leases leases, boolean withoutKeys) {
-    Bytes key = leases.nextAttached(leaseId, Bytes.EMPTY);
+    ByteArray key = leases.nextAttached(leaseId, ByteArray.EMPTY);
     if (key == null) {
       return withoutKeys;
     }
     while (key != null) {
-      KeyRange around = rights.around(verb, key);
+      KeyBounds around = rights.around(verb, key);
       if (around == null) {
         return false;
       }
-      Bytes end = around.end();
+      ByteArray end = around.end();
       key = end == null ? null : leases.nextAttached(leaseId, end);
     }
     return true;

@@ -1,6 +1,6 @@
 package io.leasehold.core.auth;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 
 /**
  * Describes a replicated change of users, roles, limits, or of whether permissions are enforced.
@@ -13,7 +13,7 @@ public sealed interface AuthChange {
    * @param mode not {@link AuthMode#OFF}
    * @param tokenKey random; used if there is no token secret yet
    */
-  record Enable(AuthMode mode, Bytes tokenKey) implements AuthChange {
+  record Enable(AuthMode mode, ByteArray tokenKey) implements AuthChange {
     public Enable {
       if (mode == AuthMode.OFF || tokenKey.isEmpty()) {
         throw new IllegalArgumentException("rights are checked with a mode and a key for tokens");
@@ -53,11 +53,11 @@ public sealed interface AuthChange {
   record GrantPermission(String role, Permission permission) implements AuthChange {}
 
   /** Revokes a role's permission, identified by its key and range end. */
-  record RevokePermission(String role, Bytes key, Bytes rangeEnd) implements AuthChange {}
+  record RevokePermission(String role, ByteArray key, ByteArray rangeEnd) implements AuthChange {}
 
   /** Sets a limit, replacing one for the same subject. */
   record SetLimit(Limit limit) implements AuthChange {}
 
   /** Removes the limit for a subject, if there is one. */
-  record RemoveLimit(Limit.Kind kind, Bytes subject) implements AuthChange {}
+  record RemoveLimit(Limit.Kind kind, ByteArray subject) implements AuthChange {}
 }

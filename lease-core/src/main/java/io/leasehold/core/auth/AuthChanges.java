@@ -1,6 +1,6 @@
 package io.leasehold.core.auth;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -33,7 +33,7 @@ public final class AuthChanges {
     private final TreeSet<Limit> limits = new TreeSet<>(Limit.ORDER);
     private AuthMode mode;
     private long revision;
-    private Bytes tokenKey;
+    private ByteArray tokenKey;
 
     Draft(AuthState before) {
       this.users = new TreeMap<>(before.users);
@@ -106,7 +106,7 @@ public final class AuthChanges {
         return AuthResult.UNCHANGED;
       }
       mode = AuthMode.OFF;
-      tokenKey = Bytes.EMPTY;
+      tokenKey = ByteArray.EMPTY;
       return AuthResult.DONE;
     }
 
@@ -231,7 +231,7 @@ public final class AuthChanges {
       return AuthResult.DONE;
     }
 
-    private static List<Permission> others(Role role, Bytes key, Bytes rangeEnd) {
+    private static List<Permission> others(Role role, ByteArray key, ByteArray rangeEnd) {
       List<Permission> others = new ArrayList<>(role.permissions());
       others.removeIf(permission -> permission.isNamed(key, rangeEnd));
       return others;

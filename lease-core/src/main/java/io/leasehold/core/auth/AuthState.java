@@ -1,6 +1,6 @@
 package io.leasehold.core.auth;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.NavigableMap;
@@ -21,16 +21,16 @@ public final class AuthState {
       new AuthState(
           AuthMode.OFF,
           1,
-          Bytes.EMPTY,
+          ByteArray.EMPTY,
           new TreeMap<>(),
           new TreeMap<>(),
           new TreeSet<>(Limit.ORDER));
 
-  private static final Bytes EVERY_USER = Bytes.EMPTY;
+  private static final ByteArray EVERY_USER = ByteArray.EMPTY;
 
   final AuthMode mode;
   final long revision;
-  final Bytes tokenKey;
+  final ByteArray tokenKey;
   final NavigableMap<String, User> users;
   final NavigableMap<String, Role> roles;
   final NavigableSet<Limit> limits;
@@ -42,7 +42,7 @@ public final class AuthState {
   AuthState(
       AuthMode mode,
       long revision,
-      Bytes tokenKey,
+      ByteArray tokenKey,
       NavigableMap<String, User> users,
       NavigableMap<String, Role> roles,
       NavigableSet<Limit> limits) {
@@ -58,7 +58,7 @@ public final class AuthState {
   public static AuthState of(
       AuthMode mode,
       long revision,
-      Bytes tokenKey,
+      ByteArray tokenKey,
       Collection<User> users,
       Collection<Role> roles,
       Collection<Limit> limits) {
@@ -81,7 +81,7 @@ public final class AuthState {
   }
 
   /** Returns the secret that tokens are signed with; empty while login is disabled. */
-  public Bytes tokenKey() {
+  public ByteArray tokenKey() {
     return tokenKey;
   }
 
@@ -117,12 +117,12 @@ public final class AuthState {
     if (limits.isEmpty()) {
       return Long.MAX_VALUE;
     }
-    Limit own = find(kind, Bytes.utf8(user));
+    Limit own = find(kind, ByteArray.utf8(user));
     Limit limit = own == null ? find(kind, EVERY_USER) : own;
     return limit == null ? Long.MAX_VALUE : limit.most();
   }
 
-  private @Nullable Limit find(Limit.Kind kind, Bytes subject) {
+  private @Nullable Limit find(Limit.Kind kind, ByteArray subject) {
     Limit candidate = limits.ceiling(new Limit(kind, subject, 0));
     return candidate != null && candidate.kind() == kind && candidate.subject().equals(subject)
         ? candidate

@@ -1,14 +1,14 @@
 package io.leasehold.core.auth;
 
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Combines the key permissions of all of a user's roles, for permission checks. Immutable. */
 final class EffectivePermissions {
-  private static final KeyRange ALL_KEYS = new KeyRange(Bytes.EMPTY, null);
+  private static final KeyBounds ALL_KEYS = new KeyBounds(ByteArray.EMPTY, null);
 
   private final User user;
   private final KeyRanges readable;
@@ -25,8 +25,8 @@ final class EffectivePermissions {
       KeyRanges all = new KeyRanges(List.of(ALL_KEYS));
       return new EffectivePermissions(user, all, all);
     }
-    List<KeyRange> readable = new ArrayList<>();
-    List<KeyRange> writable = new ArrayList<>();
+    List<KeyBounds> readable = new ArrayList<>();
+    List<KeyBounds> writable = new ArrayList<>();
     for (String name : user.roles()) {
       Role role = auth.role(name);
       if (role == null) {
@@ -52,12 +52,12 @@ final class EffectivePermissions {
     return user.isAdmin();
   }
 
-  boolean cover(Verb verb, KeyRange range) {
+  boolean cover(Verb verb, KeyBounds range) {
     return (verb == Verb.READ ? readable : writable).cover(range);
   }
 
   /** Returns the range around a key that may be read or written; null when the key may not. */
-  @Nullable KeyRange around(Verb verb, Bytes key) {
+  @Nullable KeyBounds around(Verb verb, ByteArray key) {
     return (verb == Verb.READ ? readable : writable).containing(key);
   }
 }

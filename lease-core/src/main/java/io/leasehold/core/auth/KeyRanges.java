@@ -1,7 +1,7 @@
 package io.leasehold.core.auth;
 
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  * Immutable.
  */
 final class KeyRanges {
-  private final TreeMap<Bytes, KeyRange> byFirst = new TreeMap<>();
+  private final TreeMap<ByteArray, KeyBounds> byFirst = new TreeMap<>();
 
-  KeyRanges(Collection<KeyRange> ranges) {
-    List<KeyRange> inOrder = new ArrayList<>(ranges);
-    inOrder.removeIf(KeyRange::isEmpty);
-    inOrder.sort(Comparator.comparing(KeyRange::first));
-    KeyRange joined = null;
-    for (KeyRange next : inOrder) {
+  KeyRanges(Collection<KeyBounds> ranges) {
+    List<KeyBounds> inOrder = new ArrayList<>(ranges);
+    inOrder.removeIf(KeyBounds::isEmpty);
+    inOrder.sort(Comparator.comparing(KeyBounds::first));
+    KeyBounds joined = null;
+    for (KeyBounds next : inOrder) {
       joined = joined != null && touch(joined, next) ? join(joined, next) : next;
       byFirst.put(joined.first(), joined);
     }
@@ -31,33 +31,33 @@ final class KeyRanges {
   /**
    * Returns whether the second range, which does not start earlier, overlaps or adjoins the first.
    */
-  private static boolean touch(KeyRange first, KeyRange second) {
-    Bytes end = first.end();
+  private static boolean touch(KeyBounds first, KeyBounds second) {
+    ByteArray end = first.end();
     return end == null || second.first().compareTo(end) <= 0;
   }
 
-  private static KeyRange join(KeyRange first, KeyRange second) {
-    Bytes end = first.end();
-    Bytes otherEnd = second.end();
+  private static KeyBounds join(KeyBounds first, KeyBounds second) {
+    ByteArray end = first.end();
+    ByteArray otherEnd = second.end();
     if (end == null || otherEnd == null) {
-      return new KeyRange(first.first(), null);
+      return new KeyBounds(first.first(), null);
     }
-    return new KeyRange(first.first(), end.compareTo(otherEnd) >= 0 ? end : otherEnd);
+    return new KeyBounds(first.first(), end.compareTo(otherEnd) >= 0 ? end : otherEnd);
   }
 
   /** Returns the range that a key is in; null when it is in none. */
-  @Nullable KeyRange containing(Bytes key) {
-    Map.Entry<Bytes, KeyRange> candidate = byFirst.floorEntry(key);
+  @Nullable KeyBounds containing(ByteArray key) {
+    Map.Entry<ByteArray, KeyBounds> candidate = byFirst.floorEntry(key);
     return candidate != null && candidate.getValue().contains(key) ? candidate.getValue() : null;
   }
 
   /** Returns whether these ranges fully cover the given range. */
-  boolean cover(KeyRange range) {
-    KeyRange around = containing(range.first());
+  boolean cover(KeyBounds range) {
+    KeyBounds around = containing(range.first());
     if (around == null) {
       return false;
     }
-    Bytes end = around.end();
+    ByteArray end = around.end();
     return end == null || (range.end() != null && range.end().compareTo(end) <= 0);
   }
 }

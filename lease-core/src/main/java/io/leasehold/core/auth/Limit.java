@@ -1,6 +1,6 @@
 package io.leasehold.core.auth;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import java.util.Comparator;
 
 /**
@@ -9,7 +9,7 @@ import java.util.Comparator;
  * @param subject a user's name, or empty for each user without a limit of that kind; or a prefix
  * @param most the greatest number allowed
  */
-public record Limit(Kind kind, Bytes subject, long most) {
+public record Limit(Kind kind, ByteArray subject, long most) {
 
   /** The order in which limits are listed. */
   static final Comparator<Limit> ORDER =

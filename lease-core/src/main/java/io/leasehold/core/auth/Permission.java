@@ -1,7 +1,7 @@
 package io.leasehold.core.auth;
 
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import java.util.Comparator;
 
 /**
@@ -10,7 +10,7 @@ import java.util.Comparator;
  *
  * @param rangeEnd empty for the key alone, one zero byte for all keys from the key on
  */
-public record Permission(Kind kind, Bytes key, Bytes rangeEnd) {
+public record Permission(Kind kind, ByteArray key, ByteArray rangeEnd) {
 
   /** The order in which roles list their permissions. */
   static final Comparator<Permission> ORDER =
@@ -24,8 +24,8 @@ public record Permission(Kind kind, Bytes key, Bytes rangeEnd) {
   }
 
   /** Returns the range of keys that this permission covers. */
-  public KeyRange range() {
-    return KeyRange.of(key, rangeEnd);
+  public KeyBounds range() {
+    return KeyBounds.of(key, rangeEnd);
   }
 
   boolean permits(Verb verb) {
@@ -36,7 +36,7 @@ public record Permission(Kind kind, Bytes key, Bytes rangeEnd) {
     };
   }
 
-  boolean isNamed(Bytes otherKey, Bytes otherRangeEnd) {
+  boolean isNamed(ByteArray otherKey, ByteArray otherRangeEnd) {
     return key.equals(otherKey) && rangeEnd.equals(otherRangeEnd);
   }
 }

@@ -1,8 +1,8 @@
 package io.leasehold.core.auth;
 
 import io.leasehold.core.key.Comparison;
-import io.leasehold.core.key.KeyRange;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.KeyBounds;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,16 +18,16 @@ public final class TxnPermissions {
    * Returns the permissions that a transaction requires, in operation order. An empty transaction
    * still requires a user.
    */
-  public static List<RequiredPermission> of(Txn txn) {
+  public static List<RequiredPermission> of(Transaction txn) {
     List<RequiredPermission> needs = new ArrayList<>();
     add(txn, needs);
     if (needs.isEmpty()) {
-      needs.add(RequiredPermission.Standing.USER);
+      needs.add(RequiredPermission.Level.USER);
     }
     return needs;
   }
 
-  private static void add(Txn txn, List<RequiredPermission> needs) {
+  private static void add(Transaction txn, List<RequiredPermission> needs) {
     for (Comparison comparison : txn.comparisons()) {
       needs.add(new RequiredPermission.Keys(Verb.READ, comparison.range()));
     }
@@ -39,13 +39,13 @@ public final class TxnPermissions {
     if (op instanceof TxnOp.Range range) {
       needs.add(new RequiredPermission.Keys(Verb.READ, range.query().range()));
     } else if (op instanceof TxnOp.Put put) {
-      KeyRange key = KeyRange.single(put.key());
+      KeyBounds key = KeyBounds.single(put.key());
       needs.add(new RequiredPermission.Keys(Verb.WRITE, key));
       if (put.wantsPrevious()) {
         needs.add(new RequiredPermission.Keys(Verb.READ, key));
       }
       if (put.leaseId() != 0) {
-        needs.add(new RequiredPermission.HoldLease(put.leaseId()));
+        needs.add(new RequiredPermission.RenewLease(put.leaseId()));
       }
     } else if (op instanceof TxnOp.DeleteRange delete) {
       needs.add(new RequiredPermission.Keys(Verb.WRITE, delete.range()));

@@ -1,7 +1,7 @@
 package io.leasehold.core.command;
 
 import io.leasehold.core.auth.AuthChange;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.member.MemberChange;
 import java.util.List;
 
@@ -82,7 +82,8 @@ public sealed interface Command {
    * @param timeMillis the total time for which leaders have kept leases; 0 for the recorded value
    * @param fenceTerm takes effect only in an entry of this term
    */
-  record Checkpoint(LeaseIds leaseIds, Millis remainingMillis, long timeMillis, long fenceTerm)
+  record Checkpoint(
+      LeaseIds leaseIds, RemainingTimes remainingMillis, long timeMillis, long fenceTerm)
       implements Command {
     public Checkpoint {
       if (leaseIds.size() == 0 && timeMillis == 0) {
@@ -144,7 +145,7 @@ public sealed interface Command {
   record ChangeMembers(MemberChange change) implements Command {}
 
   /** Runs a transaction, which reads and changes keys atomically. */
-  record Transact(Txn txn) implements Command {}
+  record Transact(Transaction txn) implements Command {}
 
   /**
    * Compacts the history of keys before a revision.

@@ -1,8 +1,8 @@
 package io.leasehold.core.command;
 
 import io.leasehold.core.auth.AuthResult;
+import io.leasehold.core.key.BranchResult;
 import io.leasehold.core.key.KeyRefusal;
-import io.leasehold.core.key.TxnResult;
 import io.leasehold.core.member.MemberRefusal;
 
 /**
@@ -56,7 +56,7 @@ public sealed interface Outcome {
    *
    * @param revision revision of the key space after it; the transaction's own when it changed keys
    */
-  record Transacted(long revision, TxnResult result) implements Outcome {}
+  record Transacted(long revision, BranchResult result) implements Outcome {}
 
   /** History before {@code compactedRevision} is gone. */
   record Compacted(long compactedRevision, long revision) implements Outcome {}

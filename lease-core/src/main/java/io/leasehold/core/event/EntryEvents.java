@@ -1,6 +1,6 @@
 package io.leasehold.core.event;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.lease.Lease;
 import java.util.List;
 
@@ -21,8 +21,8 @@ import java.util.List;
 public record EntryEvents(
     long index,
     long revision,
-    Bytes kept,
-    Bytes passing,
+    ByteArray kept,
+    ByteArray passing,
     List<EndedLeases> ended,
     int keysDeleted,
     int keysOverwritten,

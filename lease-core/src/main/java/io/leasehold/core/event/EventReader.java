@@ -3,7 +3,7 @@ package io.leasehold.core.event;
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.Description;
 import io.leasehold.core.key.Attachment;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.lease.Holder;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -25,7 +25,7 @@ public final class EventReader {
   private final Consumer<TimedEvent> events;
   private final List<Holder> holders = new ArrayList<>();
 
-  private EventReader(long index, Bytes record, Consumer<TimedEvent> events) {
+  private EventReader(long index, ByteArray record, Consumer<TimedEvent> events) {
     this.index = index;
     this.in = ByteBuffer.wrap(record.array());
     int version = in.get();
@@ -43,7 +43,7 @@ public final class EventReader {
    * @param record {@link EntryEvents#kept} or {@link EntryEvents#passing}; may be empty
    * @throws IllegalArgumentException if it is damaged, or written by a newer version
    */
-  public static void read(long index, Bytes record, Consumer<TimedEvent> events) {
+  public static void read(long index, ByteArray record, Consumer<TimedEvent> events) {
     if (record.isEmpty()) {
       return;
     }
@@ -58,7 +58,7 @@ public final class EventReader {
   }
 
   /** Returns when the first entry was proposed, without reading more. */
-  public static long timeMillis(Bytes record) {
+  public static long timeMillis(ByteArray record) {
     return ByteBuffer.wrap(record.array()).getLong(1);
   }
 
@@ -119,7 +119,7 @@ public final class EventReader {
   }
 
   private Attachment attachment() {
-    Bytes key = bytes();
+    ByteArray key = bytes();
     long createRevision = number();
     long sinceMillis = in.getLong();
     return new Attachment(key, createRevision, sinceMillis, bytes());
@@ -170,17 +170,17 @@ public final class EventReader {
   }
 
   private String text() {
-    Bytes utf8 = bytes();
+    ByteArray utf8 = bytes();
     return utf8.isEmpty() ? "" : new String(utf8.array(), StandardCharsets.UTF_8);
   }
 
-  private Bytes bytes() {
+  private ByteArray bytes() {
     int length = (int) number();
     if (length < 0 || length > in.remaining()) {
       throw new BufferUnderflowException();
     }
     int from = in.position();
     in.position(from + length);
-    return Bytes.wrap(Arrays.copyOfRange(in.array(), from, from + length));
+    return ByteArray.wrap(Arrays.copyOfRange(in.array(), from, from + length));
   }
 }

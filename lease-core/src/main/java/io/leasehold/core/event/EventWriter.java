@@ -2,7 +2,7 @@ package io.leasehold.core.event;
 
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.key.Attachment;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.lease.Holder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -45,8 +45,8 @@ final class EventWriter {
     holders.clear();
   }
 
-  Bytes toBytes() {
-    return length == 0 ? Bytes.EMPTY : Bytes.wrap(Arrays.copyOf(bytes, length));
+  ByteArray toBytes() {
+    return length == 0 ? ByteArray.EMPTY : ByteArray.wrap(Arrays.copyOf(bytes, length));
   }
 
   void putByte(int value) {
@@ -73,7 +73,7 @@ final class EventWriter {
     }
   }
 
-  void putBytes(Bytes value) {
+  void putBytes(ByteArray value) {
     putArray(value.array());
   }
 

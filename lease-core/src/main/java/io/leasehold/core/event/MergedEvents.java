@@ -1,7 +1,7 @@
 package io.leasehold.core.event;
 
 import io.leasehold.core.key.Attachment;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import java.util.Collection;
 
 /**
@@ -15,7 +15,7 @@ public final class MergedEvents {
   private MergedEvents() {}
 
   /** Returns whether a record was written by this class. */
-  public static boolean isMerged(Bytes record) {
+  public static boolean isMerged(ByteArray record) {
     return record.length() > FIRST_MARK_AT && record.array()[FIRST_MARK_AT] == EventFormat.ENTRY;
   }
 
@@ -24,7 +24,7 @@ public final class MergedEvents {
    *
    * @param events in order, at least one, of the kinds that are stored
    */
-  public static Bytes write(Collection<TimedEvent> events) {
+  public static ByteArray write(Collection<TimedEvent> events) {
     EventWriter out = new EventWriter();
     EventPosition last = null;
     for (TimedEvent timed : events) {

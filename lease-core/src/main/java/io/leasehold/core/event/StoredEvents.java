@@ -1,6 +1,6 @@
 package io.leasehold.core.event;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 
 /**
  * Holds the encoded cluster events of one log entry, as read from the state store.
@@ -8,4 +8,4 @@ import io.leasehold.core.key.Bytes;
  * @param index of the entry
  * @param record see {@link EventReader}
  */
-public record StoredEvents(long index, Bytes record) {}
+public record StoredEvents(long index, ByteArray record) {}

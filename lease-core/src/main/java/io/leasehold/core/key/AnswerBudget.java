@@ -17,14 +17,14 @@ public interface AnswerBudget {
         }
 
         @Override
-        public void giveBack(long bytes) {}
+        public void release(long bytes) {}
       };
 
   /** Reserves bytes; returns false and reserves nothing if they exceed the budget. */
   boolean take(long bytes);
 
   /** Releases reserved bytes that are no longer needed. */
-  void giveBack(long bytes);
+  void release(long bytes);
 
   /** Returns the approximate memory size of a key, including its value if loaded. */
   static long sizeOf(VersionedKeyValue keyValue) {

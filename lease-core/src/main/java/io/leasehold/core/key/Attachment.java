@@ -11,13 +11,13 @@ import java.util.Arrays;
  *     leader of that time; 0 when it is not on record
  * @param value the beginning of the value that the key had then
  */
-public record Attachment(Bytes key, long createRevision, long sinceMillis, Bytes value) {
+public record Attachment(ByteArray key, long createRevision, long sinceMillis, ByteArray value) {
   /** Maximum recorded length of a value: enough for a host, a name or an address. */
   public static final int VALUE_BYTES_MAX = 64;
 
   /** Returns an attachment without recorded details. */
-  public static Attachment of(Bytes key) {
-    return new Attachment(key, 0, 0, Bytes.EMPTY);
+  public static Attachment of(ByteArray key) {
+    return new Attachment(key, 0, 0, ByteArray.EMPTY);
   }
 
   /** Returns the description of a key that has been attached since a moment. */
@@ -25,10 +25,10 @@ public record Attachment(Bytes key, long createRevision, long sinceMillis, Bytes
     return new Attachment(now.key(), now.createRevision(), sinceMillis, beginning(now.value()));
   }
 
-  private static Bytes beginning(Bytes value) {
+  private static ByteArray beginning(ByteArray value) {
     return value.length() <= VALUE_BYTES_MAX
         ? value
-        : Bytes.wrap(Arrays.copyOf(value.array(), VALUE_BYTES_MAX));
+        : ByteArray.wrap(Arrays.copyOf(value.array(), VALUE_BYTES_MAX));
   }
 
   /** Returns whether anything besides the key is recorded. */

@@ -8,7 +8,7 @@ package io.leasehold.core.key;
  * @param value what to compare with, when the target is the value; else empty
  */
 public record Comparison(
-    KeyRange range, Target target, Relation relation, long number, Bytes value) {
+    KeyBounds range, Target target, Relation relation, long number, ByteArray value) {
 
   /** The field of a key that is compared. */
   public enum Target {

@@ -36,7 +36,7 @@ final class EntryBudget implements AnswerBudget {
   }
 
   @Override
-  public void giveBack(long bytes) {
+  public void release(long bytes) {
     spent -= bytes;
   }
 }

@@ -5,7 +5,7 @@ package io.leasehold.core.key;
  * receive it. A revision changes a key at most once.
  */
 public sealed interface KeyEvent {
-  Bytes key();
+  ByteArray key();
 
   /** Returns the revision of the change. */
   long revision();
@@ -13,7 +13,7 @@ public sealed interface KeyEvent {
   /** The key was written. */
   record Put(VersionedKeyValue keyValue) implements KeyEvent {
     @Override
-    public Bytes key() {
+    public ByteArray key() {
       return keyValue.key();
     }
 
@@ -24,5 +24,5 @@ public sealed interface KeyEvent {
   }
 
   /** The key was deleted, by request or with its lease. */
-  record Deleted(Bytes key, long revision) implements KeyEvent {}
+  record Deleted(ByteArray key, long revision) implements KeyEvent {}
 }

@@ -42,7 +42,7 @@ final class KeyHash {
     return add(add(hash, COMPACTED), revision);
   }
 
-  private static long add(long hash, Bytes bytes) {
+  private static long add(long hash, ByteArray bytes) {
     byte[] array = bytes.array();
     long h = add(hash, array.length);
     int i = 0;

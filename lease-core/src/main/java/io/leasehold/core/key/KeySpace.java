@@ -74,14 +74,14 @@ public final class KeySpace {
   /**
    * Runs a read-only transaction. Any thread with exclusive use of the view.
    *
-   * @param txn one that {@link Txn#isReadOnly}
+   * @param txn one that {@link Transaction#isReadOnly}
    * @param budget must have room for the response
    */
-  public static TxnAnswer read(RangeView view, Txn txn, AnswerBudget budget) {
+  public static TxnOutcome read(RangeView view, Transaction txn, AnswerBudget budget) {
     if (!txn.isReadOnly()) {
       throw new IllegalArgumentException("a transaction that writes must go through the log");
     }
-    return new TxnRun(view, KeySpace::hasNoLeases, budget).run(txn);
+    return new TxnEvaluator(view, KeySpace::hasNoLeases, budget).run(txn);
   }
 
   /** A read-only transaction refers to no lease that must exist. */
@@ -132,23 +132,23 @@ public final class KeySpace {
   }
 
   /** Runs a transaction: at one new revision if it changes a key, else at none. */
-  public TxnAnswer transact(Txn txn) {
+  public TxnOutcome transact(Transaction txn) {
     TxnOp.DeleteRange announced = txn.announced();
     if (announced != null) {
       store.willDelete(announced.range(), announced.wantsPrevious());
     }
     long takenBefore = budget.spent();
-    TxnRun run = new TxnRun(store.pending(), leaseExists, budget);
-    TxnAnswer answer = run.run(txn);
-    if (answer instanceof TxnAnswer.Refused refused) {
+    TxnEvaluator run = new TxnEvaluator(store.pending(), leaseExists, budget);
+    TxnOutcome answer = run.run(txn);
+    if (answer instanceof TxnOutcome.Refused refused) {
       budget.revert(takenBefore);
       return refused.why() == KeyRefusal.TOO_LARGE && takenBefore > 0
-          ? new TxnAnswer.Refused(KeyRefusal.TOO_MUCH_AT_ONCE)
+          ? new TxnOutcome.Refused(KeyRefusal.TOO_MUCH_AT_ONCE)
           : answer;
     }
     if (!limits.admit(store.pending(), run.changes())) {
       budget.revert(takenBefore);
-      return new TxnAnswer.Refused(KeyRefusal.KEY_LIMIT);
+      return new TxnOutcome.Refused(KeyRefusal.KEY_LIMIT);
     }
     write(run.changes());
     return answer;
@@ -159,7 +159,7 @@ public final class KeySpace {
     if (events.isEmpty()) {
       return;
     }
-    KeyRange deleted = changes.onlyDeleted();
+    KeyBounds deleted = changes.onlyDeleted();
     if (deleted == null) {
       store.write(changes.ownRevision(), events);
     } else {
@@ -167,10 +167,10 @@ public final class KeySpace {
     }
     detached = 0;
     changes.forEachChange(this::attach);
-    tell(changes.ownRevision(), events);
+    publish(changes.ownRevision(), events);
   }
 
-  private void attach(Bytes key, TxnChanges.Change change) {
+  private void attach(ByteArray key, TxnChanges.Change change) {
     if (change.isRecreated()) {
       store.recreated(key);
     }
@@ -190,7 +190,7 @@ public final class KeySpace {
     }
   }
 
-  private void detach(Bytes key, TxnChanges.Change change) {
+  private void detach(ByteArray key, TxnChanges.Change change) {
     long leaseId = change.leaseBefore();
     Attachment known =
         entryMillis != 0 && detached++ < DESCRIBED_MAX
@@ -215,7 +215,7 @@ public final class KeySpace {
     now.forEachAttachment(
         leaseId,
         attachment -> {
-          Bytes key = attachment.key();
+          ByteArray key = attachment.key();
           bytesTakenByEnds += AnswerBudget.KEY_OVERHEAD_BYTES + key.length();
           events.add(new KeyEvent.Deleted(key, revision));
           attachments.ended(attachment);
@@ -232,7 +232,7 @@ public final class KeySpace {
     }
     store.write(revision, events);
     store.detachAll(leaseId);
-    tell(revision, events);
+    publish(revision, events);
   }
 
   /**
@@ -262,7 +262,7 @@ public final class KeySpace {
     listener.skippedTo(revision);
   }
 
-  private void tell(long revision, List<KeyEvent> events) {
+  private void publish(long revision, List<KeyEvent> events) {
     long hash = store.keysHash();
     for (KeyEvent event : events) {
       hash = KeyHash.changed(hash, event);

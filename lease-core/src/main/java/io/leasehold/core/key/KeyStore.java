@@ -33,7 +33,7 @@ public interface KeyStore {
    *
    * @param deletions of all keys in the range, in order
    */
-  default void deleteRange(long revision, KeyRange range, List<KeyEvent> deletions) {
+  default void deleteRange(long revision, KeyBounds range, List<KeyEvent> deletions) {
     write(revision, deletions);
   }
 
@@ -42,13 +42,13 @@ public interface KeyStore {
    *
    * @param wantsValues whether their values will be read too
    */
-  default void willDelete(KeyRange range, boolean wantsValues) {}
+  default void willDelete(KeyBounds range, boolean wantsValues) {}
 
   /**
    * Records that a key existed before the last revision although it was created at that revision: a
    * transaction deleted it and put it again.
    */
-  default void recreated(Bytes key) {}
+  default void recreated(ByteArray key) {}
 
   /**
    * Writes one revision at which all keys that are attached to a lease are deleted and detached, in
@@ -62,20 +62,20 @@ public interface KeyStore {
   void deleteAttached(long revision, long leaseId);
 
   /** Records that a key is attached to a lease. */
-  void attach(long leaseId, Bytes key);
+  void attach(long leaseId, ByteArray key);
 
-  /** As {@link #attach(long, Bytes)}, with details to record. */
+  /** As {@link #attach(long, ByteArray)}, with details to record. */
   default void attach(long leaseId, Attachment attachment) {
     attach(leaseId, attachment.key());
   }
 
   /** Returns the recorded details of a key that is attached to a lease. */
-  default Attachment attachment(long leaseId, Bytes key) {
+  default Attachment attachment(long leaseId, ByteArray key) {
     return Attachment.of(key);
   }
 
   /** Records that a key is no longer attached to a lease. */
-  void detach(long leaseId, Bytes key);
+  void detach(long leaseId, ByteArray key);
 
   /** Records that no key is attached to a lease any more. */
   void detachAll(long leaseId);

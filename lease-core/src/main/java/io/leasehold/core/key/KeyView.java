@@ -12,7 +12,7 @@ public interface KeyView extends RangeView {
   void forEachEvent(long first, long last, Visitor<KeyEvent> visitor);
 
   /** Visits the keys attached to a lease in this view's newest revision, in key order. */
-  void forEachAttached(long leaseId, Visitor<Bytes> visitor);
+  void forEachAttached(long leaseId, Visitor<ByteArray> visitor);
 
   /** As {@link #forEachAttached}, with the recorded details of each key. */
   default void forEachAttachment(long leaseId, Visitor<Attachment> visitor) {
@@ -23,8 +23,8 @@ public interface KeyView extends RangeView {
    * Returns the first key at or after {@code from} that is attached to a lease in this view's
    * newest revision, or null. Storage skips the keys before it without reading them.
    */
-  default @Nullable Bytes nextAttached(long leaseId, Bytes from) {
-    AtomicReference<@Nullable Bytes> next = new AtomicReference<>();
+  default @Nullable ByteArray nextAttached(long leaseId, ByteArray from) {
+    AtomicReference<@Nullable ByteArray> next = new AtomicReference<>();
     forEachAttached(
         leaseId,
         key -> {

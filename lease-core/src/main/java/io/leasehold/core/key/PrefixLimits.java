@@ -13,7 +13,7 @@ public record PrefixLimits(List<PrefixLimit> limits) {
   public static final PrefixLimits NONE = new PrefixLimits(List.of());
 
   /** The greatest number of keys that one prefix may have. */
-  public record PrefixLimit(Bytes prefix, long most) {}
+  public record PrefixLimit(ByteArray prefix, long most) {}
 
   public PrefixLimits {
     limits = List.copyOf(limits);
@@ -30,7 +30,7 @@ public record PrefixLimits(List<PrefixLimit> limits) {
             }
           });
       if (added[0] > 0
-          && before.count(KeyRange.prefix(limit.prefix()), before.revision()) + added[0]
+          && before.count(KeyBounds.prefix(limit.prefix()), before.revision()) + added[0]
               > limit.most()) {
         return false;
       }

@@ -63,7 +63,7 @@ public final class RangeQueries {
    */
   static void visit(
       RangeView view,
-      KeyRange range,
+      KeyBounds range,
       long revision,
       boolean wantsValues,
       KeyView.Visitor<VersionedKeyValue> visitor) {
@@ -133,7 +133,7 @@ public final class RangeQueries {
           boolean goesOn =
               keep(kept, sortsValues ? keyValue : asked(query, keyValue), budget, found);
           if (kept.size() > limit(query)) {
-            budget.giveBack(AnswerBudget.sizeOf(kept.remove()));
+            budget.release(AnswerBudget.sizeOf(kept.remove()));
             found.more = true;
           }
           return goesOn;

@@ -10,7 +10,7 @@ package io.leasehold.core.key;
  * @param countOnly leave the keys out too
  */
 public record RangeQuery(
-    KeyRange range,
+    KeyBounds range,
     long revision,
     long limit,
     SortTarget sortTarget,
@@ -39,7 +39,7 @@ public record RangeQuery(
   }
 
   /** Returns the query for everything in a range, newest revision, in key order. */
-  public static RangeQuery all(KeyRange range) {
+  public static RangeQuery all(KeyBounds range) {
     return new RangeQuery(range, 0, 0, SortTarget.KEY, SortOrder.NONE, 0, 0, 0, 0, false, false);
   }
 }

@@ -18,28 +18,28 @@ public interface RangeView {
   long compactedRevision();
 
   /** Returns a key as it was at a revision, or null when it did not exist. */
-  @Nullable VersionedKeyValue get(Bytes key, long revision);
+  @Nullable VersionedKeyValue get(ByteArray key, long revision);
 
   /**
    * As {@link #get}, for a caller that ignores the value: it may be missing, which saves reading
    * it.
    */
-  default @Nullable VersionedKeyValue getWithoutValue(Bytes key, long revision) {
+  default @Nullable VersionedKeyValue getWithoutValue(ByteArray key, long revision) {
     return get(key, revision);
   }
 
   /** Visits the keys of a range as they were at a revision, in key order. */
-  void forEach(KeyRange range, long revision, KeyView.Visitor<VersionedKeyValue> visitor);
+  void forEach(KeyBounds range, long revision, KeyView.Visitor<VersionedKeyValue> visitor);
 
   /**
    * As {@link #forEach}, for a visitor that ignores values: these may be missing, which saves
    * reading them.
    */
   default void forEachWithoutValue(
-      KeyRange range, long revision, KeyView.Visitor<VersionedKeyValue> visitor) {
+      KeyBounds range, long revision, KeyView.Visitor<VersionedKeyValue> visitor) {
     forEach(range, revision, visitor);
   }
 
   /** Returns how many keys of a range there were at a revision. */
-  long count(KeyRange range, long revision);
+  long count(KeyBounds range, long revision);
 }

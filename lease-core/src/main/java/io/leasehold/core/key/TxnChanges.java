@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 final class TxnChanges implements RangeView {
   private final RangeView before;
   private final long revisionBefore;
-  private final TreeMap<Bytes, Change> changes = new TreeMap<>();
+  private final TreeMap<ByteArray, Change> changes = new TreeMap<>();
 
   /** The changed keys in the order in which they first changed. */
-  private final List<Bytes> order = new ArrayList<>();
+  private final List<ByteArray> order = new ArrayList<>();
 
   /** The first deletion, as long as nothing else was changed: it may be of very many keys. */
   private @Nullable Deletion only;
@@ -30,7 +30,7 @@ final class TxnChanges implements RangeView {
    *
    * @param keys in order, with or without their values
    */
-  private record Deletion(KeyRange range, List<VersionedKeyValue> keys) {}
+  private record Deletion(KeyBounds range, List<VersionedKeyValue> keys) {}
 
   /**
    * Describes the transaction's change to one key.
@@ -58,7 +58,7 @@ final class TxnChanges implements RangeView {
   /** Receives a changed key. */
   @FunctionalInterface
   interface ChangeVisitor {
-    void changed(Bytes key, Change change);
+    void changed(ByteArray key, Change change);
   }
 
   TxnChanges(RangeView before) {
@@ -94,7 +94,7 @@ final class TxnChanges implements RangeView {
    *
    * @param previous what {@link #forEachWithoutValue} visited in it
    */
-  void deleteAll(KeyRange range, List<VersionedKeyValue> previous) {
+  void deleteAll(KeyBounds range, List<VersionedKeyValue> previous) {
     if (changes.isEmpty() && only == null && !previous.isEmpty()) {
       only = new Deletion(range, previous);
     } else {
@@ -103,7 +103,7 @@ final class TxnChanges implements RangeView {
   }
 
   /** Returns the range whose keys are gone, if nothing else was changed; else null. */
-  @Nullable KeyRange onlyDeleted() {
+  @Nullable KeyBounds onlyDeleted() {
     return only == null ? null : only.range();
   }
 
@@ -120,7 +120,7 @@ final class TxnChanges implements RangeView {
   }
 
   private void change(
-      Bytes key, @Nullable VersionedKeyValue previous, @Nullable VersionedKeyValue now) {
+      ByteArray key, @Nullable VersionedKeyValue previous, @Nullable VersionedKeyValue now) {
     spread();
     Change first = changes.get(key);
     if (first == null) {
@@ -142,7 +142,7 @@ final class TxnChanges implements RangeView {
       return deletions(only.keys());
     }
     List<KeyEvent> events = new ArrayList<>(order.size());
-    for (Bytes key : order) {
+    for (ByteArray key : order) {
       Change change = Objects.requireNonNull(changes.get(key));
       VersionedKeyValue now = change.now();
       if (now != null) {
@@ -185,7 +185,7 @@ final class TxnChanges implements RangeView {
   }
 
   @Override
-  public @Nullable VersionedKeyValue get(Bytes key, long revision) {
+  public @Nullable VersionedKeyValue get(ByteArray key, long revision) {
     if (revision <= revisionBefore) {
       return before.get(key, revision);
     }
@@ -195,7 +195,7 @@ final class TxnChanges implements RangeView {
   }
 
   @Override
-  public @Nullable VersionedKeyValue getWithoutValue(Bytes key, long revision) {
+  public @Nullable VersionedKeyValue getWithoutValue(ByteArray key, long revision) {
     if (revision <= revisionBefore) {
       return before.getWithoutValue(key, revision);
     }
@@ -206,7 +206,7 @@ final class TxnChanges implements RangeView {
 
   @Override
   public void forEachWithoutValue(
-      KeyRange range, long revision, KeyView.Visitor<VersionedKeyValue> visitor) {
+      KeyBounds range, long revision, KeyView.Visitor<VersionedKeyValue> visitor) {
     if (revision <= revisionBefore) {
       before.forEachWithoutValue(range, revision, visitor);
     } else {
@@ -215,7 +215,7 @@ final class TxnChanges implements RangeView {
   }
 
   @Override
-  public void forEach(KeyRange range, long revision, KeyView.Visitor<VersionedKeyValue> visitor) {
+  public void forEach(KeyBounds range, long revision, KeyView.Visitor<VersionedKeyValue> visitor) {
     if (revision <= revisionBefore) {
       before.forEach(range, revision, visitor);
       return;
@@ -227,7 +227,7 @@ final class TxnChanges implements RangeView {
   }
 
   @Override
-  public long count(KeyRange range, long revision) {
+  public long count(KeyBounds range, long revision) {
     if (revision <= revisionBefore) {
       return before.count(range, revision);
     }
@@ -239,7 +239,7 @@ final class TxnChanges implements RangeView {
     return count;
   }
 
-  private NavigableMap<Bytes, Change> changesIn(KeyRange range) {
+  private NavigableMap<ByteArray, Change> changesIn(KeyBounds range) {
     return range.end() == null
         ? changes.tailMap(range.first(), true)
         : changes.subMap(range.first(), true, range.end(), false);
@@ -247,12 +247,12 @@ final class TxnChanges implements RangeView {
 
   /** Merges existing and changed keys in key order. */
   private static final class Merge implements KeyView.Visitor<VersionedKeyValue> {
-    private final Iterator<Map.Entry<Bytes, Change>> changed;
+    private final Iterator<Map.Entry<ByteArray, Change>> changed;
     private final KeyView.Visitor<VersionedKeyValue> visitor;
-    private Map.@Nullable Entry<Bytes, Change> next;
+    private Map.@Nullable Entry<ByteArray, Change> next;
     private boolean goesOn = true;
 
-    Merge(NavigableMap<Bytes, Change> changes, KeyView.Visitor<VersionedKeyValue> visitor) {
+    Merge(NavigableMap<ByteArray, Change> changes, KeyView.Visitor<VersionedKeyValue> visitor) {
       this.changed = changes.entrySet().iterator();
       this.visitor = visitor;
       step();

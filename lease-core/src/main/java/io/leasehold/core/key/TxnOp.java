@@ -15,8 +15,8 @@ public sealed interface TxnOp {
    * @param wantsPrevious return the previous version
    */
   record Put(
-      Bytes key,
-      Bytes value,
+      ByteArray key,
+      ByteArray value,
       long leaseId,
       boolean keepsValue,
       boolean keepsLease,
@@ -24,8 +24,8 @@ public sealed interface TxnOp {
       implements TxnOp {}
 
   /** Deletes the keys of a range. */
-  record DeleteRange(KeyRange range, boolean wantsPrevious) implements TxnOp {}
+  record DeleteRange(KeyBounds range, boolean wantsPrevious) implements TxnOp {}
 
   /** A transaction within a transaction, at the same revision. */
-  record Nested(Txn txn) implements TxnOp {}
+  record Nested(Transaction txn) implements TxnOp {}
 }

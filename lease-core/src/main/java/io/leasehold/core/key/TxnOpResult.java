@@ -38,5 +38,5 @@ public sealed interface TxnOpResult {
   }
 
   /** Holds the result of a nested transaction. */
-  record Nested(TxnResult result) implements TxnOpResult {}
+  record Nested(BranchResult result) implements TxnOpResult {}
 }

@@ -9,7 +9,12 @@ package io.leasehold.core.key;
  * @param leaseId the lease it is attached to, 0 for none
  */
 public record VersionedKeyValue(
-    Bytes key, Bytes value, long createRevision, long modRevision, long version, long leaseId) {
+    ByteArray key,
+    ByteArray value,
+    long createRevision,
+    long modRevision,
+    long version,
+    long leaseId) {
 
   /**
    * Returns whether the key was created at this version's revision. The version number does not
@@ -23,6 +28,7 @@ public record VersionedKeyValue(
   VersionedKeyValue withoutValue() {
     return value.isEmpty()
         ? this
-        : new VersionedKeyValue(key, Bytes.EMPTY, createRevision, modRevision, version, leaseId);
+        : new VersionedKeyValue(
+            key, ByteArray.EMPTY, createRevision, modRevision, version, leaseId);
   }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * without a lock.
  *
  * <p>Size on a 64-bit JVM with compressed references: 40 bytes, which is why the TTL is in two
- * pieces, and why the holder is in {@link HeldLease}.
+ * pieces, and why the holder is in {@link LeaseWithHolder}.
  */
 public class Lease {
   /*
@@ -155,7 +155,7 @@ public class Lease {
   }
 
   /** Records that a key is, or may be, attached to the lease. Apply thread only. */
-  public final void noteKeys() {
+  public final void markKeysAttached() {
     packed = packed | MAY_HAVE_KEYS;
   }
 

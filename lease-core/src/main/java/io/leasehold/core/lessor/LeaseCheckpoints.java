@@ -2,8 +2,8 @@ package io.leasehold.core.lessor;
 
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LeaseIds;
-import io.leasehold.core.command.Millis;
 import io.leasehold.core.command.Outcome;
+import io.leasehold.core.command.RemainingTimes;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.log.ProposalResult;
 import java.util.ArrayList;
@@ -124,7 +124,7 @@ final class LeaseCheckpoints {
     boolean hasAdvanced = leaseTimeMillis(nowNanos) > context.leases.timeMillis();
     if (hasAdvanced && !isTimeInFlight) {
       isTimeInFlight = true;
-      propose(LeaseIds.of(), Millis.of(), nowNanos, isRecorded -> isTimeInFlight = false);
+      propose(LeaseIds.of(), RemainingTimes.of(), nowNanos, isRecorded -> isTimeInFlight = false);
     }
   }
 
@@ -193,7 +193,7 @@ final class LeaseCheckpoints {
     checkpointsInFlight++;
     propose(
         LeaseIds.of(Arrays.copyOf(leaseIds, count)),
-        Millis.of(Arrays.copyOf(remainingMillis, count)),
+        RemainingTimes.of(Arrays.copyOf(remainingMillis, count)),
         nowNanos,
         isRecorded -> {
           checkpointsInFlight--;
@@ -209,7 +209,7 @@ final class LeaseCheckpoints {
    * @param nowNanos when the remaining times were computed
    */
   private void propose(
-      LeaseIds ids, Millis remaining, long nowNanos, Consumer<Boolean> whenAnswered) {
+      LeaseIds ids, RemainingTimes remaining, long nowNanos, Consumer<Boolean> whenAnswered) {
     context.log.propose(
         new Command.Checkpoint(ids, remaining, leaseTimeMillis(nowNanos), context.term),
         context.term,
@@ -282,7 +282,7 @@ final class LeaseCheckpoints {
       long[] ids = clearing.leaseIds();
       context.log.propose(
           new Command.Checkpoint(
-              LeaseIds.of(ids), Millis.zeros(ids.length), TIME_ON_RECORD, context.term),
+              LeaseIds.of(ids), RemainingTimes.zeros(ids.length), TIME_ON_RECORD, context.term),
           context.term,
           result -> context.postAnswer(() -> clearingAnswered(clearing, result)));
     }

@@ -44,7 +44,7 @@ final class LeaseExpiry {
   private final ArrayDeque<Expired> expired = new ArrayDeque<>();
 
   /** Leases whose revoke was rejected or has an unknown outcome. */
-  private final ArrayDeque<Expired> unsettled = new ArrayDeque<>();
+  private final ArrayDeque<Expired> undecided = new ArrayDeque<>();
 
   private long repeatAtNanos;
   private int commandsInFlight;
@@ -85,7 +85,7 @@ final class LeaseExpiry {
 
   /** Ensures that a marked lease ends when its revoke has an unknown outcome. */
   void ensureEnd(Lease lease) {
-    unsettled.add(new Expired(lease, context.clock.nanoTime()));
+    undecided.add(new Expired(lease, context.clock.nanoTime()));
   }
 
   /** Proposes the revoke of the leases that were added. */
@@ -100,25 +100,25 @@ final class LeaseExpiry {
    *
    * @param isBeingRevoked returns whether a client's revoke of a lease with this ID is pending
    */
-  void repeatUnsettled(long nowNanos, LongPredicate isBeingRevoked) {
-    if (unsettled.isEmpty() || nowNanos - repeatAtNanos < 0) {
+  void retryUndecided(long nowNanos, LongPredicate isBeingRevoked) {
+    if (undecided.isEmpty() || nowNanos - repeatAtNanos < 0) {
       return;
     }
     // The ID of a lease that is gone may be another lease's by now. So may that of a lease which a
     // client revokes: another member may have applied that already, and a grant follow in the log.
     List<Expired> revoked = new ArrayList<>();
-    for (int i = unsettled.size(); i > 0; i--) {
-      Expired next = unsettled.remove();
+    for (int i = undecided.size(); i > 0; i--) {
+      Expired next = undecided.remove();
       if (isBeingRevoked.test(next.lease().id())) {
         revoked.add(next);
       } else if (!Lease.isGone(next.lease().word())) {
-        unsettled.add(next);
+        undecided.add(next);
       }
     }
-    while (!unsettled.isEmpty() && sizeLimit(nowNanos) > 0) {
-      proposeNext(unsettled);
+    while (!undecided.isEmpty() && sizeLimit(nowNanos) > 0) {
+      proposeNext(undecided);
     }
-    unsettled.addAll(revoked);
+    undecided.addAll(revoked);
   }
 
   private void proposeNext(Queue<Expired> queue) {
@@ -144,7 +144,7 @@ final class LeaseExpiry {
     if (!(result instanceof ProposalResult.Applied applied)) {
       // The leases stay marked until the log has ended them. Repeating a revoke that was applied
       // after all is harmless.
-      unsettled.addAll(batch);
+      undecided.addAll(batch);
       repeatAtNanos = now + REPEAT_NANOS;
     } else if (applied.outcome() instanceof Outcome.Fenced) {
       context.observer.fencedOff(batch.size());

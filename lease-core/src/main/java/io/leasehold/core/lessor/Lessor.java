@@ -216,8 +216,8 @@ public final class Lessor implements LeaseChangeListener {
    * as for {@link #renew}.
    *
    * @return milliseconds, never negative and never above the TTL; or {@link #NOT_FOUND}, {@link
-   *     #WAITS_FOR_LOG} while the lease is being ended (ask again after {@link #whenSettled}), or
-   *     {@link #NOT_LEADING}
+   *     #WAITS_FOR_LOG} while the lease is being ended (ask again after {@link
+   *     #whenRevokeDecided}), or {@link #NOT_LEADING}
    */
   public long remainingMillis(long leaseId, long nowNanos) {
     if (context.isDemoted()) {
@@ -242,8 +242,8 @@ public final class Lessor implements LeaseChangeListener {
    * Calls back once, when a lease that is being ended has ended, may be renewed again, or this
    * lessor was demoted.
    */
-  public void whenSettled(long leaseId, Runnable callback) {
-    context.post(() -> awaitSettled(leaseId, callback), callback);
+  public void whenRevokeDecided(long leaseId, Runnable callback) {
+    context.post(() -> awaitRevokeDecided(leaseId, callback), callback);
   }
 
   /**
@@ -292,7 +292,7 @@ public final class Lessor implements LeaseChangeListener {
     context.runMessages();
     context.inherited.scheduleNext(lease -> scheduler.schedule(lease, nowNanos));
     checkpoints.proposeClearings();
-    expiry.repeatUnsettled(nowNanos, revokes::isPending);
+    expiry.retryUndecided(nowNanos, revokes::isPending);
     scheduler.runDue(nowNanos, revokes::unscheduled);
     waiting = revokes.size() + context.awaitedLeases() + checkpoints.waitingRenewals();
     long next =
@@ -318,7 +318,7 @@ public final class Lessor implements LeaseChangeListener {
     waiting = 0;
   }
 
-  private void awaitSettled(long leaseId, Runnable callback) {
+  private void awaitRevokeDecided(long leaseId, Runnable callback) {
     Lease lease = context.lease(leaseId);
     long word = lease == null ? 0 : lease.word();
     if (context.isDemoted() || lease == null || !Lease.isScheduled(word) || !Lease.isEnding(word)) {

@@ -5,20 +5,20 @@ import io.leasehold.core.auth.AuthChange;
 import io.leasehold.core.auth.AuthChanges;
 import io.leasehold.core.auth.AuthMode;
 import io.leasehold.core.auth.AuthState;
-import io.leasehold.core.auth.Denial;
+import io.leasehold.core.auth.DenialReason;
 import io.leasehold.core.auth.Limit;
 import io.leasehold.core.auth.User;
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.Outcome;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyRefusal;
 import io.leasehold.core.key.KeyStore;
-import io.leasehold.core.lease.HeldLease;
 import io.leasehold.core.lease.Holder;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.LeaseTable;
+import io.leasehold.core.lease.LeaseWithHolder;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,7 @@ final class AccessControl implements AccessRules.Leases {
   /** How many leases each user owns, by the user's ID. */
   private final Map<Long, Long> owned = new HashMap<>();
 
-  private final Holders holders = new Holders();
+  private final HolderInterner holders = new HolderInterner();
   private AuthState auth = AuthState.INITIAL;
 
   AccessControl(StateStore store, KeyStore keyStore, LeaseTable leases) {
@@ -67,9 +67,10 @@ final class AccessControl implements AccessRules.Leases {
       return null;
     }
     String user = logged.client().user();
-    Denial denial = AccessRules.decide(auth, user, CommandPermissions.of(logged.command()), this);
+    DenialReason denial =
+        AccessRules.decide(auth, user, CommandPermissions.of(logged.command()), this);
     if (denial != null) {
-      return denial == Denial.NO_USER ? KeyRefusal.NO_USER : KeyRefusal.NO_RIGHT;
+      return denial == DenialReason.NO_USER ? KeyRefusal.NO_USER : KeyRefusal.NO_RIGHT;
     }
     return logged.command() instanceof Command.Grant
             && leasesOf(user) >= auth.limitOf(Limit.Kind.USER_LEASES, user)
@@ -115,10 +116,10 @@ final class AccessControl implements AccessRules.Leases {
     }
     if (holder.equals(Holder.UNKNOWN)) {
       return notesRenewals
-          ? new HeldLease(leaseId, ttlMillis, endMillis, Holder.UNKNOWN)
+          ? new LeaseWithHolder(leaseId, ttlMillis, endMillis, Holder.UNKNOWN)
           : new Lease(leaseId, ttlMillis, endMillis);
     }
-    return new HeldLease(leaseId, ttlMillis, endMillis, holders.add(holder));
+    return new LeaseWithHolder(leaseId, ttlMillis, endMillis, holders.add(holder));
   }
 
   void ended(Lease lease) {
@@ -139,7 +140,7 @@ final class AccessControl implements AccessRules.Leases {
   }
 
   @Override
-  public @Nullable Bytes nextAttached(long leaseId, Bytes from) {
+  public @Nullable ByteArray nextAttached(long leaseId, ByteArray from) {
     Lease lease = leases.get(leaseId);
     return lease == null || !lease.mayHaveKeys()
         ? null

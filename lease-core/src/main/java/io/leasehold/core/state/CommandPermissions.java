@@ -11,8 +11,8 @@ import java.util.List;
 
 /** Lists the permissions that a client needs to have a command applied. Stateless. */
 public final class CommandPermissions {
-  private static final List<RequiredPermission> USER = List.of(RequiredPermission.Standing.USER);
-  private static final List<RequiredPermission> ADMIN = List.of(RequiredPermission.Standing.ADMIN);
+  private static final List<RequiredPermission> USER = List.of(RequiredPermission.Level.USER);
+  private static final List<RequiredPermission> ADMIN = List.of(RequiredPermission.Level.ADMIN);
 
   private CommandPermissions() {}
 
@@ -51,7 +51,7 @@ public final class CommandPermissions {
   private static List<RequiredPermission> toEnd(LeaseIds leaseIds) {
     List<RequiredPermission> needs = new ArrayList<>(leaseIds.size());
     for (int i = 0; i < leaseIds.size(); i++) {
-      needs.add(new RequiredPermission.EndLease(leaseIds.get(i)));
+      needs.add(new RequiredPermission.RevokeLease(leaseIds.get(i)));
     }
     return needs;
   }

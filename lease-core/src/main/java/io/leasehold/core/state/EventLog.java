@@ -2,7 +2,7 @@ package io.leasehold.core.state;
 
 import io.leasehold.core.event.EventReader;
 import io.leasehold.core.event.MergedEvents;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
@@ -94,13 +94,13 @@ final class EventLog {
   }
 
   /** Stores the events of an entry, which must be later than all before. */
-  void add(long index, Bytes record) {
+  void add(long index, ByteArray record) {
     store.putEvents(index, record);
     count(index, record);
     reduceOldest(EventReader.timeMillis(record));
   }
 
-  private void count(long index, Bytes record) {
+  private void count(long index, ByteArray record) {
     long millis = EventReader.timeMillis(record);
     Segment last = segments.peekLast();
     if (last == null || last.isFull(millis)) {

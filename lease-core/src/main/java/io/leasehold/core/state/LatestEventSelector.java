@@ -3,7 +3,7 @@ package io.leasehold.core.state;
 import io.leasehold.core.event.ClusterEvent;
 import io.leasehold.core.event.TimedEvent;
 import io.leasehold.core.key.Attachment;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collection;
@@ -62,9 +62,9 @@ final class LatestEventSelector {
   }
 
   private boolean isSelected(long leaseId, Attachment key) {
-    Bytes path = key.key();
+    ByteArray path = key.key();
     int slash = lastSlash(path);
-    Tally tally = tallyOf(slash <= 0 ? path : Bytes.wrap(Arrays.copyOf(path.array(), slash)));
+    Tally tally = tallyOf(slash <= 0 ? path : ByteArray.wrap(Arrays.copyOf(path.array(), slash)));
     long token = key.createRevision();
     if (token > tally.leastToken && isInQueue(path, slash, leaseId)) {
       return false;
@@ -87,7 +87,7 @@ final class LatestEventSelector {
     return true;
   }
 
-  private static int lastSlash(Bytes key) {
+  private static int lastSlash(ByteArray key) {
     int at = key.length() - 1;
     while (at >= 0 && key.array()[at] != '/') {
       at--;
@@ -98,8 +98,8 @@ final class LatestEventSelector {
   /**
    * Returns whether a key is that of a lock or an election, which ends with the ID of its lease.
    */
-  private static boolean isInQueue(Bytes key, int slash, long leaseId) {
-    byte[] id = Bytes.utf8(Long.toHexString(leaseId)).array();
+  private static boolean isInQueue(ByteArray key, int slash, long leaseId) {
+    byte[] id = ByteArray.utf8(Long.toHexString(leaseId)).array();
     return slash > 0 && Arrays.equals(key.array(), slash + 1, key.length(), id, 0, id.length);
   }
 }

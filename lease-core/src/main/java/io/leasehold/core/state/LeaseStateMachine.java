@@ -18,7 +18,7 @@ import io.leasehold.core.key.KeySpace;
 import io.leasehold.core.key.KeyStore;
 import io.leasehold.core.key.PrefixLimits;
 import io.leasehold.core.key.PrefixLimits.PrefixLimit;
-import io.leasehold.core.key.TxnAnswer;
+import io.leasehold.core.key.TxnOutcome;
 import io.leasehold.core.lease.Holder;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.LeaseTable;
@@ -95,7 +95,7 @@ public final class LeaseStateMachine {
         new KeySpace(
             keyStore,
             leaseId -> leases.get(leaseId) != null,
-            this::noteKeys,
+            this::markKeysAttached,
             keyListener,
             deletedOneByOneMax);
     keys.observeAttachments(recorder);
@@ -124,7 +124,7 @@ public final class LeaseStateMachine {
           leases.put(lease);
           hash += RecordHash.of(lease);
         });
-    keyStore.forEachLeaseWithKeys(this::noteKeys);
+    keyStore.forEachLeaseWithKeys(this::markKeysAttached);
     members.reload();
     hash += members.hash();
     store.forEachAlarm(
@@ -134,10 +134,10 @@ public final class LeaseStateMachine {
         });
   }
 
-  private void noteKeys(long leaseId) {
+  private void markKeysAttached(long leaseId) {
     Lease lease = leases.get(leaseId);
     if (lease != null) {
-      lease.noteKeys();
+      lease.markKeysAttached();
     }
   }
 
@@ -417,11 +417,11 @@ public final class LeaseStateMachine {
     if (why != null) {
       return refused(why);
     }
-    TxnAnswer answer = keys.transact(transact.txn());
-    if (answer instanceof TxnAnswer.Refused refused) {
+    TxnOutcome answer = keys.transact(transact.txn());
+    if (answer instanceof TxnOutcome.Refused refused) {
       return refused(refused.why());
     }
-    return new Outcome.Transacted(keys.revision(), ((TxnAnswer.Ran) answer).result());
+    return new Outcome.Transacted(keys.revision(), ((TxnOutcome.Ran) answer).result());
   }
 
   private Outcome compact(Command.Compact compact) {

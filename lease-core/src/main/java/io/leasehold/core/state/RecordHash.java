@@ -7,7 +7,7 @@ import io.leasehold.core.auth.Permission;
 import io.leasehold.core.auth.Role;
 import io.leasehold.core.auth.User;
 import io.leasehold.core.command.ClusterVersion;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.lease.Holder;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.member.Membership;
@@ -39,7 +39,7 @@ final class RecordHash {
   }
 
   /** Hashes the events of an entry. Reads eight bytes at once, since there may be very many. */
-  static long of(long index, Bytes events) {
+  static long of(long index, ByteArray events) {
     byte[] array = events.array();
     long h = spread(index ^ 0x6576656eL);
     int at = 0;

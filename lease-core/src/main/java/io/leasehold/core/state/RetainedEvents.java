@@ -4,7 +4,7 @@ import io.leasehold.core.event.EventReader;
 import io.leasehold.core.event.MergedEvents;
 import io.leasehold.core.event.StoredEvents;
 import io.leasehold.core.event.TimedEvent;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -56,11 +56,11 @@ final class RetainedEvents {
   }
 
   /** Accounts for a stored record that follows all others. */
-  void count(long index, Bytes record) {
+  void count(long index, ByteArray record) {
     records.addLast(counted(index, record));
   }
 
-  private Stored counted(long index, Bytes record) {
+  private Stored counted(long index, ByteArray record) {
     return counted(new Stored(index, record.length(), RecordHash.of(index, record)));
   }
 
@@ -125,7 +125,7 @@ final class RetainedEvents {
   }
 
   private Stored written(long index, Collection<TimedEvent> events) {
-    Bytes record = MergedEvents.write(events);
+    ByteArray record = MergedEvents.write(events);
     store.putEvents(index, record);
     return counted(index, record);
   }

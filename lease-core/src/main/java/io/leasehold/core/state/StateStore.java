@@ -3,7 +3,7 @@ package io.leasehold.core.state;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.auth.User;
 import io.leasehold.core.event.StoredEvents;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.lease.Holder;
 import io.leasehold.core.member.Membership;
 import java.util.List;
@@ -44,7 +44,7 @@ public interface StateStore {
    *
    * @param record see {@link io.leasehold.core.event.EventReader}
    */
-  default void putEvents(long index, Bytes record) {}
+  default void putEvents(long index, ByteArray record) {}
 
   /** Deletes the events in a half-open range of log indexes. */
   default void deleteEvents(long fromIndex, long beforeIndex) {}
@@ -126,6 +126,6 @@ public interface StateStore {
   /** Receives the stored events of an entry. */
   @FunctionalInterface
   interface EventsVisitor {
-    void events(long index, Bytes record);
+    void events(long index, ByteArray record);
   }
 }

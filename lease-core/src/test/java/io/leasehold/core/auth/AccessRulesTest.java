@@ -2,11 +2,11 @@ package io.leasehold.core.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.Comparison;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.RangeQuery;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import java.util.HashMap;
 import java.util.List;
@@ -23,7 +23,7 @@ final class AccessRulesTest {
   private static final long OTHER = 3;
 
   private final Map<Long, Long> owners = new HashMap<>();
-  private final Map<Long, TreeSet<Bytes>> attached = new HashMap<>();
+  private final Map<Long, TreeSet<ByteArray>> attached = new HashMap<>();
   private int looks;
 
   private final AccessRules.Leases leases =
@@ -34,7 +34,7 @@ final class AccessRulesTest {
         }
 
         @Override
-        public @Nullable Bytes nextAttached(long leaseId, Bytes from) {
+        public @Nullable ByteArray nextAttached(long leaseId, ByteArray from) {
           looks++;
           return attached.getOrDefault(leaseId, new TreeSet<>()).ceiling(from);
         }
@@ -45,7 +45,7 @@ final class AccessRulesTest {
     return AuthState.of(
         AuthMode.ON,
         5,
-        Bytes.utf8("secret"),
+        ByteArray.utf8("secret"),
         List.of(
             new User("root", "", List.of("root"), 1, 1),
             new User("app", "", List.of("r"), 1, APP),
@@ -55,11 +55,12 @@ final class AccessRulesTest {
   }
 
   private static Permission permission(Permission.Kind kind, String key, String end) {
-    return new Permission(kind, Bytes.utf8(key), Bytes.utf8(end));
+    return new Permission(kind, ByteArray.utf8(key), ByteArray.utf8(end));
   }
 
   private static RequiredPermission keys(Verb verb, String key, String end) {
-    return new RequiredPermission.Keys(verb, KeyRange.of(Bytes.utf8(key), Bytes.utf8(end)));
+    return new RequiredPermission.Keys(
+        verb, KeyBounds.of(ByteArray.utf8(key), ByteArray.utf8(end)));
   }
 
   private boolean may(AuthState auth, RequiredPermission need) {
@@ -96,9 +97,9 @@ final class AccessRulesTest {
   void anonymousAndUnknownUsersAreDenied() {
     AuthState auth = with(permission(Permission.Kind.READ_WRITE, "a", OPEN_END));
     RequiredPermission need = keys(Verb.READ, "a", NO_END);
-    assertThat(AccessRules.decide(auth, "", need, leases)).isEqualTo(Denial.NO_USER);
-    assertThat(AccessRules.decide(auth, "ghost", need, leases)).isEqualTo(Denial.NO_RIGHT);
-    assertThat(AccessRules.decide(auth, "other", need, leases)).isEqualTo(Denial.NO_RIGHT);
+    assertThat(AccessRules.decide(auth, "", need, leases)).isEqualTo(DenialReason.NO_USER);
+    assertThat(AccessRules.decide(auth, "ghost", need, leases)).isEqualTo(DenialReason.NO_RIGHT);
+    assertThat(AccessRules.decide(auth, "other", need, leases)).isEqualTo(DenialReason.NO_RIGHT);
     assertThat(AccessRules.decide(auth, "root", need, leases)).isNull();
     assertThat(AccessRules.decide(AuthState.INITIAL, "", need, leases)).isNull();
   }
@@ -106,8 +107,8 @@ final class AccessRulesTest {
   @Test
   void administrationIsForAdministrators() {
     AuthState auth = with(permission(Permission.Kind.READ_WRITE, OPEN_END, OPEN_END));
-    assertThat(may(auth, RequiredPermission.Standing.USER)).isTrue();
-    assertThat(may(auth, RequiredPermission.Standing.ADMIN)).isFalse();
+    assertThat(may(auth, RequiredPermission.Level.USER)).isTrue();
+    assertThat(may(auth, RequiredPermission.Level.ADMIN)).isFalse();
     assertThat(may(auth, new RequiredPermission.ReadUser("app"))).isTrue();
     assertThat(may(auth, new RequiredPermission.ReadUser("root"))).isFalse();
     assertThat(may(auth, new RequiredPermission.ReadRole("r"))).isTrue();
@@ -118,29 +119,29 @@ final class AccessRulesTest {
   void aLeaseIsHeldByItsOwnerOrByWhoMayWriteItsKeys() {
     AuthState auth = with(permission(Permission.Kind.WRITE, "a", "b"));
     owners.putAll(Map.of(1L, APP, 2L, OTHER, 3L, User.NO_ID, 4L, OTHER, 5L, OTHER));
-    attached.put(1L, new TreeSet<>(List.of(Bytes.utf8("z"))));
-    attached.put(4L, new TreeSet<>(List.of(Bytes.utf8("a1"), Bytes.utf8("a2"))));
-    attached.put(5L, new TreeSet<>(List.of(Bytes.utf8("a1"), Bytes.utf8("b"))));
-    assertThat(may(auth, new RequiredPermission.HoldLease(1))).isTrue();
-    assertThat(may(auth, new RequiredPermission.HoldLease(2))).isFalse();
-    assertThat(may(auth, new RequiredPermission.HoldLease(3))).isTrue();
-    assertThat(may(auth, new RequiredPermission.HoldLease(4))).isTrue();
-    assertThat(may(auth, new RequiredPermission.HoldLease(5))).isFalse();
-    assertThat(may(auth, new RequiredPermission.HoldLease(99))).as("no such lease").isTrue();
+    attached.put(1L, new TreeSet<>(List.of(ByteArray.utf8("z"))));
+    attached.put(4L, new TreeSet<>(List.of(ByteArray.utf8("a1"), ByteArray.utf8("a2"))));
+    attached.put(5L, new TreeSet<>(List.of(ByteArray.utf8("a1"), ByteArray.utf8("b"))));
+    assertThat(may(auth, new RequiredPermission.RenewLease(1))).isTrue();
+    assertThat(may(auth, new RequiredPermission.RenewLease(2))).isFalse();
+    assertThat(may(auth, new RequiredPermission.RenewLease(3))).isTrue();
+    assertThat(may(auth, new RequiredPermission.RenewLease(4))).isTrue();
+    assertThat(may(auth, new RequiredPermission.RenewLease(5))).isFalse();
+    assertThat(may(auth, new RequiredPermission.RenewLease(99))).as("no such lease").isTrue();
   }
 
   @Test
   void aLeaseIsEndedByWhoMayWriteItsKeysAndWithoutKeysByItsOwner() {
     AuthState auth = with(permission(Permission.Kind.WRITE, "a", "b"));
     owners.putAll(Map.of(1L, APP, 2L, APP, 3L, OTHER, 4L, OTHER));
-    attached.put(1L, new TreeSet<>(List.of(Bytes.utf8("z"))));
-    attached.put(4L, new TreeSet<>(List.of(Bytes.utf8("a1"))));
-    assertThat(may(auth, new RequiredPermission.EndLease(1)))
+    attached.put(1L, new TreeSet<>(List.of(ByteArray.utf8("z"))));
+    attached.put(4L, new TreeSet<>(List.of(ByteArray.utf8("a1"))));
+    assertThat(may(auth, new RequiredPermission.RevokeLease(1)))
         .as("own, with a key of others")
         .isFalse();
-    assertThat(may(auth, new RequiredPermission.EndLease(2))).isTrue();
-    assertThat(may(auth, new RequiredPermission.EndLease(3))).isFalse();
-    assertThat(may(auth, new RequiredPermission.EndLease(4))).isTrue();
+    assertThat(may(auth, new RequiredPermission.RevokeLease(2))).isTrue();
+    assertThat(may(auth, new RequiredPermission.RevokeLease(3))).isFalse();
+    assertThat(may(auth, new RequiredPermission.RevokeLease(4))).isTrue();
   }
 
   @Test
@@ -150,42 +151,42 @@ final class AccessRulesTest {
             permission(Permission.Kind.WRITE, "a", "b"),
             permission(Permission.Kind.WRITE, "c", "d"));
     owners.put(1L, User.NO_ID);
-    TreeSet<Bytes> keys = new TreeSet<>();
+    TreeSet<ByteArray> keys = new TreeSet<>();
     for (int i = 0; i < 5000; i++) {
-      keys.add(Bytes.utf8("a" + i));
-      keys.add(Bytes.utf8("c" + i));
+      keys.add(ByteArray.utf8("a" + i));
+      keys.add(ByteArray.utf8("c" + i));
     }
     attached.put(1L, keys);
-    assertThat(may(auth, new RequiredPermission.HoldLease(1))).isTrue();
+    assertThat(may(auth, new RequiredPermission.RenewLease(1))).isTrue();
     assertThat(looks).isLessThanOrEqualTo(3);
   }
 
   @Test
   void aTransactionWithoutOperationsNeedsAUser() {
-    Txn empty = new Txn(List.of(), List.of(), List.of());
-    assertThat(TxnPermissions.of(empty)).containsExactly(RequiredPermission.Standing.USER);
-    assertThat(TxnPermissions.of(Txn.of(new TxnOp.Nested(empty))))
-        .containsExactly(RequiredPermission.Standing.USER);
+    Transaction empty = new Transaction(List.of(), List.of(), List.of());
+    assertThat(TxnPermissions.of(empty)).containsExactly(RequiredPermission.Level.USER);
+    assertThat(TxnPermissions.of(Transaction.of(new TxnOp.Nested(empty))))
+        .containsExactly(RequiredPermission.Level.USER);
   }
 
   @Test
   void aTransactionNeedsWhatAnyOfItsPartsNeeds() {
-    Bytes key = Bytes.utf8("k");
-    KeyRange single = KeyRange.single(key);
+    ByteArray key = ByteArray.utf8("k");
+    KeyBounds single = KeyBounds.single(key);
     Comparison comparison =
         new Comparison(
-            KeyRange.single(Bytes.utf8("c")),
+            KeyBounds.single(ByteArray.utf8("c")),
             Comparison.Target.VALUE,
             Comparison.Relation.EQUAL,
             0,
-            Bytes.EMPTY);
-    Txn inner =
-        new Txn(
+            ByteArray.EMPTY);
+    Transaction inner =
+        new Transaction(
             List.of(comparison),
-            List.of(new TxnOp.Put(key, Bytes.EMPTY, 7, false, false, true)),
+            List.of(new TxnOp.Put(key, ByteArray.EMPTY, 7, false, false, true)),
             List.of(new TxnOp.DeleteRange(single, true)));
-    Txn outer =
-        new Txn(
+    Transaction outer =
+        new Transaction(
             List.of(),
             List.of(new TxnOp.Range(RangeQuery.all(single))),
             List.of(new TxnOp.Nested(inner)));
@@ -197,7 +198,7 @@ final class AccessRulesTest {
             new RequiredPermission.Keys(Verb.READ, comparison.range()),
             write,
             read,
-            new RequiredPermission.HoldLease(7),
+            new RequiredPermission.RenewLease(7),
             write,
             read);
   }

@@ -2,12 +2,12 @@ package io.leasehold.core.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class AuthChangesTest {
-  private static final Bytes SECRET = Bytes.utf8("secret");
+  private static final ByteArray SECRET = ByteArray.utf8("secret");
 
   private AuthState state;
 
@@ -36,7 +36,7 @@ final class AuthChangesTest {
   }
 
   private static Permission read(String key, String end) {
-    return new Permission(Permission.Kind.READ, Bytes.utf8(key), Bytes.utf8(end));
+    return new Permission(Permission.Kind.READ, ByteArray.utf8(key), ByteArray.utf8(end));
   }
 
   @Test
@@ -67,12 +67,12 @@ final class AuthChangesTest {
   void theSecretOfTokensStaysWhenReportingBecomesRefusing() {
     addRoot();
     enable(AuthMode.REPORT_ONLY);
-    apply(new AuthChange.Enable(AuthMode.ON, Bytes.utf8("another")));
+    apply(new AuthChange.Enable(AuthMode.ON, ByteArray.utf8("another")));
     assertThat(state.tokenKey()).isEqualTo(SECRET);
     apply(new AuthChange.Disable());
     assertThat(state.tokenKey().isEmpty()).isTrue();
-    apply(new AuthChange.Enable(AuthMode.ON, Bytes.utf8("another")));
-    assertThat(state.tokenKey()).isEqualTo(Bytes.utf8("another"));
+    apply(new AuthChange.Enable(AuthMode.ON, ByteArray.utf8("another")));
+    assertThat(state.tokenKey()).isEqualTo(ByteArray.utf8("another"));
   }
 
   @Test
@@ -110,12 +110,13 @@ final class AuthChangesTest {
     apply(new AuthChange.AddRole("r"));
     apply(new AuthChange.GrantPermission("r", read("b", "")));
     apply(new AuthChange.GrantPermission("r", read("a", "c")));
-    Permission write = new Permission(Permission.Kind.WRITE, Bytes.utf8("b"), Bytes.EMPTY);
+    Permission write = new Permission(Permission.Kind.WRITE, ByteArray.utf8("b"), ByteArray.EMPTY);
     apply(new AuthChange.GrantPermission("r", write));
     assertThat(state.role("r").permissions()).containsExactly(read("a", "c"), write);
-    assertThat(apply(new AuthChange.RevokePermission("r", Bytes.utf8("a"), Bytes.EMPTY)))
+    assertThat(apply(new AuthChange.RevokePermission("r", ByteArray.utf8("a"), ByteArray.EMPTY)))
         .isEqualTo(AuthResult.PERMISSION_NOT_GRANTED);
-    assertThat(apply(new AuthChange.RevokePermission("r", Bytes.utf8("a"), Bytes.utf8("c"))))
+    assertThat(
+            apply(new AuthChange.RevokePermission("r", ByteArray.utf8("a"), ByteArray.utf8("c"))))
         .isEqualTo(AuthResult.DONE);
     assertThat(apply(new AuthChange.GrantPermission("r", read("", "\0"))))
         .isEqualTo(AuthResult.INVALID);
@@ -126,13 +127,13 @@ final class AuthChangesTest {
   @Test
   void aUsersOwnLimitOverridesTheDefault() {
     assertThat(state.limitOf(Limit.Kind.USER_LEASES, "a")).isEqualTo(Long.MAX_VALUE);
-    apply(new AuthChange.SetLimit(new Limit(Limit.Kind.USER_LEASES, Bytes.EMPTY, 10)));
-    apply(new AuthChange.SetLimit(new Limit(Limit.Kind.USER_LEASES, Bytes.utf8("a"), 20)));
-    apply(new AuthChange.SetLimit(new Limit(Limit.Kind.USER_LEASES, Bytes.utf8("a"), 30)));
+    apply(new AuthChange.SetLimit(new Limit(Limit.Kind.USER_LEASES, ByteArray.EMPTY, 10)));
+    apply(new AuthChange.SetLimit(new Limit(Limit.Kind.USER_LEASES, ByteArray.utf8("a"), 20)));
+    apply(new AuthChange.SetLimit(new Limit(Limit.Kind.USER_LEASES, ByteArray.utf8("a"), 30)));
     assertThat(state.limitOf(Limit.Kind.USER_LEASES, "a")).isEqualTo(30);
     assertThat(state.limitOf(Limit.Kind.USER_LEASES, "b")).isEqualTo(10);
     assertThat(state.limitOf(Limit.Kind.USER_WATCHERS, "a")).isEqualTo(Long.MAX_VALUE);
-    apply(new AuthChange.RemoveLimit(Limit.Kind.USER_LEASES, Bytes.utf8("a")));
+    apply(new AuthChange.RemoveLimit(Limit.Kind.USER_LEASES, ByteArray.utf8("a")));
     assertThat(state.limitOf(Limit.Kind.USER_LEASES, "a")).isEqualTo(10);
   }
 }

@@ -18,17 +18,17 @@ public abstract class ForwardingKeyView implements KeyView {
   }
 
   @Override
-  public @Nullable VersionedKeyValue get(Bytes key, long revision) {
+  public @Nullable VersionedKeyValue get(ByteArray key, long revision) {
     return delegate().get(key, revision);
   }
 
   @Override
-  public void forEach(KeyRange range, long revision, Visitor<VersionedKeyValue> visitor) {
+  public void forEach(KeyBounds range, long revision, Visitor<VersionedKeyValue> visitor) {
     delegate().forEach(range, revision, visitor);
   }
 
   @Override
-  public long count(KeyRange range, long revision) {
+  public long count(KeyBounds range, long revision) {
     return delegate().count(range, revision);
   }
 
@@ -38,7 +38,7 @@ public abstract class ForwardingKeyView implements KeyView {
   }
 
   @Override
-  public void forEachAttached(long leaseId, Visitor<Bytes> visitor) {
+  public void forEachAttached(long leaseId, Visitor<ByteArray> visitor) {
     delegate().forEachAttached(leaseId, visitor);
   }
 }

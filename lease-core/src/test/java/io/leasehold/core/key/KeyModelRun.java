@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * commands. Run it on every {@link KeyStore} implementation.
  */
 public final class KeyModelRun {
-  private static final KeyRange ALL = KeyRange.prefix(Bytes.EMPTY);
+  private static final KeyBounds ALL = KeyBounds.prefix(ByteArray.EMPTY);
 
   /** Keys of a lease beyond which its end does not name them: often exceeded here. */
   private static final int DELETED_ONE_BY_ONE_MAX = 1;
@@ -123,12 +123,12 @@ public final class KeyModelRun {
     assertThat(machine.leases().size()).isEqualTo(naive.leases.size());
     assertThat(machine.alarms()).isEqualTo(naive.alarms());
     for (long leaseId : RandomCommands.LEASES) {
-      List<Bytes> attached = new ArrayList<>();
+      List<ByteArray> attached = new ArrayList<>();
       view.forEachAttached(leaseId, attached::add);
       assertThat(attached).as("keys of %d", leaseId).isEqualTo(naive.attached(leaseId));
     }
     checkQuery(view, commands.query(revision));
-    Txn txn = commands.readOnlyTxn(revision);
+    Transaction txn = commands.readOnlyTxn(revision);
     assertThat(KeySpace.read(view, txn, AnswerBudget.UNBOUNDED)).isEqualTo(naive.answer(txn));
   }
 
@@ -150,15 +150,15 @@ public final class KeyModelRun {
     long oldest = Math.max(1, naive.compactedRevision());
     for (long revision = oldest; revision <= naive.revision(); revision++) {
       assertThat(keys(view, ALL, revision)).isEqualTo(naive.at(ALL, revision));
-      KeyRange range = commands.range();
+      KeyBounds range = commands.range();
       if (!range.isEmpty()) {
         assertThat(keys(view, range, revision)).isEqualTo(naive.at(range, revision));
         assertThat(view.count(range, revision)).isEqualTo(naive.at(range, revision).size());
       }
-      Bytes key = RandomCommands.KEYS.get(random.nextInt(RandomCommands.KEYS.size()));
+      ByteArray key = RandomCommands.KEYS.get(random.nextInt(RandomCommands.KEYS.size()));
       VersionedKeyValue keyValue = view.get(key, revision);
       assertThat(keyValue == null ? List.of() : List.of(keyValue))
-          .isEqualTo(naive.at(KeyRange.single(key), revision));
+          .isEqualTo(naive.at(KeyBounds.single(key), revision));
       assertThat(withoutValue(view.getWithoutValue(key, revision)))
           .isEqualTo(withoutValue(keyValue));
     }
@@ -192,7 +192,7 @@ public final class KeyModelRun {
     assertThat(some).isEqualTo(all.stream().filter(e -> e.revision() == from).toList());
   }
 
-  private static List<VersionedKeyValue> keys(KeyView view, KeyRange range, long revision) {
+  private static List<VersionedKeyValue> keys(KeyView view, KeyBounds range, long revision) {
     List<VersionedKeyValue> found = new ArrayList<>();
     view.forEach(range, revision, found::add);
     return found;

@@ -13,9 +13,9 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class KeySpaceTest {
-  private static final KeyRange ALL = KeyRange.prefix(Bytes.EMPTY);
+  private static final KeyBounds ALL = KeyBounds.prefix(ByteArray.EMPTY);
 
-  private static final Bytes BIG_VALUE = Bytes.wrap(new byte[1 << 20]);
+  private static final ByteArray BIG_VALUE = ByteArray.wrap(new byte[1 << 20]);
   private static final int BIG_KEYS = 40;
 
   private final MemoryKeyStore store = new MemoryKeyStore();
@@ -101,12 +101,12 @@ class KeySpaceTest {
   @Test
   void c59_keptValueMovesToAnotherLease() {
     run(put("k", "v", 1));
-    run(new TxnOp.Put(b("k"), Bytes.EMPTY, 2, true, false, false));
+    run(new TxnOp.Put(b("k"), ByteArray.EMPTY, 2, true, false, false));
     assertThat(get("k")).isEqualTo(new VersionedKeyValue(b("k"), b("v"), 2, 3, 2, 2));
     assertThat(attached(1)).isEmpty();
     assertThat(attached(2)).containsExactly(b("k"));
     assertRefused(
-        KeyRefusal.KEY_NOT_FOUND, new TxnOp.Put(b("none"), Bytes.EMPTY, 0, true, false, false));
+        KeyRefusal.KEY_NOT_FOUND, new TxnOp.Put(b("none"), ByteArray.EMPTY, 0, true, false, false));
   }
 
   @Test
@@ -131,8 +131,8 @@ class KeySpaceTest {
   @Test
   void c63_comparingTheValueOfAMissingKeyNeverHolds() {
     for (Relation relation : Relation.values()) {
-      assertThat(holds(KeyRange.single(b("none")), Target.VALUE, relation, 0, "")).isFalse();
-      assertThat(holds(KeyRange.single(b("none")), Target.VALUE, relation, 0, "v")).isFalse();
+      assertThat(holds(KeyBounds.single(b("none")), Target.VALUE, relation, 0, "")).isFalse();
+      assertThat(holds(KeyBounds.single(b("none")), Target.VALUE, relation, 0, "v")).isFalse();
     }
   }
 
@@ -141,7 +141,7 @@ class KeySpaceTest {
     put("a1", "v");
     put("a2", "v");
     put("a2", "v");
-    KeyRange range = KeyRange.prefix(b("a"));
+    KeyBounds range = KeyBounds.prefix(b("a"));
     assertThat(holds(range, Target.VERSION, Relation.GREATER, 0, "")).isTrue();
     assertThat(holds(range, Target.VERSION, Relation.EQUAL, 1, "")).isFalse();
     assertThat(holds(range, Target.VERSION, Relation.EQUAL, 2, "")).isFalse();
@@ -151,17 +151,17 @@ class KeySpaceTest {
   @Test
   void c64_rangeWithoutKeysIsComparedToZeros() {
     put("b", "v");
-    KeyRange range = KeyRange.prefix(b("a"));
+    KeyBounds range = KeyBounds.prefix(b("a"));
     assertThat(holds(range, Target.CREATE, Relation.EQUAL, 0, "")).isTrue();
     assertThat(holds(range, Target.VALUE, Relation.NOT_EQUAL, 0, "v")).isFalse();
-    KeyRange backwards = new KeyRange(b("c"), b("a"));
+    KeyBounds backwards = new KeyBounds(b("c"), b("a"));
     assertThat(holds(backwards, Target.MOD, Relation.EQUAL, 0, "")).isTrue();
   }
 
   @Test
   void c65_branchThatDoesNotRunIsNotChecked() {
-    Txn txn =
-        new Txn(
+    Transaction txn =
+        new Transaction(
             List.of(compare("none", Target.CREATE, Relation.GREATER, 0)),
             List.of(put("k", "v", 9)),
             List.of(put("k", "v", 1)));
@@ -178,7 +178,7 @@ class KeySpaceTest {
         KeyRefusal.LEASE_NOT_FOUND,
         put("new", "v", 1),
         delete("old"),
-        new TxnOp.Nested(Txn.of(put("k", "v", 9))));
+        new TxnOp.Nested(Transaction.of(put("k", "v", 9))));
     assertThat(keys.revision()).isEqualTo(2);
     assertThat(keys.hash()).isEqualTo(hash);
     assertThat(all()).extracting(VersionedKeyValue::key).containsExactly(b("old"));
@@ -190,7 +190,7 @@ class KeySpaceTest {
   void c66_rangeAfterAPutSeesItAndAllWritesShareARevision() {
     put("a", "v");
     put("c", "v");
-    TxnResult result =
+    BranchResult result =
         run(
             range(ALL),
             put("b", "v", 0),
@@ -208,7 +208,7 @@ class KeySpaceTest {
   @Test
   void c66_readingAnOldRevisionDoesNotSeeTheTransaction() {
     put("a", "v");
-    TxnResult result =
+    BranchResult result =
         run(
             delete("a"),
             new TxnOp.Range(new RangeQuery(ALL, 2, 0, key(), none(), 0, 0, 0, 0, false, false)));
@@ -226,10 +226,10 @@ class KeySpaceTest {
 
   @Test
   void c67_acquiringAFreeLockAnswersItsOwnCreation() {
-    Bytes lock = b("lock/1");
+    ByteArray lock = b("lock/1");
     RangeQuery owner =
         new RangeQuery(
-            KeyRange.prefix(b("lock/")),
+            KeyBounds.prefix(b("lock/")),
             0,
             1,
             RangeQuery.SortTarget.CREATE,
@@ -240,16 +240,16 @@ class KeySpaceTest {
             0,
             false,
             false);
-    Txn acquire =
-        new Txn(
+    Transaction acquire =
+        new Transaction(
             List.of(compare("lock/1", Target.CREATE, Relation.EQUAL, 0)),
             List.of(put("lock/1", "", 1), new TxnOp.Range(owner)),
-            List.of(range(KeyRange.single(lock)), new TxnOp.Range(owner)));
-    TxnResult first = transact(acquire);
+            List.of(range(KeyBounds.single(lock)), new TxnOp.Range(owner)));
+    BranchResult first = transact(acquire);
     assertThat(first.succeeded()).isTrue();
     assertThat(((TxnOpResult.Range) first.results().get(1)).keyValues())
-        .containsExactly(new VersionedKeyValue(lock, Bytes.EMPTY, 2, 2, 1, 1));
-    TxnResult again = transact(acquire);
+        .containsExactly(new VersionedKeyValue(lock, ByteArray.EMPTY, 2, 2, 1, 1));
+    BranchResult again = transact(acquire);
     assertThat(again.succeeded()).isFalse();
     assertThat(names(again.results().get(0))).containsExactly("lock/1");
     assertThat(keys.revision()).isEqualTo(2);
@@ -274,7 +274,7 @@ class KeySpaceTest {
       assertThat(holds("k", Target.VERSION, Relation.GREATER, number)).isEqualTo(number < 2);
       assertThat(holds("k", Target.VERSION, Relation.LESS, number)).isEqualTo(number > 2);
     }
-    KeyRange k = KeyRange.single(b("k"));
+    KeyBounds k = KeyBounds.single(b("k"));
     assertThat(holds(k, Target.VALUE, Relation.NOT_EQUAL, 0, "n")).isTrue();
     assertThat(holds(k, Target.VALUE, Relation.LESS, 0, "n")).isTrue();
     assertThat(holds(k, Target.VALUE, Relation.GREATER, 0, "n")).isFalse();
@@ -284,13 +284,13 @@ class KeySpaceTest {
 
   @Test
   void c73_nestedTransactionSharesTheRevision() {
-    Txn inner =
-        new Txn(
+    Transaction inner =
+        new Transaction(
             List.of(compare("a", Target.CREATE, Relation.GREATER, 0)),
             List.of(put("then", "v", 0)),
             List.of(put("else", "v", 0), range(ALL)));
-    TxnResult result = run(put("a", "v", 0), new TxnOp.Nested(inner), put("z", "v", 0));
-    TxnResult nested = ((TxnOpResult.Nested) result.results().get(1)).result();
+    BranchResult result = run(put("a", "v", 0), new TxnOp.Nested(inner), put("z", "v", 0));
+    BranchResult nested = ((TxnOpResult.Nested) result.results().get(1)).result();
     // Comparisons look at what was there before the outer transaction.
     assertThat(nested.succeeded()).isFalse();
     assertThat(names(nested.results().get(1))).containsExactly("a", "else");
@@ -300,14 +300,16 @@ class KeySpaceTest {
   @Test
   void c74_readOnlyTransactionIsAnsweredFromAView() {
     put("k", "v");
-    Txn txn =
-        new Txn(
+    Transaction txn =
+        new Transaction(
             List.of(compare("k", Target.VERSION, Relation.EQUAL, 1)),
             List.of(range(ALL)),
             List.of());
-    TxnAnswer answer = KeySpace.read(store, txn, AnswerBudget.UNBOUNDED);
-    assertThat(names(((TxnAnswer.Ran) answer).result().results().get(0))).containsExactly("k");
-    Txn writing = Txn.of(new TxnOp.Nested(new Txn(List.of(), List.of(), List.of(delete("k")))));
+    TxnOutcome answer = KeySpace.read(store, txn, AnswerBudget.UNBOUNDED);
+    assertThat(names(((TxnOutcome.Ran) answer).result().results().get(0))).containsExactly("k");
+    Transaction writing =
+        Transaction.of(
+            new TxnOp.Nested(new Transaction(List.of(), List.of(), List.of(delete("k")))));
     assertThatThrownBy(() -> KeySpace.read(store, writing, AnswerBudget.UNBOUNDED))
         .isInstanceOf(IllegalArgumentException.class);
   }
@@ -328,7 +330,7 @@ class KeySpaceTest {
     fill();
     keys.entryBegins();
     assertRefused(
-        KeyRefusal.TOO_LARGE, range(ALL), new TxnOp.DeleteRange(KeyRange.prefix(b("big")), true));
+        KeyRefusal.TOO_LARGE, range(ALL), new TxnOp.DeleteRange(KeyBounds.prefix(b("big")), true));
     assertThat(all()).hasSize(BIG_KEYS);
   }
 
@@ -337,7 +339,8 @@ class KeySpaceTest {
     fill();
     TxnOp[] puts = new TxnOp[2 * BIG_KEYS];
     Arrays.setAll(
-        puts, i -> new TxnOp.Put(b("big" + i % BIG_KEYS), Bytes.EMPTY, 0, true, false, i % 2 == 0));
+        puts,
+        i -> new TxnOp.Put(b("big" + i % BIG_KEYS), ByteArray.EMPTY, 0, true, false, i % 2 == 0));
     assertRefused(KeyRefusal.TOO_LARGE, puts);
   }
 
@@ -445,7 +448,7 @@ class KeySpaceTest {
     heard.clear();
     run(
         put("e", "v", 0),
-        new TxnOp.DeleteRange(new KeyRange(b("b"), b("e")), false),
+        new TxnOp.DeleteRange(new KeyBounds(b("b"), b("e")), false),
         put("a", "v", 0));
     assertThat(heard).containsExactly("4: +e -b -d +a");
   }
@@ -505,15 +508,15 @@ class KeySpaceTest {
   private static long hashAfter(TxnOp... ops) {
     KeySpace fresh = new KeySpace(new MemoryKeyStore(), lease -> true, KeyListener.NONE);
     for (TxnOp op : ops) {
-      fresh.transact(Txn.of(op));
+      fresh.transact(Transaction.of(op));
     }
     return fresh.hash();
   }
 
   // What the tests say in short
 
-  private static Bytes b(String text) {
-    return Bytes.utf8(text);
+  private static ByteArray b(String text) {
+    return ByteArray.utf8(text);
   }
 
   private static RangeQuery.SortTarget key() {
@@ -533,10 +536,10 @@ class KeySpaceTest {
   }
 
   private static TxnOp delete(String key) {
-    return new TxnOp.DeleteRange(KeyRange.single(b(key)), false);
+    return new TxnOp.DeleteRange(KeyBounds.single(b(key)), false);
   }
 
-  private static TxnOp range(KeyRange range) {
+  private static TxnOp range(KeyBounds range) {
     return new TxnOp.Range(RangeQuery.all(range));
   }
 
@@ -546,32 +549,32 @@ class KeySpaceTest {
   }
 
   private static Comparison compare(String key, Target target, Relation relation, long number) {
-    return new Comparison(KeyRange.single(b(key)), target, relation, number, Bytes.EMPTY);
+    return new Comparison(KeyBounds.single(b(key)), target, relation, number, ByteArray.EMPTY);
   }
 
   private boolean holds(String key, Target target, Relation relation, long number) {
-    return holds(KeyRange.single(b(key)), target, relation, number, "");
+    return holds(KeyBounds.single(b(key)), target, relation, number, "");
   }
 
   private boolean holds(
-      KeyRange range, Target target, Relation relation, long number, String value) {
+      KeyBounds range, Target target, Relation relation, long number, String value) {
     Comparison comparison = new Comparison(range, target, relation, number, b(value));
-    return transact(new Txn(List.of(comparison), List.of(), List.of())).succeeded();
+    return transact(new Transaction(List.of(comparison), List.of(), List.of())).succeeded();
   }
 
-  private TxnResult run(TxnOp... ops) {
-    return transact(new Txn(List.of(), Arrays.asList(ops), List.of()));
+  private BranchResult run(TxnOp... ops) {
+    return transact(new Transaction(List.of(), Arrays.asList(ops), List.of()));
   }
 
-  private TxnResult transact(Txn txn) {
-    TxnAnswer answer = keys.transact(txn);
-    assertThat(answer).isInstanceOf(TxnAnswer.Ran.class);
-    return ((TxnAnswer.Ran) answer).result();
+  private BranchResult transact(Transaction txn) {
+    TxnOutcome answer = keys.transact(txn);
+    assertThat(answer).isInstanceOf(TxnOutcome.Ran.class);
+    return ((TxnOutcome.Ran) answer).result();
   }
 
   private void assertRefused(KeyRefusal why, TxnOp... ops) {
-    assertThat(keys.transact(new Txn(List.of(), Arrays.asList(ops), List.of())))
-        .isEqualTo(new TxnAnswer.Refused(why));
+    assertThat(keys.transact(new Transaction(List.of(), Arrays.asList(ops), List.of())))
+        .isEqualTo(new TxnOutcome.Refused(why));
   }
 
   private void end(long leaseId) {
@@ -589,8 +592,8 @@ class KeySpaceTest {
     return all;
   }
 
-  private List<Bytes> attached(long leaseId) {
-    List<Bytes> attached = new ArrayList<>();
+  private List<ByteArray> attached(long leaseId) {
+    List<ByteArray> attached = new ArrayList<>();
     store.forEachAttached(leaseId, attached::add);
     return attached;
   }

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemoryKeyStore implements KeyStore, KeyView {
   /** Of each key its changes by revision, as far as they are needed. */
-  private final TreeMap<Bytes, NavigableMap<Long, KeyEvent>> versions = new TreeMap<>();
+  private final TreeMap<ByteArray, NavigableMap<Long, KeyEvent>> versions = new TreeMap<>();
 
   private final TreeMap<Long, List<KeyEvent>> history = new TreeMap<>();
-  private final TreeMap<Long, TreeMap<Bytes, Attachment>> attached = new TreeMap<>();
+  private final TreeMap<Long, TreeMap<ByteArray, Attachment>> attached = new TreeMap<>();
   private long revision = 1;
   private long compactedRevision;
   private long keysHash;
@@ -59,7 +59,7 @@ public final class MemoryKeyStore implements KeyStore, KeyView {
   @Override
   public void deleteAttached(long newRevision, long leaseId) {
     List<KeyEvent> events = new ArrayList<>();
-    for (Bytes key : attached.getOrDefault(leaseId, new TreeMap<>()).keySet()) {
+    for (ByteArray key : attached.getOrDefault(leaseId, new TreeMap<>()).keySet()) {
       events.add(new KeyEvent.Deleted(key, newRevision));
     }
     write(newRevision, events);
@@ -67,13 +67,13 @@ public final class MemoryKeyStore implements KeyStore, KeyView {
   }
 
   @Override
-  public void attach(long leaseId, Bytes key) {
+  public void attach(long leaseId, ByteArray key) {
     attach(leaseId, Attachment.of(key));
   }
 
   @Override
   public void attach(long leaseId, Attachment attachment) {
-    Bytes key = attachment.key();
+    ByteArray key = attachment.key();
     require(leaseId != 0, "attached to no lease: " + key);
     Attachment before =
         attached.computeIfAbsent(leaseId, id -> new TreeMap<>()).put(key, attachment);
@@ -81,13 +81,13 @@ public final class MemoryKeyStore implements KeyStore, KeyView {
   }
 
   @Override
-  public Attachment attachment(long leaseId, Bytes key) {
+  public Attachment attachment(long leaseId, ByteArray key) {
     return attached.getOrDefault(leaseId, new TreeMap<>()).getOrDefault(key, Attachment.of(key));
   }
 
   @Override
-  public void detach(long leaseId, Bytes key) {
-    TreeMap<Bytes, Attachment> keys = attached.get(leaseId);
+  public void detach(long leaseId, ByteArray key) {
+    TreeMap<ByteArray, Attachment> keys = attached.get(leaseId);
     require(keys != null && keys.remove(key) != null, key + " is not attached to " + leaseId);
   }
 
@@ -150,7 +150,7 @@ public final class MemoryKeyStore implements KeyStore, KeyView {
   }
 
   @Override
-  public @Nullable VersionedKeyValue get(Bytes key, long atRevision) {
+  public @Nullable VersionedKeyValue get(ByteArray key, long atRevision) {
     require(atRevision >= compactedRevision && atRevision <= revision, "asked for " + atRevision);
     NavigableMap<Long, KeyEvent> changes = versions.get(key);
     return changes == null ? null : at(changes, atRevision);
@@ -158,13 +158,13 @@ public final class MemoryKeyStore implements KeyStore, KeyView {
 
   /** Leaves the value out, so that a caller that needs it all the same is found. */
   @Override
-  public @Nullable VersionedKeyValue getWithoutValue(Bytes key, long atRevision) {
+  public @Nullable VersionedKeyValue getWithoutValue(ByteArray key, long atRevision) {
     VersionedKeyValue keyValue = get(key, atRevision);
     return keyValue == null ? null : keyValue.withoutValue();
   }
 
   @Override
-  public void forEach(KeyRange range, long atRevision, Visitor<VersionedKeyValue> visitor) {
+  public void forEach(KeyBounds range, long atRevision, Visitor<VersionedKeyValue> visitor) {
     require(atRevision >= compactedRevision && atRevision <= revision, "asked for " + atRevision);
     require(!range.isEmpty(), "visited an empty range: " + range);
     for (NavigableMap<Long, KeyEvent> changes : versionsIn(range).values()) {
@@ -175,7 +175,7 @@ public final class MemoryKeyStore implements KeyStore, KeyView {
     }
   }
 
-  private NavigableMap<Bytes, NavigableMap<Long, KeyEvent>> versionsIn(KeyRange range) {
+  private NavigableMap<ByteArray, NavigableMap<Long, KeyEvent>> versionsIn(KeyBounds range) {
     return range.end() == null
         ? versions.tailMap(range.first(), true)
         : versions.subMap(range.first(), true, range.end(), false);
@@ -188,7 +188,7 @@ public final class MemoryKeyStore implements KeyStore, KeyView {
   }
 
   @Override
-  public long count(KeyRange range, long atRevision) {
+  public long count(KeyBounds range, long atRevision) {
     List<VersionedKeyValue> keyValues = new ArrayList<>();
     forEach(range, atRevision, keyValues::add);
     return keyValues.size();
@@ -207,7 +207,7 @@ public final class MemoryKeyStore implements KeyStore, KeyView {
   }
 
   @Override
-  public void forEachAttached(long leaseId, Visitor<Bytes> visitor) {
+  public void forEachAttached(long leaseId, Visitor<ByteArray> visitor) {
     forEachAttachment(leaseId, attachment -> visitor.visit(attachment.key()));
   }
 

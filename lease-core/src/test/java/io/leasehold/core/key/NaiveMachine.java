@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NaiveMachine {
   /** The maps by revision; those of the revisions 0 and 1 are empty. */
-  private final List<NavigableMap<Bytes, VersionedKeyValue>> states = new ArrayList<>();
+  private final List<NavigableMap<ByteArray, VersionedKeyValue>> states = new ArrayList<>();
 
   final TreeSet<Long> leases = new TreeSet<>();
   private final TreeSet<AlarmRecord> alarms = new TreeSet<>();
@@ -54,18 +54,18 @@ final class NaiveMachine {
   }
 
   /** Returns the keys of a range at a revision. */
-  List<VersionedKeyValue> at(KeyRange range, long revision) {
+  List<VersionedKeyValue> at(KeyBounds range, long revision) {
     return in(range, states.get((int) revision));
   }
 
   /** Returns what a revision changed, in order of keys. */
   List<KeyEvent> events(long revision) {
-    Map<Bytes, VersionedKeyValue> before = states.get((int) revision - 1);
-    Map<Bytes, VersionedKeyValue> after = states.get((int) revision);
-    TreeSet<Bytes> keys = new TreeSet<>(before.keySet());
+    Map<ByteArray, VersionedKeyValue> before = states.get((int) revision - 1);
+    Map<ByteArray, VersionedKeyValue> after = states.get((int) revision);
+    TreeSet<ByteArray> keys = new TreeSet<>(before.keySet());
     keys.addAll(after.keySet());
     List<KeyEvent> events = new ArrayList<>();
-    for (Bytes key : keys) {
+    for (ByteArray key : keys) {
       if (!after.containsKey(key)) {
         events.add(new KeyEvent.Deleted(key, revision));
       } else if (!after.get(key).equals(before.get(key))) {
@@ -75,14 +75,14 @@ final class NaiveMachine {
     return events;
   }
 
-  List<Bytes> attached(long leaseId) {
+  List<ByteArray> attached(long leaseId) {
     return newest().values().stream()
         .filter(keyValue -> keyValue.leaseId() == leaseId)
         .map(VersionedKeyValue::key)
         .toList();
   }
 
-  private NavigableMap<Bytes, VersionedKeyValue> newest() {
+  private NavigableMap<ByteArray, VersionedKeyValue> newest() {
     return states.get(states.size() - 1);
   }
 
@@ -126,7 +126,7 @@ final class NaiveMachine {
       long leaseId = revoke.leaseIds().get(i);
       if (leases.remove(leaseId)) {
         count++;
-        TreeMap<Bytes, VersionedKeyValue> after = new TreeMap<>(newest());
+        TreeMap<ByteArray, VersionedKeyValue> after = new TreeMap<>(newest());
         after.values().removeIf(keyValue -> keyValue.leaseId() == leaseId);
         become(after);
       }
@@ -134,7 +134,7 @@ final class NaiveMachine {
     return new Outcome.Revoked(count, revision());
   }
 
-  private void become(NavigableMap<Bytes, VersionedKeyValue> after) {
+  private void become(NavigableMap<ByteArray, VersionedKeyValue> after) {
     if (!after.equals(newest())) {
       states.add(after);
     }
@@ -165,34 +165,34 @@ final class NaiveMachine {
 
   // Transactions
 
-  private Outcome transact(Txn txn) {
+  private Outcome transact(Transaction txn) {
     refuseUnder(Alarm.CORRUPT, KeyRefusal.CORRUPT);
     if (puts(txn)) {
       refuseUnder(Alarm.NO_SPACE, KeyRefusal.NO_SPACE);
     }
-    TreeMap<Bytes, VersionedKeyValue> after = new TreeMap<>(newest());
-    TxnResult result = run(txn, after);
+    TreeMap<ByteArray, VersionedKeyValue> after = new TreeMap<>(newest());
+    BranchResult result = run(txn, after);
     become(after);
     return new Outcome.Transacted(revision(), result);
   }
 
   /** Answers a transaction and leaves no trace of it. */
-  TxnAnswer answer(Txn txn) {
+  TxnOutcome answer(Transaction txn) {
     try {
-      return new TxnAnswer.Ran(run(txn, new TreeMap<>(newest())));
+      return new TxnOutcome.Ran(run(txn, new TreeMap<>(newest())));
     } catch (Refusal refusal) {
-      return new TxnAnswer.Refused(refusal.why);
+      return new TxnOutcome.Refused(refusal.why);
     }
   }
 
-  private static boolean puts(Txn txn) {
+  private static boolean puts(Transaction txn) {
     List<TxnOp> all = new ArrayList<>(txn.success());
     all.addAll(txn.failure());
     return all.stream()
         .anyMatch(op -> op instanceof TxnOp.Put || (op instanceof TxnOp.Nested n && puts(n.txn())));
   }
 
-  private TxnResult run(Txn txn, NavigableMap<Bytes, VersionedKeyValue> now) {
+  private BranchResult run(Transaction txn, NavigableMap<ByteArray, VersionedKeyValue> now) {
     boolean succeeded = txn.comparisons().stream().allMatch(this::holds);
     List<TxnOpResult> results = new ArrayList<>();
     for (TxnOp op : succeeded ? txn.success() : txn.failure()) {
@@ -209,10 +209,10 @@ final class NaiveMachine {
         results.add(new TxnOpResult.Nested(run(((TxnOp.Nested) op).txn(), now)));
       }
     }
-    return new TxnResult(succeeded, results);
+    return new BranchResult(succeeded, results);
   }
 
-  private TxnOpResult put(TxnOp.Put put, NavigableMap<Bytes, VersionedKeyValue> now) {
+  private TxnOpResult put(TxnOp.Put put, NavigableMap<ByteArray, VersionedKeyValue> now) {
     VersionedKeyValue old = now.get(put.key());
     if ((put.keepsValue() || put.keepsLease()) && old == null) {
       throw new Refusal(KeyRefusal.KEY_NOT_FOUND);
@@ -221,7 +221,7 @@ final class NaiveMachine {
     if (leaseId != 0 && !leases.contains(leaseId)) {
       throw new Refusal(KeyRefusal.LEASE_NOT_FOUND);
     }
-    Bytes value = put.keepsValue() ? old.value() : put.value();
+    ByteArray value = put.keepsValue() ? old.value() : put.value();
     long mod = revision() + 1;
     VersionedKeyValue fresh = new VersionedKeyValue(put.key(), value, mod, mod, 1, leaseId);
     now.put(
@@ -237,7 +237,7 @@ final class NaiveMachine {
     List<VersionedKeyValue> keyValues = in(comparison.range(), newest());
     if (keyValues.isEmpty()) {
       return comparison.target() != Comparison.Target.VALUE
-          && holds(comparison, new VersionedKeyValue(Bytes.EMPTY, Bytes.EMPTY, 0, 0, 0, 0));
+          && holds(comparison, new VersionedKeyValue(ByteArray.EMPTY, ByteArray.EMPTY, 0, 0, 0, 0));
     }
     return keyValues.stream().allMatch(keyValue -> holds(comparison, keyValue));
   }
@@ -272,8 +272,9 @@ final class NaiveMachine {
     return range(query, newest());
   }
 
-  private TxnOpResult.Range range(RangeQuery query, NavigableMap<Bytes, VersionedKeyValue> now) {
-    NavigableMap<Bytes, VersionedKeyValue> state = now;
+  private TxnOpResult.Range range(
+      RangeQuery query, NavigableMap<ByteArray, VersionedKeyValue> now) {
+    NavigableMap<ByteArray, VersionedKeyValue> state = now;
     if (query.revision() > 0) {
       KeyRefusal why = refusal(query);
       if (why != null) {
@@ -329,11 +330,11 @@ final class NaiveMachine {
 
   private static VersionedKeyValue keyOnly(VersionedKeyValue k) {
     return new VersionedKeyValue(
-        k.key(), Bytes.EMPTY, k.createRevision(), k.modRevision(), k.version(), k.leaseId());
+        k.key(), ByteArray.EMPTY, k.createRevision(), k.modRevision(), k.version(), k.leaseId());
   }
 
   private static List<VersionedKeyValue> in(
-      KeyRange range, NavigableMap<Bytes, VersionedKeyValue> state) {
+      KeyBounds range, NavigableMap<ByteArray, VersionedKeyValue> state) {
     return state.values().stream().filter(keyValue -> range.contains(keyValue.key())).toList();
   }
 }

@@ -16,7 +16,7 @@ public final class RandomCommands {
   public static final long TERM = 1;
   public static final List<Long> LEASES = List.of(1L, 2L, 3L, -1L, Long.MAX_VALUE, Long.MIN_VALUE);
 
-  public static final List<Bytes> KEYS =
+  public static final List<ByteArray> KEYS =
       List.of(
           key(0),
           key(0, 0),
@@ -41,12 +41,12 @@ public final class RandomCommands {
     this.random = random;
   }
 
-  static Bytes key(int... bytes) {
+  static ByteArray key(int... bytes) {
     byte[] array = new byte[bytes.length];
     for (int i = 0; i < bytes.length; i++) {
       array[i] = (byte) bytes[i];
     }
-    return Bytes.wrap(array);
+    return ByteArray.wrap(array);
   }
 
   /**
@@ -58,7 +58,7 @@ public final class RandomCommands {
     revision = nowRevision;
     int dice = random.nextInt(100);
     if (dice < 66) {
-      return new Command.Transact(dice < 30 ? Txn.of(op(DEPTH_MAX, false)) : txn(0, false));
+      return new Command.Transact(dice < 30 ? Transaction.of(op(DEPTH_MAX, false)) : txn(0, false));
     } else if (dice < 82) {
       return new Command.Grant(lease(), 5000);
     } else if (dice < 90) {
@@ -75,7 +75,7 @@ public final class RandomCommands {
     return new Command.SetAlarm(0, alarm, false);
   }
 
-  Txn readOnlyTxn(long nowRevision) {
+  Transaction readOnlyTxn(long nowRevision) {
     revision = nowRevision;
     return txn(0, true);
   }
@@ -95,12 +95,12 @@ public final class RandomCommands {
         : new Command.Revoke(LeaseIds.of(ids), RevokeCause.EXPIRED, TERM);
   }
 
-  private Txn txn(int depth, boolean isReadOnly) {
+  private Transaction txn(int depth, boolean isReadOnly) {
     List<Comparison> comparisons = new ArrayList<>();
     for (int i = random.nextInt(3); i > 0; i--) {
       comparisons.add(comparison());
     }
-    return new Txn(comparisons, ops(depth, isReadOnly), ops(depth, isReadOnly));
+    return new Transaction(comparisons, ops(depth, isReadOnly), ops(depth, isReadOnly));
   }
 
   private List<TxnOp> ops(int depth, boolean isReadOnly) {
@@ -149,7 +149,7 @@ public final class RandomCommands {
         target,
         pick(Comparison.Relation.values()),
         number,
-        target == Comparison.Target.VALUE ? value() : Bytes.EMPTY);
+        target == Comparison.Target.VALUE ? value() : ByteArray.EMPTY);
   }
 
   private RangeQuery query() {
@@ -177,22 +177,22 @@ public final class RandomCommands {
     return Math.max(0, revision + 2 - back);
   }
 
-  KeyRange range() {
+  KeyBounds range() {
     return switch (random.nextInt(8)) {
-      case 0, 1, 2 -> KeyRange.single(key());
-      case 3 -> KeyRange.prefix(key());
-      case 4 -> KeyRange.of(key(), key(0));
-      case 5 -> KeyRange.prefix(Bytes.EMPTY);
-      default -> new KeyRange(key(), key()); // often empty
+      case 0, 1, 2 -> KeyBounds.single(key());
+      case 3 -> KeyBounds.prefix(key());
+      case 4 -> KeyBounds.of(key(), key(0));
+      case 5 -> KeyBounds.prefix(ByteArray.EMPTY);
+      default -> new KeyBounds(key(), key()); // often empty
     };
   }
 
-  private Bytes key() {
+  private ByteArray key() {
     return KEYS.get(random.nextInt(KEYS.size()));
   }
 
-  private Bytes value() {
-    return Bytes.utf8("value".substring(random.nextInt(6)));
+  private ByteArray value() {
+    return ByteArray.utf8("value".substring(random.nextInt(6)));
   }
 
   private long lease() {

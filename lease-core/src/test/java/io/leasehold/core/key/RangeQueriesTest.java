@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class RangeQueriesTest {
-  private static final KeyRange ALL = KeyRange.of(Bytes.wrap(new byte[1]), Bytes.wrap(new byte[1]));
+  private static final KeyBounds ALL =
+      KeyBounds.of(ByteArray.wrap(new byte[1]), ByteArray.wrap(new byte[1]));
 
   private final MemoryKeyStore store = new MemoryKeyStore();
   private final KeySpace keys = new KeySpace(store, lease -> true, KeyListener.NONE);
@@ -103,17 +104,17 @@ class RangeQueriesTest {
     TxnOpResult.Range found =
         answer(query(prefix()).sort(SortTarget.VALUE, SortOrder.DESCEND).keysOnly().limit(1));
     assertThat(names(found)).containsExactly("p/a");
-    assertThat(found.keyValues().get(0).value()).isEqualTo(Bytes.EMPTY);
+    assertThat(found.keyValues().get(0).value()).isEqualTo(ByteArray.EMPTY);
   }
 
   @Test
   void c81_zeroByteMeansFromTheKeyOnOrAll() {
     fill();
-    assertThat(names(answer(query(KeyRange.of(b("p/d"), Bytes.wrap(new byte[1]))))))
+    assertThat(names(answer(query(KeyBounds.of(b("p/d"), ByteArray.wrap(new byte[1]))))))
         .containsExactly("p/d", "q");
     assertThat(answer(query(ALL)).keyValues()).hasSize(5);
-    assertThat(names(answer(query(KeyRange.of(b("q"), Bytes.EMPTY))))).containsExactly("q");
-    assertThat(answer(query(KeyRange.of(b("q"), b("a")))).count()).isZero();
+    assertThat(names(answer(query(KeyBounds.of(b("q"), ByteArray.EMPTY))))).containsExactly("q");
+    assertThat(answer(query(KeyBounds.of(b("q"), b("a")))).count()).isZero();
   }
 
   @Test
@@ -134,7 +135,7 @@ class RangeQueriesTest {
     TxnOpResult.Range found = answer(query(prefix()).at(3));
     assertThat(names(found)).containsExactly("p/a", "p/c");
     assertThat(found.keyValues().get(1).modRevision()).isEqualTo(2);
-    assertThat(answer(query(KeyRange.single(b("p/d"))).at(3)).count()).isZero();
+    assertThat(answer(query(KeyBounds.single(b("p/d"))).at(3)).count()).isZero();
   }
 
   @Test
@@ -146,9 +147,9 @@ class RangeQueriesTest {
 
   @Test
   void c60_keysOnlyKeepsTheLease() {
-    keys.transact(Txn.of(new TxnOp.Put(b("k"), b("v"), 7, false, false, false)));
-    assertThat(answer(query(KeyRange.single(b("k"))).keysOnly()).keyValues())
-        .containsExactly(new VersionedKeyValue(b("k"), Bytes.EMPTY, 2, 2, 1, 7));
+    keys.transact(Transaction.of(new TxnOp.Put(b("k"), b("v"), 7, false, false, false)));
+    assertThat(answer(query(KeyBounds.single(b("k"))).keysOnly()).keyValues())
+        .containsExactly(new VersionedKeyValue(b("k"), ByteArray.EMPTY, 2, 2, 1, 7));
   }
 
   @Test
@@ -172,16 +173,16 @@ class RangeQueriesTest {
     return all;
   }
 
-  private static Bytes b(String text) {
-    return Bytes.utf8(text);
+  private static ByteArray b(String text) {
+    return ByteArray.utf8(text);
   }
 
-  private static KeyRange prefix() {
-    return KeyRange.prefix(b("p/"));
+  private static KeyBounds prefix() {
+    return KeyBounds.prefix(b("p/"));
   }
 
   private void put(String key, String value) {
-    keys.transact(Txn.of(new TxnOp.Put(b(key), b(value), 0, false, false, false)));
+    keys.transact(Transaction.of(new TxnOp.Put(b(key), b(value), 0, false, false, false)));
   }
 
   private @Nullable KeyRefusal refusal(long revision) {
@@ -196,13 +197,13 @@ class RangeQueriesTest {
     return range.keyValues().stream().map(keyValue -> keyValue.key().toString()).toList();
   }
 
-  private static Query query(KeyRange range) {
+  private static Query query(KeyBounds range) {
     return new Query(range);
   }
 
   /** Builds a query from what differs from the plain one. */
   private static final class Query {
-    private final KeyRange range;
+    private final KeyBounds range;
     private long revision;
     private long limit;
     private SortTarget target = SortTarget.KEY;
@@ -214,7 +215,7 @@ class RangeQueriesTest {
     private boolean keysOnly;
     private boolean countOnly;
 
-    Query(KeyRange range) {
+    Query(KeyBounds range) {
       this.range = range;
     }
 
@@ -271,7 +272,8 @@ class RangeQueriesTest {
     }
 
     @Override
-    public void forEach(KeyRange range, long revision, KeyView.Visitor<VersionedKeyValue> visitor) {
+    public void forEach(
+        KeyBounds range, long revision, KeyView.Visitor<VersionedKeyValue> visitor) {
       store.forEach(
           range,
           revision,

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests range deletion, which is tracked separately while it is the transaction's only change. */
 class TxnChangesTest {
-  private static final KeyRange DELETED = KeyRange.prefix(Bytes.utf8("d/"));
-  private static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
+  private static final KeyBounds DELETED = KeyBounds.prefix(ByteArray.utf8("d/"));
+  private static final KeyBounds ALL = new KeyBounds(ByteArray.EMPTY, null);
   private static final long LEASE = 7;
 
   /** At which all keys are put, and the one after it, of the transaction. */
@@ -40,7 +40,7 @@ class TxnChangesTest {
   void itIsWrittenAsAnyOther() {
     checkDeleted();
     assertThat(changes.onlyDeleted()).isEqualTo(DELETED);
-    assertThat(changes.get(Bytes.utf8("d/1"), OWN)).isNull(); // looks at each key
+    assertThat(changes.get(ByteArray.utf8("d/1"), OWN)).isNull(); // looks at each key
     assertThat(changes.onlyDeleted()).isNull();
     checkDeleted();
   }
@@ -79,7 +79,7 @@ class TxnChangesTest {
     assertThat(changes.events())
         .containsExactly(
             new KeyEvent.Put(again), new KeyEvent.Deleted(two.key(), OWN), new KeyEvent.Put(fresh));
-    List<Bytes> recreated = new ArrayList<>();
+    List<ByteArray> recreated = new ArrayList<>();
     changes.forEachChange(
         (key, change) -> {
           if (change.isRecreated()) {
@@ -94,10 +94,10 @@ class TxnChangesTest {
     VersionedKeyValue again = keyValue("d/1", OWN, 0);
     changes.put(null, again);
     changes.put(again, new VersionedKeyValue(again.key(), again.value(), OWN, OWN, 2, 0));
-    Bytes fresh = Bytes.utf8("fresh");
-    changes.put(null, new VersionedKeyValue(fresh, Bytes.EMPTY, OWN, OWN, 2, 0));
-    changes.put(other, new VersionedKeyValue(other.key(), Bytes.EMPTY, PUT, OWN, 2, 0));
-    List<Bytes> recreated = new ArrayList<>();
+    ByteArray fresh = ByteArray.utf8("fresh");
+    changes.put(null, new VersionedKeyValue(fresh, ByteArray.EMPTY, OWN, OWN, 2, 0));
+    changes.put(other, new VersionedKeyValue(other.key(), ByteArray.EMPTY, PUT, OWN, 2, 0));
+    List<ByteArray> recreated = new ArrayList<>();
     changes.forEachChange(
         (key, change) -> {
           if (change.isRecreated()) {
@@ -110,23 +110,24 @@ class TxnChangesTest {
   @Test
   void anAnnouncementIsKnownByWhatItAnnounces() {
     TxnOp.DeleteRange deletion = new TxnOp.DeleteRange(DELETED, true);
-    assertThat(Txn.announcing(deletion).announced()).isEqualTo(deletion);
-    assertThat(Txn.of(deletion).announced()).isNull();
-    Txn withFailure =
-        new Txn(
-            Txn.announcing(deletion).comparisons(),
+    assertThat(Transaction.announcing(deletion).announced()).isEqualTo(deletion);
+    assertThat(Transaction.of(deletion).announced()).isNull();
+    Transaction withFailure =
+        new Transaction(
+            Transaction.announcing(deletion).comparisons(),
             List.of(deletion),
             List.of(new TxnOp.DeleteRange(ALL, false)));
     assertThat(withFailure.announced()).isNull();
     KeySpace keys = new KeySpace(store, lease -> true, KeyListener.NONE);
     long hash = keys.hash();
-    TxnAnswer answer = keys.transact(Txn.announcing(deletion));
-    assertThat(answer).isEqualTo(new TxnAnswer.Ran(new TxnResult(false, List.of())));
+    TxnOutcome answer = keys.transact(Transaction.announcing(deletion));
+    assertThat(answer).isEqualTo(new TxnOutcome.Ran(new BranchResult(false, List.of())));
     assertThat(keys.revision()).isEqualTo(PUT);
     assertThat(keys.hash()).isEqualTo(hash);
   }
 
   private static VersionedKeyValue keyValue(String key, long revision, long leaseId) {
-    return new VersionedKeyValue(Bytes.utf8(key), Bytes.utf8("v"), revision, revision, 1, leaseId);
+    return new VersionedKeyValue(
+        ByteArray.utf8(key), ByteArray.utf8("v"), revision, revision, 1, leaseId);
   }
 }

@@ -15,7 +15,7 @@ class LeaseTest {
     for (long ttl : new long[] {1, 0xffff_ffffL, 0x1_0000_0000L, max - 1, max}) {
       for (long end : new long[] {0, 1, Lease.END_MAX_MILLIS}) {
         Lease one = new Lease(1, ttl, end);
-        one.noteKeys();
+        one.markKeysAttached();
         assertThat(one.ttlMillis()).isEqualTo(ttl);
         assertThat(one.endMillis()).isEqualTo(end);
         one.recordEnd(Lease.END_MAX_MILLIS);

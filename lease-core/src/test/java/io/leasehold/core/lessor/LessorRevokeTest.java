@@ -123,7 +123,7 @@ class LessorRevokeTest {
         .isEqualTo(Lessor.WAITS_FOR_LOG);
     SlowRenewal renewal = bench.renewThroughLog(1);
     List<String> settled = new ArrayList<>();
-    bench.lessor.whenSettled(1, () -> settled.add("settled"));
+    bench.lessor.whenRevokeDecided(1, () -> settled.add("settled"));
     bench.tick();
     assertThat(settled).isEmpty();
     bench.commitNext();

@@ -164,7 +164,7 @@ class LessorTest {
     SlowRenewal inTheInbox = new SlowRenewal();
     bench.lessor.renewThroughLog(1, bench.clock.nanoTime(), inTheInbox);
     List<String> settled = new ArrayList<>();
-    bench.lessor.whenSettled(2, () -> settled.add("settled"));
+    bench.lessor.whenRevokeDecided(2, () -> settled.add("settled"));
     Lessor demoted = bench.lessor;
     bench.changeLeader();
     assertThat(List.of(proposed.result, behindRevoke.result, inTheInbox.result))

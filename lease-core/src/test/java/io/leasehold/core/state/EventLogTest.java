@@ -10,11 +10,11 @@ import io.leasehold.core.event.EventRecorder;
 import io.leasehold.core.event.MergedEvents;
 import io.leasehold.core.event.TimedEvent;
 import io.leasehold.core.key.Attachment;
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.lease.HeldLease;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.lease.Holder;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.LeaseTable;
+import io.leasehold.core.lease.LeaseWithHolder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -37,18 +37,18 @@ class EventLogTest {
   private long leases;
 
   /** Ends leases in one entry, each with one key, and returns the record. */
-  private Bytes end(long afterMillis, int count, LongFunction<String> keyOfLease) {
+  private ByteArray end(long afterMillis, int count, LongFunction<String> keyOfLease) {
     recorder.entryBegins(++index, NOON + afterMillis, true);
     recorder.commandBegins(ClientIdentity.NONE);
     recorder.endsBegin(EndCause.EXPIRED);
     List<Lease> ended = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      Lease lease = new HeldLease(++leases, 10_000, 0, Holder.UNKNOWN);
+      Lease lease = new LeaseWithHolder(++leases, 10_000, 0, Holder.UNKNOWN);
       ended.add(lease);
       recorder.endBegins(lease);
       String key = keyOfLease.apply(leases);
       if (!key.isEmpty()) {
-        recorder.ended(new Attachment(Bytes.utf8(key), leases, NOON, Bytes.EMPTY));
+        recorder.ended(new Attachment(ByteArray.utf8(key), leases, NOON, ByteArray.EMPTY));
       }
       recorder.endComplete();
     }
@@ -56,8 +56,8 @@ class EventLogTest {
     return add();
   }
 
-  private Bytes add() {
-    Bytes record = Objects.requireNonNull(recorder.entryEnds(0)).kept();
+  private ByteArray add() {
+    ByteArray record = Objects.requireNonNull(recorder.entryEnds(0)).kept();
     log.add(index, record);
     return record;
   }
@@ -83,7 +83,8 @@ class EventLogTest {
     List<Long> leaseIds = new ArrayList<>();
     for (TimedEvent timed : kept()) {
       if (timed.event() instanceof ClusterEvent.LeaseEnded end
-          && end.keys().stream().anyMatch(key -> key.key().startsWith(Bytes.utf8(name + "/")))) {
+          && end.keys().stream()
+              .anyMatch(key -> key.key().startsWith(ByteArray.utf8(name + "/")))) {
         leaseIds.add(end.leaseId());
       }
     }
@@ -104,7 +105,7 @@ class EventLogTest {
     assertThat(copy.lastIndex()).isEqualTo(index);
     // It also has to give up the same events from now on.
     for (int i = 0; i < 100; i++) {
-      Bytes record = end(0, 100, lease -> LONG_NAME + lease % 7 + "/" + lease);
+      ByteArray record = end(0, 100, lease -> LONG_NAME + lease % 7 + "/" + lease);
       copy.add(index, record);
       assertThat(copy.hash()).isEqualTo(log.hash());
     }
@@ -137,7 +138,7 @@ class EventLogTest {
   void thoseWhoOnlyWaitedDoNotDisplaceHolders() {
     // The holder has the least token and ends last.
     long holder = ++leases;
-    Lease first = new HeldLease(holder, 10_000, 0, Holder.UNKNOWN);
+    Lease first = new LeaseWithHolder(holder, 10_000, 0, Holder.UNKNOWN);
     for (int i = 0; i < 30; i++) {
       var unused = end(0, 1, lease -> lock("locks/contended", lease));
     }
@@ -145,7 +146,8 @@ class EventLogTest {
     recorder.endsBegin(EndCause.EXPIRED);
     recorder.endBegins(first);
     recorder.ended(
-        new Attachment(Bytes.utf8(lock("locks/contended", holder)), holder, NOON, Bytes.EMPTY));
+        new Attachment(
+            ByteArray.utf8(lock("locks/contended", holder)), holder, NOON, ByteArray.EMPTY));
     recorder.endComplete();
     recorder.endsComplete(EndCause.EXPIRED, List.of(first));
     var unusedRecord = add();
@@ -186,12 +188,13 @@ class EventLogTest {
     recorder.memberRegistered("n4", "http://n4:2380");
     recorder.memberLeft("n3");
     recorder.restored();
-    recorder.detached(5, new Attachment(Bytes.utf8("b"), 3, NOON, Bytes.utf8("web-3")), true);
-    Bytes record = add();
+    recorder.detached(
+        5, new Attachment(ByteArray.utf8("b"), 3, NOON, ByteArray.utf8("web-3")), true);
+    ByteArray record = add();
     List<TimedEvent> all = kept();
     assertThat(all).hasSize(8);
 
-    Bytes merged = MergedEvents.write(all);
+    ByteArray merged = MergedEvents.write(all);
     List<TimedEvent> read = new ArrayList<>();
     EventReader.read(99, merged, read::add);
     assertThat(read).isEqualTo(all);

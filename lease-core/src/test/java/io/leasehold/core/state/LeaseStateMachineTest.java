@@ -6,16 +6,16 @@ import io.leasehold.core.command.Alarm;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LeaseIds;
-import io.leasehold.core.command.Millis;
 import io.leasehold.core.command.Outcome;
+import io.leasehold.core.command.RemainingTimes;
 import io.leasehold.core.command.RevokeCause;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyRefusal;
 import io.leasehold.core.key.RangeQuery;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lessor.LessorListener;
@@ -68,7 +68,7 @@ class LeaseStateMachineTest {
   @Test
   void checkpointOfAnotherTermRecordsNothing() {
     machine.apply(1, new Command.Grant(1, 5000));
-    Command checkpoint = new Command.Checkpoint(LeaseIds.of(1), Millis.of(3000), 70_000, 1);
+    Command checkpoint = new Command.Checkpoint(LeaseIds.of(1), RemainingTimes.of(3000), 70_000, 1);
     assertThat(machine.apply(2, checkpoint)).isEqualTo(new Outcome.Fenced(1, 2));
     assertThat(machine.leases().get(1).endMillis()).isZero();
     assertThat(machine.leases().timeMillis()).isZero();
@@ -94,7 +94,7 @@ class LeaseStateMachineTest {
   void checkpointIsOfTheMomentThatItNamesHoweverLateItComes() {
     machine.apply(1, new Command.Grant(1, 5000));
     machine.apply(1, time(9000));
-    machine.apply(1, new Command.Checkpoint(LeaseIds.of(1), Millis.of(3000), 8000, 1));
+    machine.apply(1, new Command.Checkpoint(LeaseIds.of(1), RemainingTimes.of(3000), 8000, 1));
     assertThat(machine.leases().get(1).endMillis()).isEqualTo(11_000);
     assertThat(machine.leases().timeMillis()).isEqualTo(9000);
   }
@@ -103,9 +103,9 @@ class LeaseStateMachineTest {
   void checkpointThatNamesNoMomentIsOfTheOneOnRecord() {
     machine.apply(1, new Command.Grant(1, 5000));
     machine.apply(1, time(9000));
-    machine.apply(1, new Command.Checkpoint(LeaseIds.of(1), Millis.of(3000), 0, 1));
+    machine.apply(1, new Command.Checkpoint(LeaseIds.of(1), RemainingTimes.of(3000), 0, 1));
     assertThat(machine.leases().get(1).endMillis()).isEqualTo(12_000);
-    machine.apply(1, new Command.Checkpoint(LeaseIds.of(1), Millis.of(0), 0, 1));
+    machine.apply(1, new Command.Checkpoint(LeaseIds.of(1), RemainingTimes.of(0), 0, 1));
     assertThat(machine.leases().get(1).endMillis()).isZero();
   }
 
@@ -114,25 +114,25 @@ class LeaseStateMachineTest {
     machine.apply(1, new Command.Grant(1, 5000));
     machine.apply(1, new Command.Grant(2, 5000));
     assertThat(machine.leases().ageing()).isZero();
-    machine.apply(1, new Command.Checkpoint(LeaseIds.of(1, 2), Millis.of(1, 1), 0, 1));
-    machine.apply(1, new Command.Checkpoint(LeaseIds.of(1, 2), Millis.of(1, 1), 0, 1));
+    machine.apply(1, new Command.Checkpoint(LeaseIds.of(1, 2), RemainingTimes.of(1, 1), 0, 1));
+    machine.apply(1, new Command.Checkpoint(LeaseIds.of(1, 2), RemainingTimes.of(1, 1), 0, 1));
     assertThat(machine.leases().ageing()).isEqualTo(2);
     machine.reload();
     assertThat(machine.leases().ageing()).isEqualTo(2);
-    machine.apply(1, new Command.Checkpoint(LeaseIds.of(1), Millis.of(0), 0, 1));
+    machine.apply(1, new Command.Checkpoint(LeaseIds.of(1), RemainingTimes.of(0), 0, 1));
     assertThat(machine.leases().ageing()).isEqualTo(1);
     machine.apply(1, requested(2));
     assertThat(machine.leases().ageing()).isZero();
   }
 
   private static Command time(long millis) {
-    return new Command.Checkpoint(LeaseIds.of(), Millis.of(), millis, 1);
+    return new Command.Checkpoint(LeaseIds.of(), RemainingTimes.of(), millis, 1);
   }
 
   @Test
   void checkpointNeverRecordsMoreThanTheTtl() {
     machine.apply(1, new Command.Grant(1, 5000));
-    machine.apply(1, new Command.Checkpoint(LeaseIds.of(1), Millis.of(6000), 2000, 1));
+    machine.apply(1, new Command.Checkpoint(LeaseIds.of(1), RemainingTimes.of(6000), 2000, 1));
     assertThat(machine.leases().get(1).endMillis()).isEqualTo(7000);
   }
 
@@ -188,7 +188,7 @@ class LeaseStateMachineTest {
     machine.apply(1, put("k", 1));
     machine.apply(2, new Command.Revoke(LeaseIds.of(1), RevokeCause.EXPIRED, 1));
     assertThat(machine.revision()).isEqualTo(2);
-    assertThat(store.keys().get(Bytes.utf8("k"), 2)).isNotNull();
+    assertThat(store.keys().get(ByteArray.utf8("k"), 2)).isNotNull();
   }
 
   @Test
@@ -220,12 +220,12 @@ class LeaseStateMachineTest {
     machine.apply(1, put("b", 0));
     machine.apply(1, raise(5, Alarm.NO_SPACE));
     assertThat(machine.apply(1, put("c", 0))).isEqualTo(refused(KeyRefusal.NO_SPACE, 3));
-    TxnOp nested = new TxnOp.Nested(new Txn(List.of(), List.of(), List.of(putOp("c", 0))));
-    assertThat(machine.apply(1, new Command.Transact(Txn.of(nested))))
+    TxnOp nested = new TxnOp.Nested(new Transaction(List.of(), List.of(), List.of(putOp("c", 0))));
+    assertThat(machine.apply(1, new Command.Transact(Transaction.of(nested))))
         .isEqualTo(refused(KeyRefusal.NO_SPACE, 3));
     assertThat(machine.apply(1, requested(1))).isEqualTo(new Outcome.Revoked(1, 4));
-    TxnOp delete = new TxnOp.DeleteRange(KeyRange.single(Bytes.utf8("b")), false);
-    assertThat(machine.apply(1, new Command.Transact(Txn.of(delete))))
+    TxnOp delete = new TxnOp.DeleteRange(KeyBounds.single(ByteArray.utf8("b")), false);
+    assertThat(machine.apply(1, new Command.Transact(Transaction.of(delete))))
         .isInstanceOf(Outcome.Transacted.class);
     assertThat(machine.apply(1, new Command.Compact(4))).isEqualTo(new Outcome.Compacted(4, 5));
   }
@@ -239,8 +239,8 @@ class LeaseStateMachineTest {
     Outcome refused = refused(KeyRefusal.CORRUPT, 2);
     assertThat(machine.apply(1, new Command.Grant(2, 5000))).isEqualTo(refused);
     assertThat(machine.apply(1, put("k", 0))).isEqualTo(refused);
-    TxnOp range = new TxnOp.Range(RangeQuery.all(KeyRange.single(Bytes.utf8("k"))));
-    assertThat(machine.apply(1, new Command.Transact(Txn.of(range)))).isEqualTo(refused);
+    TxnOp range = new TxnOp.Range(RangeQuery.all(KeyBounds.single(ByteArray.utf8("k"))));
+    assertThat(machine.apply(1, new Command.Transact(Transaction.of(range)))).isEqualTo(refused);
     assertThat(machine.apply(1, new Command.Compact(2))).isEqualTo(refused);
     assertThat(machine.apply(1, requested(1))).isEqualTo(refused);
     assertThat(machine.apply(1, new Command.Revoke(LeaseIds.of(1), RevokeCause.EXPIRED, 1)))
@@ -377,11 +377,11 @@ class LeaseStateMachineTest {
   }
 
   private static Command put(String key, long leaseId) {
-    return new Command.Transact(Txn.of(putOp(key, leaseId)));
+    return new Command.Transact(Transaction.of(putOp(key, leaseId)));
   }
 
   private static TxnOp putOp(String key, long leaseId) {
-    return new TxnOp.Put(Bytes.utf8(key), Bytes.utf8("v"), leaseId, false, false, false);
+    return new TxnOp.Put(ByteArray.utf8(key), ByteArray.utf8("v"), leaseId, false, false, false);
   }
 
   private static Command raise(long memberId, Alarm alarm) {
@@ -389,7 +389,7 @@ class LeaseStateMachineTest {
   }
 
   private static KeyEvent deleted(String key, long revision) {
-    return new KeyEvent.Deleted(Bytes.utf8(key), revision);
+    return new KeyEvent.Deleted(ByteArray.utf8(key), revision);
   }
 
   private static Outcome refused(KeyRefusal why, long revision) {
@@ -409,7 +409,10 @@ class LeaseStateMachineTest {
           random.nextInt(10) == 0
               ? new Command.RegisterMember("n" + id % 5, "id" + id % 3, List.of(), id % 2 == 0)
               : new Command.Checkpoint(
-                  LeaseIds.of(id), Millis.of(random.nextInt(2000)), random.nextInt(1000), 1);
+                  LeaseIds.of(id),
+                  RemainingTimes.of(random.nextInt(2000)),
+                  random.nextInt(1000),
+                  1);
     };
   }
 

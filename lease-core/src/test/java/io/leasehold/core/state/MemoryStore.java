@@ -2,7 +2,7 @@ package io.leasehold.core.state;
 
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.event.StoredEvents;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.MemoryKeyStore;
 import io.leasehold.core.lease.Holder;
 import io.leasehold.core.member.Membership;
@@ -24,7 +24,7 @@ public final class MemoryStore implements StateStore {
   private final TreeMap<String, MemberRecord> members = new TreeMap<>();
   private final TreeMap<Long, Membership> memberships = new TreeMap<>();
   private final TreeSet<AlarmRecord> alarms = new TreeSet<>();
-  private final TreeMap<Long, Bytes> events = new TreeMap<>();
+  private final TreeMap<Long, ByteArray> events = new TreeMap<>();
   private final MemoryKeyStore keys;
 
   public MemoryStore() {
@@ -46,7 +46,7 @@ public final class MemoryStore implements StateStore {
   }
 
   @Override
-  public void putEvents(long index, Bytes record) {
+  public void putEvents(long index, ByteArray record) {
     events.put(index, record);
   }
 

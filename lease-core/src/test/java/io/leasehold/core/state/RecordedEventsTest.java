@@ -18,10 +18,10 @@ import io.leasehold.core.event.EntryEvents;
 import io.leasehold.core.event.EventReader;
 import io.leasehold.core.event.TimedEvent;
 import io.leasehold.core.key.Attachment;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.key.KeyRange;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.lease.Holder;
 import io.leasehold.core.lessor.LessorListener;
@@ -68,12 +68,14 @@ class RecordedEventsTest {
 
   private static Command put(String key, String value, long leaseId) {
     return new Command.Transact(
-        Txn.of(new TxnOp.Put(Bytes.utf8(key), Bytes.utf8(value), leaseId, false, false, false)));
+        Transaction.of(
+            new TxnOp.Put(
+                ByteArray.utf8(key), ByteArray.utf8(value), leaseId, false, false, false)));
   }
 
   private static Command delete(String key) {
     return new Command.Transact(
-        Txn.of(new TxnOp.DeleteRange(KeyRange.single(Bytes.utf8(key)), false)));
+        Transaction.of(new TxnOp.DeleteRange(KeyBounds.single(ByteArray.utf8(key)), false)));
   }
 
   private static Command expiry(long... leaseIds) {
@@ -104,7 +106,8 @@ class RecordedEventsTest {
             new ClusterEvent.LeaseGranted(
                 0xabc, 10_000, new Holder("", User.NO_ID, "10.0.0.3", WEB_3)));
     apply(2, WEB, put("locks/a/abc", "hello", 0xabc));
-    Attachment key = new Attachment(Bytes.utf8("locks/a/abc"), 2, NOON + 2, Bytes.utf8("hello"));
+    Attachment key =
+        new Attachment(ByteArray.utf8("locks/a/abc"), 2, NOON + 2, ByteArray.utf8("hello"));
     assertThat(passing())
         .containsExactly(
             new ClusterEvent.KeyAttached(
@@ -158,13 +161,13 @@ class RecordedEventsTest {
             new ClusterEvent.KeyDetached(
                 5,
                 holder,
-                new Attachment(Bytes.utf8("a"), 2, NOON + 2, Bytes.utf8("1")),
+                new Attachment(ByteArray.utf8("a"), 2, NOON + 2, ByteArray.utf8("1")),
                 EndCause.DELETED,
                 ADMIN),
             new ClusterEvent.KeyDetached(
                 5,
                 holder,
-                new Attachment(Bytes.utf8("b"), 3, NOON + 3, Bytes.utf8("2")),
+                new Attachment(ByteArray.utf8("b"), 3, NOON + 3, ByteArray.utf8("2")),
                 EndCause.OVERWRITTEN,
                 ADMIN));
   }
@@ -261,7 +264,7 @@ class RecordedEventsTest {
     before.apply(1, 7, NOON, List.of(grant));
     before.apply(2, 7, NOON, List.of(LoggedCommand.of(put("a", "1", 5))));
     assertThat(before.leases().get(5).holder()).isEqualTo(Holder.UNKNOWN);
-    assertThat(earlier.keys().attachment(5, Bytes.utf8("a")).isDescribed()).isFalse();
+    assertThat(earlier.keys().attachment(5, ByteArray.utf8("a")).isDescribed()).isFalse();
     before.apply(3, 7, NOON, List.of(LoggedCommand.of(expiry(5))));
     assertThat(before.events()).isNull();
     earlier.forEachEvents(

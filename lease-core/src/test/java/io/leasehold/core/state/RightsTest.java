@@ -15,12 +15,12 @@ import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.command.RequestId;
 import io.leasehold.core.command.RevokeCause;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyRefusal;
 import io.leasehold.core.key.RangeQuery;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.lessor.LessorListener;
 import java.util.List;
@@ -48,13 +48,13 @@ final class RightsTest {
       change(new AuthChange.AddUser(user, "hash"));
       change(new AuthChange.AddRole(user));
       change(new AuthChange.GrantRole(user, user));
-      Bytes prefix = Bytes.utf8(user + "/");
+      ByteArray prefix = ByteArray.utf8(user + "/");
       change(
           new AuthChange.GrantPermission(
               user,
-              new Permission(Permission.Kind.READ_WRITE, prefix, KeyRange.prefix(prefix).end())));
+              new Permission(Permission.Kind.READ_WRITE, prefix, KeyBounds.prefix(prefix).end())));
     }
-    change(new AuthChange.Enable(AuthMode.ON, Bytes.utf8("secret")));
+    change(new AuthChange.Enable(AuthMode.ON, ByteArray.utf8("secret")));
   }
 
   private void change(AuthChange change) {
@@ -69,7 +69,8 @@ final class RightsTest {
 
   private static Command put(String key, long leaseId) {
     return new Command.Transact(
-        Txn.of(new TxnOp.Put(Bytes.utf8(key), Bytes.EMPTY, leaseId, false, false, false)));
+        Transaction.of(
+            new TxnOp.Put(ByteArray.utf8(key), ByteArray.EMPTY, leaseId, false, false, false)));
   }
 
   private static Command revoke(long leaseId) {
@@ -90,20 +91,22 @@ final class RightsTest {
   void keysOfOthersAreNeitherWrittenNorRead() {
     assertThat(by("a", put("a/1", 0))).isInstanceOf(Outcome.Transacted.class);
     assertRefused("a", put("b/1", 0));
-    TxnOp read = new TxnOp.Range(RangeQuery.all(KeyRange.single(Bytes.utf8("b/1"))));
-    assertRefused("a", new Command.Transact(new Txn(List.of(), List.of(), List.of(read))));
-    Txn within = new Txn(List.of(), List.of(new TxnOp.Nested(Txn.of(read))), List.of());
+    TxnOp read = new TxnOp.Range(RangeQuery.all(KeyBounds.single(ByteArray.utf8("b/1"))));
+    assertRefused("a", new Command.Transact(new Transaction(List.of(), List.of(), List.of(read))));
+    Transaction within =
+        new Transaction(List.of(), List.of(new TxnOp.Nested(Transaction.of(read))), List.of());
     assertRefused("a", new Command.Transact(within));
   }
 
   /** Clients may send what looks like an announcement, with operations that run all the same. */
   @Test
   void aTransactionLikeAnAnnouncementNeedsAllItsRights() {
-    TxnOp.DeleteRange own = new TxnOp.DeleteRange(KeyRange.single(Bytes.utf8("a/1")), false);
-    TxnOp put = new TxnOp.Put(Bytes.utf8("b/1"), Bytes.EMPTY, 0, false, false, false);
-    Txn disguised = new Txn(Txn.announcing(own).comparisons(), List.of(own), List.of(put));
+    TxnOp.DeleteRange own = new TxnOp.DeleteRange(KeyBounds.single(ByteArray.utf8("a/1")), false);
+    TxnOp put = new TxnOp.Put(ByteArray.utf8("b/1"), ByteArray.EMPTY, 0, false, false, false);
+    Transaction disguised =
+        new Transaction(Transaction.announcing(own).comparisons(), List.of(own), List.of(put));
     assertRefused("a", new Command.Transact(disguised));
-    assertRefused("a", new Command.Transact(Txn.of(new TxnOp.Nested(disguised))));
+    assertRefused("a", new Command.Transact(Transaction.of(new TxnOp.Nested(disguised))));
   }
 
   @Test
@@ -138,7 +141,7 @@ final class RightsTest {
 
   @Test
   void recreatedUserDoesNotInheritOwnership() {
-    change(new AuthChange.SetLimit(new Limit(Limit.Kind.USER_LEASES, Bytes.EMPTY, 1)));
+    change(new AuthChange.SetLimit(new Limit(Limit.Kind.USER_LEASES, ByteArray.EMPTY, 1)));
     by("a", new Command.Grant(1, 5000));
     change(new AuthChange.DeleteUser("a"));
     change(new AuthChange.AddUser("a", "hash"));
@@ -165,7 +168,7 @@ final class RightsTest {
     machine.apply(1, new Command.Grant(2, 5000));
     machine.apply(1, put("a/1", 2));
     machine.apply(
-        1, new Command.ChangeAuth(new AuthChange.Enable(AuthMode.ON, Bytes.utf8("secret"))));
+        1, new Command.ChangeAuth(new AuthChange.Enable(AuthMode.ON, ByteArray.utf8("secret"))));
     assertRefused("b", revoke(2));
     assertThat(by("b", revoke(1))).isInstanceOf(Outcome.Revoked.class);
     assertThat(by("a", revoke(2))).isInstanceOf(Outcome.Revoked.class);
@@ -173,7 +176,7 @@ final class RightsTest {
 
   @Test
   void reportModeDeniesNoRequest() {
-    change(new AuthChange.Enable(AuthMode.REPORT_ONLY, Bytes.utf8("secret")));
+    change(new AuthChange.Enable(AuthMode.REPORT_ONLY, ByteArray.utf8("secret")));
     assertThat(by("", put("b/1", 0))).isInstanceOf(Outcome.Transacted.class);
   }
 
@@ -185,8 +188,8 @@ final class RightsTest {
 
   @Test
   void leasesOfAUserAndKeysOfAPrefixAreLimited() {
-    change(new AuthChange.SetLimit(new Limit(Limit.Kind.USER_LEASES, Bytes.EMPTY, 1)));
-    change(new AuthChange.SetLimit(new Limit(Limit.Kind.PREFIX_KEYS, Bytes.utf8("a/"), 2)));
+    change(new AuthChange.SetLimit(new Limit(Limit.Kind.USER_LEASES, ByteArray.EMPTY, 1)));
+    change(new AuthChange.SetLimit(new Limit(Limit.Kind.PREFIX_KEYS, ByteArray.utf8("a/"), 2)));
     by("a", new Command.Grant(1, 5000));
     assertRefused("a", new Command.Grant(2, 5000), KeyRefusal.LEASE_LIMIT);
     assertThat(by("b", new Command.Grant(2, 5000))).isInstanceOf(Outcome.Granted.class);
@@ -201,7 +204,7 @@ final class RightsTest {
   @Test
   void allOfItIsThereAgainAfterAReload() {
     by("a", new Command.Grant(1, 5000));
-    change(new AuthChange.SetLimit(new Limit(Limit.Kind.USER_LEASES, Bytes.EMPTY, 1)));
+    change(new AuthChange.SetLimit(new Limit(Limit.Kind.USER_LEASES, ByteArray.EMPTY, 1)));
     LeaseStateMachine again = machine(store.copy());
     assertThat(again.stateHash()).isEqualTo(machine.stateHash());
     assertThat(again.leases().get(1).owner()).isEqualTo(machine.auth().user("a").id());

@@ -10,7 +10,7 @@ import io.leasehold.core.auth.Limit;
 import io.leasehold.core.auth.Permission;
 import io.leasehold.core.auth.Role;
 import io.leasehold.core.auth.User;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.raft.proto.v1.AuthModeRecord;
 import io.leasehold.raft.proto.v1.AuthRecord;
 import io.leasehold.raft.proto.v1.ChangeAuthRecord;
@@ -35,7 +35,7 @@ public final class AuthCodec {
   private AuthCodec() {}
 
   /** Whether permissions are checked, and the related settings. */
-  public record Settings(AuthMode mode, long revision, Bytes tokenKey) {}
+  public record Settings(AuthMode mode, long revision, ByteArray tokenKey) {}
 
   // ---------------------------------------------------------------- the state
 
@@ -297,12 +297,12 @@ public final class AuthCodec {
     return record;
   }
 
-  private static ByteString field(Bytes bytes) {
+  private static ByteString field(ByteArray bytes) {
     return UnsafeByteOperations.unsafeWrap(bytes.array());
   }
 
-  private static Bytes bytes(ByteString field) {
-    return Bytes.wrap(field.toByteArray());
+  private static ByteArray bytes(ByteString field) {
+    return ByteArray.wrap(field.toByteArray());
   }
 
   private static CorruptEntryException malformed(InvalidProtocolBufferException e) {

@@ -10,7 +10,7 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Description;
 import io.leasehold.core.command.LeaseIds;
 import io.leasehold.core.command.LoggedCommand;
-import io.leasehold.core.command.Millis;
+import io.leasehold.core.command.RemainingTimes;
 import io.leasehold.core.command.RequestId;
 import io.leasehold.core.command.RevokeCause;
 import io.leasehold.raft.proto.v1.AlarmKindRecord;
@@ -325,7 +325,7 @@ public final class EntryCodec {
     requireKnownFields(checkpoint);
     return new Command.Checkpoint(
         ids(checkpoint.getLeaseIdsList()),
-        Millis.of(longs(checkpoint.getRemainingMillisList())),
+        RemainingTimes.of(longs(checkpoint.getRemainingMillisList())),
         checkpoint.getTimeMillis(),
         checkpoint.getFenceTerm());
   }

@@ -5,11 +5,11 @@ import static io.leasehold.raft.codec.EntryCodec.requireKnownFields;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.Comparison;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.RangeQuery;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.raft.proto.v1.ComparisonRecord;
 import io.leasehold.raft.proto.v1.ComparisonRelationRecord;
@@ -34,7 +34,7 @@ final class TxnCodec {
 
   // ---------------------------------------------------------------- into the log
 
-  static TxnRecord record(Txn txn) {
+  static TxnRecord record(Transaction txn) {
     TxnRecord.Builder record = TxnRecord.newBuilder();
     txn.comparisons().forEach(comparison -> record.addComparisons(record(comparison)));
     txn.success().forEach(op -> record.addSuccess(record(op)));
@@ -121,28 +121,28 @@ final class TxnCodec {
         .build();
   }
 
-  private static KeyRangeRecord record(KeyRange range) {
+  private static KeyRangeRecord record(KeyBounds range) {
     KeyRangeRecord.Builder record = KeyRangeRecord.newBuilder().setFirst(wrap(range.first()));
-    Bytes end = range.end();
+    ByteArray end = range.end();
     if (end != null) {
       record.setEnd(wrap(end));
     }
     return record.build();
   }
 
-  private static ByteString wrap(Bytes bytes) {
+  private static ByteString wrap(ByteArray bytes) {
     return UnsafeByteOperations.unsafeWrap(bytes.array());
   }
 
   // ---------------------------------------------------------------- out of the log
 
-  static Txn txn(TxnRecord record) throws CorruptEntryException {
+  static Transaction txn(TxnRecord record) throws CorruptEntryException {
     requireKnownFields(record);
     List<Comparison> comparisons = new ArrayList<>(record.getComparisonsCount());
     for (ComparisonRecord comparison : record.getComparisonsList()) {
       comparisons.add(comparison(comparison));
     }
-    return new Txn(comparisons, ops(record.getSuccessList()), ops(record.getFailureList()));
+    return new Transaction(comparisons, ops(record.getSuccessList()), ops(record.getFailureList()));
   }
 
   private static Comparison comparison(ComparisonRecord record) throws CorruptEntryException {
@@ -235,12 +235,12 @@ final class TxnCodec {
         record.getCountOnly());
   }
 
-  private static KeyRange range(KeyRangeRecord record) throws CorruptEntryException {
+  private static KeyBounds range(KeyRangeRecord record) throws CorruptEntryException {
     requireKnownFields(record);
-    return new KeyRange(bytes(record.getFirst()), record.hasEnd() ? bytes(record.getEnd()) : null);
+    return new KeyBounds(bytes(record.getFirst()), record.hasEnd() ? bytes(record.getEnd()) : null);
   }
 
-  private static Bytes bytes(ByteString bytes) {
-    return Bytes.wrap(bytes.toByteArray());
+  private static ByteArray bytes(ByteString bytes) {
+    return ByteArray.wrap(bytes.toByteArray());
   }
 }

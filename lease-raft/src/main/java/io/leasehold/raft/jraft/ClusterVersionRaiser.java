@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 final class ClusterVersionRaiser {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterVersionRaiser.class);
 
-  private static final long LOOK_MILLIS = 1_000;
+  private static final long CHECK_MILLIS = 1_000;
 
   private final Roster roster;
   private final IntSupplier clusterVersion;
@@ -43,16 +43,16 @@ final class ClusterVersionRaiser {
     this.clusterVersion = clusterVersion;
     this.leadership = leadership;
     this.log = log;
-    this.check = new PeriodicCheck(workers, this::isDue, this::look);
+    this.check = new PeriodicCheck(workers, this::isDue, this::check);
   }
 
   /** Sets the replicators, which report the followers' versions. */
-  void askBy(Replicators by) {
+  void setReplicators(Replicators by) {
     replicators = by;
   }
 
   void start(ScheduledExecutorService timer) {
-    check.start(timer, LOOK_MILLIS);
+    check.start(timer, CHECK_MILLIS);
   }
 
   void stop() {
@@ -63,7 +63,7 @@ final class ClusterVersionRaiser {
     return clusterVersion.getAsInt() < ClusterVersion.NEWEST && leadership.lessor() != null;
   }
 
-  void look() {
+  void check() {
     Lessor led = leadership.lessor();
     Replicators by = replicators;
     if (led != null

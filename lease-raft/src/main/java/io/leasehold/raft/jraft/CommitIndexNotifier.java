@@ -67,7 +67,7 @@ final class CommitIndexNotifier implements AppendListener {
   }
 
   /** Sets the replicators that send to followers. */
-  void sendBy(Replicators by) {
+  void setReplicators(Replicators by) {
     replicators = by;
   }
 
@@ -100,7 +100,7 @@ final class CommitIndexNotifier implements AppendListener {
     note(index, term);
     appendedBefore = proposals.appended();
     if (isAwaited && proposals.queued() == 0) {
-      followers.values().forEach(Follower::tellIfDue);
+      followers.values().forEach(Follower::notifyIfDue);
     }
   }
 
@@ -115,7 +115,7 @@ final class CommitIndexNotifier implements AppendListener {
     note(index, term);
     // Entries appended since then, or about to be, carry the commit index.
     if (proposals.appended() == appendedBefore && proposals.queued() == 0) {
-      followers.values().forEach(Follower::tellIfDue);
+      followers.values().forEach(Follower::notifyIfDue);
     }
   }
 
@@ -156,7 +156,7 @@ final class CommitIndexNotifier implements AppendListener {
 
     /* Guarded by this. */
     private long storedIndex;
-    private long toldIndex;
+    private long notifiedIndex;
 
     Follower(PeerId peer) {
       this.peer = peer;
@@ -164,35 +164,35 @@ final class CommitIndexNotifier implements AppendListener {
 
     synchronized void startOver() {
       storedIndex = 0;
-      toldIndex = 0;
+      notifiedIndex = 0;
     }
 
     synchronized void sent(long committed) {
-      toldIndex = Math.max(toldIndex, committed);
+      notifiedIndex = Math.max(notifiedIndex, committed);
     }
 
     synchronized void lost() {
-      toldIndex = 0;
+      notifiedIndex = 0;
     }
 
     void stored(long lastIndex) {
       synchronized (this) {
         storedIndex = Math.max(storedIndex, lastIndex);
       }
-      tellIfDue();
+      notifyIfDue();
     }
 
-    void tellIfDue() {
+    void notifyIfDue() {
       Replicators by = replicators;
       Led inTerm = led;
       long due;
       synchronized (this) {
         due = Math.min(storedIndex, inTerm.committedIndex());
         // The term of an entry before this term's first entry is unknown here.
-        if (by == null || due <= toldIndex || due < inTerm.firstIndex()) {
+        if (by == null || due <= notifiedIndex || due < inTerm.firstIndex()) {
           return;
         }
-        toldIndex = due;
+        notifiedIndex = due;
       }
       observableIndex.reaches(due);
       try {

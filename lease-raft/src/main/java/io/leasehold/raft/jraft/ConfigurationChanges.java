@@ -57,7 +57,7 @@ final class ConfigurationChanges implements VoterChanges {
   /**
    * Checks whether a change that a former leader began is complete. JRaft completes it by itself.
    */
-  void settle(Consumer<@Nullable String> done) {
+  void finish(Consumer<@Nullable String> done) {
     change(configuration -> true, done);
   }
 

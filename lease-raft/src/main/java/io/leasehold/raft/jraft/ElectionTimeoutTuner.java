@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.Replica.Leadership;
-import io.leasehold.raft.jraft.lead.VoteGate;
+import io.leasehold.raft.jraft.lead.LeaderStickiness;
 import io.leasehold.raft.jraft.lead.VoteWindow;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
  * elections fail repeatedly. The delay, which also extends the wait for votes, then doubles until
  * there is a leader.
  *
- * <p>Safety does not depend on this class: {@link VoteGate} decides when a vote may be granted.
+ * <p>Safety does not depend on this class: {@link LeaderStickiness} decides when a vote may be
+ * granted.
  *
  * <p>Confined to the timer's threads by its lock, which is held while waiting for JRaft's lock. No
  * critical path waits for this lock.
@@ -65,7 +66,7 @@ final class ElectionTimeoutTuner {
   private static final double DELAY_SHARE_MAX = 4;
 
   private final NanoClock clock;
-  private final VoteGate gate;
+  private final LeaderStickiness stickiness;
   private final LongSupplier currentTerm;
   private final int electionTimeoutMillis;
   private final int longestWindowMillis;
@@ -94,7 +95,7 @@ final class ElectionTimeoutTuner {
    */
   ElectionTimeoutTuner(
       NanoClock clock,
-      VoteGate gate,
+      LeaderStickiness stickiness,
       LongSupplier currentTerm,
       String ownName,
       int electionTimeoutMillis,
@@ -102,7 +103,7 @@ final class ElectionTimeoutTuner {
       Supplier<Leadership> leadership,
       Supplier<List<String>> voters) {
     this.clock = clock;
-    this.gate = gate;
+    this.stickiness = stickiness;
     this.currentTerm = currentTerm;
     this.electionTimeoutMillis = electionTimeoutMillis;
     this.longestWindowMillis = millis(VoteWindow.longest(electionTimeoutMillis * 1_000_000L));
@@ -134,17 +135,17 @@ final class ElectionTimeoutTuner {
   /**
    * Records that the leader's connections to this member have closed. Any thread; does not block.
    */
-  void leaderCutOff() {
+  void leaderDisconnected() {
     try {
-      timer.execute(this::hurryUnlessLeading);
+      timer.execute(this::shortenUnlessLeading);
     } catch (RejectedExecutionException e) {
       LOG.debug("the member stops and stands for nothing any more", e);
     }
   }
 
-  private synchronized void hurryUnlessLeading() {
+  private synchronized void shortenUnlessLeading() {
     if (!leadership.get().isLeader()) {
-      hurry(millis(gate.nanosToVote()));
+      shorten(millis(stickiness.nanosToVote()));
     }
   }
 
@@ -152,7 +153,7 @@ final class ElectionTimeoutTuner {
   synchronized void check() {
     Leadership now = leadership.get();
     spread(now.leader() == null && !now.isLeader());
-    long silenceNanos = gate.silenceNanos();
+    long silenceNanos = stickiness.silenceNanos();
     if (hasty) {
       boolean heardSince = silenceNanos < clock.nanoTime() - hastySinceNanos;
       if (now.isLeader() || (now.leader() != null && heardSince)) {
@@ -161,12 +162,12 @@ final class ElectionTimeoutTuner {
         // Either a new leader's first message is still to come, or other members consider the old
         // leader alive.
         hasty = false;
-        hurry(longestWindowMillis);
+        shorten(longestWindowMillis);
       }
     } else if (now.leader() != null
         && !now.isLeader()
         && silenceNanos > electionTimeoutMillis * 1_000_000L * SUSPICION_SHARE) {
-      hurry(longestWindowMillis);
+      shorten(longestWindowMillis);
     }
   }
 
@@ -196,7 +197,7 @@ final class ElectionTimeoutTuner {
     return RaftSettings.delay(electionTimeoutMillis, share);
   }
 
-  private void hurry(int afterMillis) {
+  private void shorten(int afterMillis) {
     if (node == null || (hasty && afterMillis >= windowMillis)) {
       return;
     }

@@ -78,7 +78,7 @@ final class HeartbeatRounds {
   }
 
   /** Sets the replicators that send to followers. */
-  void sendBy(Replicators by) {
+  void setReplicators(Replicators by) {
     replicators = by;
   }
 

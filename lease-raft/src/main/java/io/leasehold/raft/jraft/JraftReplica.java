@@ -10,8 +10,8 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.event.EntryEvents;
 import io.leasehold.core.event.StoredEvents;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyReading;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.lessor.Lessor;
@@ -31,7 +31,7 @@ import io.leasehold.raft.RaftStartException;
 import io.leasehold.raft.Replica;
 import io.leasehold.raft.ReplicaObserver;
 import io.leasehold.raft.jraft.lead.LeaderLease;
-import io.leasehold.raft.jraft.lead.VoteGate;
+import io.leasehold.raft.jraft.lead.LeaderStickiness;
 import io.leasehold.raft.jraft.rpc.AppendListener;
 import io.leasehold.raft.jraft.rpc.MemberNodeOptions;
 import io.leasehold.raft.jraft.rpc.RaftLinkService;
@@ -95,7 +95,7 @@ public final class JraftReplica implements Replica {
   private final CommitIndexNotifier commitNotices;
   private final LeadershipTransfer transfer;
   private final DiskSpace space;
-  private final SpaceGuard spaceGuard;
+  private final DiskSpaceGuard spaceGuard;
   private final ExecutorService snapshotWriter =
       Executors.newSingleThreadExecutor(new DefaultThreadFactory("snapshot-writer", true));
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -119,7 +119,7 @@ public final class JraftReplica implements Replica {
       ScheduledExecutorService timer,
       Executor workers,
       TermTracker terms,
-      VoteGate gate,
+      LeaderStickiness stickiness,
       LeaderLease lease,
       ReplicaObserver observer,
       FatalErrorHandler fatal) {
@@ -136,7 +136,7 @@ public final class JraftReplica implements Replica {
         new LeadershipTracker(
             config.name(),
             lease,
-            gate,
+            stickiness,
             terms::term,
             node::isLeader,
             workers,
@@ -156,7 +156,8 @@ public final class JraftReplica implements Replica {
             workers);
     this.voters = membership.voters();
     this.space = directory.space();
-    this.spaceGuard = new SpaceGuard(space, voters::others, () -> leadership().isLeader(), workers);
+    this.spaceGuard =
+        new DiskSpaceGuard(space, voters::others, () -> leadership().isLeader(), workers);
     this.transfer =
         new LeadershipTransfer(
             node::get,
@@ -191,7 +192,7 @@ public final class JraftReplica implements Replica {
     this.electionTuner =
         new ElectionTimeoutTuner(
             clock,
-            gate,
+            stickiness,
             terms::term,
             config.name(),
             config.electionTimeoutMillis(),
@@ -215,7 +216,7 @@ public final class JraftReplica implements Replica {
             snapshots,
             observableIndex,
             waiters,
-            new RoleChanges(
+            new RoleChangeDispatcher(
                 roster,
                 directory,
                 leadership,
@@ -262,7 +263,7 @@ public final class JraftReplica implements Replica {
     Node started =
         node.start(ownPeer(), founders, stateMachine, links, options, this::transferLeadership);
     electionTuner.start(started);
-    links.onLeaderCutOff(electionTuner::leaderCutOff);
+    links.onLeaderDisconnected(electionTuner::leaderDisconnected);
     links.reportSpace(space::isShort);
     spaceGuard.start(timer);
     readBarrier.start(((NodeImpl) started).getRpcService());
@@ -351,12 +352,12 @@ public final class JraftReplica implements Replica {
   }
 
   @Override
-  public long keysAbout(KeyRange range) {
+  public long keysAbout(KeyBounds range) {
     return store.keysAbout(range);
   }
 
   @Override
-  public void whenReadAhead(KeyRange range, Runnable done) {
+  public void whenReadAhead(KeyBounds range, Runnable done) {
     store.whenReadAhead(range, done);
   }
 
@@ -381,8 +382,8 @@ public final class JraftReplica implements Replica {
   }
 
   @Override
-  public void whenScrubbed(long revision, Consumer<Boolean> done) {
-    store.whenScrubbed(revision, done);
+  public void whenPurged(long revision, Consumer<Boolean> done) {
+    store.whenPurged(revision, done);
   }
 
   @Override
@@ -441,8 +442,8 @@ public final class JraftReplica implements Replica {
   }
 
   /** Returns whether a learner has caught up with this member, if it leads. */
-  public boolean isLevel(Membership learner) {
-    return membership.isLevel(learner);
+  public boolean isCaughtUp(Membership learner) {
+    return membership.isCaughtUp(learner);
   }
 
   @Override
@@ -520,12 +521,12 @@ public final class JraftReplica implements Replica {
   }
 
   /** Sets the component that replicates this member's entries while it leads. */
-  public void replicatesBy(Replicators byJraft) {
-    commitNotices.sendBy(byJraft);
-    leadership.rounds().sendBy(byJraft);
-    transfer.sendBy(byJraft);
-    spaceGuard.askBy(byJraft);
-    membership.sendBy(byJraft);
+  public void setReplicators(Replicators byJraft) {
+    commitNotices.setReplicators(byJraft);
+    leadership.rounds().setReplicators(byJraft);
+    transfer.setReplicators(byJraft);
+    spaceGuard.setReplicators(byJraft);
+    membership.setReplicators(byJraft);
   }
 
   // ---------------------------------------------------------------- stopping

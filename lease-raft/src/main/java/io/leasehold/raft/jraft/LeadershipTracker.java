@@ -3,7 +3,7 @@ package io.leasehold.raft.jraft;
 import io.leasehold.core.lessor.Lessor;
 import io.leasehold.raft.Replica.Leadership;
 import io.leasehold.raft.jraft.lead.LeaderLease;
-import io.leasehold.raft.jraft.lead.VoteGate;
+import io.leasehold.raft.jraft.lead.LeaderStickiness;
 import io.leasehold.raft.jraft.lead.VoteWindow;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -32,7 +32,7 @@ final class LeadershipTracker {
 
   private final String ownName;
   private final LeaderLease lease;
-  private final VoteGate gate;
+  private final LeaderStickiness stickiness;
   private final LongSupplier currentTerm;
   private final BooleanSupplier leadsByNode;
   private final HeartbeatRounds rounds;
@@ -51,7 +51,7 @@ final class LeadershipTracker {
   LeadershipTracker(
       String ownName,
       LeaderLease lease,
-      VoteGate gate,
+      LeaderStickiness stickiness,
       LongSupplier currentTerm,
       BooleanSupplier leadsByNode,
       Executor workers,
@@ -59,7 +59,7 @@ final class LeadershipTracker {
       int electionTimeoutMillis) {
     this.ownName = ownName;
     this.lease = lease;
-    this.gate = gate;
+    this.stickiness = stickiness;
     this.currentTerm = currentTerm;
     this.leadsByNode = leadsByNode;
     this.rounds =
@@ -170,7 +170,7 @@ final class LeadershipTracker {
           boolean confirmed = round.term() == term && leadsStill(term);
           if (confirmed) {
             lease.confirm(round);
-            gate.leadershipProven(lease.window().nanos());
+            stickiness.leadershipProven(lease.window().nanos());
           }
           done.accept(confirmed);
         });

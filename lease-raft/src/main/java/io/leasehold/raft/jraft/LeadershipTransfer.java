@@ -61,7 +61,7 @@ final class LeadershipTransfer {
   }
 
   /** Sets the replicators that send heartbeats to followers. */
-  void sendBy(Replicators by) {
+  void setReplicators(Replicators by) {
     replicators = by;
   }
 
@@ -86,10 +86,10 @@ final class LeadershipTransfer {
   }
 
   /**
-   * Transfers leadership and waits, for {@code patience} at most, until another member leads.
+   * Transfers leadership and waits, for {@code timeout} at most, until another member leads.
    * Blocks.
    */
-  void handOver(List<PeerId> candidates, LeadershipTracker tracker, Duration patience) {
+  void handOver(List<PeerId> candidates, LeadershipTracker tracker, Duration timeout) {
     CountDownLatch handedOver = new CountDownLatch(1);
     tracker.onChange(
         leadership -> {
@@ -101,8 +101,8 @@ final class LeadershipTransfer {
       return;
     }
     try {
-      if (!handedOver.await(patience.toMillis(), TimeUnit.MILLISECONDS)) {
-        LOG.warn("no other member has taken over within {}", patience);
+      if (!handedOver.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+        LOG.warn("no other member has taken over within {}", timeout);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

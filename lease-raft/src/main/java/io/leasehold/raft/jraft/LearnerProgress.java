@@ -67,11 +67,11 @@ final class LearnerProgress {
   private void answered(
       PeerId learner, long needed, Status status, @Nullable AppendEntriesResponse response) {
     // Success is not required: a heartbeat that overtakes entries is rejected.
-    boolean isLevel =
+    boolean isCaughtUp =
         status.isOk()
             && response != null
             && response.hasLastLogIndex()
             && response.getLastLogIndex() >= needed;
-    boolean unused = isLevel ? level.add(learner) : level.remove(learner);
+    boolean unused = isCaughtUp ? level.add(learner) : level.remove(learner);
   }
 }

@@ -58,8 +58,8 @@ final class LessorLifecycle implements LeaseChangeListener {
 
   private long lastLedTerm;
   private @Nullable Lessor lessor;
-  private @Nullable LessorThread driver;
-  private @Nullable LessorThread formerDriver;
+  private @Nullable LessorThread thread;
+  private @Nullable LessorThread formerThread;
 
   /**
    * @param firstCommand supplies the command to apply before serving clients, or null if there is
@@ -98,7 +98,7 @@ final class LessorLifecycle implements LeaseChangeListener {
     lastLedTerm = term;
     Command first = firstCommand.get();
     if (leadsOn) {
-      promoteAfterWhatIsUnderWay(term, first == null ? NO_OP : first);
+      promoteAfterPendingProposals(term, first == null ? NO_OP : first);
     } else if (first != null) {
       awaitedTerm = term;
       promoteBehind(first, term);
@@ -111,13 +111,13 @@ final class LessorLifecycle implements LeaseChangeListener {
   /** Called when this member stops leading; the reason is logged. */
   void end(String why) {
     awaitedTerm = Command.NOT_FENCED;
-    if (lessor != null && driver != null) {
+    if (lessor != null && thread != null) {
       lessor.demote();
-      driver.stop();
+      thread.stop();
       LOG.info("no longer leading term {}: {}", lessor.term(), why);
       lessor = null;
-      formerDriver = driver;
-      driver = null;
+      formerThread = thread;
+      thread = null;
     }
     leadership.follows(0, null);
   }
@@ -145,9 +145,9 @@ final class LessorLifecycle implements LeaseChangeListener {
    * acknowledged by the new lessor. The new lessor therefore waits for a no-op ordered after those
    * proposals.
    */
-  private void promoteAfterWhatIsUnderWay(long term, Command next) {
+  private void promoteAfterPendingProposals(long term, Command next) {
     awaitedTerm = term;
-    awaitFormerDriver();
+    awaitFormerThread();
     promoteBehind(next, term);
   }
 
@@ -155,10 +155,10 @@ final class LessorLifecycle implements LeaseChangeListener {
    * Waits until the former lessor's thread has ended, which takes it one tick at most: it must not
    * mark a lease, or propose its revoke, once the next lessor has set the deadlines.
    */
-  private void awaitFormerDriver() {
-    if (formerDriver != null) {
-      formerDriver.awaitEnd();
-      formerDriver = null;
+  private void awaitFormerThread() {
+    if (formerThread != null) {
+      formerThread.awaitEnd();
+      formerThread = null;
     }
   }
 
@@ -184,14 +184,14 @@ final class LessorLifecycle implements LeaseChangeListener {
 
   private void promote(long term) {
     long begunNanos = clock.nanoTime();
-    awaitFormerDriver();
-    LessorThread newDriver = new LessorThread(clock, fatal);
+    awaitFormerThread();
+    LessorThread newThread = new LessorThread(clock, fatal);
     Lessor promoted =
-        new Lessor(term, config, leases.get(), clock, log, observer, newDriver::wakeUp);
+        new Lessor(term, config, leases.get(), clock, log, observer, newThread::wakeUp);
     promoted.promote();
     lessor = promoted;
-    driver = newDriver;
-    newDriver.start(promoted);
+    thread = newThread;
+    newThread.start(promoted);
     leadership.leads(promoted);
     proposeFirstEntry(term);
     long tookNanos = clock.nanoTime() - begunNanos;

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 final class MembershipReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipReconciler.class);
 
-  private static final long LOOK_MILLIS = 200;
+  private static final long CHECK_MILLIS = 200;
 
   private final Roster roster;
   private final Supplier<List<Membership>> recorded;
@@ -85,16 +85,16 @@ final class MembershipReconciler {
     this.handOver = handOver;
     this.workers = workers;
     this.progress = new LearnerProgress(appliedIndex);
-    this.check = new PeriodicCheck(workers, this::isDue, this::look);
+    this.check = new PeriodicCheck(workers, this::isDue, this::check);
   }
 
   /** Sets the replicators that send heartbeats to learners. */
-  void askBy(Replicators by) {
+  void setReplicators(Replicators by) {
     replicators = by;
   }
 
   void start(ScheduledExecutorService timer) {
-    check.start(timer, LOOK_MILLIS);
+    check.start(timer, CHECK_MILLIS);
   }
 
   void stop() {
@@ -102,12 +102,12 @@ final class MembershipReconciler {
   }
 
   /** Returns whether a learner had caught up at its last response to this leader. */
-  boolean isLevel(Membership learner) {
+  boolean isCaughtUp(Membership learner) {
     return progress.level().contains(MembershipSteps.peer(learner));
   }
 
   /** Schedules a check on the executor unless one is in progress. Any thread; does not block. */
-  void lookSoon() {
+  void checkSoon() {
     check.runSoon();
   }
 
@@ -115,7 +115,7 @@ final class MembershipReconciler {
     return leadership.lessor() != null && (!isSteady() || voters.isChanging());
   }
 
-  private void look() {
+  private void check() {
     Lessor led = leadership.lessor();
     Node current = node.get();
     Replicators by = replicators;
@@ -123,14 +123,14 @@ final class MembershipReconciler {
       return;
     }
     if (changes.isBusy()) {
-      urge(led.term());
+      proposeNoOp(led.term());
       return;
     }
     if (isPromoting) {
       return;
     }
     if (voters.isChanging()) {
-      changes.settle(why -> {});
+      changes.finish(why -> {});
       return;
     }
     if (recorded.get().isEmpty()) {
@@ -173,7 +173,7 @@ final class MembershipReconciler {
    * entry, but misses a response that arrives before it starts waiting. On an idle cluster the
    * change would never finish.
    */
-  private void urge(long term) {
+  private void proposeNoOp(long term) {
     log.propose(new Command.SetClusterVersion(clusterVersion.getAsInt()), term, result -> {});
   }
 
@@ -242,7 +242,7 @@ final class MembershipReconciler {
     if (why != null) {
       LOG.info("the change of {} is tried again: {}", described(member), why);
     }
-    lookSoon();
+    checkSoon();
   }
 
   private void propose(MemberChange change, long term) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class OfflineLogReader implements AutoCloseable {
   private static final int ENTRIES_PER_COMMIT = 256;
 
-  private static final LeaseChangeListener NOBODY =
+  private static final LeaseChangeListener NO_RESPONSE =
       new LeaseChangeListener() {
         @Override
         public void granted(Lease lease) {}
@@ -115,7 +115,7 @@ public final class OfflineLogReader implements AutoCloseable {
       store.replaceWith(newer);
     }
     LeaseStateMachine machine =
-        new LeaseStateMachine(store, store.keys(), NOBODY, KeyListener.NONE);
+        new LeaseStateMachine(store, store.keys(), NO_RESPONSE, KeyListener.NONE);
     machine.reload();
     long last = lastIndex();
     for (long index = store.appliedIndex() + 1; index <= last; index++) {

@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import com.alipay.sofa.jraft.util.StorageOptionsFactory;
-import io.leasehold.raft.member.LogReset;
+import io.leasehold.raft.member.LogResetMarker;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +32,7 @@ class RaftLogStorage extends RocksDBLogStorage {
   private static final String UNKNOWN = ": the log cannot be written; the reason was logged before";
 
   private final String path;
-  private final LogReset reset;
+  private final LogResetMarker reset;
   private final StorageFault fault;
 
   /**
@@ -41,7 +41,7 @@ class RaftLogStorage extends RocksDBLogStorage {
    */
   private volatile @Nullable LogEntry last;
 
-  RaftLogStorage(String path, RaftOptions options, LogReset reset, StorageFault fault) {
+  RaftLogStorage(String path, RaftOptions options, LogResetMarker reset, StorageFault fault) {
     super(path, options);
     this.path = path;
     this.reset = reset;

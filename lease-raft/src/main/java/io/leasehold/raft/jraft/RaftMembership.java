@@ -96,9 +96,9 @@ final class RaftMembership {
     return changes;
   }
 
-  /** As {@link MembershipReconciler#isLevel}. */
-  boolean isLevel(Membership learner) {
-    return reconciler.isLevel(learner);
+  /** As {@link MembershipReconciler#isCaughtUp}. */
+  boolean isCaughtUp(Membership learner) {
+    return reconciler.isCaughtUp(learner);
   }
 
   void start(ScheduledExecutorService timer) {
@@ -113,10 +113,10 @@ final class RaftMembership {
   }
 
   /** Sets the replicators that send to followers. */
-  void sendBy(Replicators by) {
+  void setReplicators(Replicators by) {
     replicators = by;
-    reconciler.askBy(by);
-    versionRaiser.askBy(by);
+    reconciler.setReplicators(by);
+    versionRaiser.setReplicators(by);
   }
 
   /**
@@ -134,7 +134,7 @@ final class RaftMembership {
             learners().forEach(by::restoreLearner);
           });
     }
-    reconciler.lookSoon();
+    reconciler.checkSoon();
   }
 
   /** Records the configuration that was applied. Apply thread. */
@@ -149,7 +149,7 @@ final class RaftMembership {
   private void standIfVoter() {
     Node current = node.get();
     if (current != null && voters.isOwnIncluded()) {
-      ElectionTimer.start(current);
+      ElectionTimerStarter.start(current);
     }
   }
 
@@ -188,7 +188,7 @@ final class RaftMembership {
         }
       }
     }
-    reconciler.lookSoon();
+    reconciler.checkSoon();
     return true;
   }
 

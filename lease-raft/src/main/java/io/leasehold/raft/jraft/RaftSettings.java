@@ -56,7 +56,7 @@ final class RaftSettings {
    * and 2. This affects only how long clients wait: {@link LeadershipTracker} decides what a leader
    * may do without contacting a majority.
    */
-  private static final double LEADER_PATIENCE_SHARE = 1.5;
+  private static final double STEP_DOWN_SHARE = 1.5;
 
   /** Upper bound of the random delay before an election, as a fraction of the election timeout. */
   static final double ELECTION_DELAY_SHARE = 0.3;
@@ -88,7 +88,7 @@ final class RaftSettings {
     options.setSharedSnapshotTimer(true);
     options.setSnapshotUri(directory.raftSnapshot().toString());
     options.setElectionTimeoutMs(config.electionTimeoutMillis());
-    options.setLeaderPatienceMillis((int) (config.electionTimeoutMillis() * LEADER_PATIENCE_SHARE));
+    options.setStepDownMillis((int) (config.electionTimeoutMillis() * STEP_DOWN_SHARE));
     options.setSnapshotIntervalSecs(SNAPSHOT_INTERVAL_SECONDS);
     options.setSnapshotLogIndexMargin(
         Math.min(SNAPSHOT_MARGIN_ENTRIES_MAX, config.snapshotEntries() / 2));

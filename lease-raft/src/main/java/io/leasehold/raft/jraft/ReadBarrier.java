@@ -107,11 +107,11 @@ final class ReadBarrier implements ReadIndexSource {
     }
     // Read before leadership is proven: the barrier need not cover later commits.
     long index = observableIndex.index();
-    lookWhetherApplied(index);
+    checkWhetherApplied(index);
     leadership.barrier(known.term(), isProven -> done.accept(isProven ? index : UNKNOWN));
   }
 
-  private void lookWhetherApplied(long index) {
+  private void checkWhetherApplied(long index) {
     if (waiters.appliedIndex() >= index || !isLookPlanned.compareAndSet(false, true)) {
       return;
     }
@@ -126,7 +126,7 @@ final class ReadBarrier implements ReadIndexSource {
     isLookPlanned.set(false);
     if (waiters.appliedIndex() < index && leadership.leadership().isLeader()) {
       mark.run();
-      lookWhetherApplied(index);
+      checkWhetherApplied(index);
     }
   }
 

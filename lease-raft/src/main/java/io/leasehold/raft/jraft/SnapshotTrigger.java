@@ -16,7 +16,7 @@ final class SnapshotTrigger {
   private final Supplier<@Nullable Node> node;
   private final Executor executor;
   private final long entries;
-  private final AtomicBoolean isUnderWay = new AtomicBoolean();
+  private final AtomicBoolean isInProgress = new AtomicBoolean();
   private final AtomicLong index = new AtomicLong();
 
   /**
@@ -40,7 +40,7 @@ final class SnapshotTrigger {
 
   /** Entries up to this one are in the state. On the apply thread. */
   void applied(long appliedIndex) {
-    if (appliedIndex - index.get() >= entries && isUnderWay.compareAndSet(false, true)) {
+    if (appliedIndex - index.get() >= entries && isInProgress.compareAndSet(false, true)) {
       index.set(appliedIndex);
       executor.execute(this::take);
     }
@@ -49,19 +49,19 @@ final class SnapshotTrigger {
   private void take() {
     Node current = node.get();
     if (current == null) {
-      isUnderWay.set(false);
+      isInProgress.set(false);
       return;
     }
     try {
       current.snapshot(
           status -> {
-            isUnderWay.set(false);
+            isInProgress.set(false);
             if (!status.isOk()) {
               LOG.info("no snapshot was taken: {}", status.getErrorMsg());
             }
           });
     } catch (RuntimeException e) {
-      isUnderWay.set(false);
+      isInProgress.set(false);
       LOG.warn("no snapshot was begun", e);
     }
   }

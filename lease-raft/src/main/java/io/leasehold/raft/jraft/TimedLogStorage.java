@@ -3,7 +3,7 @@ package io.leasehold.raft.jraft;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import io.leasehold.core.time.NanoClock;
-import io.leasehold.raft.member.LogReset;
+import io.leasehold.raft.member.LogResetMarker;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +16,7 @@ final class TimedLogStorage extends RaftLogStorage {
   private volatile double averageNanos;
 
   TimedLogStorage(
-      String path, RaftOptions options, LogReset reset, StorageFault fault, NanoClock clock) {
+      String path, RaftOptions options, LogResetMarker reset, StorageFault fault, NanoClock clock) {
     super(path, options, reset, fault);
     this.clock = clock;
   }

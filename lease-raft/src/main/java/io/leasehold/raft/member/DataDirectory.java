@@ -182,8 +182,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /** Returns the record of resets of the Raft log. */
-  public LogReset logReset() {
-    return new LogReset(raft);
+  public LogResetMarker logReset() {
+    return new LogResetMarker(raft);
   }
 
   public Path state() {

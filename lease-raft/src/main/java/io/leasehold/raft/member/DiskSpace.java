@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  * low.
  *
  * <p>The reserve is deleted when no other space is left. Then revokes, deletes and compactions
- * still have room in the log, and the member can start again. {@link #look} is called by one thread
- * at a time; any thread reads.
+ * still have room in the log, and the member can start again. {@link #check} is called by one
+ * thread at a time; any thread reads.
  */
 public final class DiskSpace {
   /** Reports the size and free space of a disk. */
@@ -53,7 +53,7 @@ public final class DiskSpace {
   private static final int NEEDED_PART = 4;
 
   private static final int BUFFER_BYTES = 1 << 20;
-  private static final long LOOK_MILLIS = 1_000;
+  private static final long CHECK_MILLIS = 1_000;
 
   private final Path root;
   private final List<Disk> disks;
@@ -112,7 +112,7 @@ public final class DiskSpace {
    * Waits until there is enough space to run. A member that stopped on a full disk resumes as soon
    * as space is freed.
    */
-  public void awaitRoom(ScheduledExecutorService timer) throws InterruptedException {
+  public void awaitSpace(ScheduledExecutorService timer) throws InterruptedException {
     if (hasRoomToRun()) {
       return;
     }
@@ -130,8 +130,8 @@ public final class DiskSpace {
                 isThere.countDown();
               }
             },
-            LOOK_MILLIS,
-            LOOK_MILLIS,
+            CHECK_MILLIS,
+            CHECK_MILLIS,
             TimeUnit.MILLISECONDS);
     try {
       isThere.await();
@@ -142,7 +142,7 @@ public final class DiskSpace {
 
   /** Checks the disks, and returns whether there is enough space to run. */
   boolean hasRoomToRun() {
-    look();
+    check();
     return freeBytes >= neededBytes();
   }
 
@@ -151,7 +151,7 @@ public final class DiskSpace {
   }
 
   /** Checks the free space, and keeps or releases the reserve. May block on the disk. */
-  public void look() {
+  public void check() {
     try {
       long shortBytes = limit(SHORT_BYTES_MAX, SHORT_PART);
       long free = fullest();

@@ -36,29 +36,29 @@ public final class LeaderMemberChanges {
   /** A change that takes longer gets a response that asks for a retry. */
   private static final long COMPLETE_NANOS = 5_000_000_000L;
 
-  private static final long LOOK_MILLIS = 20;
+  private static final long CHECK_MILLIS = 20;
 
   private final Replica replica;
   private final Roster roster;
-  private final Predicate<Membership> isLevel;
+  private final Predicate<Membership> isCaughtUp;
   private final NanoClock clock;
   private final ScheduledExecutorService timer;
   private final Executor workers;
 
   /**
-   * @param isLevel returns whether a learner has caught up with the leader
+   * @param isCaughtUp returns whether a learner has caught up with the leader
    * @param workers may wait for the engine's locks
    */
   public LeaderMemberChanges(
       Replica replica,
       Roster roster,
-      Predicate<Membership> isLevel,
+      Predicate<Membership> isCaughtUp,
       NanoClock clock,
       ScheduledExecutorService timer,
       Executor workers) {
     this.replica = replica;
     this.roster = roster;
-    this.isLevel = isLevel;
+    this.isCaughtUp = isCaughtUp;
     this.clock = clock;
     this.timer = timer;
     this.workers = workers;
@@ -120,7 +120,7 @@ public final class LeaderMemberChanges {
     }
     if (change instanceof MemberChange.Promote promote) {
       Membership member = roster.withId(promote.id());
-      if (member != null && member.isLearner() && !isLevel.test(member)) {
+      if (member != null && member.isLearner() && !isCaughtUp.test(member)) {
         return reply(Result.NOT_LEVEL, "");
       }
     }
@@ -172,7 +172,7 @@ public final class LeaderMemberChanges {
         var unused =
             timer.schedule(
                 () -> awaitComplete(change, reply, deadlineNanos, done),
-                LOOK_MILLIS,
+                CHECK_MILLIS,
                 TimeUnit.MILLISECONDS);
       } catch (RejectedExecutionException e) {
         done.accept(reply.setResult(Result.TRY_AGAIN).build());

@@ -72,7 +72,9 @@ record RaftFolders(Path root) {
     if (logged && !voted) {
       return meta() + " has lost the member's vote";
     }
-    if (voted && !Files.exists(log().resolve("CURRENT")) && !new LogReset(this).isCutOff()) {
+    if (voted
+        && !Files.exists(log().resolve("CURRENT"))
+        && !new LogResetMarker(this).isDisconnected()) {
       return log() + " has lost the log";
     }
     return null;

@@ -5,8 +5,8 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.RequestId;
 import io.leasehold.core.key.Comparison;
-import io.leasehold.core.key.KeyRange;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.KeyBounds;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import java.util.List;
 
@@ -51,7 +51,7 @@ public record CommandSize(int weight, int bytes) {
     return new CommandSize(1 + ids / PARTS_PER_WEIGHT, COMMAND_BYTES + ID_BYTES * ids);
   }
 
-  private static int parts(Txn txn) {
+  private static int parts(Transaction txn) {
     return txn.comparisons().size() + parts(txn.success()) + parts(txn.failure());
   }
 
@@ -63,7 +63,7 @@ public record CommandSize(int weight, int bytes) {
     return parts;
   }
 
-  private static int bytes(Txn txn) {
+  private static int bytes(Transaction txn) {
     int bytes = 0;
     for (Comparison comparison : txn.comparisons()) {
       bytes += COMMAND_BYTES + bytes(comparison.range()) + comparison.value().length();
@@ -92,7 +92,7 @@ public record CommandSize(int weight, int bytes) {
     throw new IllegalStateException("no size for " + op);
   }
 
-  private static int bytes(KeyRange range) {
+  private static int bytes(KeyBounds range) {
     return range.first().length() + (range.end() == null ? 0 : range.end().length());
   }
 }

@@ -153,7 +153,7 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
     int budget = ENTRIES_PER_DRAIN_MAX;
     int seen = 1;
     do {
-      budget = appendWhatMayBe(budget);
+      budget = appendWithinLimits(budget);
       if (budget == 0) {
         drainRequests.set(0);
         // In-flight entries drain again when they complete. If all have completed by now, their
@@ -170,7 +170,7 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
   }
 
   /** Appends up to {@code budget} entries; returns what is left of the budget. */
-  private int appendWhatMayBe(int budget) {
+  private int appendWithinLimits(int budget) {
     for (int left = budget; left > 0; left--) {
       if (closed) {
         refuseAll();
@@ -186,11 +186,11 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
   }
 
   private boolean mayAppend() {
-    int underWay = inFlight.get();
-    if (underWay >= IN_FLIGHT_MAX || inFlightBytes.get() >= IN_FLIGHT_BYTES_MAX) {
+    int inProgress = inFlight.get();
+    if (inProgress >= IN_FLIGHT_MAX || inFlightBytes.get() >= IN_FLIGHT_BYTES_MAX) {
       return false;
     }
-    return underWay < GATHER_FROM
+    return inProgress < GATHER_FROM
         || queued.get() >= ENTRY_WEIGHT_MAX
         || queuedBytes.get() >= ENTRY_BYTES_MAX;
   }

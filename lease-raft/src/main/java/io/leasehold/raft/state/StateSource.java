@@ -17,9 +17,9 @@ public interface StateSource {
    * @param keysHash of everything that was ever written to it; 0 if that is not known
    * @param clusterVersion the version that a member has to understand to read the records
    */
-  record Moment(long clusterId, long revision, long keysHash, int clusterVersion) {}
+  record Summary(long clusterId, long revision, long keysHash, int clusterVersion) {}
 
-  Moment moment();
+  Summary summary();
 
   /**
    * Visits the records of leases, members, alarms and all other non-key data: as they are stored,

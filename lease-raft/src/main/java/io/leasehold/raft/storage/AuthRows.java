@@ -6,7 +6,7 @@ import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.auth.Limit;
 import io.leasehold.core.auth.Role;
 import io.leasehold.core.auth.User;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.raft.codec.AuthCodec;
 import io.leasehold.raft.codec.AuthCodec.Settings;
 import io.leasehold.raft.codec.CorruptEntryException;
@@ -42,24 +42,24 @@ final class AuthRows {
   static void write(AuthState before, AuthState now, RowBatch batch) {
     for (User user : before.users()) {
       if (now.user(user.name()) == null) {
-        batch.delete(key(StateCodec.KIND_USER, Bytes.utf8(user.name())));
+        batch.delete(key(StateCodec.KIND_USER, ByteArray.utf8(user.name())));
       }
     }
     for (User user : now.users()) {
       if (!user.equals(before.user(user.name()))) {
         batch.put(
-            key(StateCodec.KIND_USER, Bytes.utf8(user.name())), value(AuthCodec.encode(user)));
+            key(StateCodec.KIND_USER, ByteArray.utf8(user.name())), value(AuthCodec.encode(user)));
       }
     }
     for (Role role : before.roles()) {
       if (now.role(role.name()) == null) {
-        batch.delete(key(StateCodec.KIND_ROLE, Bytes.utf8(role.name())));
+        batch.delete(key(StateCodec.KIND_ROLE, ByteArray.utf8(role.name())));
       }
     }
     for (Role role : now.roles()) {
       if (!role.equals(before.role(role.name()))) {
         batch.put(
-            key(StateCodec.KIND_ROLE, Bytes.utf8(role.name())), value(AuthCodec.encode(role)));
+            key(StateCodec.KIND_ROLE, ByteArray.utf8(role.name())), value(AuthCodec.encode(role)));
       }
     }
     writeLimits(before, now, batch);
@@ -86,21 +86,21 @@ final class AuthRows {
     visitor.record(
         SETTINGS,
         value(AuthCodec.encode(new Settings(state.mode(), state.revision(), state.tokenKey()))));
-    SortedMap<Bytes, byte[]> rows = new TreeMap<>();
+    SortedMap<ByteArray, byte[]> rows = new TreeMap<>();
     for (User user : state.users()) {
       rows.put(
-          Bytes.wrap(key(StateCodec.KIND_USER, Bytes.utf8(user.name()))),
+          ByteArray.wrap(key(StateCodec.KIND_USER, ByteArray.utf8(user.name()))),
           value(AuthCodec.encode(user)));
     }
     for (Role role : state.roles()) {
       rows.put(
-          Bytes.wrap(key(StateCodec.KIND_ROLE, Bytes.utf8(role.name()))),
+          ByteArray.wrap(key(StateCodec.KIND_ROLE, ByteArray.utf8(role.name()))),
           value(AuthCodec.encode(role)));
     }
     for (Limit limit : state.limits()) {
-      rows.put(Bytes.wrap(limitKey(limit)), value(AuthCodec.encode(limit)));
+      rows.put(ByteArray.wrap(limitKey(limit)), value(AuthCodec.encode(limit)));
     }
-    for (Map.Entry<Bytes, byte[]> row : rows.entrySet()) {
+    for (Map.Entry<ByteArray, byte[]> row : rows.entrySet()) {
       visitor.record(row.getKey().array(), row.getValue());
     }
   }
@@ -120,7 +120,7 @@ final class AuthRows {
     }
   }
 
-  private static byte[] key(byte kind, Bytes name) {
+  private static byte[] key(byte kind, ByteArray name) {
     return ByteBuffer.allocate(1 + name.length()).put(kind).put(name.array()).array();
   }
 

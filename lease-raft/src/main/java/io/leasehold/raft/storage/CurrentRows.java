@@ -1,6 +1,6 @@
 package io.leasehold.raft.storage;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.raft.storage.StateCodec.DamagedValueException;
 import java.util.Arrays;
@@ -55,7 +55,7 @@ final class CurrentRows {
         KeyCodec.record(
             new VersionedKeyValue(
                 keyValue.key(),
-                Bytes.EMPTY,
+                ByteArray.EMPTY,
                 keyValue.createRevision(),
                 keyValue.modRevision(),
                 keyValue.version(),
@@ -70,7 +70,7 @@ final class CurrentRows {
   }
 
   /** Decodes a row into its key, without the value if the row does not hold it. */
-  static VersionedKeyValue decode(Bytes key, byte[] row) {
+  static VersionedKeyValue decode(ByteArray key, byte[] row) {
     return hasValue(row) ? KeyCodec.keyValue(key, row) : KeyCodec.keyValueOfAnyLayout(key, row);
   }
 
@@ -80,8 +80,9 @@ final class CurrentRows {
    * @param revisionMax null is returned for a key that was changed after it
    */
   static @Nullable VersionedKeyValue get(
-      RocksDB db, ReadOptions moment, Bytes key, long revisionMax) throws RocksDBException {
-    byte[] row = db.get(moment, KeyCodec.currentKey(key));
+      RocksDB db, ReadOptions readOptions, ByteArray key, long revisionMax)
+      throws RocksDBException {
+    byte[] row = db.get(readOptions, KeyCodec.currentKey(key));
     if (row == null) {
       return null;
     }
@@ -92,15 +93,15 @@ final class CurrentRows {
     if (hasValue(row)) {
       return newest;
     }
-    byte[] version = db.get(moment, KeyCodec.versionKey(key, newest.modRevision()));
-    return withValue(db, moment, newest, version);
+    byte[] version = db.get(readOptions, KeyCodec.versionKey(key, newest.modRevision()));
+    return withValue(db, readOptions, newest, version);
   }
 
   /** Reads the newest version of a key, maybe without the value: always one look-up. */
-  static @Nullable VersionedKeyValue getWithoutValue(RocksDB db, ReadOptions moment, Bytes key)
-      throws RocksDBException {
+  static @Nullable VersionedKeyValue getWithoutValue(
+      RocksDB db, ReadOptions readOptions, ByteArray key) throws RocksDBException {
     byte[] begin = new byte[KeyCodec.RECORD_BYTES];
-    int length = db.get(moment, KeyCodec.currentKey(key), begin);
+    int length = db.get(readOptions, KeyCodec.currentKey(key), begin);
     if (length == RocksDB.NOT_FOUND) {
       return null;
     }
@@ -118,12 +119,12 @@ final class CurrentRows {
    * @return null if the key is gone
    */
   static @Nullable VersionedKeyValue withValue(
-      RocksDB db, ReadOptions moment, VersionedKeyValue newest, byte @Nullable [] version)
+      RocksDB db, ReadOptions readOptions, VersionedKeyValue newest, byte @Nullable [] version)
       throws RocksDBException {
     if (version != null) {
       return KeyCodec.keyValue(newest.key(), version);
     }
-    if (db.get(moment, KeyCodec.currentKey(newest.key())) == null) {
+    if (db.get(readOptions, KeyCodec.currentKey(newest.key())) == null) {
       return null;
     }
     throw new DamagedValueException(

@@ -18,12 +18,12 @@ final class DatabaseSnapshot implements DatabaseView, AutoCloseable {
   private final Snapshot snapshot;
 
   /** Null when this is closed. Set within the database's lock. */
-  private volatile @Nullable ReadOptions moment;
+  private volatile @Nullable ReadOptions readOptions;
 
   DatabaseSnapshot(Database database, RocksDB db) {
     this.database = database;
     this.snapshot = db.getSnapshot();
-    this.moment = new ReadOptions().setSnapshot(snapshot);
+    this.readOptions = new ReadOptions().setSnapshot(snapshot);
   }
 
   @Override
@@ -31,7 +31,7 @@ final class DatabaseSnapshot implements DatabaseView, AutoCloseable {
     return database.ask(
         "cannot read the state",
         db -> {
-          ReadOptions current = moment;
+          ReadOptions current = readOptions;
           if (current == null) {
             throw new StateStoreException(
                 database + ": this reading of the state is over: the state was closed or replaced");
@@ -42,9 +42,9 @@ final class DatabaseSnapshot implements DatabaseView, AutoCloseable {
 
   /** Called by the database only, with the lock that keeps it open. */
   void release(RocksDB db) {
-    ReadOptions current = moment;
+    ReadOptions current = readOptions;
     if (current != null) {
-      moment = null;
+      readOptions = null;
       current.close();
       db.releaseSnapshot(snapshot);
       snapshot.close();

@@ -23,11 +23,11 @@ interface DatabaseView {
 
   /** A read operation. */
   interface Reading<T> {
-    T of(RocksDB db, ReadOptions moment) throws RocksDBException;
+    T of(RocksDB db, ReadOptions readOptions) throws RocksDBException;
   }
 
   /** A lookup that may find nothing. */
   interface Finding<T> {
-    @Nullable T of(RocksDB db, ReadOptions moment) throws RocksDBException;
+    @Nullable T of(RocksDB db, ReadOptions readOptions) throws RocksDBException;
   }
 }

@@ -1,7 +1,7 @@
 package io.leasehold.raft.storage;
 
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,7 +25,7 @@ final class DeletedRanges {
    *
    * @param revision the revision of the deletion
    */
-  record DeletedRange(KeyRange range, long revision) {}
+  record DeletedRange(KeyBounds range, long revision) {}
 
   /**
    * @param inOrder in order of revisions
@@ -60,14 +60,14 @@ final class DeletedRanges {
    *
    * @param modRevision the revision of its newest version up to {@code atRevision}
    */
-  boolean took(Bytes key, long modRevision, long atRevision) {
+  boolean took(ByteArray key, long modRevision, long atRevision) {
     return !isEmpty() && tookAt(key, modRevision) <= atRevision;
   }
 
   /**
    * Returns the first revision after {@code modRevision} at which a range deletion removed the key.
    */
-  long tookAt(Bytes key, long modRevision) {
+  long tookAt(ByteArray key, long modRevision) {
     for (DeletedRange deleted : inOrder) {
       if (deleted.revision() > modRevision && deleted.range().contains(key)) {
         return deleted.revision();

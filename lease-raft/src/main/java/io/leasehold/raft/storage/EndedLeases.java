@@ -18,7 +18,7 @@ final class EndedLeases {
    * start of every read, a few microseconds in total. Beyond this, keys are deleted immediately,
    * which produces the same final rows.
    */
-  static final int UNSWEPT_MAX = 512;
+  static final int PENDING_MAX = 512;
 
   static final EndedLeases NONE = new EndedLeases(List.of());
 
@@ -83,11 +83,11 @@ final class EndedLeases {
   }
 
   /** Returns this list without the leases that are cleaned up. */
-  EndedLeases without(Set<EndedLease> swept) {
-    if (inOrder.isEmpty() || swept.isEmpty()) {
+  EndedLeases without(Set<EndedLease> cleaned) {
+    if (inOrder.isEmpty() || cleaned.isEmpty()) {
       return this; // as nearly always
     }
-    List<EndedLease> rest = inOrder.stream().filter(lease -> !swept.contains(lease)).toList();
+    List<EndedLease> rest = inOrder.stream().filter(lease -> !cleaned.contains(lease)).toList();
     return rest.size() == inOrder.size() ? this : of(rest);
   }
 

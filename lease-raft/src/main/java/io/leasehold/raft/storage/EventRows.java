@@ -1,7 +1,7 @@
 package io.leasehold.raft.storage;
 
 import io.leasehold.core.event.StoredEvents;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -19,7 +19,7 @@ final class EventRows {
    *
    * @param record null for a deletion
    */
-  private record Change(long fromIndex, long beforeIndex, @Nullable Bytes record) {}
+  private record Change(long fromIndex, long beforeIndex, @Nullable ByteArray record) {}
 
   private final Database database;
 
@@ -30,7 +30,7 @@ final class EventRows {
     this.database = database;
   }
 
-  void put(long index, Bytes record) {
+  void put(long index, ByteArray record) {
     database.batch().put(StateCodec.eventsKey(index), record.array());
     uncommitted.add(new Change(index, index + 1, record));
   }
@@ -53,7 +53,7 @@ final class EventRows {
 
   /** Returns the events of the entries in a half-open index range, committed or not. */
   List<StoredEvents> between(long fromIndex, long beforeIndex) {
-    TreeMap<Long, Bytes> rows = new TreeMap<>();
+    TreeMap<Long, ByteArray> rows = new TreeMap<>();
     database.use(
         "cannot read the events",
         db -> {
@@ -67,7 +67,7 @@ final class EventRows {
                   || StateCodec.indexOfEvents(key) >= beforeIndex) {
                 break;
               }
-              rows.put(StateCodec.indexOfEvents(key), Bytes.wrap(iterator.value()));
+              rows.put(StateCodec.indexOfEvents(key), ByteArray.wrap(iterator.value()));
             }
             iterator.status();
           }
@@ -109,7 +109,7 @@ final class EventRows {
                 break;
               }
               byte[] value = iterator.value();
-              found.add(new StoredEvents(StateCodec.indexOfEvents(key), Bytes.wrap(value)));
+              found.add(new StoredEvents(StateCodec.indexOfEvents(key), ByteArray.wrap(value)));
               bytes += value.length;
             }
             iterator.status();

@@ -1,10 +1,10 @@
 package io.leasehold.raft.storage;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.state.StateStoreException;
 import io.leasehold.raft.storage.KeyCodec.Change;
 import io.leasehold.raft.storage.KeyCodec.Numbers;
-import io.leasehold.raft.storage.KeyCodec.Scrubbed;
+import io.leasehold.raft.storage.KeyCodec.Purged;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,30 +67,30 @@ final class HistoryCompactor {
   private record Waiter(long revision, Consumer<Boolean> done) {}
 
   private final Database database;
-  private final RevokedKeyCleaner sweeper;
+  private final RevokedKeyCleaner cleaner;
   private final KeyCounter counter;
   private final StoredKeys stored;
   private final List<Waiter> waiters = new ArrayList<>();
   private @Nullable Thread thread;
   private boolean isWanted;
   private boolean isClosed;
-  private volatile long scrubbedRevision;
+  private volatile long purgedRevision;
   private volatile @Nullable StateStoreException failure;
 
   /**
-   * @param sweeper completes pending deletions before compaction, on the same thread
+   * @param cleaner completes pending deletions before compaction, on the same thread
    * @param counter runs on that thread when there is no other work
    */
-  HistoryCompactor(Database database, RevokedKeyCleaner sweeper, KeyCounter counter) {
+  HistoryCompactor(Database database, RevokedKeyCleaner cleaner, KeyCounter counter) {
     this.database = database;
-    this.sweeper = sweeper;
+    this.cleaner = cleaner;
     this.counter = counter;
     this.stored = new StoredKeys(database);
   }
 
   /** Returns the revision of the last fully completed compaction. Any thread. */
-  long scrubbedRevision() {
-    return scrubbedRevision;
+  long purgedRevision() {
+    return purgedRevision;
   }
 
   /** Throws if the background work has failed. Any thread. */
@@ -103,9 +103,9 @@ final class HistoryCompactor {
 
   /** Resumes from the progress stored in a newly opened or replaced database. Apply thread. */
   void reload() {
-    scrubbedRevision = stored.scrubbed().revision();
+    purgedRevision = stored.purged().revision();
     Numbers numbers = stored.numbers();
-    if (scrubbedRevision < numbers.compactedRevision()
+    if (purgedRevision < numbers.compactedRevision()
         || !numbers.ended().isEmpty()
         || counter.isWanted()) {
       wakeUp();
@@ -118,7 +118,7 @@ final class HistoryCompactor {
     synchronized (this) {
       isWanted = true;
       if (thread == null && !isClosed && failure == null) {
-        thread = new Thread(this::run, "key-scrubber");
+        thread = new Thread(this::run, "history-compactor");
         thread.setDaemon(true);
         thread.start();
       }
@@ -129,11 +129,11 @@ final class HistoryCompactor {
    * Calls back with true once all data compacted at {@code revision} is deleted, and with false
    * when the store is closed first. Any thread.
    */
-  void whenScrubbed(long revision, Consumer<Boolean> done) {
+  void whenPurged(long revision, Consumer<Boolean> done) {
     boolean isOver;
     synchronized (this) {
       isOver = isClosed || failure != null;
-      if (!isOver && scrubbedRevision < revision) {
+      if (!isOver && purgedRevision < revision) {
         waiters.add(new Waiter(revision, done));
         return;
       }
@@ -169,8 +169,8 @@ final class HistoryCompactor {
       while (isStillWanted()) {
         boolean isDone = false;
         while (!isDone && !isClosed()) {
-          if (!sweepPiece()) {
-            isDone = scrubStretch() && !countPiece();
+          if (!cleanBatch()) {
+            isDone = purgeStretch() && !countBatch();
           }
           answerAll(true);
         }
@@ -185,17 +185,17 @@ final class HistoryCompactor {
   }
 
   /** Cleans up one batch of keys, then pauses to yield the CPU. */
-  private boolean sweepPiece() {
-    boolean isSwept = sweeper.sweepPiece();
-    if (isSwept) {
-      LockSupport.parkNanos(sweeper.isCrowded() ? CROWDED_PAUSE_NANOS : PAUSE_NANOS);
+  private boolean cleanBatch() {
+    boolean isCleaned = cleaner.cleanBatch();
+    if (isCleaned) {
+      LockSupport.parkNanos(cleaner.isCrowded() ? CROWDED_PAUSE_NANOS : PAUSE_NANOS);
     }
-    return isSwept;
+    return isCleaned;
   }
 
   /** Counts one batch of keys, then pauses to yield the CPU. */
-  private boolean countPiece() {
-    boolean isCounted = counter.countPiece(sweeper.swept());
+  private boolean countBatch() {
+    boolean isCounted = counter.countBatch(cleaner.cleaned());
     if (isCounted) {
       LockSupport.parkNanos(PAUSE_NANOS);
     }
@@ -216,11 +216,11 @@ final class HistoryCompactor {
   }
 
   /** Notifies the waiters whose compaction is done, or fails all waiters. */
-  private void answerAll(boolean isScrubbed) {
+  private void answerAll(boolean isPurged) {
     List<Waiter> answered = new ArrayList<>();
     synchronized (this) {
       for (Waiter waiter : waiters) {
-        if (!isScrubbed || waiter.revision() <= scrubbedRevision) {
+        if (!isPurged || waiter.revision() <= purgedRevision) {
           answered.add(waiter);
         }
       }
@@ -228,7 +228,7 @@ final class HistoryCompactor {
     }
     for (Waiter waiter : answered) {
       try {
-        waiter.done().accept(isScrubbed);
+        waiter.done().accept(isPurged);
       } catch (RuntimeException e) {
         // A bug in the callback must not stop compaction.
         LOG.error("a callback of a compaction failed", e);
@@ -245,28 +245,28 @@ final class HistoryCompactor {
    * @param latest each key's last change in the segment; all older versions are obsolete
    */
   private record Stretch(
-      int generation, Scrubbed before, Scrubbed after, NavigableMap<Bytes, Superseding> latest) {}
+      int generation, Purged before, Purged after, NavigableMap<ByteArray, Superseding> latest) {}
 
   /** The last change of a key in a history segment. */
   private record Superseding(long revision, boolean isPut) {}
 
   /** Compacts one history segment; returns whether it was the last. */
-  private boolean scrubStretch() {
+  private boolean purgeStretch() {
     Stretch stretch =
         database.ask(
             "cannot read compacted keys",
             db -> {
-              Scrubbed before = stored.scrubbed();
+              Purged before = stored.purged();
               Numbers numbers = stored.numbers();
               long compactedRevision = numbers.compactedRevision();
-              return before.revision() >= compactedRevision || !isSwept(numbers)
+              return before.revision() >= compactedRevision || !isCleaned(numbers)
                   ? null
                   : stretch(db, database.generation(), before, compactedRevision);
             });
     if (stretch == null) {
       return true;
     }
-    Bytes next = stretch.latest().isEmpty() ? null : stretch.latest().firstKey();
+    ByteArray next = stretch.latest().isEmpty() ? null : stretch.latest().firstKey();
     while (next != null && !isClosed()) {
       next = deleteSuperseded(stretch, next);
     }
@@ -280,13 +280,13 @@ final class HistoryCompactor {
    * Returns whether history includes the deletions of all ended leases. Future ones come after the
    * compaction.
    */
-  private boolean isSwept(Numbers numbers) {
-    return numbers.without(sweeper.swept()).ended().isEmpty();
+  private boolean isCleaned(Numbers numbers) {
+    return numbers.without(cleaner.cleaned()).ended().isEmpty();
   }
 
-  private static Stretch stretch(
-      RocksDB db, int generation, Scrubbed before, long compactedRevision) throws RocksDBException {
-    TreeMap<Bytes, Superseding> latest = new TreeMap<>();
+  private static Stretch stretch(RocksDB db, int generation, Purged before, long compactedRevision)
+      throws RocksDBException {
+    TreeMap<ByteArray, Superseding> latest = new TreeMap<>();
     int changes = 0;
     int bytes = 0;
     byte[] end = KeyCodec.historyKey(compactedRevision + 1, 0);
@@ -297,7 +297,7 @@ final class HistoryCompactor {
           return new Stretch(
               generation,
               before,
-              new Scrubbed(
+              new Purged(
                   before.revision(), KeyCodec.revisionOfHistory(row), KeyCodec.partOfHistory(row)),
               latest);
         }
@@ -311,11 +311,11 @@ final class HistoryCompactor {
       }
     }
     return new Stretch(
-        generation, before, new Scrubbed(compactedRevision, compactedRevision + 1, 0), latest);
+        generation, before, new Purged(compactedRevision, compactedRevision + 1, 0), latest);
   }
 
-  private static byte[] next(Scrubbed scrubbed) {
-    return KeyCodec.historyKey(scrubbed.nextRevision(), scrubbed.nextPart());
+  private static byte[] next(Purged purged) {
+    return KeyCodec.historyKey(purged.nextRevision(), purged.nextPart());
   }
 
   /**
@@ -324,7 +324,7 @@ final class HistoryCompactor {
    *
    * @return the key to resume from, null when there is none
    */
-  private @Nullable Bytes deleteSuperseded(Stretch stretch, Bytes from) {
+  private @Nullable ByteArray deleteSuperseded(Stretch stretch, ByteArray from) {
     return database.ask(
         "cannot delete compacted keys",
         db -> {
@@ -339,8 +339,8 @@ final class HistoryCompactor {
                       KeyCodec.afterKind(StateCodec.KIND_VERSION))) {
             int rows = 0;
             int keys = 0;
-            Bytes next = null;
-            for (Map.Entry<Bytes, Superseding> change :
+            ByteArray next = null;
+            for (Map.Entry<ByteArray, Superseding> change :
                 stretch.latest().tailMap(from, true).entrySet()) {
               if (keys++ >= BATCH_KEYS_MAX || rows >= BATCH_ROWS_MAX) {
                 next = change.getKey();
@@ -358,7 +358,8 @@ final class HistoryCompactor {
 
   /** Deletes the superseded versions of one key; returns how many. */
   private static int deleteSuperseded(
-      WriteBatch batch, RowIterator versions, Bytes key, Superseding by) throws RocksDBException {
+      WriteBatch batch, RowIterator versions, ByteArray key, Superseding by)
+      throws RocksDBException {
     byte[] newest = KeyCodec.versionKey(key, by.revision());
     byte[] superseded = KeyCodec.versionKey(key, by.revision() - 1);
     if (!by.isPut()) {
@@ -393,17 +394,17 @@ final class HistoryCompactor {
           if (database.generation() != stretch.generation()) {
             return; // the replacement database stores its own progress
           }
-          Scrubbed after = stretch.after();
+          Purged after = stretch.after();
           byte[] firstKept =
               after.revision() > stretch.before().revision()
                   ? KeyCodec.historyKey(after.revision(), 0)
                   : next(after);
           try (WriteBatch batch = new WriteBatch()) {
             batch.deleteRange(KeyCodec.historyKey(stretch.before().revision(), 0), firstKept);
-            batch.put(KeyCodec.scrubbedKey(), KeyCodec.scrubbed(after));
+            batch.put(KeyCodec.purgedKey(), KeyCodec.purged(after));
             database.writeInBackground(batch);
           }
-          scrubbedRevision = after.revision();
+          purgedRevision = after.revision();
         });
   }
 }

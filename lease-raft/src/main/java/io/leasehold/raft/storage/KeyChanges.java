@@ -1,9 +1,9 @@
 package io.leasehold.raft.storage;
 
 import io.leasehold.core.key.Attachment;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyView.Visitor;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.raft.storage.DeletedRanges.DeletedRange;
@@ -43,11 +43,11 @@ final class KeyChanges {
     private boolean isFromScratch;
 
     /** The attachment record of each attached key; empty for a detached key. */
-    private final TreeMap<Bytes, Optional<Attachment>> keys = new TreeMap<>();
+    private final TreeMap<ByteArray, Optional<Attachment>> keys = new TreeMap<>();
   }
 
   /** By key; without what is in {@link #unordered}. */
-  private final TreeMap<Bytes, Version> versions = new TreeMap<>();
+  private final TreeMap<ByteArray, Version> versions = new TreeMap<>();
 
   /** Changes not yet sorted by key. They are sorted on the next read or commit. */
   private final List<List<KeyEvent>> unordered = new ArrayList<>();
@@ -58,7 +58,7 @@ final class KeyChanges {
   private final TreeMap<Long, List<KeyEvent>> events = new TreeMap<>();
 
   /** Keys that were deleted and put again at one revision, which has only the put. */
-  private final List<Bytes> recreated = new ArrayList<>();
+  private final List<ByteArray> recreated = new ArrayList<>();
 
   private final Map<Long, Attachments> attachments = new HashMap<>();
 
@@ -93,7 +93,7 @@ final class KeyChanges {
   /**
    * Returns the last revision up to the given one at which a range deletion removed the key, or 0.
    */
-  private long deletedAt(Bytes key, long revision) {
+  private long deletedAt(ByteArray key, long revision) {
     long deletedAt = 0;
     for (DeletedRange deleted : deletedRanges) {
       if (deleted.revision() <= revision && deleted.range().contains(key)) {
@@ -103,7 +103,7 @@ final class KeyChanges {
     return deletedAt;
   }
 
-  private NavigableMap<Bytes, Version> versions() {
+  private NavigableMap<ByteArray, Version> versions() {
     for (List<KeyEvent> changes : unordered) {
       for (KeyEvent event : changes) {
         versions.merge(
@@ -151,7 +151,7 @@ final class KeyChanges {
     return versions.isEmpty() && unordered.size() == 1 && deletedRanges.isEmpty();
   }
 
-  void recreated(Bytes key) {
+  void recreated(ByteArray key) {
     recreated.add(key);
   }
 
@@ -160,7 +160,7 @@ final class KeyChanges {
    *
    * @return the number of changes
    */
-  int forEachDifference(ObjIntConsumer<Bytes> visitor) {
+  int forEachDifference(ObjIntConsumer<ByteArray> visitor) {
     int count = 0;
     for (List<KeyEvent> changes : events.values()) {
       count += changes.size();
@@ -172,7 +172,7 @@ final class KeyChanges {
         }
       }
     }
-    for (Bytes key : recreated) {
+    for (ByteArray key : recreated) {
       visitor.accept(key, -1);
     }
     return count;
@@ -182,7 +182,7 @@ final class KeyChanges {
    * Returns how many more keys a range has with these changes than without. Scans all changes,
    * unless none is in the range.
    */
-  long difference(KeyRange range) {
+  long difference(KeyBounds range) {
     if (!touch(range)) {
       return 0;
     }
@@ -203,12 +203,12 @@ final class KeyChanges {
         .put(attachment.key(), Optional.of(attachment));
   }
 
-  void detach(long leaseId, Bytes key) {
+  void detach(long leaseId, ByteArray key) {
     attachments.computeIfAbsent(leaseId, id -> new Attachments()).keys.put(key, Optional.empty());
   }
 
   /** Returns a key's attachment record; null if it has no uncommitted change. */
-  @Nullable Attachment attachment(long leaseId, Bytes key) {
+  @Nullable Attachment attachment(long leaseId, ByteArray key) {
     Attachments changes = attachments.get(leaseId);
     Optional<Attachment> change = changes == null ? null : changes.keys.get(key);
     return change == null ? null : change.orElse(Attachment.of(key));
@@ -221,11 +221,11 @@ final class KeyChanges {
   }
 
   /** Returns the newest change of a key up to a revision, or null when there is none here. */
-  @Nullable KeyEvent newest(Bytes key, long revision) {
+  @Nullable KeyEvent newest(ByteArray key, long revision) {
     return newest(key, versions().get(key), revision);
   }
 
-  private @Nullable KeyEvent newest(Bytes key, @Nullable Version version, long revision) {
+  private @Nullable KeyEvent newest(ByteArray key, @Nullable Version version, long revision) {
     long deletedAt = deletedAt(key, revision);
     for (Version at = version; at != null; at = at.older()) {
       if (at.event().revision() <= revision) {
@@ -238,8 +238,8 @@ final class KeyChanges {
   }
 
   /** Returns whether any key of a range is changed. */
-  boolean touch(KeyRange range) {
-    Bytes first = versions().ceilingKey(range.first());
+  boolean touch(KeyBounds range) {
+    ByteArray first = versions().ceilingKey(range.first());
     return (first != null && range.contains(first))
         || deletedRanges.stream().anyMatch(deleted -> deleted.range().overlaps(range));
   }
@@ -251,7 +251,7 @@ final class KeyChanges {
 
   /** Visits the keys of a range at a revision: the committed keys with these changes applied. */
   void forEach(
-      KeyRange range,
+      KeyBounds range,
       long revision,
       Below<VersionedKeyValue> below,
       Visitor<VersionedKeyValue> visitor) {
@@ -263,7 +263,7 @@ final class KeyChanges {
           }
 
           @Override
-          @Nullable VersionedKeyValue made(Bytes key, Version change) {
+          @Nullable VersionedKeyValue made(ByteArray key, Version change) {
             return newest(key, change, revision) instanceof KeyEvent.Put put
                 ? put.keyValue()
                 : null;
@@ -276,7 +276,7 @@ final class KeyChanges {
   }
 
   /** Visits the keys attached to a lease: the committed keys with these changes applied. */
-  void forEachAttached(long leaseId, Below<Bytes> below, Visitor<Bytes> visitor) {
+  void forEachAttached(long leaseId, Below<ByteArray> below, Visitor<ByteArray> visitor) {
     forEachAttached(leaseId, below, key -> key, Attachment::key, visitor);
   }
 
@@ -288,7 +288,7 @@ final class KeyChanges {
   private <T> void forEachAttached(
       long leaseId,
       Below<T> below,
-      Function<T, Bytes> keyOf,
+      Function<T, ByteArray> keyOf,
       Function<Attachment, T> itemOf,
       Visitor<T> visitor) {
     Attachments changes = attachments.get(leaseId);
@@ -297,14 +297,14 @@ final class KeyChanges {
       return;
     }
     Merge<T, Optional<Attachment>> merge =
-        new Merge<>(changes.keys, new KeyRange(Bytes.EMPTY, null), visitor) {
+        new Merge<>(changes.keys, new KeyBounds(ByteArray.EMPTY, null), visitor) {
           @Override
           boolean isShadowed(Optional<Attachment> change) {
             return true;
           }
 
           @Override
-          @Nullable T made(Bytes key, Optional<Attachment> change) {
+          @Nullable T made(ByteArray key, Optional<Attachment> change) {
             return change.isPresent() ? itemOf.apply(change.get()) : null;
           }
         };
@@ -316,30 +316,30 @@ final class KeyChanges {
 
   /** Finds the first attached key at or after a given key. */
   interface NextAttached {
-    @Nullable Bytes from(Bytes key);
+    @Nullable ByteArray from(ByteArray key);
   }
 
   /** Returns the first attached key at or after a given key, with these changes applied. */
-  @Nullable Bytes nextAttached(long leaseId, Bytes from, NextAttached below) {
+  @Nullable ByteArray nextAttached(long leaseId, ByteArray from, NextAttached below) {
     Attachments changes = attachments.get(leaseId);
     if (changes == null) {
       return below.from(from);
     }
-    Bytes old = changes.isFromScratch ? null : below.from(from);
+    ByteArray old = changes.isFromScratch ? null : below.from(from);
     while (old != null && isDetached(changes, old)) {
       old = below.from(old.successor());
     }
-    for (Map.Entry<Bytes, Optional<Attachment>> change :
+    for (Map.Entry<ByteArray, Optional<Attachment>> change :
         changes.keys.tailMap(from, true).entrySet()) {
       if (change.getValue().isPresent()) {
-        Bytes attached = change.getKey();
+        ByteArray attached = change.getKey();
         return old == null || attached.compareTo(old) < 0 ? attached : old;
       }
     }
     return old;
   }
 
-  private static boolean isDetached(Attachments changes, Bytes key) {
+  private static boolean isDetached(Attachments changes, ByteArray key) {
     Optional<Attachment> change = changes.keys.get(key);
     return change != null && change.isEmpty();
   }
@@ -363,13 +363,13 @@ final class KeyChanges {
    * visitor may make further changes.
    */
   private abstract static class Merge<T, C> {
-    private final NavigableMap<Bytes, C> changes;
-    private final KeyRange range;
+    private final NavigableMap<ByteArray, C> changes;
+    private final KeyBounds range;
     private final Visitor<T> visitor;
-    private Map.@Nullable Entry<Bytes, C> next;
+    private Map.@Nullable Entry<ByteArray, C> next;
     private boolean isOver;
 
-    Merge(NavigableMap<Bytes, C> changes, KeyRange range, Visitor<T> visitor) {
+    Merge(NavigableMap<ByteArray, C> changes, KeyBounds range, Visitor<T> visitor) {
       this.changes = changes;
       this.range = range;
       this.visitor = visitor;
@@ -380,12 +380,12 @@ final class KeyChanges {
     abstract boolean isShadowed(C change);
 
     /** Returns the item that results from the change; null for none. */
-    abstract @Nullable T made(Bytes key, C change);
+    abstract @Nullable T made(ByteArray key, C change);
 
     /** Accepts the next committed item; returns whether to continue. */
-    boolean below(Bytes key, T item) {
+    boolean below(ByteArray key, T item) {
       visitBefore(key);
-      Map.Entry<Bytes, C> change = next;
+      Map.Entry<ByteArray, C> change = next;
       boolean isShadowed =
           change != null && change.getKey().equals(key) && isShadowed(change.getValue());
       if (!isOver && !isShadowed) {
@@ -399,9 +399,9 @@ final class KeyChanges {
       visitBefore(null);
     }
 
-    private void visitBefore(@Nullable Bytes bound) {
+    private void visitBefore(@Nullable ByteArray bound) {
       while (!isOver && next != null && range.contains(next.getKey())) {
-        Bytes key = next.getKey();
+        ByteArray key = next.getKey();
         if (bound != null && key.compareTo(bound) >= 0) {
           return;
         }

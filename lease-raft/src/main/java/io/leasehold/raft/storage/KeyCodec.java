@@ -1,9 +1,9 @@
 package io.leasehold.raft.storage;
 
 import io.leasehold.core.key.Attachment;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.raft.storage.StateCodec.DamagedValueException;
 import java.nio.BufferUnderflowException;
@@ -68,7 +68,7 @@ final class KeyCodec {
   private static final byte CHANGE_DELETED = 2;
 
   private static final byte WHICH_NUMBERS = 0;
-  private static final byte WHICH_SCRUBBED = 1;
+  private static final byte WHICH_PURGED = 1;
   private static final byte WHICH_DELETED_RANGE = 2;
 
   static {
@@ -105,8 +105,8 @@ final class KeyCodec {
       return with(ended.with(lease));
     }
 
-    Numbers without(Set<EndedLease> swept) {
-      EndedLeases rest = ended.without(swept);
+    Numbers without(Set<EndedLease> cleaned) {
+      EndedLeases rest = ended.without(cleaned);
       return rest.size() == ended.size() ? this : with(rest);
     }
 
@@ -121,12 +121,12 @@ final class KeyCodec {
    * @param revision the last fully completed compaction
    * @param nextRevision where the next one resumes, together with {@code nextPart}
    */
-  record Scrubbed(long revision, long nextRevision, int nextPart) {
-    static final Scrubbed NOTHING = new Scrubbed(0, 1, 0);
+  record Purged(long revision, long nextRevision, int nextPart) {
+    static final Purged NOTHING = new Purged(0, 1, 0);
   }
 
   /** One change in history. */
-  record Change(Bytes key, boolean isPut) {}
+  record Change(ByteArray key, boolean isPut) {}
 
   static byte[] afterKind(byte kind) {
     return AFTER_KIND[kind];
@@ -134,15 +134,15 @@ final class KeyCodec {
 
   // ---------------------------------------------------------------- current versions
 
-  static byte[] currentKey(Bytes key) {
+  static byte[] currentKey(ByteArray key) {
     byte[] row = new byte[1 + key.length()];
     row[0] = StateCodec.KIND_CURRENT;
     System.arraycopy(key.array(), 0, row, 1, key.length());
     return row;
   }
 
-  static Bytes keyOfCurrent(byte[] row) {
-    return Bytes.wrap(Arrays.copyOfRange(row, 1, row.length));
+  static ByteArray keyOfCurrent(byte[] row) {
+    return ByteArray.wrap(Arrays.copyOfRange(row, 1, row.length));
   }
 
   static byte[] record(VersionedKeyValue keyValue) {
@@ -166,13 +166,13 @@ final class KeyCodec {
     return ByteBuffer.wrap(record).getLong(1 + 3 * Long.BYTES);
   }
 
-  static VersionedKeyValue keyValue(Bytes key, byte[] record) {
+  static VersionedKeyValue keyValue(ByteArray key, byte[] record) {
     checkLayout(record);
     return keyValueOfAnyLayout(key, record);
   }
 
   /** As {@link #keyValue}; all layouts have the same header fields after their first byte. */
-  static VersionedKeyValue keyValueOfAnyLayout(Bytes key, byte[] record) {
+  static VersionedKeyValue keyValueOfAnyLayout(ByteArray key, byte[] record) {
     if (record.length < RECORD_BYTES) {
       throw new DamagedValueException("a key's record of " + record.length + " bytes");
     }
@@ -190,13 +190,13 @@ final class KeyCodec {
               + " and changed at "
               + modRevision);
     }
-    Bytes value = Bytes.wrap(Arrays.copyOfRange(record, RECORD_BYTES, record.length));
+    ByteArray value = ByteArray.wrap(Arrays.copyOfRange(record, RECORD_BYTES, record.length));
     return new VersionedKeyValue(key, value, createRevision, modRevision, version, leaseId);
   }
 
   // ---------------------------------------------------------------- all versions
 
-  static byte[] versionKey(Bytes key, long revision) {
+  static byte[] versionKey(ByteArray key, long revision) {
     byte[] row = versions(key, END, Long.BYTES);
     ByteBuffer.wrap(row).putLong(row.length - Long.BYTES, ~revision);
     return row;
@@ -210,16 +210,16 @@ final class KeyCodec {
   }
 
   /** Returns the lower bound of this key's version rows. */
-  static byte[] versionsStart(Bytes key) {
+  static byte[] versionsStart(ByteArray key) {
     return versions(key, END, 0);
   }
 
   /** Returns a row key after all versions of this key and before those of any later key. */
-  static byte[] versionsEnd(Bytes key) {
+  static byte[] versionsEnd(ByteArray key) {
     return versions(key, AFTER_END, 0);
   }
 
-  /** As {@link #versionsEnd(Bytes)}, of the key of which the row is a version. */
+  /** As {@link #versionsEnd(ByteArray)}, of the key of which the row is a version. */
   static byte[] versionsEnd(byte[] row) {
     byte[] end = Arrays.copyOf(row, row.length - Long.BYTES);
     end[end.length - 1] = AFTER_END;
@@ -237,7 +237,7 @@ final class KeyCodec {
     return ~ByteBuffer.wrap(row).getLong(row.length - Long.BYTES);
   }
 
-  static Bytes keyOfVersion(byte[] row) {
+  static ByteArray keyOfVersion(byte[] row) {
     checkVersionRow(row);
     int end = row.length - Long.BYTES - END_BYTES;
     byte[] key = new byte[end - 1];
@@ -248,7 +248,7 @@ final class KeyCodec {
         throw new DamagedValueException("a version of a key with a bad escape");
       }
     }
-    return Bytes.wrap(length == key.length ? key : Arrays.copyOf(key, length));
+    return ByteArray.wrap(length == key.length ? key : Arrays.copyOf(key, length));
   }
 
   private static void checkVersionRow(byte[] row) {
@@ -268,13 +268,13 @@ final class KeyCodec {
   }
 
   /** Returns the kind, the escaped and terminated key, and some spare bytes. */
-  private static byte[] versions(Bytes key, byte end, int room) {
+  private static byte[] versions(ByteArray key, byte end, int space) {
     byte[] plain = key.array();
     int zeros = 0;
     for (byte b : plain) {
       zeros += b == 0 ? 1 : 0;
     }
-    byte[] row = new byte[1 + plain.length + zeros + END_BYTES + room];
+    byte[] row = new byte[1 + plain.length + zeros + END_BYTES + space];
     row[0] = StateCodec.KIND_VERSION;
     int length = 1;
     if (zeros == 0) {
@@ -344,7 +344,7 @@ final class KeyCodec {
         }
         byte[] key = new byte[length];
         buffer.get(key);
-        changes.add(new Change(Bytes.wrap(key), what == CHANGE_PUT));
+        changes.add(new Change(ByteArray.wrap(key), what == CHANGE_PUT));
       }
       return changes;
     } catch (BufferUnderflowException e) {
@@ -365,7 +365,7 @@ final class KeyCodec {
         : attached(leaseId + 1, 0).array();
   }
 
-  static byte[] attachedKey(long leaseId, Bytes key) {
+  static byte[] attachedKey(long leaseId, ByteArray key) {
     return attached(leaseId, key.length()).put(key.array()).array();
   }
 
@@ -388,7 +388,7 @@ final class KeyCodec {
         : ATTACHMENT;
   }
 
-  static Attachment attachment(Bytes key, byte[] value) {
+  static Attachment attachment(ByteArray key, byte[] value) {
     if (value.length < ATTACHMENT_BYTES || value[0] != DESCRIBED_ATTACHMENT) {
       return Attachment.of(key);
     }
@@ -397,7 +397,7 @@ final class KeyCodec {
         key,
         buffer.getLong(),
         buffer.getLong(),
-        Bytes.wrap(Arrays.copyOfRange(value, ATTACHMENT_BYTES, value.length)));
+        ByteArray.wrap(Arrays.copyOfRange(value, ATTACHMENT_BYTES, value.length)));
   }
 
   private static ByteBuffer attached(long leaseId, int keyBytes) {
@@ -449,22 +449,22 @@ final class KeyCodec {
     return numbers;
   }
 
-  static byte[] scrubbedKey() {
-    return new byte[] {StateCodec.KIND_KEYS, WHICH_SCRUBBED};
+  static byte[] purgedKey() {
+    return new byte[] {StateCodec.KIND_KEYS, WHICH_PURGED};
   }
 
-  static byte[] scrubbed(Scrubbed scrubbed) {
+  static byte[] purged(Purged purged) {
     return ByteBuffer.allocate(1 + 2 * Long.BYTES + Integer.BYTES)
         .put(StateCodec.VERSION)
-        .putLong(scrubbed.revision())
-        .putLong(scrubbed.nextRevision())
-        .putInt(scrubbed.nextPart())
+        .putLong(purged.revision())
+        .putLong(purged.nextRevision())
+        .putInt(purged.nextPart())
         .array();
   }
 
-  static Scrubbed scrubbed(byte[] value) {
+  static Purged purged(byte[] value) {
     ByteBuffer buffer = fixed(value, 1 + 2 * Long.BYTES + Integer.BYTES);
-    return new Scrubbed(buffer.getLong(), buffer.getLong(), buffer.getInt());
+    return new Purged(buffer.getLong(), buffer.getLong(), buffer.getInt());
   }
 
   /** Returns the key of the row that exists until all tombstones of a deleted range are written. */
@@ -477,9 +477,9 @@ final class KeyCodec {
   }
 
   /** Encodes a range as its length-prefixed first key, followed by its end if it has one. */
-  static byte[] deletedRange(KeyRange range) {
-    Bytes rangeEnd = range.end();
-    Bytes end = rangeEnd == null ? Bytes.EMPTY : rangeEnd;
+  static byte[] deletedRange(KeyBounds range) {
+    ByteArray rangeEnd = range.end();
+    ByteArray end = rangeEnd == null ? ByteArray.EMPTY : rangeEnd;
     return ByteBuffer.allocate(1 + Integer.BYTES + range.first().length() + end.length())
         .put(StateCodec.VERSION)
         .putInt(range.first().length())
@@ -488,16 +488,16 @@ final class KeyCodec {
         .array();
   }
 
-  static KeyRange deletedRange(byte[] value) {
+  static KeyBounds deletedRange(byte[] value) {
     checkLayout(value);
     int firstAt = 1 + Integer.BYTES;
     int length = value.length < firstAt ? -1 : ByteBuffer.wrap(value).getInt(1);
     if (length < 0 || length > value.length - firstAt) {
       throw new DamagedValueException("a deleted range of " + value.length + " bytes");
     }
-    Bytes first = Bytes.wrap(Arrays.copyOfRange(value, firstAt, firstAt + length));
-    Bytes end = Bytes.wrap(Arrays.copyOfRange(value, firstAt + length, value.length));
-    return new KeyRange(first, end.isEmpty() ? null : end);
+    ByteArray first = ByteArray.wrap(Arrays.copyOfRange(value, firstAt, firstAt + length));
+    ByteArray end = ByteArray.wrap(Arrays.copyOfRange(value, firstAt + length, value.length));
+    return new KeyBounds(first, end.isEmpty() ? null : end);
   }
 
   private static ByteBuffer fixed(byte[] value, int bytes) {

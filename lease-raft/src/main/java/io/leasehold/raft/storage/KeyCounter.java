@@ -1,7 +1,7 @@
 package io.leasehold.raft.storage;
 
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.raft.storage.KeyCodec.Numbers;
 import io.leasehold.raft.storage.KeyIntervals.Whole;
 import java.util.List;
@@ -39,7 +39,7 @@ final class KeyCounter {
   private static final Logger LOG = LoggerFactory.getLogger(KeyCounter.class);
 
   /** Intervals that are read in one batch, for which a commit may have to wait. */
-  private static final int PIECE_INTERVALS = 2;
+  private static final int BATCH_INTERVALS = 2;
 
   /**
    * The total value size at which an interval ends early: RocksDB reads values with the keys, while
@@ -96,7 +96,7 @@ final class KeyCounter {
     return latest;
   }
 
-  /** Returns whether there is work for {@link #countPiece}. Any thread. */
+  /** Returns whether there is work for {@link #countBatch}. Any thread. */
   boolean isWanted() {
     return isWanted;
   }
@@ -104,7 +104,7 @@ final class KeyCounter {
   /**
    * Returns how many keys of a range are committed. Apply thread, while no lease awaits cleanup.
    */
-  long count(KeyRange range) {
+  long count(KeyBounds range) {
     Whole whole;
     synchronized (this) {
       whole = intervals.within(range);
@@ -112,9 +112,9 @@ final class KeyCounter {
     if (whole == null) {
       return stored.countCurrent(range);
     }
-    long before = stored.countCurrent(new KeyRange(range.first(), whole.range().first()));
-    Bytes end = whole.range().end();
-    long after = end == null ? 0 : stored.countCurrent(new KeyRange(end, range.end()));
+    long before = stored.countCurrent(new KeyBounds(range.first(), whole.range().first()));
+    ByteArray end = whole.range().end();
+    long after = end == null ? 0 : stored.countCurrent(new KeyBounds(end, range.end()));
     return before + whole.keys() + after;
   }
 
@@ -144,18 +144,18 @@ final class KeyCounter {
   }
 
   /** Subtracts keys that the cleaner deleted. Called before anything else is committed. */
-  synchronized void deleted(List<Bytes> keys) {
+  synchronized void deleted(List<ByteArray> keys) {
     if (keys.isEmpty()) {
       return;
     }
-    for (Bytes key : keys) {
+    for (ByteArray key : keys) {
       add(key, -1);
     }
     changesSinceCopy += keys.size();
     isWanted = true; // so that a copy is published once all of them are deleted
   }
 
-  private void add(Bytes key, int difference) {
+  private void add(ByteArray key, int difference) {
     intervals.add(key, difference);
     if (intervals.isLatestTooLarge()) {
       isWanted = true;
@@ -166,30 +166,30 @@ final class KeyCounter {
    * Counts keys that are not counted yet, or splits an interval that has become too large; returns
    * false when there is nothing to do, or ended leases must be cleaned up first. Any thread.
    *
-   * @param swept the leases already cleaned up, which the committed metadata may still list
+   * @param cleaned the leases already cleaned up, which the committed metadata may still list
    */
-  boolean countPiece(Set<EndedLease> swept) {
+  boolean countBatch(Set<EndedLease> cleaned) {
     if (!isWanted) {
       return false;
     }
-    Piece piece = new Piece(swept);
+    Batch piece = new Batch(cleaned);
     database.changeBetweenCommits(piece);
     return piece.isCounted;
   }
 
   /** Counts one batch of keys. Runs between commits, so that each key is counted once. */
-  private final class Piece implements Database.Change {
-    private final Set<EndedLease> swept;
+  private final class Batch implements Database.Change {
+    private final Set<EndedLease> cleaned;
     private boolean isCounted;
 
-    Piece(Set<EndedLease> swept) {
-      this.swept = swept;
+    Batch(Set<EndedLease> cleaned) {
+      this.cleaned = cleaned;
     }
 
     @Override
     public void on(RocksDB db, RowBatch rows) throws RocksDBException {
       Numbers numbers = stored.numbers();
-      if (!numbers.without(swept).ended().hasLeases()) {
+      if (!numbers.without(cleaned).ended().hasLeases()) {
         isCounted = countNext(db, numbers.revision());
       }
     }
@@ -199,7 +199,7 @@ final class KeyCounter {
   }
 
   private synchronized boolean countNext(RocksDB db, long revision) throws RocksDBException {
-    Bytes from = intervals.end();
+    ByteArray from = intervals.end();
     if (from != null) {
       countFrom(db, from);
       Counted before = latest;
@@ -223,10 +223,10 @@ final class KeyCounter {
     return false;
   }
 
-  private void countFrom(RocksDB db, Bytes from) throws RocksDBException {
+  private void countFrom(RocksDB db, ByteArray from) throws RocksDBException {
     try (ReadOptions once = readOnce();
-        RowIterator rows = rows(db, once, new KeyRange(from, null))) {
-      for (int i = 0; i < PIECE_INTERVALS && intervals.end() != null; i++) {
+        RowIterator rows = rows(db, once, new KeyBounds(from, null))) {
+      for (int i = 0; i < BATCH_INTERVALS && intervals.end() != null; i++) {
         Part part = countPart(rows);
         intervals.append(part.keys(), part.end());
       }
@@ -239,7 +239,7 @@ final class KeyCounter {
         RowIterator rows = rows(db, once, intervals.rangeOf(interval))) {
       part = countPart(rows);
     }
-    Bytes end = part.end();
+    ByteArray end = part.end();
     if (end != null) {
       intervals.split(interval, part.keys(), end);
       return;
@@ -254,7 +254,7 @@ final class KeyCounter {
    * @param end a key after the last of them and not after the next key; null if there is no next
    *     key
    */
-  private record Part(int keys, @Nullable Bytes end) {}
+  private record Part(int keys, @Nullable ByteArray end) {}
 
   /** Counts the next keys: as many as an interval has, or fewer if their values are large. */
   private Part countPart(RowIterator rows) throws RocksDBException {
@@ -264,7 +264,7 @@ final class KeyCounter {
       keys++;
       bytes += rows.valueBytes();
       if (keys == intervalKeys || bytes >= INTERVAL_BYTES_MAX) {
-        Bytes last = key(rows);
+        ByteArray last = key(rows);
         rows.next();
         return new Part(keys, rows.isAtRow() ? KeyIntervals.between(last, key(rows)) : null);
       }
@@ -277,12 +277,12 @@ final class KeyCounter {
     return new ReadOptions().setFillCache(false);
   }
 
-  private static RowIterator rows(RocksDB db, ReadOptions reads, KeyRange range) {
+  private static RowIterator rows(RocksDB db, ReadOptions reads, KeyBounds range) {
     return new RowIterator(
         db, reads, KeyCodec.currentKey(range.first()), StoredKeys.currentEnd(range));
   }
 
-  private static Bytes key(RowIterator rows) {
-    return Bytes.wrap(rows.keyFrom(1));
+  private static ByteArray key(RowIterator rows) {
+    return ByteArray.wrap(rows.keyFrom(1));
   }
 }

@@ -1,7 +1,7 @@
 package io.leasehold.raft.storage;
 
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -24,12 +24,12 @@ final class KeyIntervals {
    * The first key of each interval, or a shorter key that sorts after all keys of the previous
    * interval.
    */
-  private final List<Bytes> starts;
+  private final List<ByteArray> starts;
 
   private int[] counts;
 
   /** The first key that is not counted; null when all are. */
-  private @Nullable Bytes end;
+  private @Nullable ByteArray end;
 
   /** The interval that changed last: most often the next change is in it, too. */
   private int latest;
@@ -41,7 +41,7 @@ final class KeyIntervals {
     this.intervalKeys = intervalKeys;
     this.starts = new ArrayList<>();
     this.counts = new int[CAPACITY_INITIAL];
-    this.end = Bytes.EMPTY;
+    this.end = ByteArray.EMPTY;
   }
 
   private KeyIntervals(KeyIntervals other) {
@@ -56,7 +56,7 @@ final class KeyIntervals {
    *
    * @param range from the first of them to the last
    */
-  record Whole(KeyRange range, long keys) {}
+  record Whole(KeyBounds range, long keys) {}
 
   KeyIntervals copy() {
     return new KeyIntervals(this);
@@ -72,17 +72,17 @@ final class KeyIntervals {
   }
 
   /** Returns the first key that is not counted; null when all are. */
-  @Nullable Bytes end() {
+  @Nullable ByteArray end() {
     return end;
   }
 
   /** Returns whether a key lies in the counted range. */
-  boolean covers(Bytes key) {
+  boolean covers(ByteArray key) {
     return end == null || key.compareTo(end) < 0;
   }
 
   /** Returns the intervals fully contained in a range, or null when there are none. */
-  @Nullable Whole within(KeyRange range) {
+  @Nullable Whole within(KeyBounds range) {
     int from = atOrAfter(range.first());
     int to = endingIn(range);
     if (from >= to) {
@@ -92,18 +92,18 @@ final class KeyIntervals {
     for (int i = from; i < to; i++) {
       keys += counts[i];
     }
-    return new Whole(new KeyRange(starts.get(from), endOf(to - 1)), keys);
+    return new Whole(new KeyBounds(starts.get(from), endOf(to - 1)), keys);
   }
 
   /** Returns the index of the first interval that starts at a key or after it. */
-  private int atOrAfter(Bytes key) {
+  private int atOrAfter(ByteArray key) {
     int found = Collections.binarySearch(starts, key);
     return found >= 0 ? found : -found - 1;
   }
 
   /** Returns the number of intervals that end before the end of the range does, or with it. */
-  private int endingIn(KeyRange range) {
-    Bytes rangeEnd = range.end();
+  private int endingIn(KeyBounds range) {
+    ByteArray rangeEnd = range.end();
     if (rangeEnd == null || (end != null && end.compareTo(rangeEnd) <= 0)) {
       return starts.size();
     }
@@ -111,7 +111,7 @@ final class KeyIntervals {
     return found >= 0 ? found : Math.max(0, -found - 2);
   }
 
-  private @Nullable Bytes endOf(int interval) {
+  private @Nullable ByteArray endOf(int interval) {
     return interval + 1 < starts.size() ? starts.get(interval + 1) : end;
   }
 
@@ -120,7 +120,7 @@ final class KeyIntervals {
    *
    * @param difference 1 or -1
    */
-  void add(Bytes key, int difference) {
+  void add(ByteArray key, int difference) {
     if (!covers(key)) {
       return;
     }
@@ -129,9 +129,9 @@ final class KeyIntervals {
     latest = difference < 0 ? mergedWithNeighbours(interval) : interval;
   }
 
-  private int intervalOf(Bytes key) {
+  private int intervalOf(ByteArray key) {
     if (latest < starts.size() && starts.get(latest).compareTo(key) <= 0) {
-      Bytes latestEnd = endOf(latest);
+      ByteArray latestEnd = endOf(latest);
       if (latestEnd == null || key.compareTo(latestEnd) < 0) {
         return latest;
       }
@@ -163,8 +163,8 @@ final class KeyIntervals {
    *
    * @param newEnd the first key that is not counted now; null when all are
    */
-  void append(int keys, @Nullable Bytes newEnd) {
-    Bytes start = end;
+  void append(int keys, @Nullable ByteArray newEnd) {
+    ByteArray start = end;
     if (start == null) {
       throw new IllegalStateException("all keys are counted");
     }
@@ -192,8 +192,8 @@ final class KeyIntervals {
   }
 
   /** Returns the range of an interval. */
-  KeyRange rangeOf(int interval) {
-    return new KeyRange(starts.get(interval), endOf(interval));
+  KeyBounds rangeOf(int interval) {
+    return new KeyBounds(starts.get(interval), endOf(interval));
   }
 
   /**
@@ -201,12 +201,12 @@ final class KeyIntervals {
    *
    * @param keysBefore how many of its keys are before {@code at}
    */
-  void split(int interval, int keysBefore, Bytes at) {
+  void split(int interval, int keysBefore, ByteArray at) {
     insert(interval + 1, at, counts[interval] - keysBefore);
     counts[interval] = keysBefore;
   }
 
-  private void insert(int interval, Bytes start, int keys) {
+  private void insert(int interval, ByteArray start, int keys) {
     int size = starts.size();
     if (size == counts.length) {
       counts = Arrays.copyOf(counts, 2 * size);
@@ -217,9 +217,9 @@ final class KeyIntervals {
   }
 
   /** Returns the shortest key that is greater than one key and not greater than the next. */
-  static Bytes between(Bytes below, Bytes next) {
+  static ByteArray between(ByteArray below, ByteArray next) {
     int common = Arrays.mismatch(below.array(), next.array());
-    return Bytes.wrap(Arrays.copyOf(next.array(), common + 1));
+    return ByteArray.wrap(Arrays.copyOf(next.array(), common + 1));
   }
 
   @Override

@@ -1,9 +1,9 @@
 package io.leasehold.raft.storage;
 
 import io.leasehold.core.key.Attachment;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.VersionedKeyValue;
 import java.util.function.Supplier;
@@ -56,19 +56,19 @@ final class LiveKeys implements KeyView {
   }
 
   @Override
-  public @Nullable VersionedKeyValue get(Bytes key, long revision) {
+  public @Nullable VersionedKeyValue get(ByteArray key, long revision) {
     VersionedKeyValue found = rows.get(key, revision);
     return found != null && isAlive(found, revision) ? found : null;
   }
 
   @Override
-  public @Nullable VersionedKeyValue getWithoutValue(Bytes key, long revision) {
+  public @Nullable VersionedKeyValue getWithoutValue(ByteArray key, long revision) {
     VersionedKeyValue found = rows.getWithoutValue(key, revision);
     return found != null && isAlive(found, revision) ? found : null;
   }
 
   @Override
-  public void forEach(KeyRange range, long revision, Visitor<VersionedKeyValue> visitor) {
+  public void forEach(KeyBounds range, long revision, Visitor<VersionedKeyValue> visitor) {
     if (!mayHaveDeadRows(revision)) {
       rows.forEach(range, revision, visitor);
       return;
@@ -79,7 +79,7 @@ final class LiveKeys implements KeyView {
 
   @Override
   public void forEachWithoutValue(
-      KeyRange range, long revision, Visitor<VersionedKeyValue> visitor) {
+      KeyBounds range, long revision, Visitor<VersionedKeyValue> visitor) {
     if (!mayHaveDeadRows(revision)) {
       rows.forEachWithoutValue(range, revision, visitor);
       return;
@@ -89,7 +89,7 @@ final class LiveKeys implements KeyView {
   }
 
   @Override
-  public long count(KeyRange range, long revision) {
+  public long count(KeyBounds range, long revision) {
     if (!mayHaveDeadRows(revision)) {
       return rows.count(range, revision);
     }
@@ -118,11 +118,11 @@ final class LiveKeys implements KeyView {
         if (watched.isOver) {
           return;
         }
-        Bytes swept = watched.lastKey(lease.revision());
+        ByteArray cleaned = watched.lastKey(lease.revision());
         rows.forEachAttached(
             lease.leaseId(),
             key ->
-                (swept != null && key.compareTo(swept) <= 0)
+                (cleaned != null && key.compareTo(cleaned) <= 0)
                     || watched.visit(new KeyEvent.Deleted(key, lease.revision())));
         if (watched.isOver) {
           return;
@@ -143,7 +143,7 @@ final class LiveKeys implements KeyView {
       this.visitor = visitor;
     }
 
-    @Nullable Bytes lastKey(long revision) {
+    @Nullable ByteArray lastKey(long revision) {
       return last != null && last.revision() == revision ? last.key() : null;
     }
 
@@ -160,7 +160,7 @@ final class LiveKeys implements KeyView {
    * up.
    */
   @Override
-  public void forEachAttached(long leaseId, Visitor<Bytes> visitor) {
+  public void forEachAttached(long leaseId, Visitor<ByteArray> visitor) {
     if (ended.get().find(leaseId) == null) {
       rows.forEachAttached(leaseId, visitor);
     }
@@ -174,7 +174,7 @@ final class LiveKeys implements KeyView {
   }
 
   @Override
-  public @Nullable Bytes nextAttached(long leaseId, Bytes from) {
+  public @Nullable ByteArray nextAttached(long leaseId, ByteArray from) {
     return ended.get().find(leaseId) == null ? rows.nextAttached(leaseId, from) : null;
   }
 }

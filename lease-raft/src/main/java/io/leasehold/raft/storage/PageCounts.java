@@ -1,7 +1,7 @@
 package io.leasehold.raft.storage;
 
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -28,13 +28,13 @@ final class PageCounts {
    * @param range from its first key to the end of the listing
    * @param count keys in that range
    */
-  record Page(KeyRange range, long revision, long count) {}
+  record Page(KeyBounds range, long revision, long count) {}
 
   /**
    * Returns the page that begins with the range or is the last before it, of a listing that ends
    * where the range does; null when there is none.
    */
-  synchronized @Nullable Page upTo(KeyRange range, long revision) {
+  synchronized @Nullable Page upTo(KeyBounds range, long revision) {
     Page nearest = null;
     for (Page page : pages) {
       if (page.revision() == revision
@@ -53,7 +53,7 @@ final class PageCounts {
    * @param before the page of the same listing that it was counted from, which is evicted
    */
   synchronized void add(Page page, @Nullable Page before) {
-    Bytes end = page.range().end();
+    ByteArray end = page.range().end();
     if (page.range().first().length() + (end == null ? 0 : end.length()) > KEY_BYTES_MAX) {
       return;
     }

@@ -1,8 +1,8 @@
 package io.leasehold.raft.storage;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.raft.storage.KeyCounter.Counted;
 import io.leasehold.raft.storage.KeyIntervals.Whole;
@@ -52,7 +52,7 @@ final class RangeCounter {
     this.pages = pages;
   }
 
-  long count(KeyRange range, long revision) {
+  long count(KeyBounds range, long revision) {
     if (range.isEmpty()) {
       return 0;
     }
@@ -85,24 +85,24 @@ final class RangeCounter {
   }
 
   /** Returns whether few keys are between the beginnings of a page and a range. */
-  private static boolean isNear(Page page, KeyIntervals intervals, KeyRange range) {
-    Whole roughly = intervals.within(new KeyRange(page.range().first(), range.first()));
+  private static boolean isNear(Page page, KeyIntervals intervals, KeyBounds range) {
+    Whole roughly = intervals.within(new KeyBounds(page.range().first(), range.first()));
     return intervals.covers(range.first())
         && (roughly == null || roughly.keys() <= KEYS_BETWEEN_PAGES_MAX);
   }
 
   /** Subtracts the keys between the start of the page and the start of the range. */
-  private long fromPage(Page page, KeyRange range) {
-    KeyRange passed = new KeyRange(page.range().first(), range.first());
+  private long fromPage(Page page, KeyBounds range) {
+    KeyBounds passed = new KeyBounds(page.range().first(), range.first());
     return page.count() - countOutside(passed, page.revision());
   }
 
-  private long fromIntervals(Counted from, KeyRange range, long revision) {
+  private long fromIntervals(Counted from, KeyBounds range, long revision) {
     Whole whole = from.intervals().within(range);
     if (whole == null) {
       return UNKNOWN;
     }
-    Map<Bytes, Change> changes = changes(whole, from.revision(), revision);
+    Map<ByteArray, Change> changes = changes(whole, from.revision(), revision);
     if (changes == null) {
       return UNKNOWN;
     }
@@ -112,13 +112,13 @@ final class RangeCounter {
       int difference = (change.existsAfter ? 1 : 0) - (change.existedBefore ? 1 : 0);
       count += isForward ? difference : -difference;
     }
-    Bytes end = whole.range().end();
-    return countOutside(new KeyRange(range.first(), whole.range().first()), revision)
+    ByteArray end = whole.range().end();
+    return countOutside(new KeyBounds(range.first(), whole.range().first()), revision)
         + count
-        + (end == null ? 0 : countOutside(new KeyRange(end, range.end()), revision));
+        + (end == null ? 0 : countOutside(new KeyBounds(end, range.end()), revision));
   }
 
-  private long countOutside(KeyRange range, long revision) {
+  private long countOutside(KeyBounds range, long revision) {
     return range.isEmpty() ? 0 : view.count(range, revision);
   }
 
@@ -133,11 +133,11 @@ final class RangeCounter {
   }
 
   /** Returns what changed between two revisions; null when it is quicker to count all keys. */
-  private @Nullable Map<Bytes, Change> changes(Whole whole, long one, long other) {
+  private @Nullable Map<ByteArray, Change> changes(Whole whole, long one, long other) {
     long changesMax =
         Math.min(CHANGES_MAX, Math.max(CHANGES_MIN, whole.keys() / KEYS_FOR_A_CHANGE));
     long first = Math.min(one, other);
-    Map<Bytes, Change> changes = new HashMap<>();
+    Map<ByteArray, Change> changes = new HashMap<>();
     int[] seen = {0};
     if (one == other) {
       return changes;

@@ -1,8 +1,8 @@
 package io.leasehold.raft.storage;
 
 import io.leasehold.core.key.AnswerBudget;
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyReading;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.KeyView.Visitor;
@@ -71,19 +71,19 @@ final class ReadAhead {
 
   /** The prefetch of one range. */
   private static final class Reading {
-    private final KeyRange range;
+    private final KeyBounds range;
     private final boolean wantsValues;
     private final CompletableFuture<SoftReference<@Nullable Keys>> keys = new CompletableFuture<>();
     private volatile boolean isReplaced;
 
-    Reading(KeyRange range, boolean wantsValues) {
+    Reading(KeyBounds range, boolean wantsValues) {
       this.range = range;
       this.wantsValues = wantsValues;
     }
   }
 
   /** Begins to read a range, if there is a thread for it. Apply thread. */
-  void begin(KeyRange range, boolean wantsValues) {
+  void begin(KeyBounds range, boolean wantsValues) {
     forget();
     Reading reading = new Reading(range, wantsValues);
     current = reading;
@@ -106,7 +106,7 @@ final class ReadAhead {
   }
 
   /** Calls back once a range has been read, at once if it is not being read. Any thread. */
-  void whenRead(KeyRange range, Runnable done) {
+  void whenRead(KeyBounds range, Runnable done) {
     Reading reading = current;
     if (reading == null || !reading.range.equals(range)) {
       done.run();
@@ -147,8 +147,8 @@ final class ReadAhead {
    * @param ended ended leases whose deletions may be missing from the history of these rows
    * @return the range left to visit; null for none
    */
-  @Nullable KeyRange visit(
-      KeyRange range,
+  @Nullable KeyBounds visit(
+      KeyBounds range,
       boolean wantsValues,
       KeyView rows,
       EndedLeases ended,
@@ -170,10 +170,10 @@ final class ReadAhead {
     if (since == null) {
       return range;
     }
-    Bytes behind = keys.inOrder().get(keys.inOrder().size() - 1).key().successor();
+    ByteArray behind = keys.inOrder().get(keys.inOrder().size() - 1).key().successor();
     boolean[] isOver = {keys.isWhole()};
     since.forEach(
-        keys.isWhole() ? range : new KeyRange(range.first(), behind),
+        keys.isWhole() ? range : new KeyBounds(range.first(), behind),
         rows.revision(),
         below -> visitAll(keys.inOrder(), below),
         keyValue -> {
@@ -181,7 +181,7 @@ final class ReadAhead {
           isOver[0] |= !goesOn;
           return goesOn;
         });
-    return isOver[0] ? null : new KeyRange(behind, range.end());
+    return isOver[0] ? null : new KeyBounds(behind, range.end());
   }
 
   private static void visitAll(List<VersionedKeyValue> keys, Visitor<VersionedKeyValue> visitor) {
@@ -193,7 +193,7 @@ final class ReadAhead {
   }
 
   /** Returns what changed in a range after a revision; null when it is too much. */
-  private static @Nullable KeyChanges changes(KeyRange range, long revision, KeyView rows) {
+  private static @Nullable KeyChanges changes(KeyBounds range, long revision, KeyView rows) {
     KeyChanges changes = new KeyChanges();
     int[] seen = {0};
     rows.forEachEvent(

@@ -2,15 +2,15 @@ package io.leasehold.raft.storage;
 
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.key.Attachment;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.core.state.StateStoreException;
 import io.leasehold.raft.state.StateSource;
 import io.leasehold.raft.storage.KeyCodec.Numbers;
-import io.leasehold.raft.storage.KeyCodec.Scrubbed;
+import io.leasehold.raft.storage.KeyCodec.Purged;
 import io.leasehold.raft.storage.StateCodec.DamagedValueException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ import java.nio.file.Path;
  * <p>Used by one thread.
  */
 public final class RestoredStateWriter {
-  private static final KeyRange ALL_KEYS = new KeyRange(Bytes.EMPTY, null);
+  private static final KeyBounds ALL_KEYS = new KeyBounds(ByteArray.EMPTY, null);
 
   /**
    * The index assigned to the first restored events. Their original indexes belong to the old log;
@@ -65,7 +65,7 @@ public final class RestoredStateWriter {
       source.forEachChange(state::putNewest);
       state.commit();
       state.completeKeys();
-      state.end(source.moment(), index, term);
+      state.end(source.summary(), index, term);
       database.checkpoint(copy);
     } catch (DamagedValueException e) {
       throw new StateStoreException("the backup is damaged: it holds " + e.getMessage(), e);
@@ -141,15 +141,17 @@ public final class RestoredStateWriter {
   }
 
   /** There is no history: everything before the revision counts as compacted. */
-  private void end(StateSource.Moment moment, long index, long term) {
-    long revision = moment.revision();
+  private void end(StateSource.Summary summary, long index, long term) {
+    long revision = summary.revision();
     put(
         KeyCodec.numbersKey(),
-        KeyCodec.numbers(new Numbers(revision, revision, moment.keysHash(), EndedLeases.NONE)));
-    put(KeyCodec.scrubbedKey(), KeyCodec.scrubbed(new Scrubbed(revision, revision + 1, 0)));
+        KeyCodec.numbers(
+            new Numbers(revision, revision, summary.keysHash(), EndedLeases.NONE)));
+    put(KeyCodec.purgedKey(), KeyCodec.purged(new Purged(revision, revision + 1, 0)));
     put(
         StateCodec.clusterVersionKey(),
-        StateCodec.clusterVersion(Math.max(moment.clusterVersion(), ClusterVersion.REQUEST_IDS)));
+        StateCodec.clusterVersion(
+            Math.max(summary.clusterVersion(), ClusterVersion.REQUEST_IDS)));
     put(StateCodec.restorationKey(), StateCodec.restoration(restoration));
     put(StateCodec.appliedKey(), StateCodec.applied(index, term));
     commit();

@@ -1,6 +1,6 @@
 package io.leasehold.raft.storage;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.raft.storage.KeyCodec.Change;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ import org.rocksdb.RocksDBException;
  */
 final class RevokedKeyCleaner {
   /** Keys per batch: a millisecond or two, for which a commit may have to wait. */
-  static final int PIECE_KEYS = KeyCodec.CHANGES_PER_ROW_MAX / 4;
+  static final int BATCH_KEYS = KeyCodec.CHANGES_PER_ROW_MAX / 4;
 
   /** The byte limit for the values in one batch, unless a single value exceeds it. */
   private static final int PIECE_BYTES_MAX = 1 << 20;
@@ -36,16 +36,16 @@ final class RevokedKeyCleaner {
   private final Database database;
   private final StoredKeys stored;
   private final KeyCounter counter;
-  private final DeletionVersions deletions = new DeletionVersions();
-  private final int pieceKeys;
+  private final RangeTombstoneWriter deletions = new RangeTombstoneWriter();
+  private final int batchKeys;
 
   /** Cleaned-up leases that the key space metadata may still list. */
-  private final Set<EndedLease> swept = ConcurrentHashMap.newKeySet();
+  private final Set<EndedLease> cleaned = ConcurrentHashMap.newKeySet();
 
   /** For metrics only: the cleanup itself reads the metadata on disk. */
   private volatile EndedLeases named = EndedLeases.NONE;
 
-  private final AtomicLong sweptKeys = new AtomicLong();
+  private final AtomicLong cleanedKeys = new AtomicLong();
 
   /** The lease whose cleanup the apply thread waits for. */
   private volatile @Nullable EndedLease urgent;
@@ -55,13 +55,13 @@ final class RevokedKeyCleaner {
 
   /**
    * @param counter notified of each deleted key
-   * @param pieceKeys keys per batch; {@link #PIECE_KEYS} except in tests
+   * @param batchKeys keys per batch; {@link #BATCH_KEYS} except in tests
    */
-  RevokedKeyCleaner(Database database, KeyCounter counter, int pieceKeys) {
+  RevokedKeyCleaner(Database database, KeyCounter counter, int batchKeys) {
     this.database = database;
     this.stored = new StoredKeys(database);
     this.counter = counter;
-    this.pieceKeys = pieceKeys;
+    this.batchKeys = batchKeys;
   }
 
   /**
@@ -71,55 +71,55 @@ final class RevokedKeyCleaner {
    * @param part the next history part to write
    * @param last the last key cleaned up; null for none
    */
-  private record Progress(EndedLease lease, int generation, int part, @Nullable Bytes last) {}
+  private record Progress(EndedLease lease, int generation, int part, @Nullable ByteArray last) {}
 
   /** Resets its state before any thread sees a new database. Apply thread. */
   void forget() {
-    swept.clear();
+    cleaned.clear();
   }
 
   /** Returns the cleaned-up leases, which the metadata need no longer list. Any thread. */
-  Set<EndedLease> swept() {
-    return swept;
+  Set<EndedLease> cleaned() {
+    return cleaned;
   }
 
   /** Records that the metadata on disk lists exactly these leases. Apply thread. */
   void named(EndedLeases leases) {
-    if (!swept.isEmpty()) {
-      swept.retainAll(Set.copyOf(leases.inOrder()));
+    if (!cleaned.isEmpty()) {
+      cleaned.retainAll(Set.copyOf(leases.inOrder()));
     }
     named = leases;
   }
 
   /** Returns how many leases await cleanup. Any thread. */
-  long unsweptLeases() {
-    return named.without(swept).size();
+  long pendingLeases() {
+    return named.without(cleaned).size();
   }
 
   /** Returns whether the backlog of leases is near its limit. Any thread. */
   boolean isCrowded() {
-    return named.size() > EndedLeases.UNSWEPT_MAX / 2;
+    return named.size() > EndedLeases.PENDING_MAX / 2;
   }
 
   /** Returns how many keys were cleaned up since startup. Any thread. */
-  long sweptKeys() {
-    return sweptKeys.get();
+  long cleanedKeys() {
+    return cleanedKeys.get();
   }
 
   /**
    * Cleans up one batch of the earliest ended lease; returns false if there is none. Any thread.
    */
-  boolean sweepPiece() {
-    Piece piece = new Piece(null);
+  boolean cleanBatch() {
+    Batch piece = new Batch(null);
     database.changeBetweenCommits(piece);
-    return piece.isSwept();
+    return piece.isCleaned();
   }
 
   /** Cleans up all remaining keys of a lease listed in the committed metadata. Apply thread. */
-  void sweep(EndedLease lease) {
+  void clean(EndedLease lease) {
     urgent = lease;
-    while (!swept.contains(lease)) {
-      database.changeBetweenCommits(new Piece(lease));
+    while (!cleaned.contains(lease)) {
+      database.changeBetweenCommits(new Batch(lease));
     }
     urgent = null;
   }
@@ -129,28 +129,28 @@ final class RevokedKeyCleaner {
     for (EndedLease ended : stored.numbers().ended().inOrder()) {
       boolean goesOn = ended.isRange();
       while (goesOn) {
-        Piece piece = new Piece(ended);
+        Batch piece = new Batch(ended);
         database.changeBetweenCommits(piece);
-        goesOn = piece.isSwept();
+        goesOn = piece.isCleaned();
       }
     }
   }
 
   /** One cleanup batch. Runs between commits, since a commit may reuse the lease's ID. */
-  private final class Piece implements Database.Change {
+  private final class Batch implements Database.Change {
     private final @Nullable EndedLease asked;
     private @Nullable EndedLease lease;
-    private List<Bytes> deletedKeys = List.of();
+    private List<ByteArray> deletedKeys = List.of();
     private boolean isLast;
 
     /**
      * @param asked the lease, or null for whichever is next
      */
-    Piece(@Nullable EndedLease asked) {
+    Batch(@Nullable EndedLease asked) {
       this.asked = asked;
     }
 
-    boolean isSwept() {
+    boolean isCleaned() {
       return lease != null;
     }
 
@@ -170,30 +170,30 @@ final class RevokedKeyCleaner {
       if (now == null || !now.lease().equals(next) || now.generation() != generation) {
         now = progressInHistory(db, next, generation);
       }
-      List<Bytes> keys = attachedAfter(db, next.leaseId(), now.last());
+      List<ByteArray> keys = attachedAfter(db, next.leaseId(), now.last());
       int deleted = delete(db, rows, next, keys, now.part());
       deletedKeys = keys.subList(0, deleted);
       int part = deleted > 0 ? now.part() + 1 : now.part();
-      isLast = deleted == keys.size() && keys.size() < pieceKeys;
+      isLast = deleted == keys.size() && keys.size() < batchKeys;
       if (isLast) {
         detachAll(db, rows, next.leaseId(), part);
         progress = null;
       } else {
         progress = new Progress(next, generation, part, keys.get(deleted - 1));
       }
-      sweptKeys.addAndGet(deleted);
+      cleanedKeys.addAndGet(deleted);
     }
 
     @Override
     public void written() {
       counter.deleted(deletedKeys);
       if (isLast && lease != null) {
-        swept.add(lease);
+        cleaned.add(lease);
       }
     }
 
     private @Nullable EndedLease next() {
-      List<EndedLease> open = stored.numbers().ended().without(swept).inOrder();
+      List<EndedLease> open = stored.numbers().ended().without(cleaned).inOrder();
       EndedLease wanted = asked == null ? urgent : asked;
       if (wanted != null && open.contains(wanted)) {
         return wanted;
@@ -205,7 +205,7 @@ final class RevokedKeyCleaner {
   private static Progress progressInHistory(RocksDB db, EndedLease lease, int generation)
       throws RocksDBException {
     int part = 0;
-    Bytes last = null;
+    ByteArray last = null;
     try (RowIterator history =
         new RowIterator(
             db,
@@ -220,17 +220,17 @@ final class RevokedKeyCleaner {
     return new Progress(lease, generation, part, last);
   }
 
-  private List<Bytes> attachedAfter(RocksDB db, long leaseId, @Nullable Bytes last)
+  private List<ByteArray> attachedAfter(RocksDB db, long leaseId, @Nullable ByteArray last)
       throws RocksDBException {
     byte[] from = KeyCodec.attachedStart(leaseId);
     if (last != null) {
       byte[] row = KeyCodec.attachedKey(leaseId, last);
       from = Arrays.copyOf(row, row.length + 1); // the least key after it
     }
-    List<Bytes> keys = new ArrayList<>(pieceKeys);
+    List<ByteArray> keys = new ArrayList<>(batchKeys);
     try (RowIterator rows = new RowIterator(db, from, KeyCodec.attachedEnd(leaseId))) {
-      for (; rows.isAtRow() && keys.size() < pieceKeys; rows.next()) {
-        keys.add(Bytes.wrap(rows.keyFrom(KeyCodec.ATTACHED_PREFIX_BYTES)));
+      for (; rows.isAtRow() && keys.size() < batchKeys; rows.next()) {
+        keys.add(ByteArray.wrap(rows.keyFrom(KeyCodec.ATTACHED_PREFIX_BYTES)));
       }
     }
     return keys;
@@ -242,12 +242,13 @@ final class RevokedKeyCleaner {
    *
    * @return how many were deleted, at least one if there are any
    */
-  private static int delete(RocksDB db, RowBatch rows, EndedLease lease, List<Bytes> keys, int part)
+  private static int delete(
+      RocksDB db, RowBatch rows, EndedLease lease, List<ByteArray> keys, int part)
       throws RocksDBException {
     byte[] record = new byte[KeyCodec.RECORD_BYTES];
     List<KeyEvent> events = new ArrayList<>(keys.size());
     long bytes = 0;
-    for (Bytes key : keys) {
+    for (ByteArray key : keys) {
       if (bytes > PIECE_BYTES_MAX) {
         break;
       }
@@ -272,7 +273,7 @@ final class RevokedKeyCleaner {
 
   private void detachAll(RocksDB db, RowBatch rows, long leaseId, int parts)
       throws RocksDBException {
-    if (parts * pieceKeys > RocksKeyStore.DETACHED_ONE_BY_ONE_MAX) {
+    if (parts * batchKeys > RocksKeyStore.DETACHED_ONE_BY_ONE_MAX) {
       rows.deleteRange(KeyCodec.attachedStart(leaseId), KeyCodec.attachedEnd(leaseId));
       return;
     }

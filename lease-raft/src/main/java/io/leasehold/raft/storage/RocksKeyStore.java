@@ -1,9 +1,9 @@
 package io.leasehold.raft.storage;
 
 import io.leasehold.core.key.Attachment;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyStore;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.VersionedKeyValue;
@@ -29,14 +29,14 @@ final class RocksKeyStore implements KeyStore {
   static final int DETACHED_ONE_BY_ONE_MAX = 1024;
 
   /** The size, in cleanup batches, from which a range's keys are removed with a single deletion. */
-  private static final int RANGE_PIECES_MIN = 4;
+  private static final int RANGE_BATCHES_MIN = 4;
 
   private final Database database;
   private final StoredKeys stored;
   private final KeyChanges changes = new KeyChanges();
   private final KeyView rows = new PendingRows();
   private final KeyView pending = new LiveKeys(rows, this::ended, this::deletedRanges);
-  private final RevokedKeyCleaner sweeper;
+  private final RevokedKeyCleaner cleaner;
   private final KeyCounter counter;
   private final ReadAhead readAhead;
   private final CurrentRows currentRows;
@@ -51,21 +51,21 @@ final class RocksKeyStore implements KeyStore {
   private volatile boolean deletesRangesAtOnce = true;
 
   /**
-   * @param pieceKeys keys per cleanup batch
+   * @param batchKeys keys per cleanup batch
    */
   RocksKeyStore(
       Database database,
-      RevokedKeyCleaner sweeper,
+      RevokedKeyCleaner cleaner,
       KeyCounter counter,
       ReadAhead readAhead,
       CurrentRows currentRows,
-      int pieceKeys) {
+      int batchKeys) {
     this.database = database;
-    this.sweeper = sweeper;
+    this.cleaner = cleaner;
     this.counter = counter;
     this.readAhead = readAhead;
     this.currentRows = currentRows;
-    this.rangeKeysMin = RANGE_PIECES_MIN * pieceKeys;
+    this.rangeKeysMin = RANGE_BATCHES_MIN * batchKeys;
     this.stored = new StoredKeys(database);
   }
 
@@ -73,7 +73,7 @@ final class RocksKeyStore implements KeyStore {
   void reload() {
     changes.clear();
     committed = stored.numbers();
-    sweeper.named(committed.ended());
+    cleaner.named(committed.ended());
     numbers = committed;
     deletedRanges = stored.deletedRanges(committed.ended());
   }
@@ -94,7 +94,7 @@ final class RocksKeyStore implements KeyStore {
     }
     changes.forEachNewest(event -> writeCurrent(batch, event));
     changes.forEachChange(event -> writeVersion(batch, event));
-    numbers = numbers.without(sweeper.swept());
+    numbers = numbers.without(cleaner.cleaned());
     if (!numbers.equals(committed)) {
       batch.put(KeyCodec.numbersKey(), KeyCodec.numbers(numbers));
     }
@@ -126,7 +126,7 @@ final class RocksKeyStore implements KeyStore {
         numbers.compactedRevision() > committed.compactedRevision()
             || (!numbers.ended().isEmpty() && !numbers.ended().equals(committed.ended()))
             || counter.isWanted();
-    sweeper.named(numbers.ended());
+    cleaner.named(numbers.ended());
     committed = numbers;
     deletedRanges = deletedRanges.namedIn(numbers.ended());
     return leavesWork;
@@ -153,9 +153,9 @@ final class RocksKeyStore implements KeyStore {
    * rows, and the cleaner writes the tombstones.
    */
   @Override
-  public void deleteRange(long revision, KeyRange range, List<KeyEvent> deletions) {
+  public void deleteRange(long revision, KeyBounds range, List<KeyEvent> deletions) {
     if (deletions.size() < rangeKeysMin
-        || numbers.ended().size() >= EndedLeases.UNSWEPT_MAX
+        || numbers.ended().size() >= EndedLeases.PENDING_MAX
         || !deletesRangesAtOnce) {
       write(revision, deletions);
       return;
@@ -198,7 +198,7 @@ final class RocksKeyStore implements KeyStore {
     requireNext(revision);
     EndedLease lease = new EndedLease(leaseId, revision);
     numbers = numbers.withRevision(revision);
-    if (numbers.ended().size() < EndedLeases.UNSWEPT_MAX) {
+    if (numbers.ended().size() < EndedLeases.PENDING_MAX) {
       numbers = numbers.with(lease);
     } else {
       deleteNow(lease);
@@ -221,17 +221,17 @@ final class RocksKeyStore implements KeyStore {
   }
 
   @Override
-  public void willDelete(KeyRange range, boolean wantsValues) {
+  public void willDelete(KeyBounds range, boolean wantsValues) {
     readAhead.begin(range, wantsValues);
   }
 
   @Override
-  public void recreated(Bytes key) {
+  public void recreated(ByteArray key) {
     changes.recreated(key);
   }
 
   @Override
-  public void attach(long leaseId, Bytes key) {
+  public void attach(long leaseId, ByteArray key) {
     attach(leaseId, Attachment.of(key));
   }
 
@@ -245,7 +245,7 @@ final class RocksKeyStore implements KeyStore {
   }
 
   @Override
-  public Attachment attachment(long leaseId, Bytes key) {
+  public Attachment attachment(long leaseId, ByteArray key) {
     Attachment changed = changes.attachment(leaseId, key);
     return changed == null ? stored.attachment(leaseId, key) : changed;
   }
@@ -261,7 +261,7 @@ final class RocksKeyStore implements KeyStore {
       return;
     }
     if (lease.revision() <= committed.revision()) {
-      sweeper.sweep(lease);
+      cleaner.clean(lease);
     } else {
       deleteNow(lease);
     }
@@ -279,14 +279,14 @@ final class RocksKeyStore implements KeyStore {
   }
 
   @Override
-  public void detach(long leaseId, Bytes key) {
+  public void detach(long leaseId, ByteArray key) {
     database.batch().delete(KeyCodec.attachedKey(leaseId, key));
     changes.detach(leaseId, key);
   }
 
   @Override
   public void detachAll(long leaseId) {
-    List<Bytes> keys = new ArrayList<>();
+    List<ByteArray> keys = new ArrayList<>();
     rows.forEachAttached(
         leaseId,
         key -> {
@@ -297,7 +297,7 @@ final class RocksKeyStore implements KeyStore {
     if (keys.size() > DETACHED_ONE_BY_ONE_MAX) {
       batch.deleteRange(KeyCodec.attachedStart(leaseId), KeyCodec.attachedEnd(leaseId));
     } else {
-      for (Bytes key : keys) {
+      for (ByteArray key : keys) {
         batch.delete(KeyCodec.attachedKey(leaseId, key));
       }
     }
@@ -354,16 +354,16 @@ final class RocksKeyStore implements KeyStore {
     }
 
     @Override
-    public @Nullable VersionedKeyValue get(Bytes key, long revision) {
+    public @Nullable VersionedKeyValue get(ByteArray key, long revision) {
       return find(key, revision, true);
     }
 
     @Override
-    public @Nullable VersionedKeyValue getWithoutValue(Bytes key, long revision) {
+    public @Nullable VersionedKeyValue getWithoutValue(ByteArray key, long revision) {
       return find(key, revision, false);
     }
 
-    private @Nullable VersionedKeyValue find(Bytes key, long revision, boolean wantsValue) {
+    private @Nullable VersionedKeyValue find(ByteArray key, long revision, boolean wantsValue) {
       KeyEvent change = changes.newest(key, revision);
       if (change != null) {
         return change instanceof KeyEvent.Put put ? put.keyValue() : null;
@@ -374,19 +374,19 @@ final class RocksKeyStore implements KeyStore {
     }
 
     @Override
-    public void forEach(KeyRange range, long revision, Visitor<VersionedKeyValue> visitor) {
+    public void forEach(KeyBounds range, long revision, Visitor<VersionedKeyValue> visitor) {
       visit(range, revision, true, visitor);
     }
 
     @Override
     public void forEachWithoutValue(
-        KeyRange range, long revision, Visitor<VersionedKeyValue> visitor) {
+        KeyBounds range, long revision, Visitor<VersionedKeyValue> visitor) {
       visit(range, revision, false, visitor);
     }
 
     private void visit(
-        KeyRange range, long revision, boolean wantsValues, Visitor<VersionedKeyValue> visitor) {
-      KeyRange rest =
+        KeyBounds range, long revision, boolean wantsValues, Visitor<VersionedKeyValue> visitor) {
+      KeyBounds rest =
           revision < numbers.revision()
               ? range
               : readAhead.visit(range, wantsValues, this, numbers.ended(), visitor);
@@ -396,7 +396,7 @@ final class RocksKeyStore implements KeyStore {
     }
 
     private void visitRows(
-        KeyRange range, long revision, boolean wantsValues, Visitor<VersionedKeyValue> visitor) {
+        KeyBounds range, long revision, boolean wantsValues, Visitor<VersionedKeyValue> visitor) {
       changes.forEach(
           range,
           revision,
@@ -411,7 +411,7 @@ final class RocksKeyStore implements KeyStore {
     }
 
     @Override
-    public long count(KeyRange range, long revision) {
+    public long count(KeyBounds range, long revision) {
       if (revision >= numbers.revision()) {
         return counter.count(range) + changes.difference(range);
       }
@@ -447,7 +447,7 @@ final class RocksKeyStore implements KeyStore {
     }
 
     @Override
-    public void forEachAttached(long leaseId, Visitor<Bytes> visitor) {
+    public void forEachAttached(long leaseId, Visitor<ByteArray> visitor) {
       changes.forEachAttached(leaseId, below -> stored.forEachAttached(leaseId, below), visitor);
     }
 
@@ -458,7 +458,7 @@ final class RocksKeyStore implements KeyStore {
     }
 
     @Override
-    public @Nullable Bytes nextAttached(long leaseId, Bytes from) {
+    public @Nullable ByteArray nextAttached(long leaseId, ByteArray from) {
       return changes.nextAttached(leaseId, from, key -> stored.nextAttached(leaseId, key));
     }
   }

@@ -3,8 +3,8 @@ package io.leasehold.raft.storage;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.event.StoredEvents;
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyReading;
 import io.leasehold.core.key.KeyStore;
 import io.leasehold.core.lease.Holder;
@@ -45,29 +45,29 @@ import org.rocksdb.RocksIterator;
  */
 public final class RocksStateStore implements StateStore, AutoCloseable {
   /** The size of a key counter interval, in cleanup batches. */
-  private static final int INTERVAL_PIECES = 2;
+  private static final int INTERVAL_BATCHES = 2;
 
   private final Path dir;
   private final AtomicLong copies = new AtomicLong();
   private final Database database;
   private final KeyCounter counter;
   private final PageCounts pages = new PageCounts();
-  private final RevokedKeyCleaner sweeper;
+  private final RevokedKeyCleaner cleaner;
   private final ReadAhead readAhead;
   private final RocksKeyStore keys;
-  private final HistoryCompactor scrubber;
+  private final HistoryCompactor compactor;
   private final EventRows events;
   private volatile long appliedIndex;
   private volatile long appliedTerm;
 
-  private RocksStateStore(Path dir, Database database, int pieceKeys, CurrentRows currentRows) {
+  private RocksStateStore(Path dir, Database database, int batchKeys, CurrentRows currentRows) {
     this.dir = dir;
     this.database = database;
-    this.counter = new KeyCounter(database, pieceKeys * INTERVAL_PIECES);
-    this.sweeper = new RevokedKeyCleaner(database, counter, pieceKeys);
+    this.counter = new KeyCounter(database, batchKeys * INTERVAL_BATCHES);
+    this.cleaner = new RevokedKeyCleaner(database, counter, batchKeys);
     this.readAhead = new ReadAhead(this::openKeys);
-    this.keys = new RocksKeyStore(database, sweeper, counter, readAhead, currentRows, pieceKeys);
-    this.scrubber = new HistoryCompactor(database, sweeper, counter);
+    this.keys = new RocksKeyStore(database, cleaner, counter, readAhead, currentRows, batchKeys);
+    this.compactor = new HistoryCompactor(database, cleaner, counter);
     this.events = new EventRows(database);
   }
 
@@ -102,23 +102,23 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
   public static RocksStateStore open(Path dir, BooleanSupplier writesLayout3) {
     return open(
         dir,
-        RevokedKeyCleaner.PIECE_KEYS,
+        RevokedKeyCleaner.BATCH_KEYS,
         new CurrentRows(writesLayout3, CurrentRows.REPEATED_BYTES_MAX));
   }
 
   /**
    * As {@link #open(Path)}.
    *
-   * @param pieceKeys keys per cleanup batch, and half the keys per counter interval; tests use
+   * @param batchKeys keys per cleanup batch, and half the keys per counter interval; tests use
    *     fewer keys than production
    */
-  static RocksStateStore open(Path dir, int pieceKeys) {
-    return open(dir, pieceKeys, new CurrentRows(() -> false, CurrentRows.REPEATED_BYTES_MAX));
+  static RocksStateStore open(Path dir, int batchKeys) {
+    return open(dir, batchKeys, new CurrentRows(() -> false, CurrentRows.REPEATED_BYTES_MAX));
   }
 
   /** As {@link #open(Path, int)}, with current rows of certain layouts. */
-  static RocksStateStore open(Path dir, int pieceKeys, CurrentRows currentRows) {
-    RocksStateStore store = new RocksStateStore(dir, Database.open(dir), pieceKeys, currentRows);
+  static RocksStateStore open(Path dir, int batchKeys, CurrentRows currentRows) {
+    RocksStateStore store = new RocksStateStore(dir, Database.open(dir), batchKeys, currentRows);
     try {
       store.reload();
       return store;
@@ -150,7 +150,7 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
   }
 
   /** Estimates the number of keys in a range; may return 0 if there are few. Any thread. */
-  public long keysAbout(KeyRange range) {
+  public long keysAbout(KeyBounds range) {
     Counted counted = counter.latest();
     Whole whole = counted == null ? null : counted.intervals().within(range);
     return whole == null ? 0 : whole.keys();
@@ -160,7 +160,7 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
    * Calls back once a range announced to {@link KeyStore#willDelete} is prefetched; at once if it
    * is not being read. Any thread.
    */
-  public void whenReadAhead(KeyRange range, Runnable done) {
+  public void whenReadAhead(KeyBounds range, Runnable done) {
     readAhead.whenRead(range, done);
   }
 
@@ -169,8 +169,8 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
    * if it already is; with false when the store is closed first. On the caller's thread or the
    * compactor's, which must not be blocked. Any thread.
    */
-  public void whenScrubbed(long revision, Consumer<Boolean> done) {
-    scrubber.whenScrubbed(revision, done);
+  public void whenPurged(long revision, Consumer<Boolean> done) {
+    compactor.whenPurged(revision, done);
   }
 
   @Override
@@ -179,7 +179,7 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
   }
 
   @Override
-  public void putEvents(long index, Bytes record) {
+  public void putEvents(long index, ByteArray record) {
     events.put(index, record);
   }
 
@@ -197,7 +197,7 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
   public void forEachEvents(EventsVisitor visitor) {
     scan(
         StateCodec.KIND_EVENTS,
-        (key, value) -> visitor.events(StateCodec.indexOfEvents(key), Bytes.wrap(value)));
+        (key, value) -> visitor.events(StateCodec.indexOfEvents(key), ByteArray.wrap(value)));
   }
 
   /**
@@ -299,7 +299,7 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
     if (index < appliedIndex) {
       throw new IllegalArgumentException("applied index " + appliedIndex + " back to " + index);
     }
-    scrubber.requireHealthy();
+    compactor.requireHealthy();
     keys.prepareCommit();
     put(StateCodec.appliedKey(), StateCodec.applied(index, term));
     database.commit(keys::written);
@@ -307,7 +307,7 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
     appliedTerm = term;
     appliedIndex = index;
     if (keys.committed()) {
-      scrubber.wakeUp();
+      compactor.wakeUp();
     }
   }
 
@@ -376,7 +376,7 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
   /** Writes a copy. Returns false if it may lack versions of a range that was deleted meanwhile. */
   private boolean copy(Path target, Runnable completed) {
     long rangesBefore = database.betweenCommits(keys::committedRanges);
-    sweeper.completeRanges();
+    cleaner.completeRanges();
     completed.run();
     database.checkpoint(target);
     return database.betweenCommits(keys::committedRanges) == rangesBefore;
@@ -400,7 +400,7 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
     database.replaceWith(
         snapshotFiles,
         () -> {
-          sweeper.forget();
+          cleaner.forget();
           counter.forget();
           pages.clear();
           readAhead.forget();
@@ -446,7 +446,7 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
               + " bytes more for a while, and the disk has "
               + usableBytes);
     }
-    return SortedCopy.of(database, StateFiles.copy(dir, copies.incrementAndGet()), clusterId);
+    return BackupStateCopy.of(database, StateFiles.copy(dir, copies.incrementAndGet()), clusterId);
   }
 
   /** Returns the size of the state on disk and in memtables, in bytes. Any thread. */
@@ -459,9 +459,9 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
   public Map<String, Long> figures() {
     Map<String, Long> figures = database.figures();
     if (!figures.isEmpty()) {
-      figures.put("scrubbed_revision", scrubber.scrubbedRevision());
-      figures.put("swept_keys", sweeper.sweptKeys());
-      figures.put("unswept_leases", sweeper.unsweptLeases());
+      figures.put("scrubbed_revision", compactor.purgedRevision());
+      figures.put("swept_keys", cleaner.cleanedKeys());
+      figures.put("unswept_leases", cleaner.pendingLeases());
     }
     return figures;
   }
@@ -472,7 +472,7 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
    */
   @Override
   public void close() {
-    scrubber.close();
+    compactor.close();
     database.close();
   }
 
@@ -521,7 +521,7 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
           appliedIndex = index;
         });
     keys.reload();
-    scrubber.reload();
+    compactor.reload();
   }
 
   private static boolean isEmpty(RocksDB db) throws RocksDBException {

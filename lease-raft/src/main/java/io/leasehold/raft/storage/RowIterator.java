@@ -23,9 +23,9 @@ final class RowIterator implements AutoCloseable {
   private final RocksIterator iterator;
   private byte[] keyBuffer = NO_BYTES;
 
-  RowIterator(RocksDB db, ReadOptions moment, byte[] from, byte[] before) {
+  RowIterator(RocksDB db, ReadOptions readOptions, byte[] from, byte[] before) {
     end = new Slice(before);
-    options = new ReadOptions(moment).setIterateUpperBound(end);
+    options = new ReadOptions(readOptions).setIterateUpperBound(end);
     iterator = db.newIterator(options);
     iterator.seek(from);
   }

@@ -1,10 +1,10 @@
 package io.leasehold.raft.storage;
 
 import io.leasehold.core.key.Attachment;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.HistoryHash;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyReading;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.VersionedKeyValue;
@@ -34,7 +34,7 @@ final class SnapshotKeys implements KeyReading {
       this.numbers = stored.numbers();
       DeletedRanges deleted = stored.deletedRanges(numbers.ended());
       this.ranges = deleted;
-      this.live = new LiveKeys(new RowsAsTheyAre(), numbers::ended, () -> deleted);
+      this.live = new LiveKeys(new UnfilteredRows(), numbers::ended, () -> deleted);
       this.counter = new RangeCounter(live, counted, pages);
     } catch (RuntimeException e) {
       snapshot.close();
@@ -53,28 +53,28 @@ final class SnapshotKeys implements KeyReading {
   }
 
   @Override
-  public @Nullable VersionedKeyValue get(Bytes key, long revision) {
+  public @Nullable VersionedKeyValue get(ByteArray key, long revision) {
     return live.get(key, revision);
   }
 
   @Override
-  public @Nullable VersionedKeyValue getWithoutValue(Bytes key, long revision) {
+  public @Nullable VersionedKeyValue getWithoutValue(ByteArray key, long revision) {
     return live.getWithoutValue(key, revision);
   }
 
   @Override
-  public void forEach(KeyRange range, long revision, Visitor<VersionedKeyValue> visitor) {
+  public void forEach(KeyBounds range, long revision, Visitor<VersionedKeyValue> visitor) {
     live.forEach(range, revision, visitor);
   }
 
   @Override
   public void forEachWithoutValue(
-      KeyRange range, long revision, Visitor<VersionedKeyValue> visitor) {
+      KeyBounds range, long revision, Visitor<VersionedKeyValue> visitor) {
     live.forEachWithoutValue(range, revision, visitor);
   }
 
   @Override
-  public long count(KeyRange range, long revision) {
+  public long count(KeyBounds range, long revision) {
     return counter.count(range, revision);
   }
 
@@ -84,7 +84,7 @@ final class SnapshotKeys implements KeyReading {
   }
 
   @Override
-  public void forEachAttached(long leaseId, Visitor<Bytes> visitor) {
+  public void forEachAttached(long leaseId, Visitor<ByteArray> visitor) {
     live.forEachAttached(leaseId, visitor);
   }
 
@@ -102,7 +102,7 @@ final class SnapshotKeys implements KeyReading {
   }
 
   @Override
-  public @Nullable Bytes nextAttached(long leaseId, Bytes from) {
+  public @Nullable ByteArray nextAttached(long leaseId, ByteArray from) {
     return live.nextAttached(leaseId, from);
   }
 
@@ -120,7 +120,7 @@ final class SnapshotKeys implements KeyReading {
   }
 
   /** Reads the rows without filtering out the keys of ended leases. */
-  private final class RowsAsTheyAre implements KeyView {
+  private final class UnfilteredRows implements KeyView {
     @Override
     public long revision() {
       return numbers.revision();
@@ -132,17 +132,17 @@ final class SnapshotKeys implements KeyReading {
     }
 
     @Override
-    public @Nullable VersionedKeyValue get(Bytes key, long revision) {
+    public @Nullable VersionedKeyValue get(ByteArray key, long revision) {
       return revision >= numbers.revision() ? stored.current(key, true) : stored.at(key, revision);
     }
 
     @Override
-    public @Nullable VersionedKeyValue getWithoutValue(Bytes key, long revision) {
+    public @Nullable VersionedKeyValue getWithoutValue(ByteArray key, long revision) {
       return revision >= numbers.revision() ? stored.current(key, false) : stored.at(key, revision);
     }
 
     @Override
-    public void forEach(KeyRange range, long revision, Visitor<VersionedKeyValue> visitor) {
+    public void forEach(KeyBounds range, long revision, Visitor<VersionedKeyValue> visitor) {
       if (revision >= numbers.revision()) {
         stored.forEachCurrent(range, visitor);
       } else {
@@ -152,7 +152,7 @@ final class SnapshotKeys implements KeyReading {
 
     @Override
     public void forEachWithoutValue(
-        KeyRange range, long revision, Visitor<VersionedKeyValue> visitor) {
+        KeyBounds range, long revision, Visitor<VersionedKeyValue> visitor) {
       if (revision >= numbers.revision()) {
         stored.forEachCurrent(range, false, visitor);
       } else {
@@ -161,7 +161,7 @@ final class SnapshotKeys implements KeyReading {
     }
 
     @Override
-    public long count(KeyRange range, long revision) {
+    public long count(KeyBounds range, long revision) {
       return revision >= numbers.revision()
           ? stored.countCurrent(range)
           : stored.countAt(range, revision);
@@ -173,7 +173,7 @@ final class SnapshotKeys implements KeyReading {
     }
 
     @Override
-    public void forEachAttached(long leaseId, Visitor<Bytes> visitor) {
+    public void forEachAttached(long leaseId, Visitor<ByteArray> visitor) {
       stored.forEachAttached(leaseId, visitor);
     }
 
@@ -183,7 +183,7 @@ final class SnapshotKeys implements KeyReading {
     }
 
     @Override
-    public @Nullable Bytes nextAttached(long leaseId, Bytes from) {
+    public @Nullable ByteArray nextAttached(long leaseId, ByteArray from) {
       return stored.nextAttached(leaseId, from);
     }
   }

@@ -1,16 +1,16 @@
 package io.leasehold.raft.storage;
 
 import io.leasehold.core.key.Attachment;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyReading.AttachmentVisitor;
 import io.leasehold.core.key.KeyView.Visitor;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.raft.storage.DeletedRanges.DeletedRange;
 import io.leasehold.raft.storage.KeyCodec.Change;
 import io.leasehold.raft.storage.KeyCodec.Numbers;
-import io.leasehold.raft.storage.KeyCodec.Scrubbed;
+import io.leasehold.raft.storage.KeyCodec.Purged;
 import io.leasehold.raft.storage.StateCodec.DamagedValueException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -85,21 +85,21 @@ final class StoredKeys {
     Chunk<T> read(Source source, int rowsMax) throws RocksDBException;
   }
 
-  private record Source(RocksDB db, ReadOptions moment, RowIterator rows) {}
+  private record Source(RocksDB db, ReadOptions readOptions, RowIterator rows) {}
 
   Numbers numbers() {
     return reads.read(
-        (db, moment) -> {
-          byte[] value = db.get(moment, KeyCodec.numbersKey());
+        (db, readOptions) -> {
+          byte[] value = db.get(readOptions, KeyCodec.numbersKey());
           return value == null ? Numbers.FIRST : KeyCodec.numbers(value);
         });
   }
 
-  Scrubbed scrubbed() {
+  Purged purged() {
     return reads.read(
-        (db, moment) -> {
-          byte[] value = db.get(moment, KeyCodec.scrubbedKey());
-          return value == null ? Scrubbed.NOTHING : KeyCodec.scrubbed(value);
+        (db, readOptions) -> {
+          byte[] value = db.get(readOptions, KeyCodec.purgedKey());
+          return value == null ? Purged.NOTHING : KeyCodec.purged(value);
         });
   }
 
@@ -109,11 +109,13 @@ final class StoredKeys {
       return DeletedRanges.NONE;
     }
     return reads.read(
-        (db, moment) -> {
+        (db, readOptions) -> {
           List<DeletedRange> ranges = new ArrayList<>();
           for (EndedLease lease : ended.inOrder()) {
             byte[] range =
-                lease.isRange() ? db.get(moment, KeyCodec.deletedRangeKey(lease.revision())) : null;
+                lease.isRange()
+                    ? db.get(readOptions, KeyCodec.deletedRangeKey(lease.revision()))
+                    : null;
             if (range != null) {
               ranges.add(new DeletedRange(KeyCodec.deletedRange(range), lease.revision()));
             }
@@ -129,15 +131,15 @@ final class StoredKeys {
    *
    * @param wantsValue false for a key without its value, which is not fetched then
    */
-  @Nullable VersionedKeyValue current(Bytes key, boolean wantsValue) {
+  @Nullable VersionedKeyValue current(ByteArray key, boolean wantsValue) {
     return reads.find(
-        (db, moment) ->
+        (db, readOptions) ->
             wantsValue
-                ? CurrentRows.get(db, moment, key, Long.MAX_VALUE)
-                : CurrentRows.getWithoutValue(db, moment, key));
+                ? CurrentRows.get(db, readOptions, key, Long.MAX_VALUE)
+                : CurrentRows.getWithoutValue(db, readOptions, key));
   }
 
-  void forEachCurrent(KeyRange range, Visitor<VersionedKeyValue> visitor) {
+  void forEachCurrent(KeyBounds range, Visitor<VersionedKeyValue> visitor) {
     forEachCurrent(range, true, visitor);
   }
 
@@ -146,7 +148,7 @@ final class StoredKeys {
    *
    * @param wantsValues false for keys without their values, which are not fetched then
    */
-  void forEachCurrent(KeyRange range, boolean wantsValues, Visitor<VersionedKeyValue> visitor) {
+  void forEachCurrent(KeyBounds range, boolean wantsValues, Visitor<VersionedKeyValue> visitor) {
     if (range.isEmpty()) {
       return;
     }
@@ -166,13 +168,14 @@ final class StoredKeys {
           RowIterator rows = source.rows();
           List<VersionedKeyValue> items = new ArrayList<>();
           int bytes = 0;
-          try (VersionValues values = new VersionValues(source.db(), source.moment(), behind)) {
+          try (LargeValueReader values =
+              new LargeValueReader(source.db(), source.readOptions(), behind)) {
             for (; rows.isAtRow(); rows.next()) {
               byte[] row = rows.key();
               if (items.size() >= rowsMax || bytes >= CHUNK_BYTES_MAX) {
                 return new Chunk<>(items, row);
               }
-              Bytes key = KeyCodec.keyOfCurrent(row);
+              ByteArray key = KeyCodec.keyOfCurrent(row);
               VersionedKeyValue keyValue =
                   wantsValues
                       ? values.get(key, rows.value())
@@ -188,7 +191,7 @@ final class StoredKeys {
         visitor);
   }
 
-  long countCurrent(KeyRange range) {
+  long countCurrent(KeyBounds range) {
     if (range.isEmpty()) {
       return 0;
     }
@@ -211,22 +214,23 @@ final class StoredKeys {
   }
 
   /** Returns the first row after the current versions of a range. */
-  static byte[] currentEnd(KeyRange range) {
-    Bytes end = range.end();
+  static byte[] currentEnd(KeyBounds range) {
+    ByteArray end = range.end();
     return end == null ? KeyCodec.afterKind(StateCodec.KIND_CURRENT) : KeyCodec.currentKey(end);
   }
 
   // ---------------------------------------------------------------- earlier revisions
 
-  @Nullable VersionedKeyValue at(Bytes key, long revision) {
+  @Nullable VersionedKeyValue at(ByteArray key, long revision) {
     return reads.find(
-        (db, moment) -> {
-          VersionedKeyValue newest = CurrentRows.get(db, moment, key, revision);
+        (db, readOptions) -> {
+          VersionedKeyValue newest = CurrentRows.get(db, readOptions, key, revision);
           if (newest != null) {
             return newest;
           }
           byte[] from = KeyCodec.versionKey(key, revision);
-          try (RowIterator rows = new RowIterator(db, moment, from, KeyCodec.versionsEnd(key))) {
+          try (RowIterator rows =
+              new RowIterator(db, readOptions, from, KeyCodec.versionsEnd(key))) {
             return rows.isAtRow() && !KeyCodec.isDeletion(rows.valueBytes())
                 ? KeyCodec.keyValue(key, rows.value())
                 : null;
@@ -234,13 +238,13 @@ final class StoredKeys {
         });
   }
 
-  void forEachAt(KeyRange range, long revision, Visitor<VersionedKeyValue> visitor) {
+  void forEachAt(KeyBounds range, long revision, Visitor<VersionedKeyValue> visitor) {
     forEachAt(range, revision, true, visitor);
   }
 
-  /** As {@link #forEachCurrent(KeyRange, boolean, Visitor)}, at an earlier revision. */
+  /** As {@link #forEachCurrent(KeyBounds, boolean, Visitor)}, at an earlier revision. */
   void forEachAt(
-      KeyRange range, long revision, boolean wantsValues, Visitor<VersionedKeyValue> visitor) {
+      KeyBounds range, long revision, boolean wantsValues, Visitor<VersionedKeyValue> visitor) {
     if (range.isSingle()) {
       VersionedKeyValue found = at(range.first(), revision);
       if (found != null) {
@@ -258,7 +262,7 @@ final class StoredKeys {
         visitor);
   }
 
-  long countAt(KeyRange range, long revision) {
+  long countAt(KeyBounds range, long revision) {
     long[] count = {0};
     forEachVersionAt(
         range,
@@ -277,7 +281,7 @@ final class StoredKeys {
 
   /** Visits the version of each key that was its newest at a revision, deletions left out. */
   private <T> void forEachVersionAt(
-      KeyRange range, long revision, RowReader<T> reader, Visitor<T> visitor) {
+      KeyBounds range, long revision, RowReader<T> reader, Visitor<T> visitor) {
     if (range.isEmpty()) {
       return;
     }
@@ -310,8 +314,8 @@ final class StoredKeys {
   }
 
   /** Returns the first row after all versions of the keys of a range. */
-  private static byte[] versionsEnd(KeyRange range) {
-    Bytes end = range.end();
+  private static byte[] versionsEnd(KeyBounds range) {
+    ByteArray end = range.end();
     return end == null ? KeyCodec.afterKind(StateCodec.KIND_VERSION) : KeyCodec.versionsStart(end);
   }
 
@@ -389,7 +393,7 @@ final class StoredKeys {
         continue;
       }
       byte[] version = KeyCodec.versionKey(change.key(), revision);
-      byte[] record = source.db().get(source.moment(), version);
+      byte[] record = source.db().get(source.readOptions(), version);
       if (record == null) {
         throw new DamagedValueException(
             "revision " + revision + " of a key that it changed is missing");
@@ -400,7 +404,7 @@ final class StoredKeys {
     return bytes;
   }
 
-  void forEachAttached(long leaseId, Visitor<Bytes> visitor) {
+  void forEachAttached(long leaseId, Visitor<ByteArray> visitor) {
     forEachAttached(leaseId, (key, rows) -> key, visitor);
   }
 
@@ -410,7 +414,7 @@ final class StoredKeys {
   }
 
   private interface AttachedReader<T> {
-    T read(Bytes key, RowIterator rows);
+    T read(ByteArray key, RowIterator rows);
   }
 
   private <T> void forEachAttached(long leaseId, AttachedReader<T> reader, Visitor<T> visitor) {
@@ -424,7 +428,7 @@ final class StoredKeys {
             if (items.size() >= rowsMax) {
               return new Chunk<>(items, rows.key());
             }
-            Bytes key = Bytes.wrap(rows.keyFrom(KeyCodec.ATTACHED_PREFIX_BYTES));
+            ByteArray key = ByteArray.wrap(rows.keyFrom(KeyCodec.ATTACHED_PREFIX_BYTES));
             items.add(reader.read(key, rows));
           }
           return new Chunk<>(items, null);
@@ -433,9 +437,9 @@ final class StoredKeys {
   }
 
   /** Returns the attachment record of a key attached to a lease. */
-  Attachment attachment(long leaseId, Bytes key) {
+  Attachment attachment(long leaseId, ByteArray key) {
     byte @Nullable [] value =
-        reads.find((db, moment) -> db.get(moment, KeyCodec.attachedKey(leaseId, key)));
+        reads.find((db, readOptions) -> db.get(readOptions, KeyCodec.attachedKey(leaseId, key)));
     return value == null ? Attachment.of(key) : KeyCodec.attachment(key, value);
   }
 
@@ -458,21 +462,26 @@ final class StoredKeys {
         },
         row -> {
           byte[] key = row.key();
-          Bytes name =
-              Bytes.wrap(Arrays.copyOfRange(key, KeyCodec.ATTACHED_PREFIX_BYTES, key.length));
+          ByteArray name =
+              ByteArray.wrap(Arrays.copyOfRange(key, KeyCodec.ATTACHED_PREFIX_BYTES, key.length));
           return visitor.visit(
               KeyCodec.leaseIdOfAttached(key), KeyCodec.attachment(name, row.value()));
         });
   }
 
   /** Returns a lease's first attached key at or after a given key, or null. */
-  @Nullable Bytes nextAttached(long leaseId, Bytes from) {
+  @Nullable ByteArray nextAttached(long leaseId, ByteArray from) {
     return reads.find(
-        (db, moment) -> {
+        (db, readOptions) -> {
           try (RowIterator rows =
               new RowIterator(
-                  db, moment, KeyCodec.attachedKey(leaseId, from), KeyCodec.attachedEnd(leaseId))) {
-            return rows.isAtRow() ? Bytes.wrap(rows.keyFrom(KeyCodec.ATTACHED_PREFIX_BYTES)) : null;
+                  db,
+                  readOptions,
+                  KeyCodec.attachedKey(leaseId, from),
+                  KeyCodec.attachedEnd(leaseId))) {
+            return rows.isAtRow()
+                ? ByteArray.wrap(rows.keyFrom(KeyCodec.ATTACHED_PREFIX_BYTES))
+                : null;
           }
         });
   }
@@ -517,9 +526,9 @@ final class StoredKeys {
       int rowsNow = rowsMax;
       Chunk<T> chunk =
           reads.read(
-              (db, moment) -> {
-                try (RowIterator rows = new RowIterator(db, moment, start, before)) {
-                  return reader.read(new Source(db, moment, rows), rowsNow);
+              (db, readOptions) -> {
+                try (RowIterator rows = new RowIterator(db, readOptions, start, before)) {
+                  return reader.read(new Source(db, readOptions, rows), rowsNow);
                 }
               });
       for (T item : chunk.items) {

@@ -37,7 +37,7 @@ final class VersionsHash {
 
   /** Adds a row, if it counts; returns true. */
   boolean add(Row row) {
-    Row deletion = ended.isEmpty() ? null : unsweptDeletion(row);
+    Row deletion = ended.isEmpty() ? null : pendingDeletion(row);
     before = row.key();
     if (deletion != null) {
       addStored(deletion);
@@ -46,7 +46,7 @@ final class VersionsHash {
   }
 
   /** Returns the unwritten tombstone that will precede a row, or null. */
-  private @Nullable Row unsweptDeletion(Row row) {
+  private @Nullable Row pendingDeletion(Row row) {
     if (KeyCodec.isDeletion(row.value().length)) {
       return null;
     }

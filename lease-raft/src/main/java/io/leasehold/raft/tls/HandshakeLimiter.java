@@ -47,7 +47,7 @@ final class HandshakeLimiter {
   }
 
   /** Releases a permit. Call once for each permit granted. */
-  void giveBack() {
+  void release() {
     Runnable next = next();
     if (next != null) {
       next.run();
@@ -63,7 +63,7 @@ final class HandshakeLimiter {
   }
 
   /** Returns how many connections have begun a handshake or wait to begin it. */
-  synchronized int underWay() {
+  synchronized int inProgress() {
     return running + waiting.size();
   }
 }

@@ -140,7 +140,7 @@ final class InboundTlsHandler extends ChannelInboundHandlerAdapter {
 
   private void turnCame(ChannelHandlerContext ctx) {
     if (ctx.isRemoved()) {
-      port.turns().giveBack();
+      port.turns().release();
       return;
     }
     handshake(ctx);
@@ -193,13 +193,13 @@ final class InboundTlsHandler extends ChannelInboundHandlerAdapter {
     private boolean isGivenBack;
 
     Handshake(ChannelHandlerContext ctx) {
-      this.turnEnd = ctx.executor().schedule(this::giveBack, TURN_SECONDS, TimeUnit.SECONDS);
+      this.turnEnd = ctx.executor().schedule(this::release, TURN_SECONDS, TimeUnit.SECONDS);
     }
 
-    private void giveBack() {
+    private void release() {
       if (!isGivenBack) {
         isGivenBack = true;
-        port.turns().giveBack();
+        port.turns().release();
       }
     }
 
@@ -216,7 +216,7 @@ final class InboundTlsHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void over() {
       turnEnd.cancel(false);
-      giveBack();
+      release();
     }
   }
 }

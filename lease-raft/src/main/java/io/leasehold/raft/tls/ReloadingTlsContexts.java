@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 final class ReloadingTlsContexts {
   private static final Logger LOG = LoggerFactory.getLogger(ReloadingTlsContexts.class);
 
-  private static final long LOOK_MILLIS = 2000;
+  private static final long CHECK_MILLIS = 2000;
 
   private final String port;
   private final TlsSettings settings;
@@ -67,7 +67,7 @@ final class ReloadingTlsContexts {
   void watch(ScheduledExecutorService thread) {
     var unused =
         thread.scheduleWithFixedDelay(
-            this::lookSafely, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            this::checkSafely, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /** Sets the listener that is notified of new contexts before any connection uses them. */
@@ -79,9 +79,9 @@ final class ReloadingTlsContexts {
     return current;
   }
 
-  private void lookSafely() {
+  private void checkSafely() {
     try {
-      look();
+      check();
     } catch (RuntimeException e) {
       // An exception must not cancel later polls.
       LOG.error("{}: the TLS files could not be looked at", port, e);
@@ -89,7 +89,7 @@ final class ReloadingTlsContexts {
   }
 
   /** Loads the files if their contents are new and unchanged since the last poll. */
-  synchronized void look() {
+  synchronized void check() {
     try {
       refreshSelfSigned();
     } catch (TlsException e) {

@@ -107,8 +107,8 @@ public final class TlsPort implements AutoCloseable {
   }
 
   /** Polls the files now; new contents are loaded if unchanged since the last poll. */
-  void look() {
-    live.look();
+  void check() {
+    live.check();
   }
 
   HandshakeLimiter turns() {
@@ -165,8 +165,8 @@ public final class TlsPort implements AutoCloseable {
   }
 
   /** Returns how many handshakes are running or queued. */
-  public double handshakesUnderWay() {
-    return turns.underWay();
+  public double handshakesInProgress() {
+    return turns.inProgress();
   }
 
   /** Returns how many connections in plain text are open on ports that also accept TLS. */

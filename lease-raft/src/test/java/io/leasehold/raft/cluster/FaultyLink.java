@@ -20,7 +20,7 @@ public final class FaultyLink implements AutoCloseable {
 
   private final ServerSocket server;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
-  private final Object gate = new Object();
+  private final Object stickiness = new Object();
   private volatile int targetPort;
   private volatile boolean refusing;
   private boolean stalled;
@@ -54,7 +54,7 @@ public final class FaultyLink implements AutoCloseable {
 
   /** Holds all bytes back without closing anything, until healed. */
   public void stall() {
-    synchronized (gate) {
+    synchronized (stickiness) {
       stalled = true;
     }
   }
@@ -62,9 +62,9 @@ public final class FaultyLink implements AutoCloseable {
   /** Ends refusing and stalling. */
   public void heal() {
     refusing = false;
-    synchronized (gate) {
+    synchronized (stickiness) {
       stalled = false;
-      gate.notifyAll();
+      stickiness.notifyAll();
     }
   }
 
@@ -126,9 +126,9 @@ public final class FaultyLink implements AutoCloseable {
   }
 
   private void awaitOpen() throws InterruptedException {
-    synchronized (gate) {
+    synchronized (stickiness) {
       while (stalled && !closed) {
-        gate.wait();
+        stickiness.wait();
       }
     }
   }

@@ -11,15 +11,15 @@ import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.RequestId;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.raft.proto.v1.ChangeAuthRecord;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class AuthCodecTest {
-  private static final Bytes KEY = Bytes.wrap(new byte[] {0, (byte) 0xff, 7});
-  private static final Bytes OPEN_END = Bytes.wrap(new byte[1]);
+  private static final ByteArray KEY = ByteArray.wrap(new byte[] {0, (byte) 0xff, 7});
+  private static final ByteArray OPEN_END = ByteArray.wrap(new byte[1]);
 
   private static List<AuthChange> everyChange() {
     List<AuthChange> changes = new ArrayList<>();
@@ -37,10 +37,10 @@ final class AuthCodecTest {
     for (Permission.Kind kind : Permission.Kind.values()) {
       changes.add(new AuthChange.GrantPermission("r", new Permission(kind, KEY, OPEN_END)));
     }
-    changes.add(new AuthChange.RevokePermission("r", KEY, Bytes.EMPTY));
+    changes.add(new AuthChange.RevokePermission("r", KEY, ByteArray.EMPTY));
     for (Limit.Kind kind : Limit.Kind.values()) {
       changes.add(new AuthChange.SetLimit(new Limit(kind, KEY, Long.MAX_VALUE)));
-      changes.add(new AuthChange.RemoveLimit(kind, Bytes.EMPTY));
+      changes.add(new AuthChange.RemoveLimit(kind, ByteArray.EMPTY));
     }
     return changes;
   }

@@ -16,14 +16,14 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Description;
 import io.leasehold.core.command.LeaseIds;
 import io.leasehold.core.command.LoggedCommand;
-import io.leasehold.core.command.Millis;
+import io.leasehold.core.command.RemainingTimes;
 import io.leasehold.core.command.RequestId;
 import io.leasehold.core.command.RevokeCause;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.Comparison;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.RangeQuery;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.member.MemberChange;
 import io.leasehold.core.member.Membership;
@@ -81,7 +81,7 @@ class EntryCodecTest {
               "v1-checkpoint",
                   List.of(
                       new Command.Checkpoint(
-                          LeaseIds.of(5, 6), Millis.of(0, Command.TTL_MAX_MILLIS), 0, 9)),
+                          LeaseIds.of(5, 6), RemainingTimes.of(0, Command.TTL_MAX_MILLIS), 0, 9)),
               "v1-register-member",
                   List.of(
                       new Command.RegisterMember(
@@ -104,10 +104,12 @@ class EntryCodecTest {
 
   static {
     Command checkpoint =
-        new Command.Checkpoint(LeaseIds.of(5, 6), Millis.of(0, Command.TTL_MAX_MILLIS), 90_000, 9);
+        new Command.Checkpoint(
+            LeaseIds.of(5, 6), RemainingTimes.of(0, Command.TTL_MAX_MILLIS), 90_000, 9);
     EARLIER.put("v3-checkpoint", List.of(checkpoint));
     EARLIER.put(
-        "v3-lease-time", List.of(new Command.Checkpoint(LeaseIds.of(), Millis.of(), 90_000, 9)));
+        "v3-lease-time",
+        List.of(new Command.Checkpoint(LeaseIds.of(), RemainingTimes.of(), 90_000, 9)));
     Command grant = new Command.Grant(0x1234_5678_9abc_def0L, 60_000);
     written("v4-grant", grant);
     written(
@@ -137,14 +139,16 @@ class EntryCodecTest {
     ClientIdentity client = new ClientIdentity("größe", "10.0.0.7:1234");
     written(
         "v4-change-auth",
-        new Command.ChangeAuth(new AuthChange.Enable(AuthMode.ON, Bytes.utf8("secret"))),
+        new Command.ChangeAuth(new AuthChange.Enable(AuthMode.ON, ByteArray.utf8("secret"))),
         new Command.ChangeAuth(new AuthChange.AddUser("ann", "hash")),
         new Command.ChangeAuth(
             new AuthChange.GrantPermission(
                 "team",
-                new Permission(Permission.Kind.READ_WRITE, Bytes.utf8("a/"), Bytes.utf8("a0")))),
+                new Permission(
+                    Permission.Kind.READ_WRITE, ByteArray.utf8("a/"), ByteArray.utf8("a0")))),
         new Command.ChangeAuth(
-            new AuthChange.SetLimit(new Limit(Limit.Kind.USER_LEASES, Bytes.utf8("ann"), 1000))));
+            new AuthChange.SetLimit(
+                new Limit(Limit.Kind.USER_LEASES, ByteArray.utf8("ann"), 1000))));
     WRITTEN.put("v4-request", List.of(new LoggedCommand(request, client, grant)));
     long founder = 0x0102_0304_0506_0708L;
     written(
@@ -173,22 +177,22 @@ class EntryCodecTest {
   }
 
   /** A transaction with each kind of operation and comparison. */
-  private static Txn everyOp() {
-    Bytes key = Bytes.utf8("k");
-    KeyRange toEnd = new KeyRange(key, null);
+  private static Transaction everyOp() {
+    ByteArray key = ByteArray.utf8("k");
+    KeyBounds toEnd = new KeyBounds(key, null);
     Comparison lease =
         new Comparison(
-            toEnd, Comparison.Target.LEASE, Comparison.Relation.NOT_EQUAL, -7, Bytes.EMPTY);
+            toEnd, Comparison.Target.LEASE, Comparison.Relation.NOT_EQUAL, -7, ByteArray.EMPTY);
     Comparison value =
         new Comparison(
-            KeyRange.single(key),
+            KeyBounds.single(key),
             Comparison.Target.VALUE,
             Comparison.Relation.LESS,
             0,
-            Bytes.wrap(new byte[] {0, -1}));
+            ByteArray.wrap(new byte[] {0, -1}));
     RangeQuery query =
         new RangeQuery(
-            KeyRange.prefix(key),
+            KeyBounds.prefix(key),
             5,
             6,
             RangeQuery.SortTarget.CREATE,
@@ -199,12 +203,12 @@ class EntryCodecTest {
             4,
             true,
             true);
-    TxnOp put = new TxnOp.Put(key, Bytes.utf8("v"), -9, true, false, true);
-    TxnOp delete = new TxnOp.DeleteRange(new KeyRange(Bytes.wrap(new byte[1]), null), true);
-    return new Txn(
+    TxnOp put = new TxnOp.Put(key, ByteArray.utf8("v"), -9, true, false, true);
+    TxnOp delete = new TxnOp.DeleteRange(new KeyBounds(ByteArray.wrap(new byte[1]), null), true);
+    return new Transaction(
         List.of(lease, value),
         List.of(put, new TxnOp.Range(query)),
-        List.of(delete, new TxnOp.Nested(Txn.of(new TxnOp.Range(RangeQuery.all(toEnd))))));
+        List.of(delete, new TxnOp.Nested(Transaction.of(new TxnOp.Range(RangeQuery.all(toEnd))))));
   }
 
   @Test
@@ -405,9 +409,9 @@ class EntryCodecTest {
   /** What a client may nest within protobuf's limit has to be read behind an entry's frame too. */
   @Test
   void transactionsNestedDeeplyAreRead() throws Exception {
-    Txn txn = everyOp();
+    Transaction txn = everyOp();
     for (int depth = 0; depth < 100; depth++) {
-      txn = Txn.of(new TxnOp.Nested(txn));
+      txn = Transaction.of(new TxnOp.Nested(txn));
     }
     List<LoggedCommand> commands = List.of(LoggedCommand.of(new Command.Transact(txn)));
     assertThat(EntryCodec.decode(EntryCodec.encode(commands))).isEqualTo(commands);
@@ -478,7 +482,7 @@ class EntryCodecTest {
       case 2 ->
           new Command.Checkpoint(
               LeaseIds.of(ids),
-              Millis.of(random.longs(ids.length, 0, Command.TTL_MAX_MILLIS).toArray()),
+              RemainingTimes.of(random.longs(ids.length, 0, Command.TTL_MAX_MILLIS).toArray()),
               random.nextLong(Command.TIME_MAX_MILLIS),
               term);
       default ->
@@ -501,7 +505,7 @@ class EntryCodecTest {
     };
   }
 
-  private static Txn txn(Random random, int depth) {
+  private static Transaction txn(Random random, int depth) {
     List<Comparison> comparisons = new ArrayList<>();
     for (int left = random.nextInt(3); left > 0; left--) {
       comparisons.add(
@@ -512,7 +516,7 @@ class EntryCodecTest {
               random.nextLong(),
               randomBytes(random)));
     }
-    return new Txn(comparisons, ops(random, depth), ops(random, depth));
+    return new Transaction(comparisons, ops(random, depth), ops(random, depth));
   }
 
   private static List<TxnOp> ops(Random random, int depth) {
@@ -551,14 +555,14 @@ class EntryCodecTest {
         random.nextBoolean());
   }
 
-  private static KeyRange range(Random random) {
-    return new KeyRange(randomBytes(random), random.nextBoolean() ? null : randomBytes(random));
+  private static KeyBounds range(Random random) {
+    return new KeyBounds(randomBytes(random), random.nextBoolean() ? null : randomBytes(random));
   }
 
-  private static Bytes randomBytes(Random random) {
+  private static ByteArray randomBytes(Random random) {
     byte[] bytes = new byte[random.nextInt(8)];
     random.nextBytes(bytes);
-    return Bytes.wrap(bytes);
+    return ByteArray.wrap(bytes);
   }
 
   private static <T> T any(Random random, T[] values) {

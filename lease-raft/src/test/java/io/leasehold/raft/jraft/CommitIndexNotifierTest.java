@@ -141,7 +141,7 @@ class CommitIndexNotifierTest {
     applied(FIRST);
     stored(ONE, 7);
     applied(7);
-    notices.sendBy(group.replicators());
+    notices.setReplicators(group.replicators());
     applied(7);
     assertThat(told()).containsExactly("1 of 7");
   }
@@ -206,7 +206,7 @@ class CommitIndexNotifierTest {
   }
 
   private void begin(PeerId... followers) {
-    notices.sendBy(group.replicators());
+    notices.setReplicators(group.replicators());
     notices.followersAre(List.of(followers));
     notices.startOver(TERM);
     applied(FIRST);

@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import io.leasehold.raft.Replica.Leadership;
-import io.leasehold.raft.jraft.lead.VoteGate;
+import io.leasehold.raft.jraft.lead.LeaderStickiness;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,8 +22,8 @@ class ElectionTimeoutTunerTest {
   private static final int LONG_MILLIS = 800;
 
   private final AtomicLong now = new AtomicLong(7_000_000_000L);
-  private final VoteGate gate =
-      new VoteGate(now::get, LONG_MILLIS * 1_000_000L, ELECTION_MILLIS * 1_000_000L);
+  private final LeaderStickiness stickiness =
+      new LeaderStickiness(now::get, LONG_MILLIS * 1_000_000L, ELECTION_MILLIS * 1_000_000L);
   private final AtomicLong currentTerm = new AtomicLong(3);
   private final AtomicReference<Leadership> leadership =
       new AtomicReference<>(new Leadership(3, "n1", false));
@@ -38,7 +38,7 @@ class ElectionTimeoutTunerTest {
   @Test
   void firstCandidateCampaignsSoonAfterTheLeaderDies() {
     ElectionTimeoutTuner haste = haste("n2");
-    cutOff(haste);
+    aborted(haste);
     assertThat(settings).containsExactly("220+10");
     assertThat(options.getElectionTimeoutMs()).as("votes for others").isEqualTo(SHORT_MILLIS);
     assertThat(raftOptions.getMaxElectionDelayMs()).isEqualTo(300);
@@ -47,7 +47,7 @@ class ElectionTimeoutTunerTest {
   @Test
   void nextCandidateCampaignsLater() {
     ElectionTimeoutTuner haste = haste("n3");
-    cutOff(haste);
+    aborted(haste);
     assertThat(settings).containsExactly("470+10");
     assertThat(options.getElectionTimeoutMs()).as("votes for others").isEqualTo(SHORT_MILLIS);
   }
@@ -56,7 +56,7 @@ class ElectionTimeoutTunerTest {
   void leaderThatNamedALongWindowHasIt() {
     ElectionTimeoutTuner haste = haste("n2");
     hear(LONG_MILLIS);
-    haste.leaderCutOff();
+    haste.leaderDisconnected();
     runExecuted();
     assertThat(settings).containsExactly("820+10");
   }
@@ -83,7 +83,7 @@ class ElectionTimeoutTunerTest {
     hear(SHORT_MILLIS);
     pass(301);
     haste.check();
-    haste.leaderCutOff();
+    haste.leaderDisconnected();
     runExecuted();
     assertThat(settings).containsExactly("820+10", "220+10");
   }
@@ -91,7 +91,7 @@ class ElectionTimeoutTunerTest {
   @Test
   void voteEndsTheEarlyTurn() {
     ElectionTimeoutTuner haste = haste("n2");
-    cutOff(haste);
+    aborted(haste);
     pass(250);
     leadership.set(new Leadership(3, null, false));
     haste.check();
@@ -104,7 +104,7 @@ class ElectionTimeoutTunerTest {
   @Test
   void memberThatAloneLostTheLeaderDoesNotAskForVotesAllTheTime() {
     ElectionTimeoutTuner haste = haste("n2");
-    cutOff(haste);
+    aborted(haste);
     pass(ELECTION_MILLIS);
     haste.check();
     assertThat(settings).hasSize(1);
@@ -119,7 +119,7 @@ class ElectionTimeoutTunerTest {
   @Test
   void messageFromTheLeaderRestoresTheTimeout() {
     ElectionTimeoutTuner haste = haste("n2");
-    cutOff(haste);
+    aborted(haste);
     haste.check();
     assertThat(settings).as("heard before its stream ended").hasSize(1);
     pass(100);
@@ -132,7 +132,7 @@ class ElectionTimeoutTunerTest {
   @Test
   void hasteLastsUntilThereIsALeader() {
     ElectionTimeoutTuner haste = haste("n2");
-    cutOff(haste);
+    aborted(haste);
     leadership.set(new Leadership(3, null, false));
     pass(100);
     hear(SHORT_MILLIS);
@@ -149,7 +149,7 @@ class ElectionTimeoutTunerTest {
     ElectionTimeoutTuner haste = haste("n2");
     pass(5000);
     haste.check();
-    haste.leaderCutOff();
+    haste.leaderDisconnected();
     runExecuted();
     assertThat(settings).isEmpty();
   }
@@ -166,7 +166,7 @@ class ElectionTimeoutTunerTest {
       haste.check();
     }
     assertThat(delays).startsWith(300, 600, 1200, 2400, 4000, 4000).endsWith(4000);
-    haste.leaderCutOff();
+    haste.leaderDisconnected();
     runExecuted();
     assertThat(raftOptions.getMaxElectionDelayMs()).isEqualTo(4000);
     leadership.set(new Leadership(9, "n1", false));
@@ -179,7 +179,7 @@ class ElectionTimeoutTunerTest {
     ElectionTimeoutTuner haste =
         new ElectionTimeoutTuner(
             now::get,
-            gate,
+            stickiness,
             currentTerm::get,
             ownName,
             ELECTION_MILLIS,
@@ -191,15 +191,15 @@ class ElectionTimeoutTunerTest {
   }
 
   /** Ends the connections of a leader that has named the short window for long. */
-  private void cutOff(ElectionTimeoutTuner haste) {
+  private void aborted(ElectionTimeoutTuner haste) {
     pass(LONG_MILLIS);
     hear(SHORT_MILLIS);
-    haste.leaderCutOff();
+    haste.leaderDisconnected();
     runExecuted();
   }
 
   private void hear(int windowMillis) {
-    gate.leaderHeard(3, windowMillis * 1_000_000L);
+    stickiness.leaderContacted(3, windowMillis * 1_000_000L);
   }
 
   private void pass(long millis) {

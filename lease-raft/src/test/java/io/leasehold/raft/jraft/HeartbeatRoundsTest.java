@@ -40,7 +40,7 @@ class HeartbeatRoundsTest {
   @Test
   void answerThatNeverComesDoesNotKeepTheNextRoundFromBeginning() {
     HeartbeatRounds impatient = new HeartbeatRounds(this::beginning, this::execute, timer, 1);
-    impatient.sendBy(group.replicators());
+    impatient.setReplicators(group.replicators());
     impatient.votersAre(List.of(new PeerId("127.0.0.1", 1)), true);
     AtomicLong result = new AtomicLong();
     impatient.join(round -> result.set(round.term()));
@@ -111,7 +111,7 @@ class HeartbeatRoundsTest {
     PeerId b = new PeerId("127.0.0.1", 1);
     PeerId c = new PeerId("127.0.0.1", 2);
     PeerId x = new PeerId("127.0.0.1", 3);
-    rounds.sendBy(group.replicators());
+    rounds.setReplicators(group.replicators());
     rounds.votersAre(
         List.of(new Electorate(List.of(b, c), true), new Electorate(List.of(b, x), true)));
     rounds.join(this::note);
@@ -191,7 +191,7 @@ class HeartbeatRoundsTest {
   }
 
   private void begin(int others, boolean isOwnIncluded) {
-    rounds.sendBy(group.replicators());
+    rounds.setReplicators(group.replicators());
     rounds.votersAre(
         IntStream.rangeClosed(1, others).mapToObj(port -> new PeerId("127.0.0.1", port)).toList(),
         isOwnIncluded);

@@ -76,7 +76,7 @@ class LeadershipTransferTest {
   private LeadershipTransfer transfer() {
     LeadershipTransfer transfer =
         new LeadershipTransfer(fake::node, Runnable::run, timer, LONG_MILLIS, () -> APPLIED);
-    transfer.sendBy(group.replicators());
+    transfer.setReplicators(group.replicators());
     return transfer;
   }
 

@@ -16,11 +16,11 @@ import io.leasehold.core.command.LeaseIds;
 import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.command.RevokeCause;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.key.KeyReading;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.lessor.LessorListener;
 import io.leasehold.core.state.LeaseStateMachine;
@@ -167,7 +167,7 @@ class LeaseStateMachineAdapterTest {
       LeaseStateMachine source =
           new LeaseStateMachine(other, other.keys(), LessorListener.NONE, KeyListener.NONE);
       for (int i = 0; i < 5; i++) {
-        source.apply(TERM, put(Bytes.utf8("k"), new byte[1]));
+        source.apply(TERM, put(ByteArray.utf8("k"), new byte[1]));
       }
       other.commit(40, TERM);
       SnapshotWriter writer = storage.create();
@@ -190,17 +190,17 @@ class LeaseStateMachineAdapterTest {
         .containsExactly("changed 2 readable at 2", "reset 6", "changed 7 readable at 7");
   }
 
-  private static Command put(Bytes key, byte[] value) {
+  private static Command put(ByteArray key, byte[] value) {
     return new Command.Transact(
-        Txn.of(new TxnOp.Put(key, Bytes.wrap(value), 0, false, false, false)));
+        Transaction.of(new TxnOp.Put(key, ByteArray.wrap(value), 0, false, false, false)));
   }
 
   private static ByteBuffer put(String key) {
-    return entry(put(Bytes.utf8(key), new byte[1]));
+    return entry(put(ByteArray.utf8(key), new byte[1]));
   }
 
   private static ByteBuffer put(byte[] value) {
-    return entry(put(Bytes.utf8("k"), value));
+    return entry(put(ByteArray.utf8("k"), value));
   }
 
   private static ByteBuffer compact(long revision) {

@@ -15,7 +15,7 @@ import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.log.ProposalResult.Rejection;
 import io.leasehold.raft.CountingObserver;
 import io.leasehold.raft.jraft.lead.LeaderLease;
-import io.leasehold.raft.jraft.lead.VoteGate;
+import io.leasehold.raft.jraft.lead.LeaderStickiness;
 import io.leasehold.raft.jraft.lead.VoteWindow;
 import java.time.Duration;
 import java.util.Deque;
@@ -39,7 +39,7 @@ class LessorLifecycleTest {
       new LeadershipTracker(
           "own",
           new LeaderLease(() -> 0, () -> 0, true, new VoteWindow(1000)),
-          new VoteGate(() -> 0, 0, 0),
+          new LeaderStickiness(() -> 0, 0, 0),
           () -> 0,
           () -> true,
           Runnable::run,

@@ -16,7 +16,7 @@ class MembershipStepsTest {
   private static final PeerId C = new PeerId("c", 1);
   private static final PeerId N = new PeerId("n", 1);
   private static final List<PeerId> VOTERS = List.of(A, B, C);
-  private static final List<PeerId> NOBODY = List.of();
+  private static final List<PeerId> NO_RESPONSE = List.of();
 
   private static Membership member(PeerId peer, Role role, long replacedId) {
     return new Membership(id(peer), peer.getIp(), peer.toString(), "", role, replacedId);
@@ -39,18 +39,18 @@ class MembershipStepsTest {
   void votersStayAsTheyAre() {
     List<Membership> members =
         with(member(A, Role.VOTER, 0), member(B, Role.VOTER, 0), member(N, Role.REMOVED, 0));
-    assertThat(next(members, List.of(A), NOBODY, NOBODY)).isNull();
+    assertThat(next(members, List.of(A), NO_RESPONSE, NO_RESPONSE)).isNull();
   }
 
   @Test
   void joiningMemberReceivesTheLogThenVotesThenIsOnRecord() {
     Membership joining = member(N, Role.JOINING, 0);
-    assertThat(next(with(joining), VOTERS, NOBODY, NOBODY))
+    assertThat(next(with(joining), VOTERS, NO_RESPONSE, NO_RESPONSE))
         .isEqualTo(new Step.AddLearner(joining, N));
-    assertThat(next(with(joining), VOTERS, List.of(N), NOBODY)).isNull();
+    assertThat(next(with(joining), VOTERS, List.of(N), NO_RESPONSE)).isNull();
     assertThat(next(with(joining), VOTERS, List.of(N), List.of(N)))
         .isEqualTo(new Step.Promote(joining, N, null));
-    assertThat(next(with(joining), List.of(A, B, C, N), NOBODY, NOBODY))
+    assertThat(next(with(joining), List.of(A, B, C, N), NO_RESPONSE, NO_RESPONSE))
         .isEqualTo(new Step.Propose(new MemberChange.Joined(id(N))));
   }
 
@@ -83,7 +83,7 @@ class MembershipStepsTest {
   @Test
   void learnerStaysALearner() {
     Membership learner = member(N, Role.LEARNER, 0);
-    assertThat(next(with(learner), VOTERS, NOBODY, NOBODY))
+    assertThat(next(with(learner), VOTERS, NO_RESPONSE, NO_RESPONSE))
         .isEqualTo(new Step.AddLearner(learner, N));
     assertThat(next(with(learner), VOTERS, List.of(N), List.of(N))).isNull();
   }
@@ -91,13 +91,13 @@ class MembershipStepsTest {
   @Test
   void leavingMemberIsTakenOutAndThenOffTheRecord() {
     Membership leaving = member(C, Role.LEAVING, 0);
-    assertThat(next(with(leaving), VOTERS, NOBODY, NOBODY))
+    assertThat(next(with(leaving), VOTERS, NO_RESPONSE, NO_RESPONSE))
         .isEqualTo(new Step.RemoveVoter(leaving, C));
-    assertThat(next(with(leaving), List.of(A, B), List.of(C), NOBODY))
+    assertThat(next(with(leaving), List.of(A, B), List.of(C), NO_RESPONSE))
         .isEqualTo(new Step.RemoveLearner(leaving, C));
-    assertThat(next(with(leaving), List.of(A, B), NOBODY, NOBODY))
+    assertThat(next(with(leaving), List.of(A, B), NO_RESPONSE, NO_RESPONSE))
         .isEqualTo(new Step.Propose(new MemberChange.Left(id(C))));
     Membership own = member(A, Role.LEAVING, 0);
-    assertThat(next(with(own), VOTERS, NOBODY, NOBODY)).isEqualTo(new Step.HandOver(own));
+    assertThat(next(with(own), VOTERS, NO_RESPONSE, NO_RESPONSE)).isEqualTo(new Step.HandOver(own));
   }
 }

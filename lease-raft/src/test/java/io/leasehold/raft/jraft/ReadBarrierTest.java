@@ -17,7 +17,7 @@ import io.leasehold.core.lessor.Lessor;
 import io.leasehold.core.lessor.LessorConfig;
 import io.leasehold.core.lessor.LessorObserver;
 import io.leasehold.raft.jraft.lead.LeaderLease;
-import io.leasehold.raft.jraft.lead.VoteGate;
+import io.leasehold.raft.jraft.lead.LeaderStickiness;
 import io.leasehold.raft.jraft.lead.VoteWindow;
 import io.leasehold.raft.jraft.rpc.ReadIndexSource;
 import java.util.ArrayDeque;
@@ -46,7 +46,7 @@ class ReadBarrierTest {
       new LeadershipTracker(
           "own",
           new LeaderLease(() -> 0, () -> TERM, true, new VoteWindow(1000)),
-          new VoteGate(() -> 0, 0, 0),
+          new LeaderStickiness(() -> 0, 0, 0),
           () -> TERM,
           () -> true,
           Runnable::run,
@@ -184,7 +184,7 @@ class ReadBarrierTest {
   }
 
   private void lead() {
-    leadership.rounds().sendBy(group.replicators());
+    leadership.rounds().setReplicators(group.replicators());
     leadership.rounds().votersAre(List.of(OTHER), true);
     leadership.leads(
         new Lessor(

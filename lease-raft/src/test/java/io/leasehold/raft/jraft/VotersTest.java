@@ -89,7 +89,7 @@ class VotersTest {
     changes.removeVoter("c", answers::add);
     fake.done.remove().run(new Status(RaftError.EPERM, "Leader stepped down."));
     assertThat(voters.isChanging()).isTrue();
-    changes.settle(answers::add);
+    changes.finish(answers::add);
     fake.done.remove().run(Status.OK());
     assertThat(voters.electorates()).containsExactly(electorate(B, C));
     assertThat(answers).containsExactly("Leader stepped down.", null);

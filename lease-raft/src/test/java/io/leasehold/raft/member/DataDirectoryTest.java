@@ -74,7 +74,7 @@ class DataDirectoryTest {
       assertThat(identity).matches("[0-9a-f]{32}");
       directory.establish();
       directory.establish();
-      directory.space().look();
+      directory.space().check();
       assertThat(directory.space().freeBytes()).isPositive();
     }
     try (DataDirectory directory = open()) {

@@ -36,7 +36,7 @@ class DiskSpaceTest {
   @Test
   void diskWithRoomNeedsNoReserve() {
     disk.free = 50 * MIB;
-    space.look();
+    space.check();
     assertThat(space.freeBytes()).isEqualTo(50 * MIB);
     assertThat(space.isShort()).isFalse();
     assertThat(reserve).doesNotExist();
@@ -45,18 +45,18 @@ class DiskSpaceTest {
   @Test
   void reserveIsKeptWhenSpaceIsLowAndGivenUpWhenThereIsNone() throws IOException {
     disk.free = 15 * MIB;
-    space.look();
+    space.check();
     assertThat(Files.size(reserve)).isEqualTo(2 * MIB);
     assertThat(space.isShort()).isFalse();
     disk.free = 4 * MIB;
-    space.look();
+    space.check();
     assertThat(space.isShort()).isTrue();
     assertThat(reserve).exists();
     disk.free = MIB;
-    space.look();
+    space.check();
     assertThat(reserve).doesNotExist();
     disk.free = 60 * MIB;
-    space.look();
+    space.check();
     assertThat(space.isShort()).isFalse();
   }
 
@@ -66,11 +66,11 @@ class DiskSpaceTest {
     other.total = 1000L << 30;
     other.free = 1000L << 30;
     disk.free = 3L << 30;
-    space.look();
+    space.check();
     assertThat(space.isShort()).isFalse();
     assertThat(reserve).doesNotExist();
     disk.free = 255 * MIB;
-    space.look();
+    space.check();
     assertThat(space.isShort()).isTrue();
   }
 
@@ -83,7 +83,7 @@ class DiskSpaceTest {
           CompletableFuture.runAsync(
               () -> {
                 try {
-                  space.awaitRoom(timer);
+                  space.awaitSpace(timer);
                 } catch (InterruptedException e) {
                   throw new IllegalStateException(e);
                 }
@@ -100,7 +100,7 @@ class DiskSpaceTest {
   @Test
   void spaceOfADirectoryIsThatOfItsDisk() {
     DiskSpace real = DiskSpace.of(root, List.of(root, root.resolve("raft").resolve("log")));
-    real.look();
+    real.check();
     assertThat(real.freeBytes()).isPositive().isLessThan(Long.MAX_VALUE);
   }
 

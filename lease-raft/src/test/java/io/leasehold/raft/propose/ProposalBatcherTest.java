@@ -7,8 +7,8 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LeaseIds;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.command.RevokeCause;
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.log.ProposalResult.Applied;
@@ -98,9 +98,14 @@ class ProposalBatcherTest {
 
   private static Command put(int valueBytes) {
     return new Command.Transact(
-        Txn.of(
+        Transaction.of(
             new TxnOp.Put(
-                Bytes.utf8("k"), Bytes.wrap(new byte[valueBytes]), 0, false, false, false)));
+                ByteArray.utf8("k"),
+                ByteArray.wrap(new byte[valueBytes]),
+                0,
+                false,
+                false,
+                false)));
   }
 
   private void puts(int count, int valueBytes) {
@@ -125,8 +130,8 @@ class ProposalBatcherTest {
     int longest = 3 << 19;
     grants(2, 1);
     puts(20, longest);
-    long underWay = (log.open() - 2) * (long) longest;
-    assertThat(underWay).isLessThan(ProposalBatcher.IN_FLIGHT_BYTES_MAX + longest);
+    long inProgress = (log.open() - 2) * (long) longest;
+    assertThat(inProgress).isLessThan(ProposalBatcher.IN_FLIGHT_BYTES_MAX + longest);
     log.applyAll();
     assertThat(sizes()).hasSize(22).containsOnly(1);
     assertThat(results).hasSize(22).allMatch(Applied.class::isInstance);
@@ -134,9 +139,10 @@ class ProposalBatcherTest {
 
   @Test
   void transactionsWithManyOperationsCountForMore() {
-    TxnOp put = new TxnOp.Put(Bytes.EMPTY, Bytes.EMPTY, 0, false, false, false);
+    TxnOp put = new TxnOp.Put(ByteArray.EMPTY, ByteArray.EMPTY, 0, false, false, false);
     List<TxnOp> many = Collections.nCopies(128, put);
-    Txn nested = Txn.of(new TxnOp.Nested(new Txn(List.of(), many, List.of())));
+    Transaction nested =
+        Transaction.of(new TxnOp.Nested(new Transaction(List.of(), many, List.of())));
     assertThat(CommandSize.of(put(0)).weight()).isEqualTo(1);
     assertThat(CommandSize.of(new Command.Transact(nested)).weight()).isEqualTo(3);
     assertThat(CommandSize.of(new Command.Transact(nested)).bytes()).isGreaterThan(128 * 16);
@@ -184,13 +190,13 @@ class ProposalBatcherTest {
   @Test
   void beyondTheQueueProposalsAreRefusedAsOverload() {
     int waiting = ProposalBatcher.QUEUE_MAX;
-    int underWay = 2 + (ProposalBatcher.IN_FLIGHT_MAX - 2) * ProposalBatcher.ENTRY_WEIGHT_MAX;
-    grants(waiting + underWay, 1);
+    int inProgress = 2 + (ProposalBatcher.IN_FLIGHT_MAX - 2) * ProposalBatcher.ENTRY_WEIGHT_MAX;
+    grants(waiting + inProgress, 1);
     assertThat(results).isEmpty();
     grant(-1, 1);
     assertThat(results).containsExactly(new Rejected(Rejection.OVERLOADED));
     log.applyAll();
-    assertThat(results).hasSize(1 + waiting + underWay);
+    assertThat(results).hasSize(1 + waiting + inProgress);
     assertThat(batcher.queued()).isZero();
     grant(-2, 1);
     log.applyAll();

@@ -9,7 +9,7 @@ import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.auth.Limit;
 import io.leasehold.core.auth.Permission;
 import io.leasehold.core.auth.User;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -30,8 +30,8 @@ final class AuthRowsTest {
   @Test
   void usersRolesAndLimitsAreThereAfterReopening() {
     Permission permission =
-        new Permission(Permission.Kind.READ, Bytes.utf8("a"), Bytes.wrap(new byte[1]));
-    Limit limit = new Limit(Limit.Kind.PREFIX_KEYS, Bytes.utf8("a/"), 9);
+        new Permission(Permission.Kind.READ, ByteArray.utf8("a"), ByteArray.wrap(new byte[1]));
+    Limit limit = new Limit(Limit.Kind.PREFIX_KEYS, ByteArray.utf8("a/"), 9);
     List<AuthChange> changes =
         List.of(
             new AuthChange.AddUser("a", "hash"),
@@ -41,12 +41,12 @@ final class AuthRowsTest {
             new AuthChange.GrantRole("a", "r"),
             new AuthChange.GrantPermission("r", permission),
             new AuthChange.SetLimit(limit),
-            new AuthChange.SetLimit(new Limit(Limit.Kind.USER_LEASES, Bytes.EMPTY, 5)),
-            new AuthChange.Enable(AuthMode.REPORT_ONLY, Bytes.utf8("secret")),
+            new AuthChange.SetLimit(new Limit(Limit.Kind.USER_LEASES, ByteArray.EMPTY, 5)),
+            new AuthChange.Enable(AuthMode.REPORT_ONLY, ByteArray.utf8("secret")),
             new AuthChange.DeleteUser("gone"),
             new AuthChange.DeleteRole("gone"),
-            new AuthChange.SetLimit(new Limit(Limit.Kind.PREFIX_KEYS, Bytes.utf8("a/"), 10)),
-            new AuthChange.RemoveLimit(Limit.Kind.USER_LEASES, Bytes.EMPTY));
+            new AuthChange.SetLimit(new Limit(Limit.Kind.PREFIX_KEYS, ByteArray.utf8("a/"), 10)),
+            new AuthChange.RemoveLimit(Limit.Kind.USER_LEASES, ByteArray.EMPTY));
     AuthState state = AuthState.INITIAL;
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("state"))) {
       assertThat(store.auth()).isSameAs(AuthState.INITIAL);
@@ -82,21 +82,23 @@ final class AuthRowsTest {
   @Test
   void theNextKeyOfALeaseIsFoundBelowAndAboveACommit() {
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("state"))) {
-      store.keys().attach(7, Bytes.utf8("b"));
-      store.keys().attach(7, Bytes.utf8("d"));
-      store.keys().attach(8, Bytes.utf8("a"));
+      store.keys().attach(7, ByteArray.utf8("b"));
+      store.keys().attach(7, ByteArray.utf8("d"));
+      store.keys().attach(8, ByteArray.utf8("a"));
       store.commit(1, 1);
-      assertThat(store.keys().pending().nextAttached(7, Bytes.EMPTY)).isEqualTo(Bytes.utf8("b"));
-      store.keys().detach(7, Bytes.utf8("b"));
-      store.keys().attach(7, Bytes.utf8("c"));
-      assertThat(store.keys().pending().nextAttached(7, Bytes.EMPTY)).isEqualTo(Bytes.utf8("c"));
-      assertThat(store.keys().pending().nextAttached(7, Bytes.utf8("ca")))
-          .isEqualTo(Bytes.utf8("d"));
-      assertThat(store.keys().pending().nextAttached(7, Bytes.utf8("e"))).isNull();
+      assertThat(store.keys().pending().nextAttached(7, ByteArray.EMPTY))
+          .isEqualTo(ByteArray.utf8("b"));
+      store.keys().detach(7, ByteArray.utf8("b"));
+      store.keys().attach(7, ByteArray.utf8("c"));
+      assertThat(store.keys().pending().nextAttached(7, ByteArray.EMPTY))
+          .isEqualTo(ByteArray.utf8("c"));
+      assertThat(store.keys().pending().nextAttached(7, ByteArray.utf8("ca")))
+          .isEqualTo(ByteArray.utf8("d"));
+      assertThat(store.keys().pending().nextAttached(7, ByteArray.utf8("e"))).isNull();
       store.keys().detachAll(7);
-      assertThat(store.keys().pending().nextAttached(7, Bytes.EMPTY)).isNull();
+      assertThat(store.keys().pending().nextAttached(7, ByteArray.EMPTY)).isNull();
       store.commit(2, 1);
-      assertThat(store.keys().pending().nextAttached(7, Bytes.EMPTY)).isNull();
+      assertThat(store.keys().pending().nextAttached(7, ByteArray.EMPTY)).isNull();
     }
   }
 }

@@ -5,21 +5,21 @@ import static io.leasehold.raft.storage.Stores.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.Comparison;
 import io.leasehold.core.key.Comparison.Relation;
 import io.leasehold.core.key.Comparison.Target;
 import io.leasehold.core.key.HistoryHash;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyReading;
 import io.leasehold.core.key.KeySpace;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.RangeQuery;
 import io.leasehold.core.key.RangeQuery.SortOrder;
 import io.leasehold.core.key.RangeQuery.SortTarget;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.state.StateStoreException;
@@ -64,10 +64,11 @@ class CurrentRowsTest {
   @Test
   void everyValueIsFoundWhateverLiesBetween() {
     Random random = new Random(20_261_219);
-    TreeMap<Bytes, VersionedKeyValue> expected = new TreeMap<>();
+    TreeMap<ByteArray, VersionedKeyValue> expected = new TreeMap<>();
     try (RocksStateStore store = openWithoutValues("state")) {
       for (int i = 0; i < 3_000; i++) {
-        Bytes key = Bytes.wrap(new byte[] {(byte) random.nextInt(4), (byte) random.nextInt(256)});
+        ByteArray key =
+            ByteArray.wrap(new byte[] {(byte) random.nextInt(4), (byte) random.nextInt(256)});
         if (random.nextInt(8) == 0 && expected.remove(key) != null) {
           long revision = store.keys().pending().revision() + 1;
           store.keys().write(revision, List.of(new KeyEvent.Deleted(key, revision)));
@@ -83,9 +84,9 @@ class CurrentRowsTest {
         for (KeyView view : List.of(reading, store.keys().pending())) {
           assertThat(keys(view, ALL)).isEqualTo(List.copyOf(expected.values()));
           for (int i = 0; i < 100; i++) {
-            Bytes first = Bytes.wrap(new byte[] {(byte) random.nextInt(2), (byte) i});
-            Bytes end = Bytes.wrap(new byte[] {(byte) (2 + random.nextInt(2)), (byte) i});
-            assertThat(keys(view, new KeyRange(first, end)))
+            ByteArray first = ByteArray.wrap(new byte[] {(byte) random.nextInt(2), (byte) i});
+            ByteArray end = ByteArray.wrap(new byte[] {(byte) (2 + random.nextInt(2)), (byte) i});
+            assertThat(keys(view, new KeyBounds(first, end)))
                 .isEqualTo(List.copyOf(expected.subMap(first, end).values()));
             assertThat(view.get(first, view.revision())).isEqualTo(expected.get(first));
           }
@@ -97,31 +98,31 @@ class CurrentRowsTest {
   /** Rule S10: a transaction costs the same on all members, so all refuse the same ones. */
   @Test
   void answersHashesAndBudgetsDoNotDependOnTheLayout() {
-    Bytes key = key(1);
-    Bytes value = Bytes.wrap(new byte[LARGE]);
+    ByteArray key = key(1);
+    ByteArray value = ByteArray.wrap(new byte[LARGE]);
     Comparison exists =
-        new Comparison(KeyRange.single(key), Target.MOD, Relation.GREATER, 0, Bytes.EMPTY);
+        new Comparison(KeyBounds.single(key), Target.MOD, Relation.GREATER, 0, ByteArray.EMPTY);
     RangeQuery keysOnly =
         new RangeQuery(
-            KeyRange.single(key), 0, 0, SortTarget.KEY, SortOrder.NONE, 0, 0, 0, 0, true, false);
+            KeyBounds.single(key), 0, 0, SortTarget.KEY, SortOrder.NONE, 0, 0, 0, 0, true, false);
     TxnOp put = new TxnOp.Put(key, value, 0, false, false, false);
-    List<Txn> txns =
+    List<Transaction> txns =
         List.of(
-            Txn.of(put),
-            new Txn(List.of(exists), List.of(put), List.of()),
-            Txn.of(new TxnOp.Put(key, value, 0, false, false, true)),
-            Txn.of(new TxnOp.Put(key, Bytes.EMPTY, 0, true, false, false)),
-            Txn.of(new TxnOp.Range(keysOnly)),
-            Txn.of(new TxnOp.Range(RangeQuery.all(ALL))),
-            Txn.of(new TxnOp.DeleteRange(KeyRange.single(key), false)),
-            Txn.of(put),
-            Txn.of(new TxnOp.DeleteRange(KeyRange.single(key), true)));
+            Transaction.of(put),
+            new Transaction(List.of(exists), List.of(put), List.of()),
+            Transaction.of(new TxnOp.Put(key, value, 0, false, false, true)),
+            Transaction.of(new TxnOp.Put(key, ByteArray.EMPTY, 0, true, false, false)),
+            Transaction.of(new TxnOp.Range(keysOnly)),
+            Transaction.of(new TxnOp.Range(RangeQuery.all(ALL))),
+            Transaction.of(new TxnOp.DeleteRange(KeyBounds.single(key), false)),
+            Transaction.of(put),
+            Transaction.of(new TxnOp.DeleteRange(KeyBounds.single(key), true)));
     try (RocksStateStore with = RocksStateStore.open(temp.resolve("with"));
         RocksStateStore without = openWithoutValues("without")) {
       KeySpace expected = new KeySpace(with.keys(), lease -> true, KeyListener.NONE);
       KeySpace actual = new KeySpace(without.keys(), lease -> true, KeyListener.NONE);
       for (int i = 0; i < txns.size(); i++) {
-        Txn txn = txns.get(i);
+        Transaction txn = txns.get(i);
         assertThat(actual.transact(txn)).as("answer %d", i).isEqualTo(expected.transact(txn));
         assertThat(actual.bytesTaken()).as("bytes %d", i).isEqualTo(expected.bytesTaken());
         assertThat(actual.hash()).as("hash %d", i).isEqualTo(expected.hash());
@@ -165,7 +166,7 @@ class CurrentRowsTest {
       long revision = store.keys().pending().revision();
       store.keys().compact(revision);
       commit(store);
-      assertThat(RocksKeyStoreTest.scrubbed(store, revision)).isTrue();
+      assertThat(RocksKeyStoreTest.purged(store, revision)).isTrue();
       return hash(store);
     }
   }
@@ -173,7 +174,7 @@ class CurrentRowsTest {
   @Test
   void aMissingValueIsDamageUnlessTheKeyIsGone() {
     VersionedKeyValue keyValue =
-        new VersionedKeyValue(key(1), Bytes.wrap(new byte[LARGE]), 2, 2, 1, 0);
+        new VersionedKeyValue(key(1), ByteArray.wrap(new byte[LARGE]), 2, 2, 1, 0);
     try (RocksStateStore store = openWithoutValues("state")) {
       store.keys().write(2, List.of(new KeyEvent.Put(keyValue)));
       commit(store);
@@ -198,24 +199,25 @@ class CurrentRowsTest {
       database.batch().delete(KeyCodec.currentKey(key(1)));
       database.commit(() -> {});
       VersionedKeyValue found =
-          database.find((db, moment) -> CurrentRows.withValue(db, moment, keyValue, null));
+          database.find(
+              (db, readOptions) -> CurrentRows.withValue(db, readOptions, keyValue, null));
       assertThat(found).isNull();
     }
   }
 
   // ---------------------------------------------------------------- words
 
-  private static Bytes key(int number) {
-    return Bytes.utf8("k" + number);
+  private static ByteArray key(int number) {
+    return ByteArray.utf8("k" + number);
   }
 
   /** Opens a store none of whose current rows has a value, unless it is empty. */
   private RocksStateStore openWithoutValues(String name) {
     return RocksStateStore.open(
-        temp.resolve(name), RevokedKeyCleaner.PIECE_KEYS, new CurrentRows(() -> true, 0));
+        temp.resolve(name), RevokedKeyCleaner.BATCH_KEYS, new CurrentRows(() -> true, 0));
   }
 
-  private static VersionedKeyValue put(RocksStateStore store, Bytes key, int valueBytes) {
+  private static VersionedKeyValue put(RocksStateStore store, ByteArray key, int valueBytes) {
     KeyView view = store.keys().pending();
     long revision = view.revision() + 1;
     VersionedKeyValue before = view.getWithoutValue(key, view.revision());
@@ -224,7 +226,7 @@ class CurrentRowsTest {
     VersionedKeyValue now =
         new VersionedKeyValue(
             key,
-            Bytes.wrap(value),
+            ByteArray.wrap(value),
             before == null ? revision : before.createRevision(),
             revision,
             before == null ? 1 : before.version() + 1,
@@ -239,7 +241,7 @@ class CurrentRowsTest {
     }
   }
 
-  private static List<VersionedKeyValue> keys(KeyView view, KeyRange range) {
+  private static List<VersionedKeyValue> keys(KeyView view, KeyBounds range) {
     List<VersionedKeyValue> keys = new ArrayList<>();
     view.forEach(range, view.revision(), keys::add);
     return keys;
@@ -249,10 +251,10 @@ class CurrentRowsTest {
     List<String> found = new ArrayList<>();
     try (Database database = Database.open(dir)) {
       return database.read(
-          (db, moment) -> {
+          (db, readOptions) -> {
             byte[] end = KeyCodec.afterKind(StateCodec.KIND_CURRENT);
             try (RowIterator rows =
-                new RowIterator(db, moment, new byte[] {StateCodec.KIND_CURRENT}, end)) {
+                new RowIterator(db, readOptions, new byte[] {StateCodec.KIND_CURRENT}, end)) {
               for (; rows.isAtRow(); rows.next()) {
                 byte[] row = rows.value();
                 found.add("layout " + row[0] + ", " + row.length + " bytes");

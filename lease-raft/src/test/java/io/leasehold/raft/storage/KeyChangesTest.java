@@ -2,9 +2,9 @@ package io.leasehold.raft.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.VersionedKeyValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,17 +22,18 @@ class KeyChangesTest {
   void manyCountsAmongManyChangesOfOtherKeys() {
     List<KeyEvent> puts = new ArrayList<>();
     for (int i = 0; i < MANY; i++) {
-      Bytes key = Bytes.utf8(String.format(Locale.ROOT, "changed/%06d", i));
-      puts.add(new KeyEvent.Put(new VersionedKeyValue(key, Bytes.EMPTY, REVISION, REVISION, 1, 0)));
+      ByteArray key = ByteArray.utf8(String.format(Locale.ROOT, "changed/%06d", i));
+      puts.add(
+          new KeyEvent.Put(new VersionedKeyValue(key, ByteArray.EMPTY, REVISION, REVISION, 1, 0)));
     }
     KeyChanges changes = new KeyChanges();
     changes.write(REVISION, puts);
-    KeyRange others = KeyRange.prefix(Bytes.utf8("others/"));
+    KeyBounds others = KeyBounds.prefix(ByteArray.utf8("others/"));
     long difference = 0;
     for (int i = 0; i < MANY; i++) {
       difference += changes.difference(others);
     }
     assertThat(difference).isZero();
-    assertThat(changes.difference(KeyRange.prefix(Bytes.utf8("changed/")))).isEqualTo(MANY);
+    assertThat(changes.difference(KeyBounds.prefix(ByteArray.utf8("changed/")))).isEqualTo(MANY);
   }
 }

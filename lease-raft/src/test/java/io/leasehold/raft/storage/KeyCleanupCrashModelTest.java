@@ -8,14 +8,14 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LeaseIds;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.command.RevokeCause;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyReading;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.RandomCommands;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.lessor.LessorListener;
@@ -79,7 +79,7 @@ class KeyCleanupCrashModelTest {
     private final RocksStateStore named;
     private final LeaseStateMachine namedMachine;
     private final List<Path> snapshots = new ArrayList<>();
-    private RocksStateStore swept;
+    private RocksStateStore cleaned;
     private LeaseStateMachine sweptMachine;
     private int applied;
     private int names;
@@ -96,8 +96,8 @@ class KeyCleanupCrashModelTest {
               REPEATED_BYTES_MAX.get((int) (seed % REPEATED_BYTES_MAX.size())));
       this.named = RocksStateStore.open(dir.resolve("named"));
       this.namedMachine = machine(named, 1_000_000);
-      this.swept = openSwept(dir.resolve("swept"), currentRows);
-      this.sweptMachine = machine(swept, 1);
+      this.cleaned = openSwept(dir.resolve("swept"), currentRows);
+      this.sweptMachine = machine(cleaned, 1);
     }
 
     private static RocksStateStore openSwept(Path dir, CurrentRows currentRows) {
@@ -125,38 +125,38 @@ class KeyCleanupCrashModelTest {
           commit();
         } else if (dice < 30) {
           Path snapshot = dir.resolve("snapshot-" + names++);
-          swept.checkpoint(snapshot);
+          cleaned.checkpoint(snapshot);
           snapshots.add(snapshot);
         } else if (dice < 33 && !snapshots.isEmpty()) {
           crashes++;
-          swept.replaceWith(snapshots.get(random.nextInt(snapshots.size())));
-          replay(machine(swept, 1));
+          cleaned.replaceWith(snapshots.get(random.nextInt(snapshots.size())));
+          replay(machine(cleaned, 1));
         } else if (dice < 35) {
-          swept.close();
-          swept = openSwept(dir.resolve("swept"), currentRows);
-          replay(machine(swept, 1));
+          cleaned.close();
+          cleaned = openSwept(dir.resolve("swept"), currentRows);
+          replay(machine(cleaned, 1));
         } else if (dice < 36 && !snapshots.isEmpty()) {
           Path other = dir.resolve("other-" + names++);
-          swept.close();
+          cleaned.close();
           try (RocksStateStore fresh = openSwept(other, currentRows)) {
             fresh.replaceWith(snapshots.get(snapshots.size() - 1));
           }
-          swept = openSwept(other, currentRows);
-          replay(machine(swept, 1));
+          cleaned = openSwept(other, currentRows);
+          replay(machine(cleaned, 1));
           // stays there: further restarts take this one
-          swept.close();
-          swept = openSwept(dir.resolve("swept"), currentRows);
-          replay(machine(swept, 1));
+          cleaned.close();
+          cleaned = openSwept(dir.resolve("swept"), currentRows);
+          replay(machine(cleaned, 1));
         }
-        compareViews(named.keys().pending(), swept.keys().pending(), false);
+        compareViews(named.keys().pending(), cleaned.keys().pending(), false);
       }
       commit();
-      awaitCleanedUp(swept);
-      swept.commit(swept.appliedIndex(), RandomCommands.TERM);
+      awaitCleanedUp(cleaned);
+      cleaned.commit(cleaned.appliedIndex(), RandomCommands.TERM);
       long compacted = named.keys().pending().compactedRevision();
       awaitScrubbed(named, compacted);
-      awaitScrubbed(swept, compacted);
-      swept.close();
+      awaitScrubbed(cleaned, compacted);
+      cleaned.close();
       named.close();
       assertThat(dump(dir.resolve("swept"))).isEqualTo(dump(dir.resolve("named")));
     }
@@ -176,7 +176,7 @@ class KeyCleanupCrashModelTest {
         return new Command.Compact(Math.max(1, namedMachine.revision() - random.nextInt(2)));
       } else if (dice < 71) {
         return new Command.Transact(
-            Txn.of(new TxnOp.DeleteRange(wideRange(), random.nextBoolean())));
+            Transaction.of(new TxnOp.DeleteRange(wideRange(), random.nextBoolean())));
       }
       List<TxnOp> puts = new ArrayList<>();
       int first = random.nextInt(RandomCommands.KEYS.size());
@@ -184,34 +184,34 @@ class KeyCleanupCrashModelTest {
         puts.add(
             new TxnOp.Put(
                 RandomCommands.KEYS.get((first + i) % RandomCommands.KEYS.size()),
-                Bytes.utf8("v" + log.size()),
+                ByteArray.utf8("v" + log.size()),
                 dice < 75 && i > 2 ? 0 : lease,
                 false,
                 false,
                 false));
       }
-      return new Command.Transact(new Txn(List.of(), puts, List.of()));
+      return new Command.Transact(new Transaction(List.of(), puts, List.of()));
     }
 
     /** One of which the swept store deletes all keys at once, if it still has enough. */
-    private KeyRange wideRange() {
-      Bytes first = RandomCommands.KEYS.get(random.nextInt(3));
-      return new KeyRange(first, random.nextBoolean() ? null : Bytes.utf8("b"));
+    private KeyBounds wideRange() {
+      ByteArray first = RandomCommands.KEYS.get(random.nextInt(3));
+      return new KeyBounds(first, random.nextBoolean() ? null : ByteArray.utf8("b"));
     }
 
     private void replay(LeaseStateMachine machine) {
       sweptMachine = machine;
-      applied = (int) swept.appliedIndex();
+      applied = (int) cleaned.appliedIndex();
       while (applied < log.size()) {
         applyNext();
         if (random.nextInt(4) == 0) {
-          if (swept.figures().get("unswept_leases") > 0) {
+          if (cleaned.figures().get("unswept_leases") > 0) {
             unsweptSeen++;
           }
-          swept.commit(applied, RandomCommands.TERM);
+          cleaned.commit(applied, RandomCommands.TERM);
           if (random.nextInt(8) == 0) {
             Path snapshot = dir.resolve("snapshot-" + names++);
-            swept.checkpoint(snapshot);
+            cleaned.checkpoint(snapshot);
             snapshots.add(snapshot);
           }
         }
@@ -231,12 +231,12 @@ class KeyCleanupCrashModelTest {
 
     private void commit() {
       named.commit(log.size(), RandomCommands.TERM);
-      swept.commit(applied, RandomCommands.TERM);
-      if (swept.figures().get("unswept_leases") > 0) {
+      cleaned.commit(applied, RandomCommands.TERM);
+      if (cleaned.figures().get("unswept_leases") > 0) {
         unsweptSeen++;
       }
       try (KeyReading one = named.openKeys();
-          KeyReading other = swept.openKeys()) {
+          KeyReading other = cleaned.openKeys()) {
         compareViews(one, other, true);
         long oldest = Math.max(1, one.compactedRevision());
         for (int i = 0; i < 3; i++) {
@@ -268,8 +268,8 @@ class KeyCleanupCrashModelTest {
         assertThat(actual).as("events from %d", from).isEqualTo(expected);
       }
       for (long lease : RandomCommands.LEASES) {
-        List<Bytes> expected = new ArrayList<>();
-        List<Bytes> actual = new ArrayList<>();
+        List<ByteArray> expected = new ArrayList<>();
+        List<ByteArray> actual = new ArrayList<>();
         one.forEachAttached(lease, expected::add);
         other.forEachAttached(lease, actual::add);
         assertThat(actual).as("attached to %d", lease).isEqualTo(expected);
@@ -299,13 +299,13 @@ class KeyCleanupCrashModelTest {
 
     private static void awaitScrubbed(RocksStateStore store, long revision) {
       CompletableFuture<Boolean> done = new CompletableFuture<>();
-      store.whenScrubbed(revision, done::complete);
+      store.whenPurged(revision, done::complete);
       assertThat(done.orTimeout(30, TimeUnit.SECONDS).join()).isTrue();
     }
 
     @Override
     public void close() {
-      swept.close();
+      cleaned.close();
       named.close();
     }
   }

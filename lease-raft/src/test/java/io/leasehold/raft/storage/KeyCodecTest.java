@@ -3,12 +3,12 @@ package io.leasehold.raft.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.raft.storage.KeyCodec.Change;
 import io.leasehold.raft.storage.KeyCodec.Numbers;
-import io.leasehold.raft.storage.KeyCodec.Scrubbed;
+import io.leasehold.raft.storage.KeyCodec.Purged;
 import io.leasehold.raft.storage.StateCodec.DamagedValueException;
 import java.util.Arrays;
 import java.util.List;
@@ -24,8 +24,8 @@ class KeyCodecTest {
   @Test
   void versionsAreInOrderOfKeysAndTheNewestFirst() {
     for (int round = 0; round < ROUNDS; round++) {
-      Bytes key = randomKey();
-      Bytes other = random.nextInt(3) == 0 ? key : randomKey();
+      ByteArray key = randomKey();
+      ByteArray other = random.nextInt(3) == 0 ? key : randomKey();
       long revision = randomRevision();
       long otherRevision = randomRevision();
       int byKey = key.compareTo(other);
@@ -52,8 +52,8 @@ class KeyCodecTest {
     for (int round = 0; round < ROUNDS; round++) {
       long lease = leases[random.nextInt(leases.length)];
       long other = leases[random.nextInt(leases.length)];
-      Bytes key = randomKey();
-      Bytes otherKey = randomKey();
+      ByteArray key = randomKey();
+      ByteArray otherKey = randomKey();
       byte[] row = KeyCodec.attachedKey(lease, key);
       byte[] otherRow = KeyCodec.attachedKey(other, otherKey);
       int expected = lease != other ? Long.compare(lease, other) : key.compareTo(otherKey);
@@ -91,7 +91,7 @@ class KeyCodecTest {
       assertThat(KeyCodec.keyValue(keyValue.key(), KeyCodec.record(keyValue))).isEqualTo(keyValue);
       assertThat(KeyCodec.keyOfCurrent(KeyCodec.currentKey(keyValue.key())))
           .isEqualTo(keyValue.key());
-      Bytes deleted = randomKey();
+      ByteArray deleted = randomKey();
       List<KeyEvent> events = List.of(new KeyEvent.Put(keyValue), new KeyEvent.Deleted(deleted, 7));
       assertThat(KeyCodec.changes(KeyCodec.history(events)))
           .containsExactly(new Change(keyValue.key(), true), new Change(deleted, false));
@@ -100,21 +100,21 @@ class KeyCodecTest {
     assertThat(KeyCodec.numbers(KeyCodec.numbers(numbers))).isEqualTo(numbers);
     Numbers ended = numbers.with(new EndedLease(-3, 7)).with(new EndedLease(4, 9));
     assertThat(KeyCodec.numbers(KeyCodec.numbers(ended))).isEqualTo(ended);
-    Scrubbed scrubbed = new Scrubbed(3, 5, 7);
-    assertThat(KeyCodec.scrubbed(KeyCodec.scrubbed(scrubbed))).isEqualTo(scrubbed);
+    Purged purged = new Purged(3, 5, 7);
+    assertThat(KeyCodec.purged(KeyCodec.purged(purged))).isEqualTo(purged);
   }
 
   @Test
   void noRecordPassesForADeletion() {
-    VersionedKeyValue empty = new VersionedKeyValue(Bytes.EMPTY, Bytes.EMPTY, 2, 2, 1, 0);
+    VersionedKeyValue empty = new VersionedKeyValue(ByteArray.EMPTY, ByteArray.EMPTY, 2, 2, 1, 0);
     assertThat(KeyCodec.isDeletion(KeyCodec.record(empty).length)).isFalse();
     assertThat(KeyCodec.isDeletion(KeyCodec.deletion().length)).isTrue();
   }
 
   @Test
   void damagedRowsAreRefusedInOneLine() {
-    Bytes key = Bytes.utf8("k");
-    byte[] record = KeyCodec.record(new VersionedKeyValue(key, Bytes.utf8("v"), 2, 3, 2, 1));
+    ByteArray key = ByteArray.utf8("k");
+    byte[] record = KeyCodec.record(new VersionedKeyValue(key, ByteArray.utf8("v"), 2, 3, 2, 1));
     byte[] history =
         KeyCodec.history(List.of(new KeyEvent.Deleted(key, 7), new KeyEvent.Deleted(key, 8)));
     byte[] numbersRow = KeyCodec.numbers(Numbers.FIRST.with(new EndedLease(1, 1)));
@@ -130,7 +130,7 @@ class KeyCodecTest {
     assertRefused(() -> KeyCodec.changes(Arrays.copyOf(history, 6)), "a changed key of 1 bytes");
     assertRefused(() -> KeyCodec.changes(new byte[] {1, 9, 0, 0, 0, 0}), "a change of kind 9");
     assertRefused(() -> KeyCodec.revisionOfVersion(new byte[] {6, 1}), "without end");
-    byte[] badEscape = KeyCodec.versionKey(Bytes.wrap(new byte[] {0, 5}), 1);
+    byte[] badEscape = KeyCodec.versionKey(ByteArray.wrap(new byte[] {0, 5}), 1);
     badEscape[2] = 3;
     assertRefused(() -> KeyCodec.keyOfVersion(badEscape), "bad escape");
     assertRefused(() -> KeyCodec.revisionOfHistory(new byte[] {7}), "of 1 bytes");
@@ -149,7 +149,7 @@ class KeyCodecTest {
   }
 
   /** Short, and of few different bytes, so that keys begin alike. */
-  private Bytes randomKey() {
+  private ByteArray randomKey() {
     byte[] alphabet = {0, 1, 2, 'a', (byte) 0xfe, (byte) 0xff};
     byte[] key = new byte[random.nextInt(5)];
     for (int i = 0; i < key.length; i++) {
@@ -158,7 +158,7 @@ class KeyCodecTest {
               ? (byte) random.nextInt()
               : alphabet[random.nextInt(alphabet.length)];
     }
-    return Bytes.wrap(key);
+    return ByteArray.wrap(key);
   }
 
   private long randomRevision() {
@@ -171,7 +171,7 @@ class KeyCodecTest {
     long create = 1L + random.nextInt(1_000);
     return new VersionedKeyValue(
         randomKey(),
-        Bytes.wrap(value),
+        ByteArray.wrap(value),
         create,
         create + random.nextInt(1_000),
         1 + random.nextInt(100),

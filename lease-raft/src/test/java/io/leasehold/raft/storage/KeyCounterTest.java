@@ -6,9 +6,9 @@ import static io.leasehold.raft.storage.Stores.awaitCleanedUp;
 import static io.leasehold.raft.storage.Stores.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyReading;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.raft.storage.KeyCodec.Numbers;
@@ -52,7 +52,7 @@ class KeyCounterTest {
       KeyCounter counter = new KeyCounter(database, INTERVAL_KEYS);
       assertThat(counter.latest()).isNull();
       int pieces = 0;
-      while (counter.countPiece(Set.of())) {
+      while (counter.countBatch(Set.of())) {
         pieces++;
         assertThat(counter.count(ALL)).isEqualTo(KEYS); // whatever is counted already
       }
@@ -62,7 +62,7 @@ class KeyCounterTest {
       assertThat(counted).isNotNull();
       assertThat(counted.revision()).isEqualTo(PUT);
       assertThat(counted.intervals().within(ALL)).isEqualTo(new KeyIntervals.Whole(ALL, KEYS));
-      assertThat(counter.count(new KeyRange(key(17), key(80)))).isEqualTo(63);
+      assertThat(counter.count(new KeyBounds(key(17), key(80)))).isEqualTo(63);
     }
   }
 
@@ -88,7 +88,7 @@ class KeyCounterTest {
     putLarge();
     try (Database database = Database.open(dir())) {
       KeyCounter counter = new KeyCounter(database, KEYS + LARGE_KEYS);
-      assertThat(counter.countPiece(Set.of())).isTrue();
+      assertThat(counter.countBatch(Set.of())).isTrue();
       Counted first = counter.latest();
       assertThat(first).isNotNull();
       assertThat(first.intervals().end()).as("the end of the first piece").isNotNull();
@@ -124,7 +124,7 @@ class KeyCounterTest {
     assertThat(intervals.within(ALL)).isEqualTo(new KeyIntervals.Whole(ALL, keys));
     StoredKeys stored = new StoredKeys(database);
     for (int i = 0; i < intervals.size(); i++) {
-      KeyRange range = intervals.rangeOf(i);
+      KeyBounds range = intervals.rangeOf(i);
       assertThat(intervals.within(range))
           .isEqualTo(new KeyIntervals.Whole(range, stored.countCurrent(range)));
     }
@@ -135,10 +135,10 @@ class KeyCounterTest {
   void aNewKeyThatATransactionWroteTwiceIsCounted() {
     try (RocksStateStore store = RocksStateStore.open(dir(), 1)) {
       awaitCounted(store);
-      Bytes twice = Bytes.utf8("twice");
+      ByteArray twice = ByteArray.utf8("twice");
       long revision = PUT + 1;
       VersionedKeyValue second =
-          new VersionedKeyValue(twice, Bytes.EMPTY, revision, revision, 2, 0);
+          new VersionedKeyValue(twice, ByteArray.EMPTY, revision, revision, 2, 0);
       store.keys().write(revision, List.of(new KeyEvent.Put(second)));
       assertThat(store.keys().pending().count(ALL, revision)).isEqualTo(KEYS + 1);
       commit(store);
@@ -177,7 +177,8 @@ class KeyCounterTest {
   }
 
   private static VersionedKeyValue attachedKey(int i, long revision, long leaseId) {
-    return new VersionedKeyValue(Bytes.utf8("l/" + i), Bytes.EMPTY, revision, revision, 1, leaseId);
+    return new VersionedKeyValue(
+        ByteArray.utf8("l/" + i), ByteArray.EMPTY, revision, revision, 1, leaseId);
   }
 
   private static void awaitCounted(RocksStateStore store) {
@@ -205,9 +206,9 @@ class KeyCounterTest {
       database.batch().put(KeyCodec.numbersKey(), KeyCodec.numbers(numbers(PUT + 1).with(lease)));
       database.commit(() -> {});
       KeyCounter counter = new KeyCounter(database, INTERVAL_KEYS);
-      assertThat(counter.countPiece(Set.of())).isFalse();
+      assertThat(counter.countBatch(Set.of())).isFalse();
       assertThat(counter.isWanted()).isTrue();
-      assertThat(counter.countPiece(Set.of(lease))).isTrue();
+      assertThat(counter.countBatch(Set.of(lease))).isTrue();
     }
   }
 
@@ -234,7 +235,7 @@ class KeyCounterTest {
   }
 
   private static void countAll(KeyCounter counter) {
-    while (counter.countPiece(Set.of())) {
+    while (counter.countBatch(Set.of())) {
       assertThat(counter.isWanted()).isTrue();
     }
   }
@@ -255,8 +256,8 @@ class KeyCounterTest {
   private static List<KeyEvent> largePuts() {
     List<KeyEvent> puts = new ArrayList<>();
     for (int i = 0; i < LARGE_KEYS; i++) {
-      Bytes key = Bytes.utf8(String.format(Locale.ROOT, "large/%05d", i));
-      Bytes value = Bytes.wrap(new byte[LARGE_BYTES]);
+      ByteArray key = ByteArray.utf8(String.format(Locale.ROOT, "large/%05d", i));
+      ByteArray value = ByteArray.wrap(new byte[LARGE_BYTES]);
       puts.add(new KeyEvent.Put(new VersionedKeyValue(key, value, PUT + 1, PUT + 1, 1, 0)));
     }
     return puts;
@@ -277,13 +278,13 @@ class KeyCounterTest {
   private static List<KeyEvent> puts(int from, int to) {
     List<KeyEvent> puts = new ArrayList<>();
     for (int i = from; i < to; i++) {
-      puts.add(new KeyEvent.Put(new VersionedKeyValue(key(i), Bytes.EMPTY, PUT, PUT, 1, 0)));
+      puts.add(new KeyEvent.Put(new VersionedKeyValue(key(i), ByteArray.EMPTY, PUT, PUT, 1, 0)));
     }
     return puts;
   }
 
-  private static Bytes key(int i) {
-    return Bytes.utf8(String.format(Locale.ROOT, "key/%05d", i));
+  private static ByteArray key(int i) {
+    return ByteArray.utf8(String.format(Locale.ROOT, "key/%05d", i));
   }
 
   private Path dir() {

@@ -3,8 +3,8 @@ package io.leasehold.raft.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.raft.storage.KeyIntervals.Whole;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ class KeyIntervalsTest {
   void itCountsWhatANaiveSetCounts() {
     for (long seed = 1; seed <= SEEDS; seed++) {
       Random random = new Random(seed);
-      TreeSet<Bytes> keys = new TreeSet<>();
+      TreeSet<ByteArray> keys = new TreeSet<>();
       for (int i = random.nextInt(KEYS); i > 0; i--) {
         keys.add(key(random.nextInt(KEYS)));
       }
@@ -31,14 +31,14 @@ class KeyIntervalsTest {
       for (int step = 0; step < STEPS; step++) {
         // First there come to be more keys, then fewer.
         boolean isPut = random.nextInt(STEPS) > step;
-        Bytes key = key(random.nextInt(KEYS));
+        ByteArray key = key(random.nextInt(KEYS));
         if (isPut ? keys.add(key) : keys.remove(key)) {
           intervals.add(key, isPut ? 1 : -1);
         }
         splitOne(intervals, keys);
         check(intervals, keys, range(random));
       }
-      check(intervals, keys, new KeyRange(Bytes.EMPTY, null));
+      check(intervals, keys, new KeyBounds(ByteArray.EMPTY, null));
       assertThat(intervals.size())
           .as("intervals of %d keys, seed %d", keys.size(), seed)
           .isLessThanOrEqualTo(2 * keys.size() / INTERVAL_KEYS + 2);
@@ -49,7 +49,7 @@ class KeyIntervalsTest {
    * Checks that the whole intervals lie within the range, and that the remainder spans at most two
    * intervals.
    */
-  private static void check(KeyIntervals intervals, NavigableSet<Bytes> keys, KeyRange range) {
+  private static void check(KeyIntervals intervals, NavigableSet<ByteArray> keys, KeyBounds range) {
     Whole whole = intervals.within(range);
     long expected = in(keys, range).size();
     if (whole == null) {
@@ -69,14 +69,14 @@ class KeyIntervalsTest {
   @Test
   void keysThatAreNotCountedYetChangeNothing() {
     KeyIntervals intervals = new KeyIntervals(INTERVAL_KEYS);
-    assertThat(intervals.covers(Bytes.EMPTY)).isFalse();
+    assertThat(intervals.covers(ByteArray.EMPTY)).isFalse();
     intervals.add(key(1), 1);
-    assertThat(intervals.within(new KeyRange(Bytes.EMPTY, null))).isNull();
+    assertThat(intervals.within(new KeyBounds(ByteArray.EMPTY, null))).isNull();
     intervals.append(3, key(10));
     intervals.add(key(10), 1);
     intervals.add(key(9), 1);
-    Whole whole = intervals.within(new KeyRange(Bytes.EMPTY, null));
-    assertThat(whole).isEqualTo(new Whole(new KeyRange(Bytes.EMPTY, key(10)), 4));
+    Whole whole = intervals.within(new KeyBounds(ByteArray.EMPTY, null));
+    assertThat(whole).isEqualTo(new Whole(new KeyBounds(ByteArray.EMPTY, key(10)), 4));
     intervals.append(1, null);
     assertThatThrownBy(() -> intervals.append(1, null)).isInstanceOf(IllegalStateException.class);
   }
@@ -90,23 +90,24 @@ class KeyIntervalsTest {
     for (int i = 0; i < 8; i++) {
       intervals.add(key(i), -1);
     }
-    KeyRange all = new KeyRange(Bytes.EMPTY, null);
+    KeyBounds all = new KeyBounds(ByteArray.EMPTY, null);
     assertThat(copy.within(all)).isEqualTo(new Whole(all, 16));
     assertThat(intervals.within(all)).isEqualTo(new Whole(all, 8));
   }
 
   @Test
   void aNameBetweenTwoKeysIsShort() {
-    assertThat(KeyIntervals.between(Bytes.utf8("pods/a/17"), Bytes.utf8("pods/b/03")))
-        .isEqualTo(Bytes.utf8("pods/b"));
-    assertThat(KeyIntervals.between(Bytes.utf8("a"), Bytes.utf8("a/long/name")))
-        .isEqualTo(Bytes.utf8("a/"));
-    assertThat(KeyIntervals.between(Bytes.EMPTY, Bytes.utf8("key"))).isEqualTo(Bytes.utf8("k"));
+    assertThat(KeyIntervals.between(ByteArray.utf8("pods/a/17"), ByteArray.utf8("pods/b/03")))
+        .isEqualTo(ByteArray.utf8("pods/b"));
+    assertThat(KeyIntervals.between(ByteArray.utf8("a"), ByteArray.utf8("a/long/name")))
+        .isEqualTo(ByteArray.utf8("a/"));
+    assertThat(KeyIntervals.between(ByteArray.EMPTY, ByteArray.utf8("key")))
+        .isEqualTo(ByteArray.utf8("k"));
   }
 
-  private static KeyIntervals counted(NavigableSet<Bytes> keys) {
+  private static KeyIntervals counted(NavigableSet<ByteArray> keys) {
     KeyIntervals intervals = new KeyIntervals(INTERVAL_KEYS);
-    List<Bytes> rest = new ArrayList<>(keys);
+    List<ByteArray> rest = new ArrayList<>(keys);
     while (rest.size() > INTERVAL_KEYS) {
       intervals.append(
           INTERVAL_KEYS,
@@ -117,11 +118,11 @@ class KeyIntervalsTest {
     return intervals;
   }
 
-  private static void splitOne(KeyIntervals intervals, NavigableSet<Bytes> keys) {
+  private static void splitOne(KeyIntervals intervals, NavigableSet<ByteArray> keys) {
     int tooLarge = intervals.tooLarge();
     assertThat(tooLarge >= 0).isEqualTo(intervals.isLatestTooLarge());
     if (tooLarge >= 0) {
-      List<Bytes> within = new ArrayList<>(in(keys, intervals.rangeOf(tooLarge)));
+      List<ByteArray> within = new ArrayList<>(in(keys, intervals.rangeOf(tooLarge)));
       intervals.split(
           tooLarge,
           INTERVAL_KEYS,
@@ -129,7 +130,7 @@ class KeyIntervalsTest {
     }
   }
 
-  private static NavigableSet<Bytes> in(NavigableSet<Bytes> keys, KeyRange range) {
+  private static NavigableSet<ByteArray> in(NavigableSet<ByteArray> keys, KeyBounds range) {
     if (range.isEmpty()) {
       return new TreeSet<>();
     }
@@ -138,12 +139,12 @@ class KeyIntervalsTest {
         : keys.subSet(range.first(), true, range.end(), false);
   }
 
-  private static KeyRange range(Random random) {
-    Bytes first = key(random.nextInt(KEYS));
-    return new KeyRange(first, random.nextInt(5) == 0 ? null : key(random.nextInt(KEYS)));
+  private static KeyBounds range(Random random) {
+    ByteArray first = key(random.nextInt(KEYS));
+    return new KeyBounds(first, random.nextInt(5) == 0 ? null : key(random.nextInt(KEYS)));
   }
 
-  private static Bytes key(int i) {
-    return Bytes.utf8("k" + (char) ('a' + i / 26) + (char) ('a' + i % 26));
+  private static ByteArray key(int i) {
+    return ByteArray.utf8("k" + (char) ('a' + i / 26) + (char) ('a' + i % 26));
   }
 }

@@ -3,10 +3,10 @@ package io.leasehold.raft.storage;
 import static io.leasehold.raft.storage.Stores.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.ForwardingKeyView;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.MemoryKeyStore;
 import io.leasehold.core.key.VersionedKeyValue;
@@ -47,7 +47,7 @@ class RangeCounterTest {
         }
         long oldest = Math.max(1, store.compactedRevision());
         long revision = oldest + random.nextLong(store.revision() - oldest + 1);
-        KeyRange range = range(random);
+        KeyBounds range = range(random);
         assertThat(new RangeCounter(new CountingView(), counted, pages).count(range, revision))
             .as("%s at %d, seed %d, change %d", range, revision, seed, i)
             .isEqualTo(store.count(range, revision));
@@ -69,7 +69,7 @@ class RangeCounterTest {
         change(key(at + i), i % 3); // in the way of what is listed
       }
       read = 0;
-      KeyRange rest = new KeyRange(key(at), null);
+      KeyBounds rest = new KeyBounds(key(at), null);
       assertThat(new RangeCounter(new CountingView(), counted, pages).count(rest, revision))
           .isEqualTo(keys - at);
       assertThat(read).as("read for the page at %d", at).isLessThanOrEqualTo(2L * pageKeys);
@@ -92,7 +92,7 @@ class RangeCounterTest {
     counted = counted();
     for (int at = 300; at < keys; at += 300) {
       read = 0;
-      KeyRange rest = new KeyRange(key(at), null);
+      KeyBounds rest = new KeyBounds(key(at), null);
       assertThat(new RangeCounter(new CountingView(), counted, pages).count(rest, revision))
           .isEqualTo(keys - at);
       assertThat(read).as("read for the page at %d", at).isEqualTo(300);
@@ -103,7 +103,7 @@ class RangeCounterTest {
    * Puts a key, or deletes it if it is there, or does both at one revision. To delete a key that is
    * not there means to put it twice.
    */
-  private void change(Bytes key, int how) {
+  private void change(ByteArray key, int how) {
     long revision = store.revision() + 1;
     VersionedKeyValue before = store.get(key, store.revision());
     boolean isNew = before == null || how == 2;
@@ -113,7 +113,7 @@ class RangeCounterTest {
             : new KeyEvent.Put(
                 new VersionedKeyValue(
                     key,
-                    Bytes.EMPTY,
+                    ByteArray.EMPTY,
                     isNew ? revision : before.createRevision(),
                     revision,
                     isNew ? (how == 1 ? 2 : 1) : before.version() + 1,
@@ -135,18 +135,18 @@ class RangeCounterTest {
     return new Counted(store.revision(), intervals);
   }
 
-  private static KeyRange range(Random random) {
-    Bytes first = key(random.nextInt(100));
+  private static KeyBounds range(Random random) {
+    ByteArray first = key(random.nextInt(100));
     return switch (random.nextInt(4)) {
       case 0 -> ALL;
-      case 1 -> KeyRange.single(first);
-      case 2 -> new KeyRange(first, null);
-      default -> new KeyRange(first, first.compareTo(key(50)) < 0 ? key(50) : null);
+      case 1 -> KeyBounds.single(first);
+      case 2 -> new KeyBounds(first, null);
+      default -> new KeyBounds(first, first.compareTo(key(50)) < 0 ? key(50) : null);
     };
   }
 
-  private static Bytes key(int i) {
-    return Bytes.utf8(String.format(Locale.ROOT, "key/%05d", i));
+  private static ByteArray key(int i) {
+    return ByteArray.utf8(String.format(Locale.ROOT, "key/%05d", i));
   }
 
   /** The store, and what is read of it. */
@@ -157,12 +157,12 @@ class RangeCounterTest {
     }
 
     @Override
-    public void forEach(KeyRange range, long revision, Visitor<VersionedKeyValue> visitor) {
+    public void forEach(KeyBounds range, long revision, Visitor<VersionedKeyValue> visitor) {
       throw new AssertionError("counted by values: " + range);
     }
 
     @Override
-    public long count(KeyRange range, long revision) {
+    public long count(KeyBounds range, long revision) {
       long count = store.count(range, revision);
       read += count;
       return count;

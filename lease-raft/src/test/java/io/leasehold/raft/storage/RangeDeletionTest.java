@@ -6,10 +6,10 @@ import static io.leasehold.raft.storage.Stores.commit;
 import static io.leasehold.raft.storage.Stores.isCleanedUp;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.HistoryHash;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyReading;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.VersionedKeyValue;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests deleting a range with many keys, in each row layout. */
 @Timeout(120)
 class RangeDeletionTest {
-  private static final KeyRange DELETED = KeyRange.prefix(Bytes.utf8("l/"));
+  private static final KeyBounds DELETED = KeyBounds.prefix(ByteArray.utf8("l/"));
 
   /** Some rows of history, the last not whole. */
   private static final int KEYS = 5 * KeyCodec.CHANGES_PER_ROW_MAX + 7;
@@ -182,7 +182,7 @@ class RangeDeletionTest {
   void whatIsPutBeforeAndAfterItInOneCommitIsToldApart(int repeatedBytesMax) {
     try (RocksStateStore store = open(temp.resolve("state"), repeatedBytesMax)) {
       putKeys(store);
-      Bytes before = Bytes.utf8("l/before");
+      ByteArray before = ByteArray.utf8("l/before");
       put(store, DELETION, before);
       List<KeyEvent> deletions = new ArrayList<>();
       store
@@ -195,12 +195,12 @@ class RangeDeletionTest {
       assertThat(deletions).hasSize(KEYS + 1);
       store.keys().deleteRange(DELETION + 1, DELETED, deletions);
       put(store, DELETION + 2, key(1));
-      for (int look = 0; look < 2; look++) {
+      for (int check = 0; check < 2; check++) {
         KeyView view = store.keys().pending();
         assertThat(view.get(before, DELETION)).isNotNull();
         assertThat(view.get(before, DELETION + 1)).isNull();
         assertThat(view.get(key(1), DELETION + 1)).isNull();
-        assertThat(names(view, ALL, DELETION + 2)).containsExactly(key(1), Bytes.utf8("z"));
+        assertThat(names(view, ALL, DELETION + 2)).containsExactly(key(1), ByteArray.utf8("z"));
         assertThat(view.count(ALL, DELETION)).isEqualTo(KEYS + 2);
         assertThat(view.count(ALL, DELETION + 1)).isEqualTo(1);
         assertThat(view.count(ALL, DELETION + 2)).isEqualTo(2);
@@ -208,7 +208,7 @@ class RangeDeletionTest {
       }
       awaitCleanedUp(store);
       try (KeyReading reading = store.openKeys()) {
-        assertThat(names(reading, ALL, DELETION + 2)).containsExactly(key(1), Bytes.utf8("z"));
+        assertThat(names(reading, ALL, DELETION + 2)).containsExactly(key(1), ByteArray.utf8("z"));
         assertThat(reading.count(ALL, DELETION + 1)).isEqualTo(1);
         assertThat(reading.count(ALL, DELETION)).isEqualTo(KEYS + 2);
       }
@@ -220,16 +220,16 @@ class RangeDeletionTest {
     assertThat(view.get(key(1), PUT)).isNotNull();
     assertThat(view.count(ALL, PUT)).isEqualTo(KEYS + 1);
     assertThat(view.count(ALL, DELETION)).isEqualTo(1);
-    assertThat(names(view, ALL, DELETION)).containsExactly(Bytes.utf8("z"));
+    assertThat(names(view, ALL, DELETION)).containsExactly(ByteArray.utf8("z"));
     List<KeyEvent> events = new ArrayList<>();
     view.forEachEvent(DELETION, DELETION, events::add);
     assertThat(events).isEqualTo(deletions());
   }
 
-  private static List<Bytes> names(KeyView view, KeyRange range, long revision) {
-    List<Bytes> names = new ArrayList<>();
+  private static List<ByteArray> names(KeyView view, KeyBounds range, long revision) {
+    List<ByteArray> names = new ArrayList<>();
     view.forEachWithoutValue(range, revision, keyValue -> names.add(keyValue.key()));
-    List<Bytes> withValues = new ArrayList<>();
+    List<ByteArray> withValues = new ArrayList<>();
     view.forEach(range, revision, keyValue -> withValues.add(keyValue.key()));
     assertThat(names).isEqualTo(withValues);
     return names;
@@ -255,7 +255,7 @@ class RangeDeletionTest {
 
   private static RocksStateStore open(Path dir, int repeatedBytesMax) {
     return RocksStateStore.open(
-        dir, RevokedKeyCleaner.PIECE_KEYS, new CurrentRows(() -> true, repeatedBytesMax));
+        dir, RevokedKeyCleaner.BATCH_KEYS, new CurrentRows(() -> true, repeatedBytesMax));
   }
 
   private static void deleteRange(RocksStateStore store) {
@@ -275,21 +275,21 @@ class RangeDeletionTest {
     for (int i = 0; i < KEYS; i++) {
       events.add(event(PUT, key(i)));
     }
-    events.add(event(PUT, Bytes.utf8("z")));
+    events.add(event(PUT, ByteArray.utf8("z")));
     store.keys().write(PUT, events);
     commit(store);
   }
 
-  private static void put(RocksStateStore store, long revision, Bytes key) {
+  private static void put(RocksStateStore store, long revision, ByteArray key) {
     store.keys().write(revision, List.of(event(revision, key)));
   }
 
-  private static KeyEvent event(long revision, Bytes key) {
+  private static KeyEvent event(long revision, ByteArray key) {
     return new KeyEvent.Put(
-        new VersionedKeyValue(key, Bytes.utf8("v" + revision), revision, revision, 1, 0));
+        new VersionedKeyValue(key, ByteArray.utf8("v" + revision), revision, revision, 1, 0));
   }
 
-  private static Bytes key(int i) {
-    return Bytes.utf8(String.format(Locale.ROOT, "l/%05d", i));
+  private static ByteArray key(int i) {
+    return ByteArray.utf8(String.format(Locale.ROOT, "l/%05d", i));
   }
 }

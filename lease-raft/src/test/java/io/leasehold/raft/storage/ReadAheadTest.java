@@ -3,9 +3,9 @@ package io.leasehold.raft.storage;
 import static io.leasehold.raft.storage.Stores.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.VersionedKeyValue;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 class ReadAheadTest {
-  private static final KeyRange RANGE = KeyRange.prefix(Bytes.utf8("r/"));
+  private static final KeyBounds RANGE = KeyBounds.prefix(ByteArray.utf8("r/"));
   private static final int KEYS = 100;
 
   /** At which all keys are put. */
@@ -41,7 +41,7 @@ class ReadAheadTest {
     for (int i = 0; i < KEYS; i++) {
       events.add(put(key(i), PUT));
     }
-    events.add(put(Bytes.utf8("z"), PUT));
+    events.add(put(ByteArray.utf8("z"), PUT));
     store.keys().write(PUT, events);
     commit(store);
   }
@@ -52,12 +52,12 @@ class ReadAheadTest {
     awaitRead();
     store.keys().write(PUT + 1, List.of(new KeyEvent.Deleted(key(3), PUT + 1)));
     commit(store);
-    Bytes fresh = Bytes.utf8("r/fresh");
-    store.keys().write(PUT + 2, List.of(put(fresh, PUT + 2), put(Bytes.utf8("a"), PUT + 2)));
-    List<Bytes> visited = new ArrayList<>();
+    ByteArray fresh = ByteArray.utf8("r/fresh");
+    store.keys().write(PUT + 2, List.of(put(fresh, PUT + 2), put(ByteArray.utf8("a"), PUT + 2)));
+    List<ByteArray> visited = new ArrayList<>();
     KeyView rows = store.keys().pending();
     assertThat(visit(RANGE, false, keyValue -> visited.add(keyValue.key()))).isNull();
-    List<Bytes> expected = new ArrayList<>();
+    List<ByteArray> expected = new ArrayList<>();
     rows.forEach(RANGE, PUT + 2, keyValue -> expected.add(keyValue.key()));
     assertThat(visited).isEqualTo(expected).hasSize(KEYS).contains(fresh).doesNotContain(key(3));
   }
@@ -67,10 +67,10 @@ class ReadAheadTest {
     ahead.begin(RANGE, true);
     awaitRead();
     List<VersionedKeyValue> visited = new ArrayList<>();
-    KeyRange left = visit(RANGE, true, keyValue -> visited.add(keyValue) && visited.size() < 5);
+    KeyBounds left = visit(RANGE, true, keyValue -> visited.add(keyValue) && visited.size() < 5);
     assertThat(left).isNull();
     assertThat(visited).hasSize(5);
-    assertThat(visited.get(4).value()).isEqualTo(Bytes.utf8("v"));
+    assertThat(visited.get(4).value()).isEqualTo(ByteArray.utf8("v"));
   }
 
   @Test
@@ -78,7 +78,7 @@ class ReadAheadTest {
     assertThat(visit(RANGE, false, keyValue -> true)).isEqualTo(RANGE);
     ahead.begin(RANGE, false);
     awaitRead();
-    KeyRange other = KeyRange.prefix(Bytes.utf8("r"));
+    KeyBounds other = KeyBounds.prefix(ByteArray.utf8("r"));
     assertThat(visit(other, false, keyValue -> true)).isEqualTo(other);
     assertThat(visit(RANGE, true, keyValue -> true)).as("values").isEqualTo(RANGE);
     assertThat(visit(RANGE, false, keyValue -> true)).isNull();
@@ -92,7 +92,7 @@ class ReadAheadTest {
     store.whenReadAhead(RANGE, () -> read.complete(null));
     read.get(30, TimeUnit.SECONDS);
     for (int i = 0; i < 2; i++) { // from memory, and from the disk
-      List<Bytes> visited = new ArrayList<>();
+      List<ByteArray> visited = new ArrayList<>();
       store
           .keys()
           .pending()
@@ -131,8 +131,8 @@ class ReadAheadTest {
         .isEqualTo(RANGE);
   }
 
-  private @Nullable KeyRange visit(
-      KeyRange range, boolean wantsValues, KeyView.Visitor<VersionedKeyValue> visitor) {
+  private @Nullable KeyBounds visit(
+      KeyBounds range, boolean wantsValues, KeyView.Visitor<VersionedKeyValue> visitor) {
     return ahead.visit(range, wantsValues, store.keys().pending(), EndedLeases.NONE, visitor);
   }
 
@@ -142,11 +142,12 @@ class ReadAheadTest {
     read.get(30, TimeUnit.SECONDS);
   }
 
-  private static KeyEvent put(Bytes key, long revision) {
-    return new KeyEvent.Put(new VersionedKeyValue(key, Bytes.utf8("v"), revision, revision, 1, 0));
+  private static KeyEvent put(ByteArray key, long revision) {
+    return new KeyEvent.Put(
+        new VersionedKeyValue(key, ByteArray.utf8("v"), revision, revision, 1, 0));
   }
 
-  private static Bytes key(int i) {
-    return Bytes.utf8(String.format(Locale.ROOT, "r/%05d", i));
+  private static ByteArray key(int i) {
+    return ByteArray.utf8(String.format(Locale.ROOT, "r/%05d", i));
   }
 }

@@ -6,7 +6,7 @@ import io.leasehold.core.auth.User;
 import io.leasehold.core.command.Description;
 import io.leasehold.core.event.StoredEvents;
 import io.leasehold.core.key.Attachment;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyReading;
 import io.leasehold.core.key.VersionedKeyValue;
@@ -66,8 +66,8 @@ class RecordedRowsTest {
   @Test
   void attachmentsAreReadAsTheyWereWrittenCommittedOrNot() {
     Attachment described =
-        new Attachment(Bytes.utf8("a"), 2, 1_800_000_000_000L, Bytes.utf8("web-3"));
-    Attachment plain = Attachment.of(Bytes.utf8("b"));
+        new Attachment(ByteArray.utf8("a"), 2, 1_800_000_000_000L, ByteArray.utf8("web-3"));
+    Attachment plain = Attachment.of(ByteArray.utf8("b"));
     try (RocksStateStore store = RocksStateStore.open(dir.resolve("state"))) {
       put(store, 2, described.key());
       store.keys().attach(LEASE, described);
@@ -93,9 +93,9 @@ class RecordedRowsTest {
     }
   }
 
-  private static void put(RocksStateStore store, long revision, Bytes key) {
+  private static void put(RocksStateStore store, long revision, ByteArray key) {
     VersionedKeyValue keyValue =
-        new VersionedKeyValue(key, Bytes.EMPTY, revision, revision, 1, LEASE);
+        new VersionedKeyValue(key, ByteArray.EMPTY, revision, revision, 1, LEASE);
     store.keys().write(revision, List.of(new KeyEvent.Put(keyValue)));
   }
 
@@ -109,18 +109,18 @@ class RecordedRowsTest {
   void eventsAreReadBackwardsAndDeletedInRanges() {
     try (RocksStateStore store = RocksStateStore.open(dir.resolve("state"))) {
       for (int index = 1; index <= 9; index++) {
-        store.putEvents(index, Bytes.utf8("event " + index));
+        store.putEvents(index, ByteArray.utf8("event " + index));
         store.commit(index, 1);
       }
       assertThat(store.eventsBefore(Long.MAX_VALUE, 1))
-          .containsExactly(new StoredEvents(9, Bytes.utf8("event 9")));
+          .containsExactly(new StoredEvents(9, ByteArray.utf8("event 9")));
       assertThat(store.eventsBefore(9, 14)).extracting(StoredEvents::index).containsExactly(8L, 7L);
       store.deleteEvents(1, 6);
       store.commit(10, 1);
       assertThat(store.eventsBefore(Long.MAX_VALUE, 1000))
           .extracting(StoredEvents::index)
           .containsExactly(9L, 8L, 7L, 6L);
-      store.putEvents(-3, Bytes.utf8("before a restore"));
+      store.putEvents(-3, ByteArray.utf8("before a restore"));
       store.commit(11, 1);
       List<Long> inOrder = new ArrayList<>();
       store.forEachEvents((index, record) -> inOrder.add(index));
@@ -133,13 +133,13 @@ class RecordedRowsTest {
   void eventsAreReadAsTheyWereWrittenLastCommittedOrNot() {
     try (RocksStateStore store = RocksStateStore.open(dir.resolve("state"))) {
       for (int index = 1; index <= 6; index++) {
-        store.putEvents(index, Bytes.utf8("event " + index));
+        store.putEvents(index, ByteArray.utf8("event " + index));
       }
       assertThat(texts(store.events(2, 4))).containsExactly("event 2", "event 3");
       store.commit(6, 1);
-      store.putEvents(7, Bytes.utf8("event 7"));
+      store.putEvents(7, ByteArray.utf8("event 7"));
       store.deleteEvents(1, 5);
-      store.putEvents(1, Bytes.utf8("events 1 to 4"));
+      store.putEvents(1, ByteArray.utf8("events 1 to 4"));
       store.deleteEvents(6, 7);
       assertThat(texts(store.events(1, 8))).containsExactly("events 1 to 4", "event 5", "event 7");
       assertThat(texts(store.events(2, 6))).containsExactly("event 5");

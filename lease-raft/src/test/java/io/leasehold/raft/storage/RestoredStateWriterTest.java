@@ -15,21 +15,21 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Description;
 import io.leasehold.core.command.LeaseIds;
 import io.leasehold.core.command.LoggedCommand;
-import io.leasehold.core.command.Millis;
 import io.leasehold.core.command.Outcome;
+import io.leasehold.core.command.RemainingTimes;
 import io.leasehold.core.command.RequestId;
 import io.leasehold.core.command.RevokeCause;
 import io.leasehold.core.event.ClusterEvent;
 import io.leasehold.core.event.EndCause;
 import io.leasehold.core.event.EventReader;
 import io.leasehold.core.key.Attachment;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyReading;
 import io.leasehold.core.key.RandomCommands;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.lease.Holder;
@@ -112,7 +112,7 @@ class RestoredStateWriterTest {
         Path one;
         Path other;
         try (StateCopy copy = store.copy(CLUSTER_ID, Long.MAX_VALUE)) {
-          assertThat(copy.moment().revision()).isEqualTo(machine.revision());
+          assertThat(copy.summary().revision()).isEqualTo(machine.revision());
           one = restored("one-" + seed, copy);
           other = restored("other-" + seed, copy);
         }
@@ -153,7 +153,7 @@ class RestoredStateWriterTest {
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("state"))) {
       LeaseStateMachine machine = machine(store);
       machine.apply(1, new Command.Grant(7, 60_000));
-      machine.apply(1, new Command.Checkpoint(LeaseIds.of(7), Millis.of(5_000), 90_000, 1));
+      machine.apply(1, new Command.Checkpoint(LeaseIds.of(7), RemainingTimes.of(5_000), 90_000, 1));
       machine.apply(1, new Command.RegisterMember("n1", "00ff", List.of(), false));
       Membership founder = Membership.ofFounder(7, "n1", "a:1", "http://a:1");
       machine.apply(1, new Command.ChangeMembers(new MemberChange.Found(List.of(founder))));
@@ -181,7 +181,7 @@ class RestoredStateWriterTest {
           List.of(
               new AuthChange.AddUser("root", "hash"),
               new AuthChange.GrantRole("root", "root"),
-              new AuthChange.Enable(AuthMode.ON, Bytes.utf8("secret")))) {
+              new AuthChange.Enable(AuthMode.ON, ByteArray.utf8("secret")))) {
         assertThat(machine.apply(1, new Command.ChangeAuth(change)))
             .isInstanceOf(Outcome.AuthAnswered.class);
       }
@@ -190,7 +190,7 @@ class RestoredStateWriterTest {
           RocksStateStore restored = RocksStateStore.open(restored("restored", copy))) {
         AuthState auth = machine(restored).auth();
         assertThat(auth.mode()).isEqualTo(AuthMode.ON);
-        assertThat(auth.tokenKey()).isEqualTo(Bytes.utf8("secret"));
+        assertThat(auth.tokenKey()).isEqualTo(ByteArray.utf8("secret"));
         assertThat(List.copyOf(auth.users())).isEqualTo(List.copyOf(machine.auth().users()));
         assertThat(auth.revision()).isGreaterThan(machine.auth().revision() + 100_000);
       }
@@ -241,8 +241,8 @@ class RestoredStateWriterTest {
           RocksStateStore second = RocksStateStore.open(restored("second", copy))) {
         LeaseStateMachine restored = machine(second);
         assertThat(restored.leases().get(7).holder()).isEqualTo(web);
-        assertThat(second.keys().attachment(7, Bytes.utf8("held")))
-            .isEqualTo(new Attachment(Bytes.utf8("held"), 2, 0, Bytes.utf8("web")));
+        assertThat(second.keys().attachment(7, ByteArray.utf8("held")))
+            .isEqualTo(new Attachment(ByteArray.utf8("held"), 2, 0, ByteArray.utf8("web")));
         apply(restored, 2, new Command.CompleteRestore(5_000));
         apply(restored, 3, new Command.Revoke(LeaseIds.of(7), RevokeCause.EXPIRED, 1));
         commit(second);
@@ -256,7 +256,7 @@ class RestoredStateWriterTest {
                     web,
                     EndCause.EXPIRED,
                     ClientIdentity.NONE,
-                    List.of(new Attachment(Bytes.utf8("held"), 2, 0, Bytes.utf8("web")))));
+                    List.of(new Attachment(ByteArray.utf8("held"), 2, 0, ByteArray.utf8("web")))));
         assertThat(machine(second).stateHash()).isEqualTo(restored.stateHash());
       }
     }
@@ -277,7 +277,9 @@ class RestoredStateWriterTest {
 
   private static Command put(String key, long leaseId) {
     return new Command.Transact(
-        Txn.of(new TxnOp.Put(Bytes.utf8(key), Bytes.utf8("web"), leaseId, false, false, false)));
+        Transaction.of(
+            new TxnOp.Put(
+                ByteArray.utf8(key), ByteArray.utf8("web"), leaseId, false, false, false)));
   }
 
   private static List<ClusterEvent> events(RocksStateStore store) {
@@ -313,11 +315,13 @@ class RestoredStateWriterTest {
   void copyTellsOfTheLastRevisionThoughItDeletedAKey() throws IOException {
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("state"))) {
       LeaseStateMachine machine = machine(store);
-      Bytes key = Bytes.utf8("a");
+      ByteArray key = ByteArray.utf8("a");
       machine.apply(
-          1, new Command.Transact(Txn.of(new TxnOp.Put(key, key, 0, false, false, false))));
+          1, new Command.Transact(Transaction.of(new TxnOp.Put(key, key, 0, false, false, false))));
       machine.apply(
-          1, new Command.Transact(Txn.of(new TxnOp.DeleteRange(KeyRange.single(key), false))));
+          1,
+          new Command.Transact(
+              Transaction.of(new TxnOp.DeleteRange(KeyBounds.single(key), false))));
       commit(store);
       List<KeyEvent> changes = new ArrayList<>();
       try (StateCopy copy = store.copy(CLUSTER_ID, Long.MAX_VALUE)) {
@@ -333,7 +337,7 @@ class RestoredStateWriterTest {
     try (RocksStateStore store = RocksStateStore.open(dir)) {
       commit(store);
       try (StateCopy copy = store.copy(CLUSTER_ID, Long.MAX_VALUE)) {
-        assertThat(copy.moment().revision()).isEqualTo(1);
+        assertThat(copy.summary().revision()).isEqualTo(1);
         assertThat(files()).hasSize(2);
       }
       assertThat(files()).containsExactly("state");

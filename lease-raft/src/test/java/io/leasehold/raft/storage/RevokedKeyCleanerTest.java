@@ -7,7 +7,7 @@ import static io.leasehold.raft.storage.Stores.events;
 import static io.leasehold.raft.storage.Stores.isCleanedUp;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.HistoryHash;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyReading;
@@ -29,7 +29,7 @@ class RevokedKeyCleanerTest {
   private static final long OTHER_LEASE = 78;
 
   /** Some pieces, the last not whole. */
-  private static final int KEYS = 5 * RevokedKeyCleaner.PIECE_KEYS + 7;
+  private static final int KEYS = 5 * RevokedKeyCleaner.BATCH_KEYS + 7;
 
   /** At which the keys are put, and the one after it, at which they end. */
   private static final long PUT = 2;
@@ -69,13 +69,13 @@ class RevokedKeyCleanerTest {
 
   @Test
   void theRowsAreInTheEndThoseOfKeysDeletedOneByOne() {
-    HistoryHash swept;
+    HistoryHash cleaned;
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("swept"))) {
       endLease(store);
       awaitCleanedUp(store);
       commit(store);
       try (KeyReading reading = store.openKeys()) {
-        swept = reading.hash(ENDED);
+        cleaned = reading.hash(ENDED);
       }
     }
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("named"))) {
@@ -88,7 +88,7 @@ class RevokedKeyCleanerTest {
       store.keys().detachAll(LEASE);
       commit(store);
       try (KeyReading reading = store.openKeys()) {
-        assertThat(reading.hash(ENDED)).isEqualTo(swept);
+        assertThat(reading.hash(ENDED)).isEqualTo(cleaned);
         checkEnded(reading);
       }
     }
@@ -115,7 +115,7 @@ class RevokedKeyCleanerTest {
     try (Database database = Database.open(dir)) {
       StoredKeys stored = new StoredKeys(database);
       assertThat(stored.countCurrent(ALL)).isEqualTo(1);
-      List<Bytes> attached = new ArrayList<>();
+      List<ByteArray> attached = new ArrayList<>();
       stored.forEachAttached(LEASE, attached::add);
       assertThat(attached).isEmpty();
       List<KeyEvent> events = new ArrayList<>();
@@ -181,11 +181,11 @@ class RevokedKeyCleanerTest {
         if (isCommittedBetween) {
           commit(store);
         }
-        Bytes again = key(3);
-        Bytes fresh = Bytes.utf8("l/fresh");
+        ByteArray again = key(3);
+        ByteArray fresh = ByteArray.utf8("l/fresh");
         put(store, ENDED + 1, again, LEASE);
         put(store, ENDED + 2, fresh, LEASE);
-        for (int look = 0; look < 2; look++) {
+        for (int check = 0; check < 2; check++) {
           KeyView pending = store.keys().pending();
           assertThat(attached(pending)).containsExactly(again, fresh);
           assertThat(pending.count(ALL, ENDED + 2)).isEqualTo(3);
@@ -204,7 +204,7 @@ class RevokedKeyCleanerTest {
 
   @Test
   void leasesThatFindNoRoomToWaitEndAtOnce() {
-    int leases = EndedLeases.UNSWEPT_MAX + 2;
+    int leases = EndedLeases.PENDING_MAX + 2;
     long lastRevision = 1 + 2L * leases;
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("state"))) {
       for (int i = 0; i < leases; i++) {
@@ -251,13 +251,13 @@ class RevokedKeyCleanerTest {
       put(store, ENDED + 1, key(0), 0);
       store.keys().compact(ENDED + 1);
       commit(store);
-      assertThat(RocksKeyStoreTest.scrubbed(store, ENDED + 1)).isTrue();
+      assertThat(RocksKeyStoreTest.purged(store, ENDED + 1)).isTrue();
       assertThat(isCleanedUp(store)).isTrue();
     }
     try (Database database = Database.open(dir)) {
-      List<Bytes> left = new ArrayList<>();
+      List<ByteArray> left = new ArrayList<>();
       new StoredKeys(database).forEachVersion(row -> left.add(KeyCodec.keyOfVersion(row.key())));
-      assertThat(left).containsExactly(key(0), Bytes.utf8("z"));
+      assertThat(left).containsExactly(key(0), ByteArray.utf8("z"));
     }
   }
 
@@ -276,7 +276,7 @@ class RevokedKeyCleanerTest {
     assertThat(view.count(ALL, ENDED)).isEqualTo(1);
     List<VersionedKeyValue> alive = new ArrayList<>();
     view.forEach(ALL, ENDED, alive::add);
-    assertThat(alive).extracting(VersionedKeyValue::key).containsExactly(Bytes.utf8("z"));
+    assertThat(alive).extracting(VersionedKeyValue::key).containsExactly(ByteArray.utf8("z"));
   }
 
   private static void checkEvents(KeyView view) {
@@ -296,8 +296,8 @@ class RevokedKeyCleanerTest {
     assertThat(first).isEqualTo(events.subList(0, 2));
   }
 
-  private static List<Bytes> attached(KeyView view) {
-    List<Bytes> attached = new ArrayList<>();
+  private static List<ByteArray> attached(KeyView view) {
+    List<ByteArray> attached = new ArrayList<>();
     view.forEachAttached(LEASE, attached::add);
     return attached;
   }
@@ -318,7 +318,7 @@ class RevokedKeyCleanerTest {
     for (int i = 0; i < KEYS; i++) {
       events.add(event(key(i), PUT, LEASE));
     }
-    events.add(event(Bytes.utf8("z"), PUT, 0));
+    events.add(event(ByteArray.utf8("z"), PUT, 0));
     keys.write(PUT, events);
     for (int i = 0; i < KEYS; i++) {
       keys.attach(LEASE, key(i));
@@ -326,19 +326,19 @@ class RevokedKeyCleanerTest {
     commit(store);
   }
 
-  private static void put(RocksStateStore store, long revision, Bytes key, long leaseId) {
+  private static void put(RocksStateStore store, long revision, ByteArray key, long leaseId) {
     store.keys().write(revision, List.of(event(key, revision, leaseId)));
     if (leaseId != 0) {
       store.keys().attach(leaseId, key);
     }
   }
 
-  private static KeyEvent event(Bytes key, long revision, long leaseId) {
+  private static KeyEvent event(ByteArray key, long revision, long leaseId) {
     return new KeyEvent.Put(
-        new VersionedKeyValue(key, Bytes.utf8("v" + revision), revision, revision, 1, leaseId));
+        new VersionedKeyValue(key, ByteArray.utf8("v" + revision), revision, revision, 1, leaseId));
   }
 
-  private static Bytes key(int i) {
-    return Bytes.utf8(String.format(Locale.ROOT, "l/%05d", i));
+  private static ByteArray key(int i) {
+    return ByteArray.utf8(String.format(Locale.ROOT, "l/%05d", i));
   }
 }

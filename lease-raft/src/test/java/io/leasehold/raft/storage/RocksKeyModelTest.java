@@ -35,10 +35,10 @@ class RocksKeyModelTest {
     long first = only >= 0 ? only : 1;
     long last = only >= 0 ? only : RUNS;
     for (long seed = first; seed <= last; seed++) {
-      int pieceKeys = seed % 2 == 0 ? 1 : RevokedKeyCleaner.PIECE_KEYS;
+      int batchKeys = seed % 2 == 0 ? 1 : RevokedKeyCleaner.BATCH_KEYS;
       int repeatedBytesMax = REPEATED_BYTES_MAX.get((int) (seed / 2 % REPEATED_BYTES_MAX.size()));
       CurrentRows currentRows = new CurrentRows(new Random(seed)::nextBoolean, repeatedBytesMax);
-      try (OnRocks tested = new OnRocks(root.resolve("state-" + seed), pieceKeys, currentRows)) {
+      try (OnRocks tested = new OnRocks(root.resolve("state-" + seed), batchKeys, currentRows)) {
         new KeyModelRun(seed, tested).run(COMMANDS);
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError("replay: -Dtest=RocksKeyModelTest -Dkeys.seed=" + seed, e);
@@ -50,8 +50,8 @@ class RocksKeyModelTest {
     private final RocksStateStore store;
     private KeyReading reading;
 
-    OnRocks(Path dir, int pieceKeys, CurrentRows currentRows) {
-      store = RocksStateStore.open(dir, pieceKeys, currentRows);
+    OnRocks(Path dir, int batchKeys, CurrentRows currentRows) {
+      store = RocksStateStore.open(dir, batchKeys, currentRows);
       reading = store.openKeys();
     }
 

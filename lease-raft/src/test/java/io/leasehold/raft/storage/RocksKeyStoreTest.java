@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.core.command.Alarm;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.HistoryHash;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyReading;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.VersionedKeyValue;
@@ -42,7 +42,7 @@ class RocksKeyStoreTest {
 
   @Test
   void keysHistoryAttachmentsAndNumbersAreThereAfterReopening() {
-    Bytes odd = Bytes.wrap(new byte[] {0, (byte) 0xff, 0});
+    ByteArray odd = ByteArray.wrap(new byte[] {0, (byte) 0xff, 0});
     VersionedKeyValue first = keyValue(key(1), "a", 2, 2, 1, LEASE);
     VersionedKeyValue second = keyValue(key(1), "b", 2, 3, 2, LEASE);
     VersionedKeyValue other = keyValue(odd, "", 2, 2, 1, 0);
@@ -129,7 +129,7 @@ class RocksKeyStoreTest {
         List<KeyEvent> puts = new ArrayList<>();
         for (long lease : leases) {
           for (int i = 0; i < count; i++) {
-            Bytes key = Bytes.utf8(lease + "/" + i);
+            ByteArray key = ByteArray.utf8(lease + "/" + i);
             puts.add(new KeyEvent.Put(keyValue(key, "v", 2, 2, 1, lease)));
             store.keys().attach(lease, key);
           }
@@ -225,7 +225,7 @@ class RocksKeyStoreTest {
       put(store, 3, key(3));
       store.commit(1, 1);
       put(store, 4, key(5));
-      List<Bytes> visited = new ArrayList<>();
+      List<ByteArray> visited = new ArrayList<>();
       KeyView view = store.keys().pending();
       view.forEach(
           ALL,
@@ -253,7 +253,7 @@ class RocksKeyStoreTest {
         store.keys().write(11, List.of(new KeyEvent.Deleted(key(1), 11)));
         store.keys().compact(11);
         store.commit(2, 1);
-        assertThat(scrubbed(store, 11)).isTrue();
+        assertThat(purged(store, 11)).isTrue();
         assertThat(reading.revision()).isEqualTo(10);
         assertThat(reading.compactedRevision()).isZero();
         assertThat(keys(reading, ALL, 10)).hasSize(1);
@@ -284,7 +284,7 @@ class RocksKeyStoreTest {
       store.commit(1, 1);
       store.keys().compact(6);
       store.commit(2, 1);
-      assertThat(scrubbed(store, 6)).isTrue();
+      assertThat(purged(store, 6)).isTrue();
     }
     assertThat(versions(dir())).containsExactly("k1@8", "k1@7", "k1@4", "k3@6");
     assertThat(historyRevisions(dir())).containsExactly(6L, 7L, 8L);
@@ -292,7 +292,7 @@ class RocksKeyStoreTest {
       assertThat(keys(store.keys().pending(), ALL, 6)).hasSize(2);
       store.keys().compact(8);
       store.commit(3, 1);
-      assertThat(scrubbed(store, 8)).isTrue();
+      assertThat(purged(store, 8)).isTrue();
     }
     assertThat(versions(dir())).containsExactly("k1@8", "k3@6");
     assertThat(historyRevisions(dir())).containsExactly(8L);
@@ -306,7 +306,7 @@ class RocksKeyStoreTest {
       }
       store.keys().compact(4_000);
       store.commit(1, 1);
-      assertThat(scrubbed(store, 4_000)).isTrue();
+      assertThat(purged(store, 4_000)).isTrue();
     }
     assertThat(versions(dir()))
         .containsExactly("k1@3999", "k1000@1000", "k2000@2000", "k3000@3000", "k4000@4000");
@@ -327,12 +327,12 @@ class RocksKeyStoreTest {
     AtomicBoolean told = new AtomicBoolean();
     for (int cuts = 0; cuts < 3; cuts++) {
       try (RocksStateStore store = RocksStateStore.open(dir())) {
-        store.whenScrubbed(revisions + 1, done -> told.set(!done));
+        store.whenPurged(revisions + 1, done -> told.set(!done));
       }
       assertThat(told.getAndSet(false)).isTrue();
     }
     try (RocksStateStore store = RocksStateStore.open(dir())) {
-      assertThat(scrubbed(store, revisions)).isTrue();
+      assertThat(purged(store, revisions)).isTrue();
       try (KeyReading reading = store.openKeys()) {
         assertThat(reading.count(ALL, revisions)).isEqualTo(keys);
       }
@@ -343,17 +343,17 @@ class RocksKeyStoreTest {
 
   @Test
   void c106_theHashDoesNotDependOnHowFarScrubbingHasCome() throws Exception {
-    HistoryHash scrubbed;
+    HistoryHash purged;
     HistoryHash untouched;
     try (RocksStateStore store = RocksStateStore.open(dir())) {
       writeSome(store);
       store.keys().compact(20);
       store.commit(2, 1);
-      assertThat(scrubbed(store, 20)).isTrue();
+      assertThat(purged(store, 20)).isTrue();
       try (KeyReading reading = store.openKeys()) {
-        scrubbed = reading.hash(25);
-        assertThat(reading.hash(26).hash()).isNotEqualTo(scrubbed.hash());
-        assertThat(reading.hash(20).hash()).isNotEqualTo(scrubbed.hash());
+        purged = reading.hash(25);
+        assertThat(reading.hash(26).hash()).isNotEqualTo(purged.hash());
+        assertThat(reading.hash(20).hash()).isNotEqualTo(purged.hash());
       }
     }
     Path other = temp.resolve("other");
@@ -365,7 +365,7 @@ class RocksKeyStoreTest {
       new StoredKeys(database).forEachVersion(hash::add);
       untouched = new HistoryHash(hash.value(), 20, 25);
     }
-    assertThat(scrubbed).isEqualTo(untouched);
+    assertThat(purged).isEqualTo(untouched);
   }
 
   private static void writeSome(RocksStateStore store) {
@@ -432,7 +432,7 @@ class RocksKeyStoreTest {
     assertEnded(reading);
     assertThatThrownBy(store::openKeys).isInstanceOf(StateStoreException.class);
     AtomicReference<Boolean> told = new AtomicReference<>();
-    store.whenScrubbed(0, told::set);
+    store.whenPurged(0, told::set);
     assertThat(told).hasValue(false);
   }
 
@@ -522,7 +522,7 @@ class RocksKeyStoreTest {
       put(store, 3, key(1));
       store.keys().compact(3);
       store.commit(2, 1);
-      assertThat(scrubbed(store, 3)).isFalse();
+      assertThat(purged(store, 3)).isFalse();
       assertDamaged(() -> store.commit(3, 1), "ends early");
     }
   }
@@ -556,16 +556,16 @@ class RocksKeyStoreTest {
 
   // ---------------------------------------------------------------- words
 
-  private static Bytes key(int number) {
-    return Bytes.utf8("k" + number);
+  private static ByteArray key(int number) {
+    return ByteArray.utf8("k" + number);
   }
 
   private static VersionedKeyValue keyValue(
-      Bytes key, String value, long create, long mod, long version, long leaseId) {
-    return new VersionedKeyValue(key, Bytes.utf8(value), create, mod, version, leaseId);
+      ByteArray key, String value, long create, long mod, long version, long leaseId) {
+    return new VersionedKeyValue(key, ByteArray.utf8(value), create, mod, version, leaseId);
   }
 
-  private static void put(RocksStateStore store, long revision, Bytes key) {
+  private static void put(RocksStateStore store, long revision, ByteArray key) {
     VersionedKeyValue before = store.keys().pending().get(key, revision);
     VersionedKeyValue now =
         before == null
@@ -575,13 +575,13 @@ class RocksKeyStoreTest {
     store.keys().write(revision, List.of(new KeyEvent.Put(now)));
   }
 
-  static boolean scrubbed(RocksStateStore store, long revision) throws Exception {
+  static boolean purged(RocksStateStore store, long revision) throws Exception {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
-    store.whenScrubbed(revision, done::complete);
+    store.whenPurged(revision, done::complete);
     return done.get(30, TimeUnit.SECONDS);
   }
 
-  private static List<VersionedKeyValue> keys(KeyView view, KeyRange range, long revision) {
+  private static List<VersionedKeyValue> keys(KeyView view, KeyBounds range, long revision) {
     List<VersionedKeyValue> keys = new ArrayList<>();
     view.forEach(range, revision, keys::add);
     return keys;
@@ -593,8 +593,8 @@ class RocksKeyStoreTest {
     return events;
   }
 
-  private static List<Bytes> attached(KeyView view, long leaseId) {
-    List<Bytes> keys = new ArrayList<>();
+  private static List<ByteArray> attached(KeyView view, long leaseId) {
+    List<ByteArray> keys = new ArrayList<>();
     view.forEachAttached(leaseId, keys::add);
     return keys;
   }
@@ -617,10 +617,10 @@ class RocksKeyStoreTest {
     List<Long> revisions = new ArrayList<>();
     try (Database database = Database.open(dir)) {
       database.read(
-          (db, moment) -> {
+          (db, readOptions) -> {
             byte[] end = KeyCodec.afterKind(StateCodec.KIND_HISTORY);
             try (RowIterator rows =
-                new RowIterator(db, moment, new byte[] {StateCodec.KIND_HISTORY}, end)) {
+                new RowIterator(db, readOptions, new byte[] {StateCodec.KIND_HISTORY}, end)) {
               for (; rows.isAtRow(); rows.next()) {
                 revisions.add(KeyCodec.revisionOfHistory(rows.key()));
               }

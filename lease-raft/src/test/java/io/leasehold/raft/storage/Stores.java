@@ -2,16 +2,16 @@ package io.leasehold.raft.storage;
 
 import static io.leasehold.core.Polling.await;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyView;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Commits and reads state stores in tests. */
 final class Stores {
-  static final KeyRange ALL = new KeyRange(Bytes.EMPTY, null);
+  static final KeyBounds ALL = new KeyBounds(ByteArray.EMPTY, null);
 
   private Stores() {}
 

@@ -23,15 +23,15 @@ final class HandshakeLimiterTest {
     assertThat(take(1001)).isEqualTo(Turn.LATER);
     assertThat(take(1002)).isEqualTo(Turn.LATER);
     assertThat(begun).isEmpty();
-    turns.giveBack();
+    turns.release();
     assertThat(begun).containsExactly(1001);
-    turns.giveBack();
+    turns.release();
     assertThat(begun).containsExactly(1001, 1002);
-    assertThat(turns.underWay()).isEqualTo(HandshakeLimiter.RUNNING_MAX);
+    assertThat(turns.inProgress()).isEqualTo(HandshakeLimiter.RUNNING_MAX);
     for (int i = 0; i < HandshakeLimiter.RUNNING_MAX; i++) {
-      turns.giveBack();
+      turns.release();
     }
-    assertThat(turns.underWay()).isZero();
+    assertThat(turns.inProgress()).isZero();
     assertThat(take(1)).isEqualTo(Turn.NOW);
   }
 
@@ -41,7 +41,7 @@ final class HandshakeLimiterTest {
       assertThat(take(i)).isNotEqualTo(Turn.NEVER);
     }
     assertThat(take(0)).isEqualTo(Turn.NEVER);
-    turns.giveBack();
+    turns.release();
     assertThat(take(0)).isEqualTo(Turn.LATER);
   }
 }

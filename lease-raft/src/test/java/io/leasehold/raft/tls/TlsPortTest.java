@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests which clients can reach a gRPC server on a TLS port. */
 @Timeout(120)
 final class TlsPortTest {
-  private static final String NOBODY = "nobody";
+  private static final String NO_RESPONSE = "nobody";
   private static final long CALL_SECONDS = 10;
 
   @TempDir Path home;
@@ -95,7 +95,7 @@ final class TlsPortTest {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
         ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
       ClientCertificate certificate = ClientCertificate.of(call.getAttributes());
-      caller.set(certificate == null ? NOBODY : certificate.commonName());
+      caller.set(certificate == null ? NO_RESPONSE : certificate.commonName());
       return next.startCall(call, headers);
     }
   }
@@ -148,8 +148,8 @@ final class TlsPortTest {
   }
 
   private void lookTwice() {
-    port.look();
-    port.look();
+    port.check();
+    port.check();
   }
 
   @Test
@@ -163,13 +163,13 @@ final class TlsPortTest {
     Credentials stranger = files.issue("web", Usage.CLIENT);
     assertThatThrownBy(() -> callAs(stranger, trusted)).isInstanceOf(StatusRuntimeException.class);
     assertThat(port.handshakes()).isGreaterThanOrEqualTo(1);
-    assertThat(port.handshakesUnderWay()).isZero();
+    assertThat(port.handshakesInProgress()).isZero();
   }
 
   @Test
   void clientIsAnonymousWhenNoCertificateIsRequested() throws Exception {
     serve(files.settings().withoutClientCertificates(), false);
-    assertThat(callAs(null, files.authority())).isEqualTo(NOBODY);
+    assertThat(callAs(null, files.authority())).isEqualTo(NO_RESPONSE);
   }
 
   @Test
@@ -263,7 +263,7 @@ final class TlsPortTest {
     ManagedChannel plain =
         NettyChannelBuilder.forAddress("127.0.0.1", server.getPort()).usePlaintext().build();
     call(plain);
-    assertThat(caller.get()).isEqualTo(NOBODY);
+    assertThat(caller.get()).isEqualTo(NO_RESPONSE);
     assertThat(port.plainTextConnections()).isEqualTo(1);
     plain.shutdownNow();
     assertThat(plain.awaitTermination(CALL_SECONDS, TimeUnit.SECONDS)).isTrue();

@@ -7,7 +7,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.ConnectionLimit;
-import io.leasehold.raft.NativeLoops;
+import io.leasehold.raft.NettyEventLoops;
 import io.leasehold.raft.tls.TlsPort;
 import io.leasehold.server.http.HttpConnection;
 import io.leasehold.server.http.HttpService;
@@ -29,7 +29,7 @@ public final class AdminPort implements AutoCloseable {
   private final HttpService pages;
   private final @Nullable TlsPort tls;
   private final NanoClock clock;
-  private final EventLoopGroup loop = NativeLoops.group("admin", 1);
+  private final EventLoopGroup loop = NettyEventLoops.group("admin", 1);
   private final List<Channel> listening = new ArrayList<>();
 
   /**
@@ -47,7 +47,7 @@ public final class AdminPort implements AutoCloseable {
         new ServerBootstrap()
             .group(loop)
             .channelFactory(
-                NativeLoops.serverChannels(ConnectionLimit.ofProcess("metrics port", clock)))
+                NettyEventLoops.serverChannels(ConnectionLimit.ofProcess("metrics port", clock)))
             .childHandler(
                 new ChannelInitializer<Channel>() {
                   @Override

@@ -39,7 +39,7 @@ public final class TlsGauges {
         tls,
         "leasehold.tls.handshakes.under.way",
         "TLS handshakes that are under way or wait for their turn.",
-        TlsPort::handshakesUnderWay);
+        TlsPort::handshakesInProgress);
     gauge(
         registry,
         port,

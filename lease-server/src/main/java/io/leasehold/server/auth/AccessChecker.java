@@ -3,11 +3,11 @@ package io.leasehold.server.auth;
 import io.leasehold.core.auth.AccessRules;
 import io.leasehold.core.auth.AuthMode;
 import io.leasehold.core.auth.AuthState;
-import io.leasehold.core.auth.Denial;
+import io.leasehold.core.auth.DenialReason;
 import io.leasehold.core.auth.RequiredPermission;
 import io.leasehold.core.auth.Verb;
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.LeaseTable;
@@ -30,7 +30,7 @@ public final class AccessChecker {
         }
 
         @Override
-        public @Nullable Bytes nextAttached(long leaseId, Bytes from) {
+        public @Nullable ByteArray nextAttached(long leaseId, ByteArray from) {
           return null;
         }
       };
@@ -62,7 +62,7 @@ public final class AccessChecker {
   }
 
   /** Returns why some keys may not be read; null when they may. */
-  public @Nullable EtcdError readRefusal(Caller caller, KeyRange range) {
+  public @Nullable EtcdError readRefusal(Caller caller, KeyBounds range) {
     return refusal(caller, List.of(new RequiredPermission.Keys(Verb.READ, range)));
   }
 
@@ -76,23 +76,23 @@ public final class AccessChecker {
   }
 
   /** Evaluates permissions even while they are not enforced. */
-  @Nullable Denial decide(Caller caller, List<RequiredPermission> needs, KeyView view) {
+  @Nullable DenialReason decide(Caller caller, List<RequiredPermission> needs, KeyView view) {
     return decide(caller, needs, new LeasesIn(view));
   }
 
-  @Nullable Denial decide(Caller caller, List<RequiredPermission> needs) {
+  @Nullable DenialReason decide(Caller caller, List<RequiredPermission> needs) {
     return decide(caller, needs, NO_LEASES);
   }
 
-  private @Nullable Denial decide(
+  private @Nullable DenialReason decide(
       Caller caller, List<RequiredPermission> needs, AccessRules.Leases with) {
     AuthState now = auth.get();
-    Denial denial = AccessRules.decide(now, caller.user(), needs, with);
+    DenialReason denial = AccessRules.decide(now, caller.user(), needs, with);
     boolean isFree = needs.isEmpty() || now.mode() == AuthMode.OFF;
-    return denial == null && !isFree && caller.userIn(now) == null ? Denial.NO_RIGHT : denial;
+    return denial == null && !isFree && caller.userIn(now) == null ? DenialReason.NO_RIGHT : denial;
   }
 
-  private static @Nullable EtcdError errorOf(Caller caller, @Nullable Denial denial) {
+  private static @Nullable EtcdError errorOf(Caller caller, @Nullable DenialReason denial) {
     if (denial == null) {
       return null;
     }
@@ -117,7 +117,7 @@ public final class AccessChecker {
     }
 
     @Override
-    public @Nullable Bytes nextAttached(long leaseId, Bytes from) {
+    public @Nullable ByteArray nextAttached(long leaseId, ByteArray from) {
       return view.nextAttached(leaseId, from);
     }
   }

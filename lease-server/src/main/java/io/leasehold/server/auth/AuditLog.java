@@ -1,7 +1,7 @@
 package io.leasehold.server.auth;
 
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.raft.time.WallClock;
 import io.leasehold.server.call.EtcdError;
 import java.io.BufferedWriter;
@@ -90,8 +90,8 @@ public final class AuditLog implements AutoCloseable {
   }
 
   /** Formats a range for the audit log, in the terms that requests use. */
-  public static String nameOf(KeyRange range) {
-    Bytes end = range.end();
+  public static String nameOf(KeyBounds range) {
+    ByteArray end = range.end();
     String first = "key=" + nameOf(range.first().toString());
     if (range.isSingle()) {
       return first;

@@ -1,6 +1,6 @@
 package io.leasehold.server.auth;
 
-import io.leasehold.core.auth.Denial;
+import io.leasehold.core.auth.DenialReason;
 import io.leasehold.core.auth.RequiredPermission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AuthDryRun {
   private final AccessChecker access;
-  private final RefusalReports reports;
+  private final DryRunDenialLog reports;
   private final KeyViews views;
 
-  public AuthDryRun(AccessChecker access, RefusalReports reports, KeyViews views) {
+  public AuthDryRun(AccessChecker access, DryRunDenialLog reports, KeyViews views) {
     this.access = access;
     this.reports = reports;
     this.views = views;
@@ -26,8 +26,8 @@ public final class AuthDryRun {
         needs.stream()
             .anyMatch(
                 need ->
-                    need instanceof RequiredPermission.HoldLease
-                        || need instanceof RequiredPermission.EndLease);
+                    need instanceof RequiredPermission.RenewLease
+                        || need instanceof RequiredPermission.RevokeLease);
     if (!isAboutLeases || caller.user().isEmpty()) {
       report(caller, request, access.decide(caller, needs));
     } else {
@@ -35,7 +35,7 @@ public final class AuthDryRun {
     }
   }
 
-  private void report(Caller caller, String request, @Nullable Denial denial) {
+  private void report(Caller caller, String request, @Nullable DenialReason denial) {
     if (denial != null) {
       reports.wouldRefuse(caller, request, denial);
     }

@@ -43,7 +43,7 @@ import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.auth.Permission;
 import io.leasehold.core.auth.Role;
 import io.leasehold.core.auth.User;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.time.RandomSource;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.ResponseHeaders;
@@ -64,11 +64,11 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
   /** The root role's permission, as etcd reports it. */
   private static final Permission ALL_KEYS =
-      new Permission(Permission.Kind.READ_WRITE, Bytes.EMPTY, Bytes.wrap(new byte[1]));
+      new Permission(Permission.Kind.READ_WRITE, ByteArray.EMPTY, ByteArray.wrap(new byte[1]));
 
   private final Supplier<AuthState> auth;
   private final RequestRouter router;
-  private final AuthChangeAnswers changes;
+  private final AuthChangeHandler changes;
   private final Logins logins;
   private final Passwords passwords;
   private final ResponseHeaders headers;
@@ -77,7 +77,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
   AuthService(
       Supplier<AuthState> auth,
       RequestRouter router,
-      AuthChangeAnswers changes,
+      AuthChangeHandler changes,
       Logins logins,
       Passwords passwords,
       ResponseHeaders headers,
@@ -92,12 +92,12 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
   }
 
   /** Returns a new secret for tokens. */
-  static Bytes newTokenKey(RandomSource random) {
+  static ByteArray newTokenKey(RandomSource random) {
     ByteBuffer key = ByteBuffer.allocate(TOKEN_KEY_LONGS * Long.BYTES);
     for (int i = 0; i < TOKEN_KEY_LONGS; i++) {
       key.putLong(random.nextLong());
     }
-    return Bytes.wrap(key.array());
+    return ByteArray.wrap(key.array());
   }
 
   @Override
@@ -371,7 +371,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         .build();
   }
 
-  private static Bytes bytes(ByteString field) {
-    return Bytes.wrap(field.toByteArray());
+  private static ByteArray bytes(ByteString field) {
+    return ByteArray.wrap(field.toByteArray());
   }
 }

@@ -45,12 +45,12 @@ final class Passwords {
   private final NanoClock clock;
   private final RandomSource random;
   private final Executor threads;
-  private final AttemptLimit attempts;
+  private final LoginAttemptLimiter attempts;
   private final byte[] secret;
   private final ConcurrentHashMap<String, Recognised> recognised = new ConcurrentHashMap<>();
 
   /** Dummy hash for unknown users, so that response time does not reveal whether a user exists. */
-  private volatile byte @Nullable [] nobodysHash;
+  private volatile byte @Nullable [] dummyHash;
 
   /**
    * @param cost bcrypt cost, as a power of two
@@ -61,7 +61,7 @@ final class Passwords {
     this.clock = clock;
     this.random = random;
     this.threads = threads;
-    this.attempts = new AttemptLimit(clock);
+    this.attempts = new LoginAttemptLimiter(clock);
     this.secret = randomBytes(SECRET_LONGS);
   }
 
@@ -136,16 +136,16 @@ final class Passwords {
   private boolean isRight(@Nullable User user, String password) {
     String stored = user == null ? "" : user.passwordHash();
     boolean hasPassword = !stored.isEmpty();
-    byte[] hash = hasPassword ? bytes(stored) : nobodysHash();
+    byte[] hash = hasPassword ? bytes(stored) : dummyHash();
     boolean fits = !isTooLong(password) && BCrypt.verifyer().verify(bytes(password), hash).verified;
     return hasPassword && fits;
   }
 
-  private byte[] nobodysHash() {
-    byte[] known = nobodysHash;
+  private byte[] dummyHash() {
+    byte[] known = dummyHash;
     if (known == null) {
       known = hashOf(secret);
-      nobodysHash = known;
+      dummyHash = known;
     }
     return known;
   }

@@ -14,7 +14,7 @@ import io.leasehold.core.auth.AuthChange;
 import io.leasehold.core.auth.AuthMode;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.auth.Limit;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.time.RandomSource;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.ResponseHeaders;
@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RightsService extends RightsGrpc.RightsImplBase {
   private final Supplier<AuthState> auth;
-  private final AuthChangeAnswers changes;
+  private final AuthChangeHandler changes;
   private final ResponseHeaders headers;
   private final RandomSource random;
 
   RightsService(
       Supplier<AuthState> auth,
-      AuthChangeAnswers changes,
+      AuthChangeHandler changes,
       ResponseHeaders headers,
       RandomSource random) {
     this.auth = auth;
@@ -76,7 +76,7 @@ public final class RightsService extends RightsGrpc.RightsImplBase {
       answer.refuse(EtcdError.UNKNOWN_LIMIT);
       return;
     }
-    Bytes subject = Bytes.wrap(request.getLimit().getSubject().toByteArray());
+    ByteArray subject = ByteArray.wrap(request.getLimit().getSubject().toByteArray());
     changes.change(
         Caller.current(),
         request.getRemove()

@@ -1,7 +1,7 @@
 package io.leasehold.server.auth;
 
 import io.leasehold.core.auth.AuthState;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -79,7 +79,7 @@ final class SimpleTokens implements Tokens {
     return ttlMillis;
   }
 
-  private static byte[] mac(Bytes key, byte[] content) {
+  private static byte[] mac(ByteArray key, byte[] content) {
     return mac(key.array(), content);
   }
 

@@ -26,7 +26,7 @@ public final class UserServices {
       ResponseHeaders headers,
       Environment environment,
       Executor passwordThreads) {
-    AuthChangeAnswers changes = new AuthChangeAnswers(replica, router, headers);
+    AuthChangeHandler changes = new AuthChangeHandler(replica, router, headers);
     Passwords passwords =
         new Passwords(bcryptCost, environment.clock(), environment.random(), passwordThreads);
     Logins logins = new Logins(replica::auth, router, passwords, tokens, environment.wallClock());

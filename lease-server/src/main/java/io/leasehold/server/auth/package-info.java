@@ -2,7 +2,7 @@
  * Authenticates requests, and authorizes those that bypass the log: reads and renewals. Serves
  * etcd's Auth service, and keeps the audit log.
  *
- * <p>Entry classes: {@link io.leasehold.server.auth.Callers}, {@link
+ * <p>Entry classes: {@link io.leasehold.server.auth.Authenticator}, {@link
  * io.leasehold.server.auth.AccessChecker} and {@link io.leasehold.server.auth.AuthService}.
  */
 @NullMarked

@@ -19,7 +19,7 @@ final class BackupStream extends OutputStream {
   private static final int BLOB_BYTES = 32 << 10;
 
   /** Timeout for a client that stops reading: a backup in progress uses disk space. */
-  private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(5);
+  private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private final ServerCallStreamObserver<SnapshotResponse> client;
   private final NanoClock clock;
@@ -88,7 +88,7 @@ final class BackupStream extends OutputStream {
   private synchronized void awaitClient() throws IOException {
     long begunNanos = clock.nanoTime();
     while (!client.isReady()) {
-      long leftNanos = PATIENCE_NANOS - (clock.nanoTime() - begunNanos);
+      long leftNanos = TIMEOUT_NANOS - (clock.nanoTime() - begunNanos);
       if (client.isCancelled() || leftNanos <= 0) {
         throw new IOException("the client takes it no more");
       }

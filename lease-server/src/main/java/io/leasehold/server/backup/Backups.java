@@ -83,11 +83,11 @@ public final class Backups implements AutoCloseable {
     try (StateCopy state = replica.copyState()) {
       BackupWriter backup = new BackupWriter(state, wallClock.millis());
       LOG.info(
-          "sending a backup of revision {}: {} bytes", state.moment().revision(), backup.bytes());
+          "sending a backup of revision {}: {} bytes", state.summary().revision(), backup.bytes());
       stream.begin(backup.bytes());
       backup.writeTo(stream);
       stream.complete();
-      LOG.info("sent the backup of revision {}", state.moment().revision());
+      LOG.info("sent the backup of revision {}", state.summary().revision());
     } catch (IOException e) {
       LOG.warn("a backup was given up: {}", e.getMessage());
       stream.fail((threads.isShutdown() ? EtcdError.STOPPED : EtcdError.TIMED_OUT).status());

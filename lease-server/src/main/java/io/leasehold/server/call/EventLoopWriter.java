@@ -36,7 +36,7 @@ public final class EventLoopWriter<T extends MessageLite> {
 
   private final ServerCallStreamObserver<T> stream;
   private final Executor loop;
-  private final Runnable roomAgain;
+  private final Runnable writableAgain;
   private final Runnable givenUp;
   private final ConcurrentLinkedQueue<T> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicLong waitingBytes = new AtomicLong();
@@ -53,14 +53,14 @@ public final class EventLoopWriter<T extends MessageLite> {
 
   /**
    * @param loop the stream's event loop
-   * @param roomAgain called when a full buffer has capacity again; must not block
+   * @param writableAgain called when a full buffer has capacity again; must not block
    * @param givenUp called when gRPC rejects a message; must not block
    */
   public EventLoopWriter(
-      ServerCallStreamObserver<T> stream, Executor loop, Runnable roomAgain, Runnable givenUp) {
+      ServerCallStreamObserver<T> stream, Executor loop, Runnable writableAgain, Runnable givenUp) {
     this.stream = stream;
     this.loop = loop;
-    this.roomAgain = roomAgain;
+    this.writableAgain = writableAgain;
     this.givenUp = givenUp;
   }
 
@@ -143,7 +143,7 @@ public final class EventLoopWriter<T extends MessageLite> {
         stream.onError(ending.asRuntimeException());
       } else if (isRoomAwaited && waitingBytes.get() < BYTES_MAX) {
         isRoomAwaited = false;
-        roomAgain.run();
+        writableAgain.run();
       }
     } catch (RuntimeException e) {
       log.warn("a stream is given up", e);

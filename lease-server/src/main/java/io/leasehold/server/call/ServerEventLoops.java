@@ -2,7 +2,7 @@ package io.leasehold.server.call;
 
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
-import io.leasehold.raft.NativeLoops;
+import io.leasehold.raft.NettyEventLoops;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
  * them.
  */
 public final class ServerEventLoops {
-  private final EventLoopGroup acceptor = NativeLoops.group("client-accept", 1);
-  private final EventLoopGroup workers = NativeLoops.group("client-io", 0);
+  private final EventLoopGroup acceptor = NettyEventLoops.group("client-accept", 1);
+  private final EventLoopGroup workers = NettyEventLoops.group("client-io", 0);
 
   public EventLoopGroup acceptor() {
     return acceptor;

@@ -24,7 +24,7 @@ import java.util.List;
 /** Serves etcd's Cluster service, which lists, adds and removes members. */
 public final class ClusterService extends ClusterGrpc.ClusterImplBase {
   private final ClusterMembers members;
-  private final MemberChangeAnswers changes;
+  private final MemberChangeHandler changes;
   private final RequestRouter router;
   private final ResponseHeaders headers;
   private final PeerUrls peerUrls;
@@ -35,7 +35,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
   public ClusterService(
       ClusterMembers members, RequestRouter router, ResponseHeaders headers, boolean isPeerTls) {
     this.members = members;
-    this.changes = new MemberChangeAnswers(members);
+    this.changes = new MemberChangeHandler(members);
     this.router = router;
     this.headers = headers;
     this.peerUrls = new PeerUrls(isPeerTls);

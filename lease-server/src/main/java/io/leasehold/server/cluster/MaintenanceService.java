@@ -211,10 +211,10 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
   @Override
   public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> observer) {
     UnaryAnswer<DefragmentResponse> answer = new UnaryAnswer<>(observer);
-    router.readBarrier(() -> defragmentWhenScrubbed(answer), why -> defragmentWhenScrubbed(answer));
+    router.readBarrier(() -> defragmentWhenPurged(answer), why -> defragmentWhenPurged(answer));
   }
 
-  private void defragmentWhenScrubbed(UnaryAnswer<DefragmentResponse> answer) {
+  private void defragmentWhenPurged(UnaryAnswer<DefragmentResponse> answer) {
     long compactedRevision;
     try (KeyReading keys = replica.openKeys()) {
       compactedRevision = keys.compactedRevision();
@@ -223,10 +223,10 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
       answer.fail(EtcdError.FAILED);
       return;
     }
-    replica.whenScrubbed(
+    replica.whenPurged(
         compactedRevision,
-        isScrubbed -> {
-          if (isScrubbed) {
+        isPurged -> {
+          if (isPurged) {
             defragmentations.execute(() -> defragment(answer));
           } else {
             answer.fail(EtcdError.STOPPED);
@@ -238,7 +238,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     try {
       long before = replica.status().stateBytes();
       replica.defragment();
-      quota.look();
+      quota.check();
       LOG.info(
           "defragmented: the state took {} bytes and takes {}",
           before,

@@ -34,7 +34,7 @@ public final class MemberService extends MembersGrpc.MembersImplBase {
   private final String name;
   private final Replica replica;
   private final ClusterMembers members;
-  private final MemberChangeAnswers changes;
+  private final MemberChangeHandler changes;
   private final Executor reads;
 
   /**
@@ -45,7 +45,7 @@ public final class MemberService extends MembersGrpc.MembersImplBase {
     this.name = name;
     this.replica = replica;
     this.members = members;
-    this.changes = new MemberChangeAnswers(members);
+    this.changes = new MemberChangeHandler(members);
     this.reads = reads;
   }
 

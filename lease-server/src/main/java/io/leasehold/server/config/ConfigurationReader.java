@@ -1,7 +1,7 @@
 package io.leasehold.server.config;
 
 import io.leasehold.core.command.Command;
-import io.leasehold.core.lessor.TtlBounds;
+import io.leasehold.core.lease.TtlBounds;
 import io.leasehold.server.config.Settings.Setting;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -65,7 +65,8 @@ final class ConfigurationReader {
     HttpUrl listenPeer = onlyUrl(Option.LISTEN_PEER_URLS, setting(Option.LISTEN_PEER_URLS));
     Path dataDirectory = dataDirectory(name);
     Setting advertise =
-        setting(Option.INITIAL_ADVERTISE_PEER_URLS, OwnHost.connectable(listenPeer).toString());
+        setting(
+            Option.INITIAL_ADVERTISE_PEER_URLS, AdvertisedHost.connectable(listenPeer).toString());
     HttpUrl advertisedPeer = onlyUrl(Option.INITIAL_ADVERTISE_PEER_URLS, advertise);
     requireConnectable(advertise, advertisedPeer);
     Setting listenClient = setting(Option.LISTEN_CLIENT_URLS);
@@ -82,7 +83,7 @@ final class ConfigurationReader {
         name,
         dataDirectory,
         listenClientUrls,
-        advertisedClientUrls.stream().map(OwnHost::connectable).distinct().toList(),
+        advertisedClientUrls.stream().map(AdvertisedHost::connectable).distinct().toList(),
         listenPeer,
         initialCluster,
         oneOf(Option.INITIAL_CLUSTER_STATE, "new", "existing").equals("existing"),

@@ -1,6 +1,6 @@
 package io.leasehold.server.config;
 
-import io.leasehold.core.lessor.TtlBounds;
+import io.leasehold.core.lease.TtlBounds;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -177,7 +177,7 @@ final class TlsReader {
   private TlsSettings selfSigned(TlsOptions side, List<HttpUrl> urls)
       throws ConfigurationException {
     Set<String> hosts = new LinkedHashSet<>(List.of("localhost", "127.0.0.1"));
-    urls.stream().map(OwnHost::connectable).map(HttpUrl::host).forEach(hosts::add);
+    urls.stream().map(AdvertisedHost::connectable).map(HttpUrl::host).forEach(hosts::add);
     SelfSignedFiles files =
         new SelfSignedFiles(
             dataDirectory

@@ -40,10 +40,10 @@ public final class ClientConnection {
   private final GrpcHttp2ConnectionHandler handler;
   private final ChannelHandlerContext context;
   private final WallClock clock;
-  private final AtomicReference<@Nullable Probe> running = new AtomicReference<>();
+  private final AtomicReference<@Nullable ConnectionProbe> running = new AtomicReference<>();
 
   /** Concluded when the connection is closed. */
-  private final Probe end = new Probe();
+  private final ConnectionProbe end = new ConnectionProbe();
 
   private volatile Finding finding = Finding.NOTHING;
 
@@ -78,15 +78,15 @@ public final class ClientConnection {
    * Pings the client, unless a ping is pending or the client is gone. Returns a probe that has its
    * result within one second.
    */
-  Probe probe() {
+  ConnectionProbe probe() {
     if (!context.channel().isActive()) {
       return end;
     }
-    Probe known = running.get();
+    ConnectionProbe known = running.get();
     if (known != null) {
       return known;
     }
-    Probe begun = new Probe();
+    ConnectionProbe begun = new ConnectionProbe();
     if (!running.compareAndSet(null, begun)) {
       return probe();
     }
@@ -98,7 +98,7 @@ public final class ClientConnection {
     return begun;
   }
 
-  private void ping(Probe probe) {
+  private void ping(ConnectionProbe probe) {
     isAnswered = false;
     var unused = handler.encoder().writePing(context, false, PING, context.newPromise());
     context.flush();
@@ -112,7 +112,7 @@ public final class ClientConnection {
     var unused = found(ConnectionState.ANSWERS);
   }
 
-  private void judge(Probe probe) {
+  private void judge(ConnectionProbe probe) {
     running.set(null);
     Channel channel = context.channel();
     if (isAnswered) {

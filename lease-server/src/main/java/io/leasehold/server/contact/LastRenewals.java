@@ -26,7 +26,7 @@ public final class LastRenewals {
   private static final int ENDED_MAX = 1 << 17;
 
   /** Maximum expired leases queued for reporting to other members. The excess is not reported. */
-  private static final int UNTOLD_MAX = 1000;
+  private static final int UNSHARED_MAX = 1000;
 
   /** Maximum expired leases reported by other members; each takes about 300 bytes. */
   private static final int TOLD_MAX = 1 << 14;
@@ -53,7 +53,8 @@ public final class LastRenewals {
    *
    * @param probe its client's state at that time; null if not probed
    */
-  private record Ended(long leaseId, long millis, Renewer renewer, @Nullable Probe probe) {
+  private record Ended(
+      long leaseId, long millis, Renewer renewer, @Nullable ConnectionProbe probe) {
     LastRenewal renewal() {
       return new LastRenewal(
           leaseId,
@@ -105,7 +106,7 @@ public final class LastRenewals {
       if (renewer != null) {
         long millis = wallMillis - Renewer.millisSince(lease.renewedAt(), leaseNanos);
         ClientConnection connection = connectionOf(renewer);
-        Probe probe =
+        ConnectionProbe probe =
             connection != null && ends.cause() == EndCause.EXPIRED ? connection.probe() : null;
         remember(
             new Ended(lease.id(), millis, renewer, probe), probe != null && lease.mayHaveKeys());
@@ -113,9 +114,9 @@ public final class LastRenewals {
     }
   }
 
-  private void remember(Ended lease, boolean isToBeTold) {
+  private void remember(Ended lease, boolean isToBeShared) {
     synchronized (ended) {
-      if (isToBeTold && untold.size() < UNTOLD_MAX) {
+      if (isToBeShared && untold.size() < UNSHARED_MAX) {
         untold.add(lease);
       }
       if (ended.size() < ENDED_MAX) {

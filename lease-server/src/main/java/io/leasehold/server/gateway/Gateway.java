@@ -121,7 +121,8 @@ public final class Gateway implements HttpService {
   }
 
   private <Q, A> HttpExchange.Listener call(JsonMethod<Q, A> method, HttpExchange exchange) {
-    RequestText text = new RequestText(exchange.channel().alloc().buffer(), textBytesMax, memory);
+    RequestBodyBuffer text =
+        new RequestBodyBuffer(exchange.channel().alloc().buffer(), textBytesMax, memory);
     if (!method.takesStream()) {
       EtcdError refusal = text.expect(HttpUtil.getContentLength(exchange.request(), 0L));
       if (refusal != null) {

@@ -55,7 +55,7 @@ final class JsonAnswers {
   private final HttpExchange exchange;
 
   /** Null for a call that has one answer. */
-  private final @Nullable StreamForm stream;
+  private final @Nullable StreamFormat stream;
 
   private final Listener listener;
   private final ByteBufAllocator allocator;
@@ -76,7 +76,7 @@ final class JsonAnswers {
    * @param stream the message format; null for a unary call
    */
   JsonAnswers(
-      JsonWriter writer, HttpExchange exchange, @Nullable StreamForm stream, Listener listener) {
+      JsonWriter writer, HttpExchange exchange, @Nullable StreamFormat stream, Listener listener) {
     this.writer = writer;
     this.exchange = exchange;
     this.stream = stream;
@@ -141,7 +141,7 @@ final class JsonAnswers {
       write(item);
     }
     exchange.flush();
-    tellRoom();
+    notifyWritable();
   }
 
   private void write(Object item) {
@@ -151,7 +151,7 @@ final class JsonAnswers {
       finish(status);
     } else {
       ByteBuf json = item instanceof ByteBuf written ? written : json((Message) item);
-      StreamForm form = stream;
+      StreamFormat form = stream;
       if (form == null) {
         drop();
         only = json;
@@ -162,9 +162,9 @@ final class JsonAnswers {
     }
   }
 
-  private void start(StreamForm form, HttpResponseStatus http) {
+  private void start(StreamFormat form, HttpResponseStatus http) {
     if (!exchange.isStarted()) {
-      if (form == StreamForm.EVENTS) {
+      if (form == StreamFormat.EVENTS) {
         exchange.headers().set(PROXY_BUFFERING, "no");
       }
       exchange.start(http, form.contentType());
@@ -181,7 +181,7 @@ final class JsonAnswers {
     }
     ByteBuf answer = only;
     only = null;
-    StreamForm form = stream;
+    StreamFormat form = stream;
     ChannelFuture sent;
     if (!status.isOk()) {
       ReferenceCountUtil.release(answer);
@@ -201,8 +201,8 @@ final class JsonAnswers {
   /** Ends the call with a refusal. The result reports whether it has left this member. */
   ChannelFuture refuse(HttpResponseStatus http, Status status) {
     isEnded = true;
-    StreamForm form = stream;
-    if (form == null || (form == StreamForm.EVENTS && !exchange.isStarted())) {
+    StreamFormat form = stream;
+    if (form == null || (form == StreamFormat.EVENTS && !exchange.isStarted())) {
       return exchange.send(http, JSON, writer.refusal(status, allocator));
     }
     start(form, http);
@@ -224,7 +224,7 @@ final class JsonAnswers {
   }
 
   /** Notifies the listener of free capacity, if it is waiting. */
-  void tellRoom() {
+  void notifyWritable() {
     if (isRoomAwaited && !isEnded && isRoom()) {
       isRoomAwaited = false;
       listener.ready();

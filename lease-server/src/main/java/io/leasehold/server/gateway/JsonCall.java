@@ -58,12 +58,14 @@ final class JsonCall<Q, A> extends ServerCall<Q, A>
 
   private boolean isOver;
 
-  JsonCall(JsonMethod<Q, A> method, JsonFormat format, HttpExchange exchange, RequestText text) {
+  JsonCall(
+      JsonMethod<Q, A> method, JsonFormat format, HttpExchange exchange, RequestBodyBuffer text) {
     this.method = method;
     this.exchange = exchange;
     this.requests = new JsonRequests<>(method, format.reader(), text);
     this.longTexts = format.longTexts();
-    StreamForm stream = method.answersStream() ? StreamForm.of(exchange.request().headers()) : null;
+    StreamFormat stream =
+        method.answersStream() ? StreamFormat.of(exchange.request().headers()) : null;
     this.answers = new JsonAnswers(format.writer(), exchange, stream, this);
   }
 
@@ -113,7 +115,7 @@ final class JsonCall<Q, A> extends ServerCall<Q, A>
 
   @Override
   public void writable() {
-    answers.tellRoom();
+    answers.notifyWritable();
   }
 
   @Override

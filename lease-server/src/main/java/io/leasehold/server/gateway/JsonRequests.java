@@ -6,7 +6,7 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufInputStream;
 import io.leasehold.server.call.EtcdError;
-import io.leasehold.server.call.FailureBarrier;
+import io.leasehold.server.call.ExceptionInterceptor;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,13 +21,13 @@ final class JsonRequests<Q> {
 
   private final JsonMethod<Q, ?> method;
   private final JsonReader reader;
-  private final RequestText text;
+  private final RequestBodyBuffer text;
   private boolean isComplete;
 
   /** Whether the single request of a unary-request method has been read. */
   private boolean isRead;
 
-  JsonRequests(JsonMethod<Q, ?> method, JsonReader reader, RequestText text) {
+  JsonRequests(JsonMethod<Q, ?> method, JsonReader reader, RequestBodyBuffer text) {
     this.method = method;
     this.reader = reader;
     this.text = text;
@@ -96,7 +96,7 @@ final class JsonRequests<Q> {
       return new Read<>(null, Status.INVALID_ARGUMENT.withDescription(JsonReader.problem(e)));
     } catch (IOException | RuntimeException e) {
       LOG.error("a request in JSON failed unexpectedly", e);
-      return new Read<>(null, FailureBarrier.INTERNAL);
+      return new Read<>(null, ExceptionInterceptor.INTERNAL);
     }
   }
 

@@ -14,9 +14,9 @@ import io.leasehold.core.auth.RequiredPermission;
 import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.AuditLog;
 import io.leasehold.server.auth.AuthDryRun;
+import io.leasehold.server.auth.Authenticator;
 import io.leasehold.server.auth.Caller;
-import io.leasehold.server.auth.Callers;
-import io.leasehold.server.auth.RequestRates;
+import io.leasehold.server.auth.UserLimiter;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.ServerEventLoops;
 import io.leasehold.server.guard.RpcRules.Kind;
@@ -44,9 +44,9 @@ public final class AccessInterceptor implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(AccessInterceptor.class);
 
   private final RpcRules rules = new RpcRules();
-  private final Callers callers;
+  private final Authenticator callers;
   private final AccessChecker access;
-  private final RequestRates rates;
+  private final UserLimiter rates;
   private final AuthDryRun reporter;
   private final @Nullable AuditLog audit;
   private final RequestRouter router;
@@ -56,9 +56,9 @@ public final class AccessInterceptor implements ServerInterceptor {
    * @param audit null when there is none
    */
   public AccessInterceptor(
-      Callers callers,
+      Authenticator callers,
       AccessChecker access,
-      RequestRates rates,
+      UserLimiter rates,
       AuthDryRun reporter,
       @Nullable AuditLog audit,
       RequestRouter router,

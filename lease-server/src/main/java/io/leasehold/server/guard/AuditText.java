@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.server.auth.AuditLog;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +77,7 @@ final class AuditText {
 
   private static String shown(FieldDescriptor field, Object value) {
     if (value instanceof ByteString bytes) {
-      return AuditLog.nameOf(Bytes.wrap(bytes.toByteArray()).toString());
+      return AuditLog.nameOf(ByteArray.wrap(bytes.toByteArray()).toString());
     } else if (value instanceof EnumValueDescriptor constant) {
       return constant.getName();
     }

@@ -8,7 +8,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.SynchronizationContext;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
-import io.leasehold.server.call.FailureBarrier;
+import io.leasehold.server.call.ExceptionInterceptor;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
@@ -235,6 +235,6 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
 
   private void failed(Throwable failure) {
     LOG.error("{} failed unexpectedly", call.getMethodDescriptor().getFullMethodName(), failure);
-    responses.close(FailureBarrier.INTERNAL, new Metadata());
+    responses.close(ExceptionInterceptor.INTERNAL, new Metadata());
   }
 }

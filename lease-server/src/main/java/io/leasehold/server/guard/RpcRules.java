@@ -21,7 +21,7 @@ import io.leasehold.api.v3electionpb.ElectionGrpc;
 import io.leasehold.api.v3lockpb.LockGrpc;
 import io.leasehold.core.auth.RequiredPermission;
 import io.leasehold.core.auth.Verb;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.server.keys.KeyMessages;
 import io.leasehold.server.keys.KeyRequestPermissions;
 import java.util.HashMap;
@@ -35,9 +35,9 @@ final class RpcRules {
   private static final List<RequiredPermission> NOTHING = List.of();
 
   /** The permission that every authenticated user has. */
-  static final List<RequiredPermission> USER = List.of(RequiredPermission.Standing.USER);
+  static final List<RequiredPermission> USER = List.of(RequiredPermission.Level.USER);
 
-  private static final List<RequiredPermission> ADMIN = List.of(RequiredPermission.Standing.ADMIN);
+  private static final List<RequiredPermission> ADMIN = List.of(RequiredPermission.Level.ADMIN);
   private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
 
   /** The effect of a call, which determines how it is authorized and audited. */
@@ -101,11 +101,11 @@ final class RpcRules {
     add(
         LeaseGrpc.getLeaseRevokeMethod(),
         Kind.CHANGE,
-        request -> List.of(new RequiredPermission.EndLease(request.getID())));
+        request -> List.of(new RequiredPermission.RevokeLease(request.getID())));
     add(
         LeaseGrpc.getLeaseKeepAliveMethod(),
         Kind.RENEWALS,
-        request -> List.of(new RequiredPermission.HoldLease(request.getID())));
+        request -> List.of(new RequiredPermission.RenewLease(request.getID())));
     // The service checks the keys in the responses.
     add(LeaseGrpc.getLeaseTimeToLiveMethod(), Kind.READ, USER);
     add(LeaseGrpc.getLeaseLeasesMethod(), Kind.READ, USER);
@@ -120,7 +120,7 @@ final class RpcRules {
     return toRead(KeyMessages.range(key, create.getRangeEnd()));
   }
 
-  private static List<RequiredPermission> toRead(KeyRange range) {
+  private static List<RequiredPermission> toRead(KeyBounds range) {
     return List.of(new RequiredPermission.Keys(Verb.READ, range));
   }
 

@@ -226,7 +226,7 @@ final class SpaceReclaimer {
       revision = passed;
     }
     if (revision <= compacted) {
-      reclaimWhenScrubbed(compacted, run);
+      reclaimWhenPurged(compacted, run);
       return;
     }
     router.propose(
@@ -234,18 +234,18 @@ final class SpaceReclaimer {
         new Command.Compact(revision),
         Reply.of(
             outcome ->
-                reclaimWhenScrubbed(AutoCompactor.isCompacted(outcome) ? revision : compacted, run),
+                reclaimWhenPurged(AutoCompactor.isCompacted(outcome) ? revision : compacted, run),
             why -> {
               LOG.info("the history before revision {} is not compacted yet: {}", revision, why);
               isRunning.set(false);
             }));
   }
 
-  private void reclaimWhenScrubbed(long revision, Run run) {
-    replica.whenScrubbed(
+  private void reclaimWhenPurged(long revision, Run run) {
+    replica.whenPurged(
         revision,
-        isScrubbed -> {
-          if (isScrubbed) {
+        isPurged -> {
+          if (isPurged) {
             maintenance.execute(() -> reclaim(revision, run));
           } else {
             isRunning.set(false); // this member stops
@@ -260,7 +260,7 @@ final class SpaceReclaimer {
     try {
       replica.defragment();
       isRewritten = true;
-      quota.look();
+      quota.check();
       LOG.info(
           "freed the space of history before revision {}: the state took {} bytes and takes {} of"
               + " {}",

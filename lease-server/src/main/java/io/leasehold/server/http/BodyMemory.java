@@ -5,5 +5,5 @@ public interface BodyMemory {
   /** Reserves bytes, or returns false if other requests hold them. */
   boolean take(long bytes);
 
-  void giveBack(long bytes);
+  void release(long bytes);
 }

@@ -64,7 +64,7 @@ final class AtRiskLeases {
   void ask(MemberEndingSoonRequest request, Consumer<MemberEndingSoonResponse> done) {
     String leader = replica.leadership().leader();
     if (replica.lessor() != null) {
-      done.accept(SoonestLeases.answer(replica.leases(), leaseClock.nanoTime(), request));
+      done.accept(ExpiringLeaseFinder.answer(replica.leases(), leaseClock.nanoTime(), request));
     } else if (leader == null || replica.leadership().isLeader()) {
       done.accept(MemberEndingSoonResponse.getDefaultInstance());
     } else {
@@ -90,7 +90,7 @@ final class AtRiskLeases {
     for (long leaseId : leaseIds) {
       Lease lease = replica.leases().get(leaseId);
       if (lease != null) {
-        Held held = new Held(leaseId, lease.holder(), Held.NO_KEY);
+        HeldKey held = new HeldKey(leaseId, lease.holder(), HeldKey.NO_KEY);
         if (visibility.isVisible(held)) {
           events.add(
               Event.newBuilder()

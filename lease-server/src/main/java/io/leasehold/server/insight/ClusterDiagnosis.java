@@ -132,7 +132,7 @@ record ClusterDiagnosis(
                     Severity.NOTE,
                     member,
                     "its time of day is off by "
-                        + Explanation.duration(Math.abs(millis))
+                        + HoldExplanation.duration(Math.abs(millis))
                         + ": leases do not mind, but the times of events are wrong",
                     "chronyc makestep"));
           }

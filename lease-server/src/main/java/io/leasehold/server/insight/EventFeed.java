@@ -23,14 +23,14 @@ final class EventFeed {
       new ClusterLastRenewals(Map.of(), List.of());
 
   private final Replica replica;
-  private final EventJournal journal;
-  private final PresentHolds present;
+  private final RecentEventBuffer journal;
+  private final CurrentHolds present;
   private final InsightMessages messages;
 
-  EventFeed(Replica replica, EventJournal journal) {
+  EventFeed(Replica replica, RecentEventBuffer journal) {
     this.replica = replica;
     this.journal = journal;
-    this.present = new PresentHolds(replica.leases());
+    this.present = new CurrentHolds(replica.leases());
     this.messages = new InsightMessages(replica.leases());
   }
 
@@ -50,7 +50,7 @@ final class EventFeed {
   /** Returns all events after a position that a user may see. */
   Batch behind(EventPosition position, Visibility visibility) {
     try (KeyReading view = replica.openKeys()) {
-      EventJournal.Behind behind = journal.behind(position, view.revision());
+      RecentEventBuffer.Behind behind = journal.behind(position, view.revision());
       QueueEvents queues = new QueueEvents(view, present, behind.events());
       List<Event> events = new ArrayList<>();
       EventPosition last = behind.start();
@@ -69,14 +69,16 @@ final class EventFeed {
       List<Event> events) {
     ClusterEvent event = timed.event();
     if (event instanceof ClusterEvent.LeaseGranted granted) {
-      Held held = new Held(granted.leaseId(), granted.holder(), Held.NO_KEY);
+      HeldKey held = new HeldKey(granted.leaseId(), granted.holder(), HeldKey.NO_KEY);
       addLease(begin(timed, Event.Type.LEASE_GRANTED), held, visibility, events);
     } else if (event instanceof ClusterEvent.LeaseEnded end) {
       Event.Type type =
           end.cause() == EndCause.EXPIRED ? Event.Type.LEASE_EXPIRED : Event.Type.LEASE_REVOKED;
-      Held held =
-          new Held(
-              end.leaseId(), end.holder(), end.keys().isEmpty() ? Held.NO_KEY : end.keys().get(0));
+      HeldKey held =
+          new HeldKey(
+              end.leaseId(),
+              end.holder(),
+              end.keys().isEmpty() ? HeldKey.NO_KEY : end.keys().get(0));
       Event.Builder message = ended(begin(timed, type), end.cause(), end.by());
       addLease(message, held, visibility, events);
     } else if (event instanceof ClusterEvent.LeaderChanged changed) {
@@ -100,7 +102,7 @@ final class EventFeed {
   }
 
   private void addLease(
-      Event.Builder message, Held held, Visibility visibility, List<Event> events) {
+      Event.Builder message, HeldKey held, Visibility visibility, List<Event> events) {
     if (visibility.isVisible(held) || visibility.isOwn(held.holder())) {
       events.add(message.setHold(messages.hold(held, NOTHING_SEEN)).build());
     }
@@ -108,9 +110,9 @@ final class EventFeed {
 
   private void addChange(
       TimedEvent timed, QueueEvents.Change change, Visibility visibility, List<Event> events) {
-    Held former = change.former();
-    Held now = change.now();
-    Held any = now == null ? former : now;
+    HeldKey former = change.former();
+    HeldKey now = change.now();
+    HeldKey any = now == null ? former : now;
     if (any == null || !visibility.isVisible(any)) {
       return;
     }

@@ -28,7 +28,7 @@ final class EventStreams {
   private static final long LOOK_MILLIS = 50;
 
   /** How often the leader is asked which leases are at risk. */
-  private static final int LOOKS_PER_RISK_CHECK = 20;
+  private static final int POLLS_PER_RISK_CHECK = 20;
 
   /** Maximum subscribers per member. */
   private static final int STREAMS_MAX = 200;
@@ -79,7 +79,7 @@ final class EventStreams {
       return;
     }
     streams.removeIf(stream -> stream.sink.isClosed());
-    if (++looks % LOOKS_PER_RISK_CHECK == 0) {
+    if (++looks % POLLS_PER_RISK_CHECK == 0) {
       checkRisks();
     }
     for (Stream stream : streams) {

@@ -3,7 +3,7 @@ package io.leasehold.server.insight;
 import io.leasehold.api.v1.HoldsRequest;
 import io.leasehold.api.v1.HoldsRequest.Order;
 import io.leasehold.core.command.Description;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.lease.Holder;
 import io.leasehold.server.keys.KeyMessages;
 import java.nio.charset.StandardCharsets;
@@ -22,14 +22,14 @@ final class HoldNameSelector {
   /** Names that are compared. Further ones are ignored, so that memory is bounded. */
   private static final int NAMES_MAX = 100_000;
 
-  private static final Comparator<Map.Entry<Bytes, Tally>> BY_NAME = Map.Entry.comparingByKey();
-  private static final Comparator<Map.Entry<Bytes, Tally>> BY_WAITERS =
+  private static final Comparator<Map.Entry<ByteArray, Tally>> BY_NAME = Map.Entry.comparingByKey();
+  private static final Comparator<Map.Entry<ByteArray, Tally>> BY_WAITERS =
       Comparator.comparingInt(entry -> -entry.getValue().waiters());
 
   private final String search;
   private final Order order;
-  private final Bytes after;
-  private final Map<Bytes, Tally> tallies = new HashMap<>();
+  private final ByteArray after;
+  private final Map<ByteArray, Tally> tallies = new HashMap<>();
 
   HoldNameSelector(HoldsRequest request) {
     this.search = request.getSearch().toLowerCase(Locale.ROOT);
@@ -57,7 +57,7 @@ final class HoldNameSelector {
     }
   }
 
-  void add(KeyRole role, Held held) {
+  void add(KeyRole role, HeldKey held) {
     Tally tally = tallies.get(role.name());
     if (tally == null) {
       if (tallies.size() >= NAMES_MAX) {
@@ -70,7 +70,7 @@ final class HoldNameSelector {
     tally.isFound |= isFound(role, held);
   }
 
-  private boolean isFound(KeyRole role, Held held) {
+  private boolean isFound(KeyRole role, HeldKey held) {
     Holder holder = held.holder();
     Description description = holder.description();
     return search.isEmpty()
@@ -80,18 +80,18 @@ final class HoldNameSelector {
             .anyMatch(text -> text.toLowerCase(Locale.ROOT).contains(search));
   }
 
-  private static String text(Bytes name) {
+  private static String text(ByteArray name) {
     return new String(name.array(), StandardCharsets.UTF_8);
   }
 
   /** Returns the number of holders and waiters of a name. */
-  int count(Bytes name) {
+  int count(ByteArray name) {
     Tally tally = tallies.get(name);
     return tally == null ? 0 : tally.holds;
   }
 
   /** Returns the chosen names in the order that was asked for. */
-  List<Bytes> names(int most) {
+  List<ByteArray> names(int most) {
     boolean isByName = order != Order.BY_WAITERS;
     return tallies.entrySet().stream()
         .filter(entry -> entry.getValue().isFound)

@@ -2,7 +2,7 @@ package io.leasehold.server.insight;
 
 import io.leasehold.api.v1.HoldKind;
 import io.leasehold.api.v1.WhyResponse;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyReading;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.LeaseTable;
@@ -34,7 +34,7 @@ final class HolderQuery {
   private static final int HOLDS_MAX = 100;
 
   private final LeaseTable leases;
-  private final PresentHolds present;
+  private final CurrentHolds present;
   private final PastHolds past;
   private final LastRenewalQuery contacts;
   private final RequestRouter router;
@@ -43,7 +43,7 @@ final class HolderQuery {
 
   HolderQuery(Replica replica, LastRenewalQuery contacts, RequestRouter router, WallClock clock) {
     this.leases = replica.leases();
-    this.present = new PresentHolds(leases);
+    this.present = new CurrentHolds(leases);
     this.past = new PastHolds(replica);
     this.contacts = contacts;
     this.router = router;
@@ -52,9 +52,9 @@ final class HolderQuery {
   }
 
   /** The current queue and the past holders, as found on this member. */
-  private record Found(HoldKind kind, List<Held> queue, List<Held.End> ends) {
+  private record Found(HoldKind kind, List<HeldKey> queue, List<HeldKey.End> ends) {
     /** Returns the part of the queue that is sent. */
-    List<Held> holds() {
+    List<HeldKey> holds() {
       return queue.subList(0, Math.min(queue.size(), HOLDS_MAX));
     }
   }
@@ -74,7 +74,7 @@ final class HolderQuery {
       Consumer<WhyResponse.Builder> done) {
     Found found = find(view, visibility, subject);
     Set<Long> leaseIds = new LinkedHashSet<>();
-    Stream.concat(found.holds().stream(), found.ends().stream().map(Held.End::held))
+    Stream.concat(found.holds().stream(), found.ends().stream().map(HeldKey.End::held))
         .forEach(held -> leaseIds.add(held.leaseId()));
     contacts.ask(
         leaseIds,
@@ -82,8 +82,8 @@ final class HolderQuery {
             remaining(
                 isStale ? List.of() : found.holds(),
                 left -> {
-                  Explanation explanation =
-                      new Explanation(
+                  HoldExplanation explanation =
+                      new HoldExplanation(
                           subject,
                           found.kind(),
                           found.queue(),
@@ -110,7 +110,7 @@ final class HolderQuery {
                 }));
   }
 
-  private void remaining(List<Held> holds, Consumer<Long> done) {
+  private void remaining(List<HeldKey> holds, Consumer<Long> done) {
     if (holds.isEmpty() || !router.knowsLeader()) {
       done.accept(-1L);
       return;
@@ -121,41 +121,43 @@ final class HolderQuery {
   }
 
   private Found find(KeyReading view, Visibility visibility, String subject) {
-    Bytes name = Bytes.utf8(subject);
-    List<Held> holds =
+    ByteArray name = ByteArray.utf8(subject);
+    List<HeldKey> holds =
         name.isEmpty() ? List.of() : present.ofName(view, name, visibility::isVisible);
-    List<Held.End> ends =
+    List<HeldKey.End> ends =
         past.find(
             held ->
-                (held.key().key().equals(name) || PresentHolds.roleOf(held).name().equals(name))
+                (held.key().key().equals(name) || CurrentHolds.roleOf(held).name().equals(name))
                     && !held.key().key().isEmpty()
                     && visibility.isVisible(held),
             ENDS_READ_MAX);
     Long leaseId = leaseId(subject);
-    Held example =
+    HeldKey example =
         Stream.concat(
-                holds.stream(), ends.stream().filter(end -> !end.isRestore()).map(Held.End::held))
+                holds.stream(),
+                ends.stream().filter(end -> !end.isRestore()).map(HeldKey.End::held))
             .findFirst()
             .orElse(null);
     if (example == null && leaseId != null) {
       return findLease(view, visibility, leaseId);
     }
     HoldKind kind =
-        example == null ? HoldKind.HOLD_KIND_UNSPECIFIED : PresentHolds.roleOf(example).kind();
-    List<Held> queue = new ArrayList<>(holds);
+        example == null ? HoldKind.HOLD_KIND_UNSPECIFIED : CurrentHolds.roleOf(example).kind();
+    List<HeldKey> queue = new ArrayList<>(holds);
     queue
         .subList(0, Math.min(queue.size(), HOLDS_MAX))
-        .replaceAll(held -> PresentHolds.withTime(view, held));
-    List<Held.End> former =
+        .replaceAll(held -> CurrentHolds.withTime(view, held));
+    List<HeldKey.End> former =
         QueueOrder.formerHolders(kind, queue, withoutHarmlessRestores(queue, ends));
     return new Found(kind, queue, former.stream().limit(ENDS_MAX).toList());
   }
 
   /** Omits restores that the next holder survived. */
-  private static List<Held.End> withoutHarmlessRestores(List<Held> holds, List<Held.End> ends) {
-    List<Held.End> told = new ArrayList<>();
-    Held next = holds.isEmpty() ? null : holds.get(0);
-    for (Held.End end : ends) {
+  private static List<HeldKey.End> withoutHarmlessRestores(
+      List<HeldKey> holds, List<HeldKey.End> ends) {
+    List<HeldKey.End> told = new ArrayList<>();
+    HeldKey next = holds.isEmpty() ? null : holds.get(0);
+    for (HeldKey.End end : ends) {
       if (!end.isRestore() || next == null || next.key().sinceMillis() > end.millis()) {
         told.add(end);
         next = end.held();
@@ -166,15 +168,15 @@ final class HolderQuery {
 
   private Found findLease(KeyReading view, Visibility visibility, long leaseId) {
     Lease lease = leases.get(leaseId);
-    List<Held> holds =
+    List<HeldKey> holds =
         lease == null
             ? List.of()
             : present.ofLease(view, lease, HOLDS_MAX).stream()
                 .filter(visibility::isVisible)
                 .toList();
-    List<Held.End> ends =
+    List<HeldKey.End> ends =
         past.find(held -> held.leaseId() == leaseId && visibility.isVisible(held), ENDS_MAX);
-    List<Held.End> own = ends.stream().filter(end -> !end.isRestore()).toList();
+    List<HeldKey.End> own = ends.stream().filter(end -> !end.isRestore()).toList();
     // It may have been granted after the backup, from which the cluster was restored later.
     boolean mayBeLost = lease == null && own.isEmpty();
     return new Found(

@@ -50,19 +50,19 @@ public final class Insight {
   private final Replica replica;
   private final AccessChecker access;
   private final KeyReads keyReads;
-  private final KeyScans scans;
+  private final KeyScanLimiter scans;
   private final RequestRouter router;
   private final LastRenewals renewals;
   private final ScheduledExecutorService thread;
   private final HolderQuery why;
-  private final HoldTable table;
-  private final ContactSharing sharing;
+  private final HoldLister table;
+  private final LastRenewalBroadcaster sharing;
   private final AtRiskLeases soonest;
-  private final Examiner examiner;
-  private final EventJournal journal;
+  private final DiagnosticsCollector examiner;
+  private final RecentEventBuffer journal;
   private final EventStreams streams;
   private final Overview overview;
-  private final RecentEnds recentEnds;
+  private final EndedLeaseCounter recentEnds;
   private final Consumer<EntryEvents> counter;
 
   /**
@@ -71,7 +71,7 @@ public final class Insight {
    * @param counter receives all events, on the apply thread
    */
   public Insight(
-      MemberFacts facts,
+      MemberDiagnostics facts,
       AccessChecker access,
       KeyReads keyReads,
       RequestRouter router,
@@ -83,7 +83,7 @@ public final class Insight {
     this.replica = facts.replica();
     this.access = access;
     this.keyReads = keyReads;
-    this.scans = new KeyScans(keyReads);
+    this.scans = new KeyScanLimiter(keyReads);
     this.router = router;
     this.renewals = renewals;
     this.thread = thread;
@@ -92,18 +92,18 @@ public final class Insight {
     this.why =
         new HolderQuery(
             replica, new LastRenewalQuery(name, renewals, peers), router, facts.wallClock());
-    this.sharing = new ContactSharing(name, renewals, peers, thread);
+    this.sharing = new LastRenewalBroadcaster(name, renewals, peers, thread);
     this.table =
-        new HoldTable(
-            new PresentHolds(replica.leases()),
+        new HoldLister(
+            new CurrentHolds(replica.leases()),
             new PastHolds(replica),
             new InsightMessages(replica.leases()));
     this.soonest = new AtRiskLeases(replica, facts.leaseClock(), facts.wallClock(), peers);
-    this.examiner = new Examiner(name, facts, peers, thread);
-    this.journal = new EventJournal(replica.status().appliedIndex());
+    this.examiner = new DiagnosticsCollector(name, facts, peers, thread);
+    this.journal = new RecentEventBuffer(replica.status().appliedIndex());
     this.streams = new EventStreams(new EventFeed(replica, journal), soonest);
     this.overview = new Overview(name, facts, peers, access);
-    this.recentEnds = new RecentEnds(facts.wallClock());
+    this.recentEnds = new EndedLeaseCounter(facts.wallClock());
   }
 
   /** Subscribes to the replica's events. */
@@ -189,12 +189,12 @@ public final class Insight {
     for (int i = 0; i < found.getLeaseIdsCount(); i++) {
       Lease lease = replica.leases().get(found.getLeaseIds(i));
       if (lease != null
-          && visibility.isVisible(new Held(lease.id(), lease.holder(), Held.NO_KEY))) {
+          && visibility.isVisible(new HeldKey(lease.id(), lease.holder(), HeldKey.NO_KEY))) {
         response.addLeases(
             EndingLease.newBuilder()
                 .setLeaseId(lease.id())
                 .setHolder(InsightMessages.holder(lease.holder()))
-                .setDisplayName(new Held(lease.id(), lease.holder(), Held.NO_KEY).name())
+                .setDisplayName(new HeldKey(lease.id(), lease.holder(), HeldKey.NO_KEY).name())
                 .setTtlMillis(lease.ttlMillis())
                 .setRemainingMillis(found.getRemainingMillis(i)));
       }
@@ -220,7 +220,7 @@ public final class Insight {
   /** Counts the leases that ended recently, and those that end soon. */
   public void expiryLoad(Consumer<ExpiryLoadResponse.Builder> answer) {
     MemberEndingSoonRequest question =
-        MemberEndingSoonRequest.newBuilder().setSeconds(SoonestLeases.SECONDS_MAX).build();
+        MemberEndingSoonRequest.newBuilder().setSeconds(ExpiringLeaseFinder.SECONDS_MAX).build();
     keyReads.execute(
         () ->
             soonest.ask(

@@ -20,7 +20,7 @@ import io.leasehold.api.v1.WhyRequest;
 import io.leasehold.api.v1.WhyResponse;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
-import io.leasehold.server.call.FailureBarrier;
+import io.leasehold.server.call.ExceptionInterceptor;
 import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.call.SerializedWriter;
@@ -149,7 +149,7 @@ public final class InsightService extends InsightGrpc.InsightImplBase {
 
     @Override
     public void failed() {
-      end(FailureBarrier.INTERNAL);
+      end(ExceptionInterceptor.INTERNAL);
     }
 
     @Override

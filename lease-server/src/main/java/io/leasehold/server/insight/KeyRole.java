@@ -1,7 +1,7 @@
 package io.leasehold.server.insight;
 
 import io.leasehold.api.v1.HoldKind;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.regex.Pattern;
@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
  *
  * @param name of the lock, election or service
  */
-record KeyRole(HoldKind kind, Bytes name) {
-  private static final Bytes READ = Bytes.utf8("/read");
-  private static final Bytes WRITE = Bytes.utf8("/write");
+record KeyRole(HoldKind kind, ByteArray name) {
+  private static final ByteArray READ = ByteArray.utf8("/read");
+  private static final ByteArray WRITE = ByteArray.utf8("/write");
 
   /** The value that our client writes to a lock key: the request time and its name. */
   private static final Pattern LOCK_VALUE = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[0-9:.]+Z .*");
@@ -24,12 +24,12 @@ record KeyRole(HoldKind kind, Bytes name) {
    *
    * @param value the beginning of the key's value; that of an election's candidate is not empty
    */
-  static KeyRole of(Bytes key, long leaseId, Bytes value) {
+  static KeyRole of(ByteArray key, long leaseId, ByteArray value) {
     int slash = lastSlash(key);
     if (slash <= 0) {
       return new KeyRole(HoldKind.SERVICE, key);
     }
-    Bytes parent = cut(key, slash);
+    ByteArray parent = cut(key, slash);
     String last = text(key, slash + 1);
     String id = last;
     boolean isNumbered = false;
@@ -45,7 +45,7 @@ record KeyRole(HoldKind kind, Bytes name) {
       boolean isLock = value.isEmpty() || LOCK_VALUE.matcher(text(value, 0)).matches();
       return new KeyRole(isLock ? HoldKind.LOCK : HoldKind.ELECTION, parent);
     }
-    for (Bytes side : new Bytes[] {READ, WRITE}) {
+    for (ByteArray side : new ByteArray[] {READ, WRITE}) {
       if (endsWith(parent, side)) {
         return new KeyRole(HoldKind.READ_WRITE_LOCK, cut(parent, parent.length() - side.length()));
       }
@@ -63,11 +63,11 @@ record KeyRole(HoldKind kind, Bytes name) {
   }
 
   /** Returns whether a key of a read-write lock is a writer's. */
-  static boolean isOfWriter(Bytes key) {
+  static boolean isOfWriter(ByteArray key) {
     return endsWith(cut(key, Math.max(0, lastSlash(key))), WRITE);
   }
 
-  private static int lastSlash(Bytes key) {
+  private static int lastSlash(ByteArray key) {
     int at = key.length() - 1;
     while (at >= 0 && key.array()[at] != '/') {
       at--;
@@ -75,16 +75,16 @@ record KeyRole(HoldKind kind, Bytes name) {
     return at;
   }
 
-  private static boolean endsWith(Bytes key, Bytes end) {
+  private static boolean endsWith(ByteArray key, ByteArray end) {
     int from = key.length() - end.length();
     return from > 0 && Arrays.equals(key.array(), from, key.length(), end.array(), 0, end.length());
   }
 
-  private static Bytes cut(Bytes key, int length) {
-    return Bytes.wrap(Arrays.copyOf(key.array(), length));
+  private static ByteArray cut(ByteArray key, int length) {
+    return ByteArray.wrap(Arrays.copyOf(key.array(), length));
   }
 
-  private static String text(Bytes bytes, int from) {
+  private static String text(ByteArray bytes, int from) {
     return new String(bytes.array(), from, bytes.length() - from, StandardCharsets.UTF_8);
   }
 }

@@ -70,7 +70,7 @@ final class LastRenewalQuery {
     for (long leaseId : leaseIds) {
       LastRenewal known = renewals.find(leaseId);
       if (known != null) {
-        response.addContacts(ContactMessages.record(known));
+        response.addContacts(LastRenewalMessages.record(known));
       }
     }
     return response.build();

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * until {@link #start}.
  */
 public final class MemberInsightService extends MemberInsightGrpc.MemberInsightImplBase {
-  private record Sources(LastRenewals renewals, MemberFacts facts) {}
+  private record Sources(LastRenewals renewals, MemberDiagnostics facts) {}
 
   private final Executor executor;
   private volatile @Nullable Sources sources;
@@ -34,7 +34,7 @@ public final class MemberInsightService extends MemberInsightGrpc.MemberInsightI
   }
 
   /** Starts serving calls. */
-  public void start(LastRenewals renewals, MemberFacts facts) {
+  public void start(LastRenewals renewals, MemberDiagnostics facts) {
     sources = new Sources(renewals, facts);
   }
 
@@ -66,7 +66,7 @@ public final class MemberInsightService extends MemberInsightGrpc.MemberInsightI
     } else {
       request
           .getContactsList()
-          .forEach(contact -> known.renewals().remember(ContactMessages.renewal(contact)));
+          .forEach(contact -> known.renewals().remember(LastRenewalMessages.renewal(contact)));
       answer(observer, RememberResponse.getDefaultInstance());
     }
   }
@@ -84,7 +84,7 @@ public final class MemberInsightService extends MemberInsightGrpc.MemberInsightI
           }
           answer(
               observer,
-              SoonestLeases.answer(
+              ExpiringLeaseFinder.answer(
                   known.facts().replica().leases(),
                   known.facts().leaseClock().nanoTime(),
                   request));

@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Overview {
   private final String ownName;
-  private final MemberFacts own;
+  private final MemberDiagnostics own;
   private final PeerFanOut peers;
   private final AccessChecker access;
 
-  Overview(String ownName, MemberFacts own, PeerFanOut peers, AccessChecker access) {
+  Overview(String ownName, MemberDiagnostics own, PeerFanOut peers, AccessChecker access) {
     this.ownName = ownName;
     this.own = own;
     this.peers = peers;

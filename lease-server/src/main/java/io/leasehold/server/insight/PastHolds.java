@@ -7,7 +7,7 @@ import io.leasehold.core.event.EventReader;
 import io.leasehold.core.event.StoredEvents;
 import io.leasehold.core.event.TimedEvent;
 import io.leasehold.core.key.Attachment;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.raft.Replica;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,9 +37,9 @@ final class PastHolds {
    *
    * @param most maximum number of results
    */
-  List<Held.End> find(Predicate<Held> isWanted, int most) {
+  List<HeldKey.End> find(Predicate<HeldKey> isWanted, int most) {
     // Events move to an earlier record when the log is reduced, and may then be read twice.
-    Set<Held.End> found = new LinkedHashSet<>();
+    Set<HeldKey.End> found = new LinkedHashSet<>();
     newestFirst(
         event -> {
           addEnds(event, isWanted, found);
@@ -54,14 +54,14 @@ final class PastHolds {
    * @param tokens the fencing token of the holder of each name
    * @param sinceMillis earlier ends are not read
    */
-  Map<Bytes, Long> handOvers(Map<Bytes, Long> tokens, long sinceMillis) {
-    Map<Bytes, Long> times = new HashMap<>();
+  Map<ByteArray, Long> handOvers(Map<ByteArray, Long> tokens, long sinceMillis) {
+    Map<ByteArray, Long> times = new HashMap<>();
     newestFirst(
         event -> {
-          List<Held.End> ends = new ArrayList<>();
+          List<HeldKey.End> ends = new ArrayList<>();
           addEnds(event, held -> true, ends);
-          for (Held.End end : ends) {
-            Bytes name = PresentHolds.roleOf(end.held()).name();
+          for (HeldKey.End end : ends) {
+            ByteArray name = CurrentHolds.roleOf(end.held()).name();
             if (end.held().token() < tokens.getOrDefault(name, 0L)) {
               times.putIfAbsent(name, end.millis());
             }
@@ -89,23 +89,24 @@ final class PastHolds {
   }
 
   private static void addEnds(
-      TimedEvent timed, Predicate<Held> isWanted, Collection<Held.End> found) {
+      TimedEvent timed, Predicate<HeldKey> isWanted, Collection<HeldKey.End> found) {
     if (timed.event() instanceof ClusterEvent.LeaseEnded end) {
-      List<Attachment> keys = end.keys().isEmpty() ? List.of(Held.NO_KEY) : end.keys();
+      List<Attachment> keys = end.keys().isEmpty() ? List.of(HeldKey.NO_KEY) : end.keys();
       for (Attachment key : keys) {
-        Held held = new Held(end.leaseId(), end.holder(), key);
+        HeldKey held = new HeldKey(end.leaseId(), end.holder(), key);
         if (isWanted.test(held)) {
-          found.add(new Held.End(held, end.cause(), end.by(), timed.timeMillis()));
+          found.add(new HeldKey.End(held, end.cause(), end.by(), timed.timeMillis()));
         }
       }
     } else if (timed.event() instanceof ClusterEvent.KeyDetached lost) {
-      Held held = new Held(lost.leaseId(), lost.holder(), lost.key());
+      HeldKey held = new HeldKey(lost.leaseId(), lost.holder(), lost.key());
       if (isWanted.test(held)) {
-        found.add(new Held.End(held, lost.cause(), lost.by(), timed.timeMillis()));
+        found.add(new HeldKey.End(held, lost.cause(), lost.by(), timed.timeMillis()));
       }
     } else if (timed.event() instanceof ClusterEvent.StateRestored) {
       found.add(
-          new Held.End(Held.UNKNOWN, EndCause.RESTORED, ClientIdentity.NONE, timed.timeMillis()));
+          new HeldKey.End(
+              HeldKey.UNKNOWN, EndCause.RESTORED, ClientIdentity.NONE, timed.timeMillis()));
     }
   }
 }

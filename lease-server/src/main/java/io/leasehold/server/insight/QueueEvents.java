@@ -3,7 +3,7 @@ package io.leasehold.server.insight;
 import io.leasehold.core.event.ClusterEvent;
 import io.leasehold.core.event.TimedEvent;
 import io.leasehold.core.key.Attachment;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyReading;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,29 +23,29 @@ import org.jspecify.annotations.Nullable;
 final class QueueEvents {
 
   /** An event's effect on the head of a queue: both null if none. */
-  record Change(Bytes name, @Nullable Held former, @Nullable Held now) {}
+  record Change(ByteArray name, @Nullable HeldKey former, @Nullable HeldKey now) {}
 
   private final KeyReading view;
-  private final PresentHolds present;
-  private final Map<Bytes, NavigableMap<Long, Held>> queues = new HashMap<>();
+  private final CurrentHolds present;
+  private final Map<ByteArray, NavigableMap<Long, HeldKey>> queues = new HashMap<>();
 
   /**
    * @param view the keys after the last of the events
-   * @param events a batch, in order; the size of the {@link EventJournal} limits it
+   * @param events a batch, in order; the size of the {@link RecentEventBuffer} limits it
    */
-  QueueEvents(KeyReading view, PresentHolds present, List<TimedEvent> events) {
+  QueueEvents(KeyReading view, CurrentHolds present, List<TimedEvent> events) {
     this.view = view;
     this.present = present;
     for (int i = events.size() - 1; i >= 0; i--) {
       ClusterEvent event = events.get(i).event();
-      for (Held held : ended(event)) {
-        NavigableMap<Long, Held> queue = queueOf(held);
+      for (HeldKey held : ended(event)) {
+        NavigableMap<Long, HeldKey> queue = queueOf(held);
         if (queue != null) {
           queue.put(held.token(), held);
         }
       }
-      Held taken = taken(event);
-      NavigableMap<Long, Held> queue = taken == null ? null : queueOf(taken);
+      HeldKey taken = taken(event);
+      NavigableMap<Long, HeldKey> queue = taken == null ? null : queueOf(taken);
       if (taken != null && queue != null) {
         queue.remove(taken.token());
       }
@@ -53,14 +53,14 @@ final class QueueEvents {
   }
 
   /** Returns the queue that a key belongs to; null if none. */
-  private @Nullable NavigableMap<Long, Held> queueOf(Held held) {
-    KeyRole role = PresentHolds.roleOf(held);
+  private @Nullable NavigableMap<Long, HeldKey> queueOf(HeldKey held) {
+    KeyRole role = CurrentHolds.roleOf(held);
     if (!role.isQueue() || held.token() == 0) {
       return null;
     }
-    NavigableMap<Long, Held> known = queues.get(role.name());
+    NavigableMap<Long, HeldKey> known = queues.get(role.name());
     if (known == null) {
-      NavigableMap<Long, Held> read = new TreeMap<>();
+      NavigableMap<Long, HeldKey> read = new TreeMap<>();
       present.ofName(view, role.name(), any -> true).forEach(one -> read.put(one.token(), one));
       queues.put(role.name(), read);
       return read;
@@ -71,42 +71,42 @@ final class QueueEvents {
   /** Replays an event of the batch. Call in order. */
   List<Change> redo(ClusterEvent event) {
     List<Change> changes = new ArrayList<>();
-    for (Held held : ended(event)) {
-      NavigableMap<Long, Held> queue = queueOf(held);
+    for (HeldKey held : ended(event)) {
+      NavigableMap<Long, HeldKey> queue = queueOf(held);
       if (queue != null && !queue.isEmpty() && queue.firstKey() == held.token()) {
         queue.remove(held.token());
-        Held next = queue.isEmpty() ? null : queue.firstEntry().getValue();
-        changes.add(new Change(PresentHolds.roleOf(held).name(), held, next));
+        HeldKey next = queue.isEmpty() ? null : queue.firstEntry().getValue();
+        changes.add(new Change(CurrentHolds.roleOf(held).name(), held, next));
       } else if (queue != null) {
         queue.remove(held.token());
       }
     }
-    Held taken = taken(event);
-    NavigableMap<Long, Held> queue = taken == null ? null : queueOf(taken);
+    HeldKey taken = taken(event);
+    NavigableMap<Long, HeldKey> queue = taken == null ? null : queueOf(taken);
     if (taken != null && queue != null) {
       queue.put(taken.token(), taken);
       if (queue.firstKey() == taken.token()) {
-        changes.add(new Change(PresentHolds.roleOf(taken).name(), null, taken));
+        changes.add(new Change(CurrentHolds.roleOf(taken).name(), null, taken));
       }
     }
     return changes;
   }
 
-  private static List<Held> ended(ClusterEvent event) {
-    List<Held> ended = new ArrayList<>();
+  private static List<HeldKey> ended(ClusterEvent event) {
+    List<HeldKey> ended = new ArrayList<>();
     if (event instanceof ClusterEvent.LeaseEnded end) {
       for (Attachment key : end.keys()) {
-        ended.add(new Held(end.leaseId(), end.holder(), key));
+        ended.add(new HeldKey(end.leaseId(), end.holder(), key));
       }
     } else if (event instanceof ClusterEvent.KeyDetached lost) {
-      ended.add(new Held(lost.leaseId(), lost.holder(), lost.key()));
+      ended.add(new HeldKey(lost.leaseId(), lost.holder(), lost.key()));
     }
     return ended;
   }
 
-  private static @Nullable Held taken(ClusterEvent event) {
+  private static @Nullable HeldKey taken(ClusterEvent event) {
     return event instanceof ClusterEvent.KeyAttached attached
-        ? new Held(attached.leaseId(), attached.holder(), attached.key())
+        ? new HeldKey(attached.leaseId(), attached.holder(), attached.key())
         : null;
   }
 }

@@ -12,7 +12,7 @@ final class QueueOrder {
   private QueueOrder() {}
 
   /** Returns how many entries at the end of a queue wait; 0 for a kind that has no known order. */
-  static int waiting(HoldKind kind, List<Held> queue) {
+  static int waiting(HoldKind kind, List<HeldKey> queue) {
     long sharing = queue.stream().takeWhile(held -> !isExclusive(kind, held)).count();
     return (int) Math.max(0, queue.size() - Math.max(1, sharing));
   }
@@ -22,16 +22,17 @@ final class QueueOrder {
    *
    * @param ends the newest first
    */
-  static List<Held.End> formerHolders(HoldKind kind, List<Held> queue, List<Held.End> ends) {
+  static List<HeldKey.End> formerHolders(
+      HoldKind kind, List<HeldKey> queue, List<HeldKey.End> ends) {
     long oldest = queue.isEmpty() ? Long.MAX_VALUE : queue.get(0).token();
     long oldestExclusive =
         queue.stream()
             .filter(held -> isExclusive(kind, held))
-            .mapToLong(Held::token)
+            .mapToLong(HeldKey::token)
             .findFirst()
             .orElse(Long.MAX_VALUE);
-    List<Held.End> holders = new ArrayList<>();
-    for (Held.End end : ends) {
+    List<HeldKey.End> holders = new ArrayList<>();
+    for (HeldKey.End end : ends) {
       long token = end.held().token();
       if (token == 0) {
         holders.add(end);
@@ -47,7 +48,7 @@ final class QueueOrder {
     return holders;
   }
 
-  private static boolean isExclusive(HoldKind kind, Held held) {
+  private static boolean isExclusive(HoldKind kind, HeldKey held) {
     return KeyRole.isQueue(kind)
         || (kind == HoldKind.READ_WRITE_LOCK && KeyRole.isOfWriter(held.key().key()));
   }

@@ -2,7 +2,7 @@ package io.leasehold.server.insight;
 
 import io.leasehold.core.auth.RequiredPermission;
 import io.leasehold.core.auth.User;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.lease.Holder;
 import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.Caller;
@@ -13,13 +13,13 @@ import java.util.List;
  * thread.
  */
 record Visibility(AccessChecker access, Caller caller) {
-  boolean isVisible(Held held) {
+  boolean isVisible(HeldKey held) {
     if (!access.isOn() || isAdmin()) {
       return true;
     }
     return held.key().key().isEmpty()
         ? isOwn(held.holder())
-        : access.readRefusal(caller, KeyRange.single(held.key().key())) == null;
+        : access.readRefusal(caller, KeyBounds.single(held.key().key())) == null;
   }
 
   /** Returns the user whose leases alone are visible; {@link User#NO_ID} if all are, or none. */
@@ -29,7 +29,7 @@ record Visibility(AccessChecker access, Caller caller) {
   }
 
   boolean isAdmin() {
-    return access.refusal(caller, List.of(RequiredPermission.Standing.ADMIN)) == null;
+    return access.refusal(caller, List.of(RequiredPermission.Level.ADMIN)) == null;
   }
 
   /** Returns whether a lease is the caller's own, and not that of a former user of its name. */

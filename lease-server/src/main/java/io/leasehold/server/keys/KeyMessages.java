@@ -14,15 +14,15 @@ import io.leasehold.api.etcdserverpb.ResponseOp;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.TxnResponse;
 import io.leasehold.api.mvccpb.Event;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.BranchResult;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.Comparison;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.RangeQuery;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.TxnOpResult;
-import io.leasehold.core.key.TxnResult;
 import io.leasehold.core.key.VersionedKeyValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,18 +36,18 @@ public final class KeyMessages {
   private KeyMessages() {}
 
   /** Returns the bytes of a field. */
-  public static Bytes bytes(ByteString field) {
-    return Bytes.wrap(field.toByteArray());
+  public static ByteArray bytes(ByteString field) {
+    return ByteArray.wrap(field.toByteArray());
   }
 
   /** Returns the bytes as a field holds them. */
-  public static ByteString field(Bytes bytes) {
+  public static ByteString field(ByteArray bytes) {
     return KeyValueMessage.field(bytes);
   }
 
   /** Returns the range that a key and a range end denote. */
-  public static KeyRange range(ByteString key, ByteString rangeEnd) {
-    return KeyRange.of(bytes(key), bytes(rangeEnd));
+  public static KeyBounds range(ByteString key, ByteString rangeEnd) {
+    return KeyBounds.of(bytes(key), bytes(rangeEnd));
   }
 
   /** Converts an event to the key space's type. */
@@ -105,12 +105,12 @@ public final class KeyMessages {
         range(request.getKey(), request.getRangeEnd()), request.getPrevKv());
   }
 
-  static Txn txn(TxnRequest request) {
+  static Transaction txn(TxnRequest request) {
     List<Comparison> comparisons = new ArrayList<>(request.getCompareCount());
     for (Compare comparison : request.getCompareList()) {
       comparisons.add(comparison(comparison));
     }
-    return new Txn(
+    return new Transaction(
         comparisons, operations(request.getSuccessList()), operations(request.getFailureList()));
   }
 
@@ -149,13 +149,13 @@ public final class KeyMessages {
     return response.build();
   }
 
-  static TxnResponse txnResponse(TxnResult result, ResponseHeader header) {
+  static TxnResponse txnResponse(BranchResult result, ResponseHeader header) {
     long revision = header.getRevision();
     return new Answers(changes(result) ? revision - 1 : revision).txn(result, header);
   }
 
   /** Returns whether the transaction with this response changed a key. */
-  private static boolean changes(TxnResult result) {
+  private static boolean changes(BranchResult result) {
     for (TxnOpResult operation : result.results()) {
       if (changes(operation)) {
         return true;
@@ -171,7 +171,7 @@ public final class KeyMessages {
   }
 
   private static Comparison comparison(Compare comparison) {
-    KeyRange range = range(comparison.getKey(), comparison.getRangeEnd());
+    KeyBounds range = range(comparison.getKey(), comparison.getRangeEnd());
     Comparison.Relation relation =
         switch (comparison.getResult()) {
           case EQUAL, UNRECOGNIZED -> Comparison.Relation.EQUAL;
@@ -193,8 +193,8 @@ public final class KeyMessages {
   }
 
   private static Comparison number(
-      KeyRange range, Comparison.Target target, Comparison.Relation relation, long number) {
-    return new Comparison(range, target, relation, number, Bytes.EMPTY);
+      KeyBounds range, Comparison.Target target, Comparison.Relation relation, long number) {
+    return new Comparison(range, target, relation, number, ByteArray.EMPTY);
   }
 
   private static List<TxnOp> operations(List<RequestOp> requests) {
@@ -237,7 +237,7 @@ public final class KeyMessages {
       this.before = before;
     }
 
-    TxnResponse txn(TxnResult result, ResponseHeader header) {
+    TxnResponse txn(BranchResult result, ResponseHeader header) {
       TxnResponse.Builder response =
           TxnResponse.newBuilder().setHeader(header).setSucceeded(result.succeeded());
       for (TxnOpResult operation : result.results()) {

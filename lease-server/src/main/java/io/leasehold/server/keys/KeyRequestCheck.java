@@ -7,8 +7,8 @@ import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.etcdserverpb.RangeRequest;
 import io.leasehold.api.etcdserverpb.RequestOp;
 import io.leasehold.api.etcdserverpb.TxnRequest;
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.server.call.EtcdError;
 import java.util.HashSet;
 import java.util.List;
@@ -139,10 +139,10 @@ final class KeyRequestCheck {
    * beside or below it. A delete in one nested transaction is not checked against a put in another.
    */
   private static final class Writes {
-    private final Set<Bytes> puts = new HashSet<>();
+    private final Set<ByteArray> puts = new HashSet<>();
 
     /** Ranges by first key; no two overlap. */
-    private final TreeMap<Bytes, KeyRange> deletes = new TreeMap<>();
+    private final TreeMap<ByteArray, KeyBounds> deletes = new TreeMap<>();
 
     /** Adds the operations; returns false when one key would be changed twice. */
     boolean addAll(List<RequestOp> operations) {
@@ -172,12 +172,12 @@ final class KeyRequestCheck {
       if (!success.addAll(nested.getSuccessList()) || !failure.addAll(nested.getFailureList())) {
         return false;
       }
-      for (Bytes key : success.puts) {
+      for (ByteArray key : success.puts) {
         if (!put(key)) {
           return false;
         }
       }
-      for (Bytes key : failure.puts) {
+      for (ByteArray key : failure.puts) {
         // Both branches may put the same key, since only one of them runs.
         if (!success.puts.contains(key) && !put(key)) {
           return false;
@@ -188,32 +188,32 @@ final class KeyRequestCheck {
       return true;
     }
 
-    private boolean put(Bytes key) {
-      Map.Entry<Bytes, KeyRange> before = deletes.floorEntry(key);
+    private boolean put(ByteArray key) {
+      Map.Entry<ByteArray, KeyBounds> before = deletes.floorEntry(key);
       return (before == null || !before.getValue().contains(key)) && puts.add(key);
     }
 
-    private void delete(KeyRange range) {
+    private void delete(KeyBounds range) {
       if (range.isEmpty()) {
         return;
       }
-      Bytes first = range.first();
-      Bytes end = range.end();
-      Map.Entry<Bytes, KeyRange> near = deletes.floorEntry(first);
+      ByteArray first = range.first();
+      ByteArray end = range.end();
+      Map.Entry<ByteArray, KeyBounds> near = deletes.floorEntry(first);
       if (near == null || !near.getValue().overlaps(range)) {
         near = deletes.ceilingEntry(first);
       }
       while (near != null && near.getValue().overlaps(range)) {
-        KeyRange old = near.getValue();
+        KeyBounds old = near.getValue();
         deletes.remove(old.first());
         first = first.compareTo(old.first()) <= 0 ? first : old.first();
         end = later(end, old.end());
         near = deletes.ceilingEntry(first);
       }
-      deletes.put(first, new KeyRange(first, end));
+      deletes.put(first, new KeyBounds(first, end));
     }
 
-    private static @Nullable Bytes later(@Nullable Bytes one, @Nullable Bytes other) {
+    private static @Nullable ByteArray later(@Nullable ByteArray one, @Nullable ByteArray other) {
       if (one == null || other == null) {
         return null;
       }

@@ -8,8 +8,8 @@ import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.core.auth.RequiredPermission;
 import io.leasehold.core.auth.TxnPermissions;
 import io.leasehold.core.auth.Verb;
-import io.leasehold.core.key.KeyRange;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.KeyBounds;
+import io.leasehold.core.key.Transaction;
 import java.util.List;
 
 /** Lists the permissions that KV, lock and election requests require. Stateless. */
@@ -23,11 +23,11 @@ public final class KeyRequestPermissions {
   }
 
   public static List<RequiredPermission> of(PutRequest request) {
-    return TxnPermissions.of(Txn.of(KeyMessages.put(request)));
+    return TxnPermissions.of(Transaction.of(KeyMessages.put(request)));
   }
 
   public static List<RequiredPermission> of(DeleteRangeRequest request) {
-    return TxnPermissions.of(Txn.of(KeyMessages.deleteRange(request)));
+    return TxnPermissions.of(Transaction.of(KeyMessages.deleteRange(request)));
   }
 
   /**
@@ -41,11 +41,11 @@ public final class KeyRequestPermissions {
 
   /** Returns the permission to read and write a key. */
   public static List<RequiredPermission> readAndWrite(ByteString key) {
-    return readAndWrite(KeyRange.single(KeyMessages.bytes(key)));
+    return readAndWrite(KeyBounds.single(KeyMessages.bytes(key)));
   }
 
   /** Returns the permission to read and write the keys of a range. */
-  public static List<RequiredPermission> readAndWrite(KeyRange range) {
+  public static List<RequiredPermission> readAndWrite(KeyBounds range) {
     return List.of(
         new RequiredPermission.Keys(Verb.READ, range),
         new RequiredPermission.Keys(Verb.WRITE, range));
@@ -54,7 +54,7 @@ public final class KeyRequestPermissions {
   /**
    * Returns the range of the keys of a lock or an election: those prefixed by its name and a slash.
    */
-  public static KeyRange below(ByteString name) {
-    return KeyRange.prefix(KeyMessages.bytes(name.concat(ByteString.copyFromUtf8("/"))));
+  public static KeyBounds below(ByteString name) {
+    return KeyBounds.prefix(KeyMessages.bytes(name.concat(ByteString.copyFromUtf8("/"))));
   }
 }

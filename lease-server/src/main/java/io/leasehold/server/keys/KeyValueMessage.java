@@ -2,7 +2,7 @@ package io.leasehold.server.keys;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.VersionedKeyValue;
 
 /**
@@ -24,7 +24,7 @@ public final class KeyValueMessage {
   }
 
   /** Returns bytes as a field of a message. */
-  public static ByteString field(Bytes bytes) {
+  public static ByteString field(ByteArray bytes) {
     return UnsafeByteOperations.unsafeWrap(bytes.array());
   }
 }

@@ -18,16 +18,16 @@ import io.leasehold.core.auth.Verb;
 import io.leasehold.core.command.Alarm;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
+import io.leasehold.core.key.BranchResult;
 import io.leasehold.core.key.KeyRefusal;
 import io.leasehold.core.key.KeySpace;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.RangeQueries;
 import io.leasehold.core.key.RangeQuery;
-import io.leasehold.core.key.Txn;
-import io.leasehold.core.key.TxnAnswer;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.TxnOpResult;
-import io.leasehold.core.key.TxnResult;
+import io.leasehold.core.key.TxnOutcome;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.Replica;
@@ -62,7 +62,7 @@ public final class KvService extends KVGrpc.KVImplBase {
   private final AccessChecker access;
   private final Replica replica;
   private final RequestRouter router;
-  private final StartupCatchUp recovery;
+  private final StartupCatchUp startupCatchUp;
   private final KeyReads reads;
   private final ReadMemory readMemory;
   private final TransactionProposer deletions;
@@ -80,7 +80,7 @@ public final class KvService extends KVGrpc.KVImplBase {
       AccessChecker access,
       Replica replica,
       RequestRouter router,
-      StartupCatchUp recovery,
+      StartupCatchUp startupCatchUp,
       KeyReads reads,
       ReadMemory readMemory,
       int operationsMax,
@@ -92,7 +92,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     this.access = access;
     this.replica = replica;
     this.router = router;
-    this.recovery = recovery;
+    this.startupCatchUp = startupCatchUp;
     this.reads = reads;
     this.readMemory = readMemory;
     this.deletions = new TransactionProposer(replica, router);
@@ -146,7 +146,7 @@ public final class KvService extends KVGrpc.KVImplBase {
       return;
     }
     transact(
-        Txn.of(KeyMessages.put(request)),
+        Transaction.of(KeyMessages.put(request)),
         answer,
         transacted ->
             KeyMessages.putResponse(
@@ -164,7 +164,7 @@ public final class KvService extends KVGrpc.KVImplBase {
       return;
     }
     transact(
-        Txn.of(KeyMessages.deleteRange(request)),
+        Transaction.of(KeyMessages.deleteRange(request)),
         answer,
         transacted ->
             KeyMessages.deleteResponse(
@@ -180,7 +180,7 @@ public final class KvService extends KVGrpc.KVImplBase {
       answer.refuse(error);
       return;
     }
-    Txn txn = KeyMessages.txn(request);
+    Transaction txn = KeyMessages.txn(request);
     if (txn.hasPut() && !quota.takes(request.getSerializedSize())) {
       answer.refuse(EtcdError.NO_SPACE);
     } else if (txn.isReadOnly()) {
@@ -191,10 +191,10 @@ public final class KvService extends KVGrpc.KVImplBase {
           answer,
           view -> {
             try (ReadMemory.Share memory = readMemory.share()) {
-              TxnAnswer read = KeySpace.read(view, txn, memory);
-              if (read instanceof TxnAnswer.Ran ran) {
+              TxnOutcome read = KeySpace.read(view, txn, memory);
+              if (read instanceof TxnOutcome.Ran ran) {
                 answer.send(KeyMessages.txnResponse(ran.result(), headers.at(view.revision())));
-              } else if (read instanceof TxnAnswer.Refused refused) {
+              } else if (read instanceof TxnOutcome.Refused refused) {
                 answer.refuse(
                     refused.why() == KeyRefusal.TOO_LARGE
                         ? memory.refusal()
@@ -223,10 +223,10 @@ public final class KvService extends KVGrpc.KVImplBase {
               CompactionResponse response =
                   CompactionResponse.newBuilder().setHeader(headers.at(revision)).build();
               if (request.getPhysical()) {
-                replica.whenScrubbed(
+                replica.whenPurged(
                     request.getRevision(),
-                    isScrubbed -> {
-                      if (isScrubbed) {
+                    isPurged -> {
+                      if (isPurged) {
                         answer.send(response);
                       } else {
                         answer.fail(EtcdError.STOPPED);
@@ -258,7 +258,7 @@ public final class KvService extends KVGrpc.KVImplBase {
             answer.refuse(refusal);
           }
         };
-    if (isSerializable && recovery.isOver()) {
+    if (isSerializable && startupCatchUp.isOver()) {
       readNow(isSmall, answer, readIfAllowed);
       return;
     }
@@ -284,7 +284,7 @@ public final class KvService extends KVGrpc.KVImplBase {
 
   /** Proposes a transaction. A small response is sent from the thread that has the result. */
   private <T> void transact(
-      Txn txn, KeyAnswer<T> answer, Function<Outcome.Transacted, T> response) {
+      Transaction txn, KeyAnswer<T> answer, Function<Outcome.Transacted, T> response) {
     deletions.propose(
         Caller.current().identity(),
         txn,
@@ -300,7 +300,7 @@ public final class KvService extends KVGrpc.KVImplBase {
   }
 
   /** Returns whether a read-only transaction reads only single keys. */
-  private static boolean readsSingleKeys(Txn txn) {
+  private static boolean readsSingleKeys(Transaction txn) {
     return txn.comparisons().stream().allMatch(comparison -> comparison.range().isSingle())
         && readSingleKeys(txn.success())
         && readSingleKeys(txn.failure());
@@ -319,7 +319,7 @@ public final class KvService extends KVGrpc.KVImplBase {
   }
 
   /** Returns the bytes of the keys and values in a result, roughly. */
-  private static long bytes(TxnResult result) {
+  private static long bytes(BranchResult result) {
     long bytes = 0;
     for (TxnOpResult operation : result.results()) {
       if (operation instanceof TxnOpResult.Range range) {

@@ -52,7 +52,7 @@ public final class ReadMemory {
     }
 
     @Override
-    public void giveBack(long bytes) {
+    public void release(long bytes) {
       own -= bytes;
       taken.addAndGet(-bytes);
     }
@@ -64,7 +64,7 @@ public final class ReadMemory {
 
     @Override
     public void close() {
-      giveBack(own);
+      release(own);
     }
   }
 }

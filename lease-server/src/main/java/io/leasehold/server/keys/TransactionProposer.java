@@ -3,7 +3,7 @@ package io.leasehold.server.keys;
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.raft.Replica;
 import io.leasehold.server.route.Reply;
@@ -31,7 +31,7 @@ final class TransactionProposer {
   }
 
   /** Proposes a transaction. An announcement counts against the same deadline. */
-  void propose(ClientIdentity client, Txn txn, Reply<Outcome> reply) {
+  void propose(ClientIdentity client, Transaction txn, Reply<Outcome> reply) {
     Command command = new Command.Transact(txn);
     TxnOp.DeleteRange deletion = wide(txn);
     if (deletion == null) {
@@ -42,7 +42,7 @@ final class TransactionProposer {
     Runnable proposeDeletion = () -> router.propose(client, command, deadlineNanos, reply);
     router.propose(
         ClientIdentity.MEMBER,
-        new Command.Transact(Txn.announcing(deletion)),
+        new Command.Transact(Transaction.announcing(deletion)),
         deadlineNanos,
         Reply.of(
             outcome -> replica.whenReadAhead(deletion.range(), proposeDeletion),
@@ -61,7 +61,7 @@ final class TransactionProposer {
    * Returns the first deletion of a wide range, or null. Ignores transactions with comparisons: if
    * those fail, every member would read the range for nothing.
    */
-  private TxnOp.@Nullable DeleteRange wide(Txn txn) {
+  private TxnOp.@Nullable DeleteRange wide(Transaction txn) {
     if (!txn.comparisons().isEmpty()) {
       return null;
     }

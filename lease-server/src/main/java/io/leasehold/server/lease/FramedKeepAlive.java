@@ -49,13 +49,13 @@ final class FramedKeepAlive extends KeepAliveStream {
   private int heldBytes;
 
   private boolean isInputEnded;
-  private boolean hasToldEnd;
+  private boolean hasReportedEnd;
   private boolean isEnded;
   private boolean hasSentHeaders;
   private int sinceSample;
 
   FramedKeepAlive(
-      KeepAlives shared,
+      KeepAliveContext shared,
       Caller caller,
       KeepAliveFrames connection,
       Http2Stream stream,
@@ -99,8 +99,8 @@ final class FramedKeepAlive extends KeepAliveStream {
       }
     }
     askedCount = 0;
-    if (isInputEnded && !isHeldUp && !isEnded && !hasToldEnd) {
-      hasToldEnd = true;
+    if (isInputEnded && !isHeldUp && !isEnded && !hasReportedEnd) {
+      hasReportedEnd = true;
       inputEnded();
     }
   }

@@ -28,7 +28,9 @@ final class GrpcKeepAlive extends KeepAliveStream implements StreamObserver<Leas
   private int untilSample = SAMPLE;
 
   GrpcKeepAlive(
-      KeepAlives shared, Caller caller, ServerCallStreamObserver<LeaseKeepAliveResponse> call) {
+      KeepAliveContext shared,
+      Caller caller,
+      ServerCallStreamObserver<LeaseKeepAliveResponse> call) {
     super(shared, caller);
     this.call = call;
     this.sender = new SerializedWriter<>(call);

@@ -16,7 +16,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.AnswerHeaders;
-import io.leasehold.server.call.FailureBarrier;
+import io.leasehold.server.call.ExceptionInterceptor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -44,7 +44,7 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
   /** Enough for the answers to a handful of renewals. */
   private static final int BUFFER_BYTES = 256;
 
-  private final KeepAlives shared;
+  private final KeepAliveContext shared;
   private final int requestBytesMax;
   private final GrpcHttp2ConnectionHandler handler;
   private final Http2Connection connection;
@@ -65,7 +65,7 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
   private final KeepAliveCodec messages = new KeepAliveCodec();
 
   private KeepAliveFrames(
-      KeepAlives shared,
+      KeepAliveContext shared,
       int requestBytesMax,
       GrpcHttp2ConnectionHandler handler,
       Http2FrameListener grpc) {
@@ -83,7 +83,7 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
    * @param requestBytesMax the largest message a client may send
    */
   public static void install(
-      KeepAlives shared, int requestBytesMax, GrpcHttp2ConnectionHandler handler) {
+      KeepAliveContext shared, int requestBytesMax, GrpcHttp2ConnectionHandler handler) {
     KeepAliveFrames frames =
         new KeepAliveFrames(shared, requestBytesMax, handler, handler.decoder().frameListener());
     handler.decoder().frameListener(frames);
@@ -240,13 +240,13 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
     touched.clear();
   }
 
-  /** Catches unexpected exceptions, like {@link FailureBarrier}. */
+  /** Catches unexpected exceptions, like {@link ExceptionInterceptor}. */
   private static void guarded(FramedKeepAlive stream, Runnable action) {
     try {
       action.run();
     } catch (RuntimeException e) {
       LOG.error("a stream of renewals failed unexpectedly", e);
-      stream.finish(FailureBarrier.INTERNAL);
+      stream.finish(ExceptionInterceptor.INTERNAL);
     }
   }
 

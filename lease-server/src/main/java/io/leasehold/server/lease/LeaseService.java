@@ -22,14 +22,14 @@ import io.leasehold.core.command.Description;
 import io.leasehold.core.command.LeaseIds;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.command.RevokeCause;
-import io.leasehold.core.lessor.TtlBounds;
+import io.leasehold.core.lease.TtlBounds;
 import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.RequireLeader;
 import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.call.UnaryAnswer;
-import io.leasehold.server.forward.LeaseLists;
+import io.leasehold.server.forward.LeaseLister;
 import io.leasehold.server.keys.KeyMessages;
 import io.leasehold.server.keys.KeyReads;
 import io.leasehold.server.metrics.ServerMetrics;
@@ -55,9 +55,9 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   private static final long NO_LEASE = -1;
 
   private final AccessChecker access;
-  private final KeepAlives keepAlives;
+  private final KeepAliveContext keepAlives;
   private final RequestRouter router;
-  private final LeaseLists leases;
+  private final LeaseLister leases;
   private final TtlBounds ttlBounds;
   private final ResponseHeaders headers;
   private final ServerMetrics metrics;
@@ -67,8 +67,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
   public LeaseService(
       AccessChecker access,
-      KeepAlives keepAlives,
-      LeaseLists leases,
+      KeepAliveContext keepAlives,
+      LeaseLister leases,
       TtlBounds ttlBounds,
       Executor bulkReads,
       KeyReads keyReads,
@@ -109,7 +109,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                       .build());
             });
     ClientIdentity client = Caller.current().identity();
-    Description description = router.recordsHolders() ? Descriptions.current() : Description.NONE;
+    Description description = router.recordsHolders() ? HolderHeaders.current() : Description.NONE;
     if (request.getID() == 0) {
       router.grant(client, ttlMillis, description, reply);
     } else {
@@ -155,7 +155,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         false,
         view -> {
           EtcdError refusal =
-              access.refusal(caller, List.of(new RequiredPermission.EndLease(leaseId)), view);
+              access.refusal(caller, List.of(new RequiredPermission.RevokeLease(leaseId)), view);
           if (refusal == null) {
             revoke(caller, leaseId, answer);
           } else if (isBehindBarrier) {
@@ -252,7 +252,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     Caller caller = Caller.current();
     router.readBarrier(
         () -> {
-          if (access.refusal(caller, List.of(RequiredPermission.Standing.ADMIN)) == null) {
+          if (access.refusal(caller, List.of(RequiredPermission.Level.ADMIN)) == null) {
             bulkReads.execute(() -> answer.send(leases(leaseId -> true)));
           } else {
             keyReads.read(
@@ -263,7 +263,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                             leaseId ->
                                 access.refusal(
                                         caller,
-                                        List.of(new RequiredPermission.KnowLease(leaseId)),
+                                        List.of(new RequiredPermission.ViewLease(leaseId)),
                                         view)
                                     == null)),
                 answer::fail);

@@ -8,7 +8,7 @@ import io.leasehold.api.v1.RenewBatchResponse;
 import io.leasehold.core.lease.Renewer;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.server.auth.Caller;
-import io.leasehold.server.auth.RenewalRights;
+import io.leasehold.server.auth.RenewalAuthorizer;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.call.ResponseHeaders;
@@ -62,7 +62,7 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
   /** The client record that renewed leases store. */
   private final Renewer renewer;
 
-  private final RenewalRights rights;
+  private final RenewalAuthorizer rights;
   private final RequestRouter router;
   private final ResponseHeaders headers;
   private final OpenStreams openStreams;
@@ -98,7 +98,7 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
       ServerCallStreamObserver<RenewBatchResponse> call,
       Caller caller,
       LastRenewals lastRenewals,
-      RenewalRights rights,
+      RenewalAuthorizer rights,
       RequestRouter router,
       ResponseHeaders headers,
       OpenStreams openStreams,

@@ -7,7 +7,7 @@ import io.leasehold.api.v1.RenewBatchResponse;
 import io.leasehold.api.v1.RenewalsGrpc;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.server.auth.Caller;
-import io.leasehold.server.auth.RenewalRights;
+import io.leasehold.server.auth.RenewalAuthorizer;
 import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.call.RequireLeader;
 import io.leasehold.server.call.ResponseHeaders;
@@ -22,7 +22,7 @@ import io.leasehold.server.route.RequestRouter;
  */
 public final class RenewalsService extends RenewalsGrpc.RenewalsImplBase {
   private final LastRenewals lastRenewals;
-  private final RenewalRights rights;
+  private final RenewalAuthorizer rights;
   private final RequestRouter router;
   private final ResponseHeaders headers;
   private final OpenStreams openStreams;
@@ -32,7 +32,7 @@ public final class RenewalsService extends RenewalsGrpc.RenewalsImplBase {
 
   public RenewalsService(
       LastRenewals lastRenewals,
-      RenewalRights rights,
+      RenewalAuthorizer rights,
       RequestRouter router,
       ResponseHeaders headers,
       OpenStreams openStreams,

@@ -5,10 +5,10 @@ import io.leasehold.api.mvccpb.Event;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Description;
 import io.leasehold.core.command.Outcome;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyView;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
@@ -16,11 +16,11 @@ import io.leasehold.server.keys.KeyMessages;
 import io.leasehold.server.keys.KeyReads;
 import io.leasehold.server.route.Reply;
 import io.leasehold.server.route.RequestRouter;
-import io.leasehold.server.watch.Subscriber;
 import io.leasehold.server.watch.WatchHub;
 import io.leasehold.server.watch.WatchRefusal;
 import io.leasehold.server.watch.WatchSink;
 import io.leasehold.server.watch.WatchSpec;
+import io.leasehold.server.watch.WatchSubscriber;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +49,7 @@ public final class ClientKeyAccess implements KeyAccess {
   }
 
   @Override
-  public CompletableFuture<Outcome.Transacted> transact(Txn txn) {
+  public CompletableFuture<Outcome.Transacted> transact(Transaction txn) {
     CompletableFuture<Outcome.Transacted> answer = new CompletableFuture<>();
     router.propose(
         caller.identity(),
@@ -67,7 +67,7 @@ public final class ClientKeyAccess implements KeyAccess {
   }
 
   @Override
-  public <T> CompletableFuture<T> read(KeyRange range, Function<KeyView, T> reading) {
+  public <T> CompletableFuture<T> read(KeyBounds range, Function<KeyView, T> reading) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     router.readBarrier(
         () ->
@@ -106,9 +106,9 @@ public final class ClientKeyAccess implements KeyAccess {
   }
 
   @Override
-  public Watching watch(List<KeyRange> ranges, long firstRevision, Watcher watcher) {
-    Subscriber subscriber = hub.open(new Sink(new RightfulWatcher(ranges, watcher)));
-    for (KeyRange range : ranges) {
+  public Watching watch(List<KeyBounds> ranges, long firstRevision, Watcher watcher) {
+    WatchSubscriber subscriber = hub.open(new Sink(new AuthorizedWatcher(ranges, watcher)));
+    for (KeyBounds range : ranges) {
       subscriber.create(0, WatchSpec.of(range, firstRevision));
     }
     return subscriber::close;
@@ -124,12 +124,12 @@ public final class ClientKeyAccess implements KeyAccess {
   }
 
   /** Notifies a watcher of changes as long as the client may read all of its ranges. */
-  private final class RightfulWatcher implements Watcher {
-    private final List<KeyRange> ranges;
+  private final class AuthorizedWatcher implements Watcher {
+    private final List<KeyBounds> ranges;
     private final Watcher watcher;
     private boolean isOver;
 
-    RightfulWatcher(List<KeyRange> ranges, Watcher watcher) {
+    AuthorizedWatcher(List<KeyBounds> ranges, Watcher watcher) {
       this.ranges = ranges;
       this.watcher = watcher;
     }
@@ -139,7 +139,7 @@ public final class ClientKeyAccess implements KeyAccess {
       if (isOver) {
         return;
       }
-      for (KeyRange range : ranges) {
+      for (KeyBounds range : ranges) {
         EtcdError refusal = access.readRefusal(caller, range);
         if (refusal != null) {
           isOver = true;

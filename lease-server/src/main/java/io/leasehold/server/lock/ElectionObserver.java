@@ -1,7 +1,7 @@
 package io.leasehold.server.lock;
 
 import io.grpc.Status;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.VersionedKeyValue;
@@ -34,18 +34,18 @@ public final class ElectionObserver implements AutoCloseable {
   }
 
   private final KeyAccess keys;
-  private final LockQueue line;
+  private final LockQueue queue;
   private final Listener listener;
 
   /** The queue in creation order; keys created at the same revision are ordered by key. */
   private final TreeMap<Turn, VersionedKeyValue> turns = new TreeMap<>();
 
-  private final Map<Bytes, Turn> turnOf = new HashMap<>();
+  private final Map<ByteArray, Turn> turnOf = new HashMap<>();
   private @Nullable Following following;
   private @Nullable VersionedKeyValue told;
   private boolean closed;
 
-  private record Turn(long createRevision, Bytes key) implements Comparable<Turn> {
+  private record Turn(long createRevision, ByteArray key) implements Comparable<Turn> {
     @Override
     public int compareTo(Turn other) {
       int byCreation = Long.compare(createRevision, other.createRevision);
@@ -53,16 +53,16 @@ public final class ElectionObserver implements AutoCloseable {
     }
   }
 
-  public ElectionObserver(KeyAccess keys, Bytes name, Listener listener) {
+  public ElectionObserver(KeyAccess keys, ByteArray name, Listener listener) {
     this.keys = keys;
-    this.line = LockQueue.named(name);
+    this.queue = LockQueue.named(name);
     this.listener = listener;
   }
 
   /** Begins to observe. Called once from outside. */
   public void begin() {
     CompletableFuture<Void> unused =
-        keys.read(line.range(), this::copy)
+        keys.read(queue.range(), this::copy)
             .thenAccept(this::follow)
             .whenComplete(
                 (nothing, failure) -> {
@@ -76,7 +76,7 @@ public final class ElectionObserver implements AutoCloseable {
     turns.clear();
     turnOf.clear();
     view.forEach(
-        line.range(),
+        queue.range(),
         view.revision(),
         keyValue -> {
           put(keyValue);
@@ -88,7 +88,7 @@ public final class ElectionObserver implements AutoCloseable {
   private void follow(long revision) {
     Following begun = new Following();
     synchronized (this) {
-      tell(revision);
+      publish(revision);
       following = begun;
     }
     begun.start(revision + 1);
@@ -100,7 +100,7 @@ public final class ElectionObserver implements AutoCloseable {
     private boolean over;
 
     void start(long firstRevision) {
-      KeyAccess.Watching begun = keys.watch(List.of(line.range()), firstRevision, this);
+      KeyAccess.Watching begun = keys.watch(List.of(queue.range()), firstRevision, this);
       boolean late;
       synchronized (ElectionObserver.this) {
         watching = begun;
@@ -116,7 +116,7 @@ public final class ElectionObserver implements AutoCloseable {
       synchronized (ElectionObserver.this) {
         if (!over) {
           events.forEach(ElectionObserver.this::apply);
-          tell(revision);
+          publish(revision);
         }
       }
     }
@@ -158,14 +158,14 @@ public final class ElectionObserver implements AutoCloseable {
     turns.put(turn, keyValue);
   }
 
-  private void remove(Bytes key) {
+  private void remove(ByteArray key) {
     Turn turn = turnOf.remove(key);
     if (turn != null) {
       turns.remove(turn);
     }
   }
 
-  private void tell(long revision) {
+  private void publish(long revision) {
     Map.Entry<Turn, VersionedKeyValue> first = turns.firstEntry();
     if (closed || first == null) {
       return;

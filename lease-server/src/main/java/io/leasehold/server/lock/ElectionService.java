@@ -13,7 +13,7 @@ import io.leasehold.api.v3electionpb.ProclaimRequest;
 import io.leasehold.api.v3electionpb.ProclaimResponse;
 import io.leasehold.api.v3electionpb.ResignRequest;
 import io.leasehold.api.v3electionpb.ResignResponse;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
@@ -77,30 +77,30 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
   private void campaign(
       KeyAccess keys, CampaignRequest request, long leaseId, PendingCall<CampaignResponse> call) {
-    LockWaiter contender =
+    LockWaiter waiter =
         new LockWaiter(
             keys,
             KeyMessages.bytes(request.getName()),
             leaseId,
             KeyMessages.bytes(request.getValue()),
             NOT_LEADER);
-    call.onGivenUp(contender::leave);
+    call.onGivenUp(waiter::leave);
     CompletableFuture<Void> unused =
-        contender
+        waiter
             .enter()
             .thenAccept(
-                place ->
+                head ->
                     call.send(
                         CampaignResponse.newBuilder()
-                            .setHeader(headers.at(place.revision()))
+                            .setHeader(headers.at(head.revision()))
                             .setLeader(
                                 LeaderKey.newBuilder()
                                     .setName(request.getName())
-                                    .setKey(KeyMessages.field(place.key()))
-                                    .setRev(place.createRevision())
+                                    .setKey(KeyMessages.field(head.key()))
+                                    .setRev(head.createRevision())
                                     .setLease(leaseId))
                             .build(),
-                        contender::giveBack))
+                        waiter::release))
             .whenComplete(call::failedIfNotNull);
   }
 
@@ -171,7 +171,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
       this.sender = new SerializedWriter<>(stream);
     }
 
-    void begin(KeyAccess keys, Bytes name) {
+    void begin(KeyAccess keys, ByteArray name) {
       ElectionObserver begun = new ElectionObserver(keys, name, this);
       observation = begun;
       stream.setOnCancelHandler(this::end);

@@ -1,6 +1,6 @@
 package io.leasehold.server.lock;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.VersionedKeyValue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +18,9 @@ public final class Elections {
   public record Found(long revision, @Nullable VersionedKeyValue leader) {}
 
   /** Returns the leader of the named election. */
-  public static CompletableFuture<Found> leader(KeyAccess keys, Bytes name) {
-    LockQueue line = LockQueue.named(name);
+  public static CompletableFuture<Found> leader(KeyAccess keys, ByteArray name) {
+    LockQueue queue = LockQueue.named(name);
     return keys.read(
-        line.range(), view -> new Found(view.revision(), line.first(view, view.revision())));
+        queue.range(), view -> new Found(view.revision(), queue.first(view, view.revision())));
   }
 }

@@ -1,8 +1,8 @@
 package io.leasehold.server.lock;
 
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import java.util.List;
 
@@ -14,36 +14,37 @@ public final class GuardedTransactions {
   private GuardedTransactions() {}
 
   /** Returns the transaction that publishes a value in a queue entry. */
-  public static Txn whileCreatedAt(Bytes key, long createRevision, long leaseId, Bytes value) {
-    return new Txn(
+  public static Transaction whileCreatedAt(
+      ByteArray key, long createRevision, long leaseId, ByteArray value) {
+    return new Transaction(
         List.of(LockQueue.createdAt(key, createRevision)),
         List.of(new TxnOp.Put(key, value, leaseId, false, false, false)),
         List.of());
   }
 
   /** Returns the transaction that rewrites a queue entry, keeping its value. */
-  static Txn again(Bytes key, long createRevision, long leaseId) {
-    return new Txn(
+  static Transaction again(ByteArray key, long createRevision, long leaseId) {
+    return new Transaction(
         List.of(LockQueue.createdAt(key, createRevision)),
-        List.of(new TxnOp.Put(key, Bytes.EMPTY, leaseId, true, false, false)),
+        List.of(new TxnOp.Put(key, ByteArray.EMPTY, leaseId, true, false, false)),
         List.of());
   }
 
   /**
    * Returns the transaction that deletes a queue entry unless it was written after that revision.
    */
-  static Txn leavingUnlessRewritten(Bytes key, long modRevision) {
-    return new Txn(
+  static Transaction leavingUnlessRewritten(ByteArray key, long modRevision) {
+    return new Transaction(
         List.of(LockQueue.writtenAt(key, modRevision)),
-        List.of(new TxnOp.DeleteRange(KeyRange.single(key), false)),
+        List.of(new TxnOp.DeleteRange(KeyBounds.single(key), false)),
         List.of());
   }
 
   /** Returns the transaction that deletes a queue entry. */
-  public static Txn leaving(Bytes key, long createRevision) {
-    return new Txn(
+  public static Transaction leaving(ByteArray key, long createRevision) {
+    return new Transaction(
         List.of(LockQueue.createdAt(key, createRevision)),
-        List.of(new TxnOp.DeleteRange(KeyRange.single(key), false)),
+        List.of(new TxnOp.DeleteRange(KeyBounds.single(key), false)),
         List.of());
   }
 }

@@ -2,10 +2,10 @@ package io.leasehold.server.lock;
 
 import io.grpc.Status;
 import io.leasehold.core.command.Outcome;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyView;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.Transaction;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -17,14 +17,14 @@ import java.util.function.Function;
  */
 public interface KeyAccess {
   /** Runs a transaction and answers once this member has applied it. */
-  CompletableFuture<Outcome.Transacted> transact(Txn txn);
+  CompletableFuture<Outcome.Transacted> transact(Transaction txn);
 
   /**
    * Reads from a view that has everything that was committed before the call.
    *
    * @param range the keys to read
    */
-  <T> CompletableFuture<T> read(KeyRange range, Function<KeyView, T> reading);
+  <T> CompletableFuture<T> read(KeyBounds range, Function<KeyView, T> reading);
 
   /** Grants a lease with a cluster-chosen ID, and returns the ID. */
   CompletableFuture<Long> grant(long ttlSeconds);
@@ -35,7 +35,7 @@ public interface KeyAccess {
    *
    * @return close it to cancel; one more callback may still arrive
    */
-  Watching watch(List<KeyRange> ranges, long firstRevision, Watcher watcher);
+  Watching watch(List<KeyBounds> ranges, long firstRevision, Watcher watcher);
 
   /** Receives changes, one revision at a time, in order. Must not block. */
   interface Watcher {

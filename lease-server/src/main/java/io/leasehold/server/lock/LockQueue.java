@@ -1,15 +1,15 @@
 package io.leasehold.server.lock;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.Comparison;
 import io.leasehold.core.key.Comparison.Relation;
 import io.leasehold.core.key.Comparison.Target;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.RangeQuery;
 import io.leasehold.core.key.RangeQuery.SortOrder;
 import io.leasehold.core.key.RangeQuery.SortTarget;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.VersionedKeyValue;
 import java.util.Arrays;
@@ -23,19 +23,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param prefix the queue's name and a slash
  */
-record LockQueue(Bytes prefix) {
-  static LockQueue named(Bytes name) {
+record LockQueue(ByteArray prefix) {
+  static LockQueue named(ByteArray name) {
     byte[] prefix = Arrays.copyOf(name.array(), name.length() + 1);
     prefix[name.length()] = '/';
-    return new LockQueue(Bytes.wrap(prefix));
+    return new LockQueue(ByteArray.wrap(prefix));
   }
 
   /** Returns the key of a lease: its ID in lower-case hexadecimal, with a sign when negative. */
-  Bytes keyOf(long leaseId) {
-    byte[] id = Bytes.utf8(Long.toString(leaseId, 16)).array();
+  ByteArray keyOf(long leaseId) {
+    byte[] id = ByteArray.utf8(Long.toString(leaseId, 16)).array();
     byte[] key = Arrays.copyOf(prefix.array(), prefix.length() + id.length);
     System.arraycopy(id, 0, key, prefix.length(), id.length);
-    return Bytes.wrap(key);
+    return ByteArray.wrap(key);
   }
 
   /**
@@ -43,36 +43,36 @@ record LockQueue(Bytes prefix) {
    * write, it reads a new entry's predecessor, if any. For an existing entry, it reads that entry
    * and the head of the queue.
    */
-  Txn entering(Bytes key, long leaseId, Bytes value) {
+  Transaction entering(ByteArray key, long leaseId, ByteArray value) {
     TxnOp write = new TxnOp.Put(key, value, leaseId, false, false, false);
-    return new Txn(
+    return new Transaction(
         List.of(createdAt(key, 0)),
         // A new entry is last in the queue.
         List.of(write, new TxnOp.Range(byCreation(SortOrder.DESCEND, 2))),
         List.of(
             write,
-            new TxnOp.Range(RangeQuery.all(KeyRange.single(key))),
+            new TxnOp.Range(RangeQuery.all(KeyBounds.single(key))),
             new TxnOp.Range(byCreation(SortOrder.ASCEND, 1))));
   }
 
   /** Returns the condition that a key was created at a revision; 0 when there is none. */
-  static Comparison createdAt(Bytes key, long createRevision) {
+  static Comparison createdAt(ByteArray key, long createRevision) {
     return new Comparison(
-        KeyRange.single(key), Target.CREATE, Relation.EQUAL, createRevision, Bytes.EMPTY);
+        KeyBounds.single(key), Target.CREATE, Relation.EQUAL, createRevision, ByteArray.EMPTY);
   }
 
   /** Returns the condition that a key was last written at a revision. */
-  static Comparison writtenAt(Bytes key, long modRevision) {
+  static Comparison writtenAt(ByteArray key, long modRevision) {
     return new Comparison(
-        KeyRange.single(key), Target.MOD, Relation.EQUAL, modRevision, Bytes.EMPTY);
+        KeyBounds.single(key), Target.MOD, Relation.EQUAL, modRevision, ByteArray.EMPTY);
   }
 
   private RangeQuery byCreation(SortOrder order, int limit) {
     return new RangeQuery(range(), 0, limit, SortTarget.CREATE, order, 0, 0, 0, 0, false, false);
   }
 
-  KeyRange range() {
-    return KeyRange.prefix(prefix);
+  KeyBounds range() {
+    return KeyBounds.prefix(prefix);
   }
 
   /** Returns the head of the queue at a revision of the view; null if the queue is empty. */

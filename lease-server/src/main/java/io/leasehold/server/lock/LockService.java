@@ -9,9 +9,9 @@ import io.leasehold.api.v3lockpb.LockResponse;
 import io.leasehold.api.v3lockpb.UnlockRequest;
 import io.leasehold.api.v3lockpb.UnlockResponse;
 import io.leasehold.core.command.Outcome;
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
@@ -63,20 +63,20 @@ public final class LockService extends LockGrpc.LockImplBase {
 
   private void lock(
       KeyAccess keys, LockRequest request, long leaseId, PendingCall<LockResponse> call) {
-    Bytes name = KeyMessages.bytes(request.getName());
-    LockWaiter contender = new LockWaiter(keys, name, leaseId, Bytes.EMPTY, EXPIRED);
-    call.onGivenUp(contender::leave);
+    ByteArray name = KeyMessages.bytes(request.getName());
+    LockWaiter waiter = new LockWaiter(keys, name, leaseId, ByteArray.EMPTY, EXPIRED);
+    call.onGivenUp(waiter::leave);
     CompletableFuture<Void> unused =
-        contender
+        waiter
             .enter()
             .thenAccept(
-                place ->
+                head ->
                     call.send(
                         LockResponse.newBuilder()
-                            .setHeader(headers.at(place.revision()))
-                            .setKey(KeyMessages.field(place.key()))
+                            .setHeader(headers.at(head.revision()))
+                            .setKey(KeyMessages.field(head.key()))
                             .build(),
-                        contender::giveBack))
+                        waiter::release))
             .whenComplete(call::failedIfNotNull);
   }
 
@@ -88,9 +88,9 @@ public final class LockService extends LockGrpc.LockImplBase {
       call.fail(EtcdError.EMPTY_KEY.status());
       return;
     }
-    KeyRange key = KeyRange.single(KeyMessages.bytes(request.getKey()));
+    KeyBounds key = KeyBounds.single(KeyMessages.bytes(request.getKey()));
     CompletableFuture<Outcome.Transacted> deleted =
-        keysOf.apply(Caller.current()).transact(Txn.of(new TxnOp.DeleteRange(key, false)));
+        keysOf.apply(Caller.current()).transact(Transaction.of(new TxnOp.DeleteRange(key, false)));
     CompletableFuture<Void> unused =
         deleted
             .thenAccept(

@@ -2,9 +2,9 @@ package io.leasehold.server.lock;
 
 import io.grpc.Status;
 import io.leasehold.core.command.Outcome;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.TxnOpResult;
 import io.leasehold.core.key.VersionedKeyValue;
@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LockWaiter {
   private final KeyAccess keys;
-  private final LockQueue line;
-  private final Bytes key;
+  private final LockQueue queue;
+  private final ByteArray key;
   private final long leaseId;
-  private final Bytes value;
+  private final ByteArray value;
   private final Status expired;
   private final CompletableFuture<QueueHead> first = new CompletableFuture<>();
   private long createRevision;
@@ -52,10 +52,10 @@ public final class LockWaiter {
    * @param value the key's value when the queue entry is created
    * @param expired the error to fail with when this waiter's key is gone
    */
-  public LockWaiter(KeyAccess keys, Bytes name, long leaseId, Bytes value, Status expired) {
+  public LockWaiter(KeyAccess keys, ByteArray name, long leaseId, ByteArray value, Status expired) {
     this.keys = keys;
-    this.line = LockQueue.named(name);
-    this.key = line.keyOf(leaseId);
+    this.queue = LockQueue.named(name);
+    this.key = queue.keyOf(leaseId);
     this.leaseId = leaseId;
     this.value = value;
     this.expired = expired;
@@ -64,7 +64,7 @@ public final class LockWaiter {
   /** Joins the queue; completes once this waiter is first. */
   public CompletableFuture<QueueHead> enter() {
     if (!first.isDone()) {
-      watchOver(keys.transact(line.entering(key, leaseId, value)).thenAccept(this::entered));
+      failOnError(keys.transact(queue.entering(key, leaseId, value)).thenAccept(this::entered));
     }
     return first;
   }
@@ -73,7 +73,7 @@ public final class LockWaiter {
   public void leave() {
     if (first.cancel(false)) {
       stopWaiting();
-      giveBack();
+      release();
     }
   }
 
@@ -81,7 +81,7 @@ public final class LockWaiter {
    * Releases a queue entry that the client was never notified of. Does nothing if there is none
    * yet, or if another call with this lease may hold it.
    */
-  public void giveBack() {
+  public void release() {
     long written;
     synchronized (this) {
       written = mayBeHeld ? 0 : writtenRevision;
@@ -105,13 +105,13 @@ public final class LockWaiter {
       mayBeHeld = !isNew && isFirst;
     }
     if (first.isDone()) {
-      giveBack(); // a waiter that left meanwhile had no entry to delete yet
+      release(); // a waiter that left meanwhile had no entry to delete yet
     } else if (isFirst) {
       succeed(entered.revision());
     } else if (isNew) {
       new Waiting().begin(newest.get(1).key(), entered.revision() + 1);
     } else {
-      look();
+      readQueue();
     }
   }
 
@@ -124,16 +124,16 @@ public final class LockWaiter {
   }
 
   /** The result of one read of the queue. */
-  private record Sight(
-      long revision, boolean isAlive, boolean isLastWriter, @Nullable Bytes predecessor) {}
+  private record QueuePosition(
+      long revision, boolean isAlive, boolean isLastWriter, @Nullable ByteArray predecessor) {}
 
-  private void look() {
+  private void readQueue() {
     if (!first.isDone()) {
-      watchOver(keys.read(line.range(), this::see).thenAccept(this::seen));
+      failOnError(keys.read(queue.range(), this::findPosition).thenAccept(this::actOn));
     }
   }
 
-  private Sight see(KeyView view) {
+  private QueuePosition findPosition(KeyView view) {
     long created;
     long written;
     synchronized (this) {
@@ -141,22 +141,22 @@ public final class LockWaiter {
       written = writtenRevision;
     }
     VersionedKeyValue own = view.get(key, view.revision());
-    VersionedKeyValue before = line.before(view, created);
-    return new Sight(
+    VersionedKeyValue before = queue.before(view, created);
+    return new QueuePosition(
         view.revision(),
         own != null && own.createRevision() == created,
         own != null && own.modRevision() == written,
         before == null ? null : before.key());
   }
 
-  private void seen(Sight sight) {
-    Bytes predecessor = sight.predecessor();
-    if (!sight.isAlive()) {
+  private void actOn(QueuePosition position) {
+    ByteArray predecessor = position.predecessor();
+    if (!position.isAlive()) {
       expire();
     } else if (predecessor != null) {
-      new Waiting().begin(predecessor, sight.revision() + 1);
-    } else if (sight.isLastWriter()) {
-      succeed(sight.revision());
+      new Waiting().begin(predecessor, position.revision() + 1);
+    } else if (position.isLastWriter()) {
+      succeed(position.revision());
     } else {
       writeAgain();
     }
@@ -167,7 +167,7 @@ public final class LockWaiter {
    * last.
    */
   private void writeAgain() {
-    watchOver(
+    failOnError(
         keys.transact(GuardedTransactions.again(key, createRevision(), leaseId))
             .thenAccept(this::writtenAgain));
   }
@@ -189,11 +189,11 @@ public final class LockWaiter {
     private KeyAccess.@Nullable Watching watching;
     private boolean over;
 
-    void begin(Bytes predecessorKey, long fromRevision) {
+    void begin(ByteArray predecessorKey, long fromRevision) {
       synchronized (LockWaiter.this) {
         waiting = this;
       }
-      List<KeyRange> both = List.of(KeyRange.single(predecessorKey), KeyRange.single(key));
+      List<KeyBounds> both = List.of(KeyBounds.single(predecessorKey), KeyBounds.single(key));
       KeyAccess.Watching begun = keys.watch(both, fromRevision, this);
       boolean late;
       synchronized (LockWaiter.this) {
@@ -223,7 +223,7 @@ public final class LockWaiter {
 
     private void wake() {
       if (end()) {
-        look();
+        readQueue();
       }
     }
 
@@ -262,9 +262,9 @@ public final class LockWaiter {
   }
 
   private void succeed(long revision) {
-    QueueHead place = new QueueHead(key, createRevision(), revision);
-    if (!first.complete(place)) {
-      giveBack();
+    QueueHead head = new QueueHead(key, createRevision(), revision);
+    if (!first.complete(head)) {
+      release();
     }
   }
 
@@ -276,7 +276,7 @@ public final class LockWaiter {
   /** A waiter that fails must not block the queue. */
   private void fail(Throwable cause) {
     if (first.completeExceptionally(cause)) {
-      giveBack();
+      release();
     }
   }
 
@@ -285,7 +285,7 @@ public final class LockWaiter {
   }
 
   /** Ensures that a failed step ends the wait. */
-  private void watchOver(CompletableFuture<Void> step) {
+  private void failOnError(CompletableFuture<Void> step) {
     CompletableFuture<Void> unused =
         step.whenComplete(
             (nothing, failure) -> {

@@ -1,6 +1,6 @@
 package io.leasehold.server.lock;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 
 /**
  * Describes the first entry of a lock or election queue, which holds the lock or leads.
@@ -9,4 +9,4 @@ import io.leasehold.core.key.Bytes;
  * @param createRevision the fencing token: grows with every holder
  * @param revision a revision at which the key was there and first
  */
-public record QueueHead(Bytes key, long createRevision, long revision) {}
+public record QueueHead(ByteArray key, long createRevision, long revision) {}

@@ -15,9 +15,9 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.ConnectionLimit;
 import io.leasehold.raft.LogThrottle;
-import io.leasehold.raft.NativeLoops;
+import io.leasehold.raft.NettyEventLoops;
 import io.leasehold.raft.tls.TlsPort;
-import io.leasehold.server.call.FailureBarrier;
+import io.leasehold.server.call.ExceptionInterceptor;
 import io.leasehold.server.call.ServerEventLoops;
 import io.leasehold.server.http.BodyMemory;
 import io.leasehold.server.http.HttpService;
@@ -120,7 +120,7 @@ public final class ClientPort implements AutoCloseable {
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(addresses.get(0), credentials)
             .channelFactory(
-                NativeLoops.serverChannels(ConnectionLimit.ofProcess("client port", clock)))
+                NettyEventLoops.serverChannels(ConnectionLimit.ofProcess("client port", clock)))
             .bossEventLoopGroup(loops.acceptor())
             .workerEventLoopGroup(loops.workers())
             .withOption(
@@ -143,7 +143,7 @@ public final class ClientPort implements AutoCloseable {
         .addService(io.grpc.protobuf.services.ProtoReflectionService.newInstance());
     interceptors.forEach(builder::intercept);
     // The last one added is asked first.
-    builder.intercept(new FailureBarrier());
+    builder.intercept(new ExceptionInterceptor());
     this.server = builder.build();
     health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, ServingStatus.NOT_SERVING);
   }
@@ -152,7 +152,7 @@ public final class ClientPort implements AutoCloseable {
   private static List<ServerServiceDefinition> intercepted(
       List<BindableService> services, List<ServerInterceptor> interceptors) {
     List<ServerInterceptor> all = new ArrayList<>(interceptors);
-    all.add(new FailureBarrier());
+    all.add(new ExceptionInterceptor());
     return services.stream().map(service -> ServerInterceptors.intercept(service, all)).toList();
   }
 

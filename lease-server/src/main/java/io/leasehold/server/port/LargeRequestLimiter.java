@@ -58,7 +58,7 @@ final class LargeRequestLimiter extends Http2FrameListenerDecorator {
           public void onStreamClosed(Http2Stream stream) {
             Messages messages = stream.getProperty(requests.key);
             if (messages != null) {
-              memory.giveBack(messages.takenBytes);
+              memory.release(messages.takenBytes);
               messages.takenBytes = 0;
             }
           }

@@ -58,7 +58,7 @@ final class RequestMemory implements BodyMemory {
   }
 
   @Override
-  public void giveBack(long bytes) {
+  public void release(long bytes) {
     taken.addAndGet(-bytes);
   }
 }

@@ -57,7 +57,8 @@ public final class SpaceQuota {
 
   /** Starts to watch the size. Call once. */
   public void start() {
-    var unused = executor.scheduleWithFixedDelay(this::look, 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    var unused =
+        executor.scheduleWithFixedDelay(this::check, 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /**
@@ -112,7 +113,7 @@ public final class SpaceQuota {
    * Measures the size. Call after shrinking the state and before reporting that, so that the next
    * request is not checked against the old size. Blocks on engine statistics.
    */
-  public synchronized void look() {
+  public synchronized void check() {
     try {
       stateBytes = replica.status().stateBytes();
       letThroughBytes.reset();

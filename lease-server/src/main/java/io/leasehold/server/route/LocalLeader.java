@@ -187,7 +187,7 @@ public final class LocalLeader implements LeaderOperations {
     if (lessor == null || remainingMillis == Lessor.NOT_LEADING) {
       failed.run();
     } else if (remainingMillis == Lessor.WAITS_FOR_LOG) {
-      lessor.whenSettled(leaseId, () -> remaining(leaseId, isBehindBarrier, reply));
+      lessor.whenRevokeDecided(leaseId, () -> remaining(leaseId, isBehindBarrier, reply));
     } else if (remainingMillis >= 0 && lease != null) {
       TimeLeft left = new TimeLeft(Math.min(remainingMillis, lease.ttlMillis()), lease.ttlMillis());
       whenProven(lessor.term(), () -> reply.answered(left), failed);

@@ -198,7 +198,7 @@ public final class PendingCommands implements EntryListener {
       int weightThen = attemptsWeight;
       for (Iterator<Request> inOrder = queued.iterator(); inOrder.hasNext(); ) {
         Request next = inOrder.next();
-        if (next.isSettled()) {
+        if (next.isCompleted()) {
           inOrder.remove();
         } else if (isFull(attemptsThen, weightThen)) {
           break;
@@ -308,7 +308,7 @@ public final class PendingCommands implements EntryListener {
       synchronized (PendingCommands.this) {
         boolean isRepeated = number != 0;
         boolean isMaybeApplied = isRepeated && (term != termNow || isMaybeSkipped);
-        if (termNow < appliedTerm || isMaybeApplied || isSettled()) {
+        if (termNow < appliedTerm || isMaybeApplied || isCompleted()) {
           return null;
         }
         if (!isRepeated) {
@@ -332,7 +332,7 @@ public final class PendingCommands implements EntryListener {
 
     /** The command was applied on this member, or refused permanently. */
     void answer(Outcome outcome) {
-      if (settle()) {
+      if (tryComplete()) {
         reply.answered(outcome);
       }
     }

@@ -116,7 +116,7 @@ final class RenewalRequest extends RoutedRequest {
 
   /** Stops retrying. In-flight responses are still delivered. */
   void giveUp() {
-    settle();
+    tryComplete();
   }
 
   @Override

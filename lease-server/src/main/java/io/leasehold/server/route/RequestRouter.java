@@ -52,7 +52,7 @@ public final class RequestRouter implements AutoCloseable {
    */
   private static final long RETRY_MILLIS = 20;
 
-  private static final long SWEEP_MILLIS = 50;
+  private static final long DEADLINE_CHECK_MILLIS = 50;
 
   /** A delay this long counts as a stall. Shorter pauses stay below client timeouts. */
   private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -68,7 +68,7 @@ public final class RequestRouter implements AutoCloseable {
   private final NanoClock clock;
   private final LeaseIdGenerator idGenerator;
   private final ScheduledExecutorService scheduler;
-  private final DeadlineList underWay = new DeadlineList(REQUESTS_MAX);
+  private final DeadlineList waiting = new DeadlineList(REQUESTS_MAX);
   private final ArrayDeque<RoutedRequest> parked = new ArrayDeque<>();
   private final AtomicBoolean isRetryPlanned = new AtomicBoolean();
   private volatile boolean isClosed;
@@ -110,7 +110,7 @@ public final class RequestRouter implements AutoCloseable {
     replica.onLeadershipChange(leadership -> retryNow());
     var unused =
         scheduler.scheduleWithFixedDelay(
-            this::failOverdue, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+            this::failOverdue, DEADLINE_CHECK_MILLIS, DEADLINE_CHECK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /**
@@ -242,14 +242,14 @@ public final class RequestRouter implements AutoCloseable {
    * per lease.
    */
   public int waiting() {
-    return underWay.size();
+    return waiting.size();
   }
 
   /** Fails all waiting requests and all later ones. */
   @Override
   public void close() {
     isClosed = true;
-    for (RoutedRequest request = underWay.poll(); request != null; request = underWay.poll()) {
+    for (RoutedRequest request = waiting.poll(); request != null; request = waiting.poll()) {
       try {
         request.end(RequestFailure.STOPPING);
       } catch (RuntimeException e) {
@@ -281,7 +281,7 @@ public final class RequestRouter implements AutoCloseable {
   }
 
   /** Detects stalls of this member. Runs frequently on the scheduler. */
-  private void lookForStall() {
+  private void detectStall() {
     long nowNanos = clock.nanoTime();
     if (nowNanos - ranNanos > STALL_NANOS) {
       stalledNanos = nowNanos;
@@ -290,12 +290,12 @@ public final class RequestRouter implements AutoCloseable {
   }
 
   void forget(RoutedRequest request) {
-    underWay.remove(request);
+    waiting.remove(request);
   }
 
   /** Schedules a request for a retry soon. */
   void park(RoutedRequest request) {
-    if (request.isSettled()) {
+    if (request.isCompleted()) {
       return;
     }
     synchronized (parked) {
@@ -330,7 +330,7 @@ public final class RequestRouter implements AutoCloseable {
 
   private void submit(RoutedRequest request) {
     RequestFailure refusal =
-        !underWay.add(request)
+        !waiting.add(request)
             ? RequestFailure.OVERLOADED
             : isClosed ? RequestFailure.STOPPING : null;
     if (refusal == null) {
@@ -377,7 +377,7 @@ public final class RequestRouter implements AutoCloseable {
 
   private void retryParked() {
     isRetryPlanned.set(false);
-    lookForStall();
+    detectStall();
     if (pending.admitQueued()) {
       retrySoon();
     }
@@ -393,7 +393,7 @@ public final class RequestRouter implements AutoCloseable {
       if (request == null) {
         return;
       }
-      if (!request.isSettled()) {
+      if (!request.isCompleted()) {
         guarded(request, () -> attempt(request));
       }
     }
@@ -409,11 +409,11 @@ public final class RequestRouter implements AutoCloseable {
   }
 
   private void failOverdue() {
-    lookForStall();
+    detectStall();
     long nowNanos = clock.nanoTime();
-    for (RoutedRequest request = underWay.pollDue(nowNanos);
+    for (RoutedRequest request = waiting.pollDue(nowNanos);
         request != null;
-        request = underWay.pollDue(nowNanos)) {
+        request = waiting.pollDue(nowNanos)) {
       RoutedRequest overdue = request;
       guarded(overdue, () -> fail(overdue));
     }

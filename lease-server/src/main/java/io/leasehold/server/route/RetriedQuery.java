@@ -24,7 +24,7 @@ final class RetriedQuery<T> extends RoutedRequest implements Reply<T> {
 
   @Override
   public void answered(T answer) {
-    if (settle()) {
+    if (tryComplete()) {
       reply.answered(answer);
     }
   }

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends one request to the leader, and retries until it is answered or its deadline passes.
  *
- * <p>An answer and the deadline may come at the same time on different threads: {@link #settle}
- * picks one.
+ * <p>An answer and the deadline may come at the same time on different threads: {@link
+ * #tryComplete} picks one.
  */
 abstract class RoutedRequest {
   final RequestRouter router;
@@ -17,7 +17,7 @@ abstract class RoutedRequest {
   @Nullable RoutedRequest later;
   boolean isListed;
 
-  private boolean isSettled;
+  private boolean isCompleted;
 
   RoutedRequest(RequestRouter router, long deadlineNanos) {
     this.router = router;
@@ -29,7 +29,7 @@ abstract class RoutedRequest {
 
   /**
    * Reports that there is no answer. Called once, after this request was claimed by {@link
-   * #settle}.
+   * #tryComplete}.
    */
   abstract void fail(RequestFailure failure);
 
@@ -49,12 +49,12 @@ abstract class RoutedRequest {
   }
 
   /** Returns true to the one caller that may answer. */
-  final boolean settle() {
+  final boolean tryComplete() {
     synchronized (this) {
-      if (isSettled) {
+      if (isCompleted) {
         return false;
       }
-      isSettled = true;
+      isCompleted = true;
     }
     router.forget(this);
     return true;
@@ -62,12 +62,12 @@ abstract class RoutedRequest {
 
   /** Fails the request, unless it was already answered. */
   final void end(RequestFailure why) {
-    if (settle()) {
+    if (tryComplete()) {
       fail(why);
     }
   }
 
-  final synchronized boolean isSettled() {
-    return isSettled;
+  final synchronized boolean isCompleted() {
+    return isCompleted;
   }
 }

@@ -1,7 +1,7 @@
 package io.leasehold.server.watch;
 
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -13,10 +13,10 @@ import java.util.function.Consumer;
  * RangeTree}. Not thread-safe.
  */
 final class RangeIndex<T> {
-  private final Map<Bytes, Set<T>> byKey = new HashMap<>();
+  private final Map<ByteArray, Set<T>> byKey = new HashMap<>();
   private final RangeTree<T> ranges = new RangeTree<>();
 
-  void add(KeyRange range, T value) {
+  void add(KeyBounds range, T value) {
     if (range.isSingle()) {
       byKey.computeIfAbsent(range.first(), key -> new LinkedHashSet<>(2)).add(value);
     } else {
@@ -24,7 +24,7 @@ final class RangeIndex<T> {
     }
   }
 
-  void remove(KeyRange range, T value) {
+  void remove(KeyBounds range, T value) {
     if (range.isSingle()) {
       Set<T> values = byKey.get(range.first());
       if (values != null && values.remove(value) && values.isEmpty()) {
@@ -36,7 +36,7 @@ final class RangeIndex<T> {
   }
 
   /** Visits everything whose range holds the key. */
-  void forEachAt(Bytes key, Consumer<T> visitor) {
+  void forEachAt(ByteArray key, Consumer<T> visitor) {
     Set<T> values = byKey.get(key);
     if (values != null) {
       values.forEach(visitor);

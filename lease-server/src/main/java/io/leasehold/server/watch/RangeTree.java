@@ -1,7 +1,7 @@
 package io.leasehold.server.watch;
 
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class RangeTree<T> {
   private static final class Node<T> {
-    final KeyRange range;
+    final KeyBounds range;
     final long priority;
     final Set<T> values = new LinkedHashSet<>(2);
     @Nullable Node<T> left;
     @Nullable Node<T> right;
 
     /** The greatest end in this subtree; null when a range is unbounded. */
-    @Nullable Bytes maxEnd;
+    @Nullable ByteArray maxEnd;
 
-    Node(KeyRange range, long priority) {
+    Node(KeyBounds range, long priority) {
       this.range = range;
       this.priority = priority;
       this.maxEnd = range.end();
@@ -37,7 +37,7 @@ final class RangeTree<T> {
   private @Nullable Node<T> root;
   private long nodesMade;
 
-  void add(KeyRange range, T value) {
+  void add(KeyBounds range, T value) {
     Node<T> node = find(range);
     if (node == null) {
       node = new Node<>(range, scrambled(nodesMade++));
@@ -46,7 +46,7 @@ final class RangeTree<T> {
     node.values.add(value);
   }
 
-  void remove(KeyRange range, T value) {
+  void remove(KeyBounds range, T value) {
     Node<T> node = find(range);
     if (node != null && node.values.remove(value) && node.values.isEmpty()) {
       root = delete(root, range);
@@ -54,11 +54,11 @@ final class RangeTree<T> {
   }
 
   /** Visits the values of ranges that contain the key. */
-  void forEachAt(Bytes key, Consumer<T> visitor) {
+  void forEachAt(ByteArray key, Consumer<T> visitor) {
     visit(root, key, visitor);
   }
 
-  private static <T> void visit(@Nullable Node<T> node, Bytes key, Consumer<T> visitor) {
+  private static <T> void visit(@Nullable Node<T> node, ByteArray key, Consumer<T> visitor) {
     if (node == null || (node.maxEnd != null && node.maxEnd.compareTo(key) <= 0)) {
       return;
     }
@@ -71,7 +71,7 @@ final class RangeTree<T> {
     }
   }
 
-  private @Nullable Node<T> find(KeyRange range) {
+  private @Nullable Node<T> find(KeyBounds range) {
     Node<T> node = root;
     while (node != null) {
       int order = compare(range, node.range);
@@ -112,7 +112,7 @@ final class RangeTree<T> {
     return node;
   }
 
-  private static <T> @Nullable Node<T> delete(@Nullable Node<T> node, KeyRange range) {
+  private static <T> @Nullable Node<T> delete(@Nullable Node<T> node, KeyBounds range) {
     if (node == null) {
       return null;
     }
@@ -147,7 +147,7 @@ final class RangeTree<T> {
   }
 
   private static <T> void update(Node<T> node) {
-    Bytes end = node.range.end();
+    ByteArray end = node.range.end();
     if (node.left != null) {
       end = later(end, node.left.maxEnd);
     }
@@ -157,17 +157,17 @@ final class RangeTree<T> {
     node.maxEnd = end;
   }
 
-  private static @Nullable Bytes later(@Nullable Bytes a, @Nullable Bytes b) {
+  private static @Nullable ByteArray later(@Nullable ByteArray a, @Nullable ByteArray b) {
     if (a == null || b == null) {
       return null;
     }
     return a.compareTo(b) >= 0 ? a : b;
   }
 
-  private static int compare(KeyRange a, KeyRange b) {
+  private static int compare(KeyBounds a, KeyBounds b) {
     int order = a.first().compareTo(b.first());
-    Bytes aEnd = a.end();
-    Bytes bEnd = b.end();
+    ByteArray aEnd = a.end();
+    ByteArray bEnd = b.end();
     if (order != 0 || (aEnd == null && bEnd == null)) {
       return order;
     }

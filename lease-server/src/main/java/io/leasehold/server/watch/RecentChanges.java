@@ -19,7 +19,7 @@ final class RecentChanges {
   private final long bytesMax;
 
   /** A ring; its length is a power of two. */
-  private @Nullable Change[] ring = new Change[CAPACITY_INITIAL];
+  private @Nullable RevisionEvents[] ring = new RevisionEvents[CAPACITY_INITIAL];
 
   private int head;
   private int size;
@@ -44,7 +44,7 @@ final class RecentChanges {
     if (revision != last + 1) {
       clear();
     }
-    Change change = Change.of(revision, events);
+    RevisionEvents change = RevisionEvents.of(revision, events);
     bytes += change.bytes();
     while (size > 0 && bytes > bytesMax) {
       evict();
@@ -80,16 +80,16 @@ final class RecentChanges {
    *
    * @param eventsMax where to stop: at the end of the change that reaches it
    */
-  synchronized @Nullable List<Change> slice(long from, long to, int eventsMax) {
+  synchronized @Nullable List<RevisionEvents> slice(long from, long to, int eventsMax) {
     long first = last - size + 1;
     if (from < first) {
       return null;
     }
-    List<Change> slice = new ArrayList<>();
+    List<RevisionEvents> slice = new ArrayList<>();
     long end = Math.min(to, last);
     int events = 0;
     for (long revision = from; revision <= end && events < eventsMax; revision++) {
-      Change change = ring[(int) (head + (revision - first)) & (ring.length - 1)];
+      RevisionEvents change = ring[(int) (head + (revision - first)) & (ring.length - 1)];
       if (change != null) {
         slice.add(change);
         events += change.events().size();
@@ -99,7 +99,7 @@ final class RecentChanges {
   }
 
   private void evict() {
-    Change oldest = ring[head];
+    RevisionEvents oldest = ring[head];
     if (oldest != null) {
       bytes -= oldest.bytes();
     }
@@ -109,14 +109,14 @@ final class RecentChanges {
   }
 
   private void clear() {
-    ring = new Change[CAPACITY_INITIAL];
+    ring = new RevisionEvents[CAPACITY_INITIAL];
     head = 0;
     size = 0;
     bytes = 0;
   }
 
   private void grow() {
-    @Nullable Change[] larger = new Change[ring.length * 2];
+    @Nullable RevisionEvents[] larger = new RevisionEvents[ring.length * 2];
     for (int i = 0; i < size; i++) {
       larger[i] = ring[(head + i) & (ring.length - 1)];
     }

@@ -19,7 +19,7 @@ final class StreamWatcher {
     GONE
   }
 
-  final Subscriber subscriber;
+  final WatchSubscriber subscriber;
   final long id;
   final WatchSpec spec;
   State state = State.BLOCKED;
@@ -33,7 +33,7 @@ final class StreamWatcher {
   /** Nothing was sent to it since the last progress check. */
   boolean isQuiet = true;
 
-  StreamWatcher(Subscriber subscriber, long id, WatchSpec spec, long nextRevision) {
+  StreamWatcher(WatchSubscriber subscriber, long id, WatchSpec spec, long nextRevision) {
     this.subscriber = subscriber;
     this.id = id;
     this.spec = spec;

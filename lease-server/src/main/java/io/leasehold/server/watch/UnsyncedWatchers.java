@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends events to watchers that are behind, in groups at about the same revision. Each group takes
- * one {@link EventScan} at a time, so that none delays the others for long.
+ * one {@link WatchEventMatcher} at a time, so that none delays the others for long.
  *
  * <p>There are three kinds of scan. Watchers that need only recent changes are served from memory
  * on the dispatcher. Reader threads scan recent changes with previous values, and old changes, one
@@ -101,7 +101,7 @@ final class UnsyncedWatchers {
     if (!group.isEmpty()) {
       Job job = new Job(fromMemory, group, dispatchedRevision);
       if (job.takeRecent()) {
-        job.sweepRecent(null);
+        job.scanRecent(null);
         job.finish();
       }
     }
@@ -118,7 +118,7 @@ final class UnsyncedWatchers {
     if (!group.isEmpty()) {
       Job job = new Job(withPrevious, group, dispatchedRevision);
       if (job.takeRecent()) {
-        job.start(() -> reads.read(job::sweepRecent));
+        job.start(() -> reads.read(job::scanRecent));
       }
     }
   }
@@ -130,7 +130,7 @@ final class UnsyncedWatchers {
     List<StreamWatcher> group = fromDisk.group();
     if (!group.isEmpty()) {
       Job job = new Job(fromDisk, group, dispatchedRevision);
-      job.start(() -> reads.read(job::sweepHistory));
+      job.start(() -> reads.read(job::scanHistory));
     }
   }
 
@@ -168,7 +168,7 @@ final class UnsyncedWatchers {
     private final RangeIndex<WatcherEvents> index = new RangeIndex<>();
     private final long firstRevision;
     private final long lastRevision;
-    private List<Change> changes = List.of();
+    private List<RevisionEvents> changes = List.of();
     private long throughRevision;
     private long compactedRevision;
     private boolean isFailed;
@@ -189,7 +189,8 @@ final class UnsyncedWatchers {
 
     /** Takes the required recent changes; requeues the group if they were evicted. */
     boolean takeRecent() {
-      List<Change> slice = recent.slice(firstRevision, lastRevision, EventScan.EVENTS_MAX);
+      List<RevisionEvents> slice =
+          recent.slice(firstRevision, lastRevision, WatchEventMatcher.EVENTS_MAX);
       if (slice == null) {
         collectors.forEach(collector -> add(collector.watcher));
         return false;
@@ -217,13 +218,13 @@ final class UnsyncedWatchers {
           });
     }
 
-    void sweepRecent(@Nullable KeyView view) {
-      EventScan sweep = new EventScan(index, view);
-      sweep.over(changes);
-      throughRevision = sweep.throughRevision();
+    void scanRecent(@Nullable KeyView view) {
+      WatchEventMatcher scan = new WatchEventMatcher(index, view);
+      scan.over(changes);
+      throughRevision = scan.throughRevision();
     }
 
-    void sweepHistory(KeyView view) {
+    void scanHistory(KeyView view) {
       compactedRevision = view.compactedRevision();
       if (view.revision() < lastRevision) {
         throw new IllegalStateException(
@@ -231,9 +232,9 @@ final class UnsyncedWatchers {
       }
       long first = Math.max(firstRevision, compactedRevision);
       if (first <= lastRevision) {
-        EventScan sweep = new EventScan(index, view);
-        sweep.over(view, first, lastRevision);
-        throughRevision = sweep.throughRevision();
+        WatchEventMatcher scan = new WatchEventMatcher(index, view);
+        scan.over(view, first, lastRevision);
+        throughRevision = scan.throughRevision();
       }
     }
 

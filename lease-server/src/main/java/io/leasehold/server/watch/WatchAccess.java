@@ -3,7 +3,7 @@ package io.leasehold.server.watch;
 import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.AuditLog;
 import io.leasehold.server.auth.AuthDryRun;
-import io.leasehold.server.auth.RequestRates;
+import io.leasehold.server.auth.UserLimiter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,4 +12,4 @@ import org.jspecify.annotations.Nullable;
  * @param audit records each refusal; null if there is no audit log
  */
 public record WatchAccess(
-    AccessChecker access, AuthDryRun reporter, RequestRates rates, @Nullable AuditLog audit) {}
+    AccessChecker access, AuthDryRun reporter, UserLimiter rates, @Nullable AuditLog audit) {}

@@ -6,7 +6,7 @@ import io.leasehold.core.auth.AuthMode;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.auth.RequiredPermission;
 import io.leasehold.core.auth.Verb;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.AuditLog;
 import io.leasehold.server.auth.Caller;
@@ -31,11 +31,11 @@ final class WatchGuard implements WatchSink {
    * A watcher that may receive changes as long as the permissions are those of {@code allowedBy}.
    */
   private static final class Watched {
-    private final KeyRange range;
+    private final KeyBounds range;
     private AuthState allowedBy;
     private boolean isForbidden;
 
-    Watched(KeyRange range, AuthState allowedBy) {
+    Watched(KeyBounds range, AuthState allowedBy) {
       this.range = range;
       this.allowedBy = allowedBy;
     }
@@ -45,7 +45,7 @@ final class WatchGuard implements WatchSink {
   private final Caller caller;
   private final WatchAccess rules;
   private final AccessChecker access;
-  private final Subscriber subscriber;
+  private final WatchSubscriber subscriber;
 
   /**
    * Watchers that the hub has not answered yet; empty for clients that were not asked to
@@ -73,7 +73,7 @@ final class WatchGuard implements WatchSink {
     this.subscriber = hub.open(this);
   }
 
-  Subscriber subscriber() {
+  WatchSubscriber subscriber() {
     return subscriber;
   }
 
@@ -116,7 +116,7 @@ final class WatchGuard implements WatchSink {
   }
 
   /** Audits a refusal here, since the call continues and its final status will not show it. */
-  private void writeDown(KeyRange range, EtcdError refusal) {
+  private void writeDown(KeyBounds range, EtcdError refusal) {
     AuditLog log = rules.audit();
     if (log != null) {
       log.refused(caller, REQUEST, AuditLog.nameOf(range), refusal);

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Sends each watcher every event that it wants, once and in order of revisions.
  *
  * <p>The apply thread only leaves changes in {@link RecentChanges}, by way of the {@link
- * ChangeIntake}, and wakes the dispatcher. The dispatcher scans them for all synced watchers at
+ * WatchChangeQueue}, and wakes the dispatcher. The dispatcher scans them for all synced watchers at
  * once, and lets {@link UnsyncedWatchers} bring the others up to the revision dispatched last, at
  * which they become synced: both happen on the dispatcher thread, between scans, so no change falls
  * between the two or is delivered twice.
@@ -47,7 +47,7 @@ public final class WatchHub implements KeyListener {
   private static final int REQUESTS_PER_TURN_MAX = 1024;
 
   private final RecentChanges recent;
-  private final ChangeIntake intake;
+  private final WatchChangeQueue intake;
   private final LongSupplier appliedRevision;
   private final Executor dispatcher;
   private final UnsyncedWatchers catchUp;
@@ -57,7 +57,7 @@ public final class WatchHub implements KeyListener {
 
   /* Confined to the dispatcher thread; some are read by other threads for metrics. */
 
-  private final Set<Subscriber> subscribers = new LinkedHashSet<>();
+  private final Set<WatchSubscriber> subscribers = new LinkedHashSet<>();
   private final WatchProgress progress = new WatchProgress();
   private final RangeIndex<WatcherEvents> synced = new RangeIndex<>();
   private final AtomicInteger watchers = new AtomicInteger();
@@ -86,7 +86,7 @@ public final class WatchHub implements KeyListener {
           compactedRevision.set(view.compactedRevision());
         });
     this.recent = new RecentChanges(recentBytesMax, dispatchedRevision);
-    this.intake = new ChangeIntake(recent, recentBytesMax, reads, readers, this::wake);
+    this.intake = new WatchChangeQueue(recent, recentBytesMax, reads, readers, this::wake);
     this.catchUp = new UnsyncedWatchers(recent, reads, readers, this::submit, new Served());
   }
 
@@ -130,8 +130,8 @@ public final class WatchHub implements KeyListener {
   /* Methods for any thread. */
 
   /** Begins a stream. */
-  public Subscriber open(WatchSink sink) {
-    Subscriber subscriber = new Subscriber(this, sink);
+  public WatchSubscriber open(WatchSink sink) {
+    WatchSubscriber subscriber = new WatchSubscriber(this, sink);
     submit(() -> subscribers.add(subscriber));
     return subscriber;
   }
@@ -206,19 +206,20 @@ public final class WatchHub implements KeyListener {
     if (recent.last() < first) {
       return false;
     }
-    List<Change> changes = recent.slice(first, Long.MAX_VALUE, EventScan.EVENTS_MAX);
+    List<RevisionEvents> changes =
+        recent.slice(first, Long.MAX_VALUE, WatchEventMatcher.EVENTS_MAX);
     if (changes == null) {
       skipTo(recent.first() - 1);
       return true;
     }
-    EventScan sweep = new EventScan(synced, null);
-    sweep.over(changes);
-    dispatchedRevision = sweep.throughRevision();
-    sweep.touched().forEach(this::tell);
+    WatchEventMatcher scan = new WatchEventMatcher(synced, null);
+    scan.over(changes);
+    dispatchedRevision = scan.throughRevision();
+    scan.touched().forEach(this::deliver);
     return recent.last() > dispatchedRevision;
   }
 
-  private void tell(WatcherEvents collector) {
+  private void deliver(WatcherEvents collector) {
     StreamWatcher watcher = collector.watcher;
     long missed = collector.missedRevision();
     if (missed > 0) {
@@ -234,7 +235,7 @@ public final class WatchHub implements KeyListener {
   private void skipTo(long revision) {
     long first = dispatchedRevision + 1;
     dispatchedRevision = revision;
-    for (Subscriber subscriber : subscribers) {
+    for (WatchSubscriber subscriber : subscribers) {
       for (StreamWatcher watcher : subscriber.watchers.values()) {
         if (watcher.state == State.SYNCED && watcher.nextRevision <= revision) {
           watcher.nextRevision = Math.max(watcher.nextRevision, first);
@@ -284,7 +285,7 @@ public final class WatchHub implements KeyListener {
   }
 
   /** Serves a stream's watchers, longest waiting first, if the stream is ready. */
-  private void serve(Subscriber subscriber) {
+  private void serve(WatchSubscriber subscriber) {
     Iterator<StreamWatcher> blocked = subscriber.blocked.iterator();
     while (blocked.hasNext()
         && subscriber.served < SERVED_PER_STREAM_MAX
@@ -297,7 +298,7 @@ public final class WatchHub implements KeyListener {
   }
 
   private void remove(StreamWatcher watcher) {
-    Subscriber subscriber = watcher.subscriber;
+    WatchSubscriber subscriber = watcher.subscriber;
     switch (watcher.state) {
       case SYNCED -> unsync(watcher);
       case BLOCKED -> subscriber.blocked.remove(watcher);
@@ -319,7 +320,7 @@ public final class WatchHub implements KeyListener {
     }
   }
 
-  private void fail(Subscriber subscriber) {
+  private void fail(WatchSubscriber subscriber) {
     if (!subscriber.isClosed) {
       subscriber.sink.failed();
       close(subscriber);
@@ -332,7 +333,7 @@ public final class WatchHub implements KeyListener {
 
   /* Requests of subscribers. */
 
-  void create(Subscriber subscriber, long watchId, WatchSpec spec) {
+  void create(WatchSubscriber subscriber, long watchId, WatchSpec spec) {
     if (subscriber.isClosed) {
       return;
     }
@@ -360,7 +361,7 @@ public final class WatchHub implements KeyListener {
     sink.handled();
   }
 
-  void refuse(Subscriber subscriber, WatchRefusal why) {
+  void refuse(WatchSubscriber subscriber, WatchRefusal why) {
     if (!subscriber.isClosed) {
       subscriber.sink.refused(why, currentRevision());
       subscriber.sink.handled();
@@ -377,7 +378,7 @@ public final class WatchHub implements KeyListener {
     }
   }
 
-  void cancel(Subscriber subscriber, long watchId) {
+  void cancel(WatchSubscriber subscriber, long watchId) {
     if (subscriber.isClosed) {
       return;
     }
@@ -389,20 +390,20 @@ public final class WatchHub implements KeyListener {
     subscriber.sink.handled();
   }
 
-  void ready(Subscriber subscriber) {
+  void ready(WatchSubscriber subscriber) {
     if (!subscriber.isClosed) {
       serve(subscriber);
     }
   }
 
-  void close(Subscriber subscriber) {
+  void close(WatchSubscriber subscriber) {
     subscriber.isClosed = true;
     List.copyOf(subscriber.watchers.values()).forEach(this::remove);
     subscribers.remove(subscriber);
     progress.forget(subscriber);
   }
 
-  void requestProgress(Subscriber subscriber) {
+  void requestProgress(WatchSubscriber subscriber) {
     if (subscriber.isClosed) {
       return;
     }
@@ -410,7 +411,7 @@ public final class WatchHub implements KeyListener {
     subscriber.sink.handled();
   }
 
-  void progressDue(Subscriber subscriber) {
+  void progressDue(WatchSubscriber subscriber) {
     progress.due(subscriber, dispatchedRevision);
   }
 

@@ -9,12 +9,12 @@ import java.util.Set;
  * Confined to the dispatcher thread.
  */
 final class WatchProgress {
-  private final Set<Subscriber> awaiting = new LinkedHashSet<>();
+  private final Set<WatchSubscriber> awaiting = new LinkedHashSet<>();
 
   /**
    * Notifies a stream once all its watchers are synced; a stream without watchers is not notified.
    */
-  void request(Subscriber subscriber, long currentRevision) {
+  void request(WatchSubscriber subscriber, long currentRevision) {
     if (!subscriber.watchers.isEmpty()) {
       subscriber.progressRevision = currentRevision;
       subscriber.nextLookRevision = 0;
@@ -22,7 +22,7 @@ final class WatchProgress {
     }
   }
 
-  void forget(Subscriber subscriber) {
+  void forget(WatchSubscriber subscriber) {
     awaiting.remove(subscriber);
   }
 
@@ -32,7 +32,7 @@ final class WatchProgress {
   }
 
   /** Answers a progress request if possible; false if it must keep waiting. */
-  private static boolean isAnswered(Subscriber subscriber, long dispatchedRevision) {
+  private static boolean isAnswered(WatchSubscriber subscriber, long dispatchedRevision) {
     if (subscriber.watchers.isEmpty()) {
       return true;
     }
@@ -52,7 +52,7 @@ final class WatchProgress {
   }
 
   /** Notifies watchers that want progress and have been idle since the last call. */
-  void due(Subscriber subscriber, long dispatchedRevision) {
+  void due(WatchSubscriber subscriber, long dispatchedRevision) {
     for (StreamWatcher watcher : subscriber.watchers.values()) {
       if (!watcher.spec.wantsProgress()) {
         continue;

@@ -27,7 +27,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
   private final WatchAccess access;
   private final WatchHub hub;
   private final RequestRouter router;
-  private final StartupCatchUp recovery;
+  private final StartupCatchUp startupCatchUp;
   private final ResponseHeaders headers;
   private final OpenStreams openStreams;
   private final ScheduledExecutorService scheduler;
@@ -43,7 +43,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
       WatchAccess access,
       WatchHub hub,
       RequestRouter router,
-      StartupCatchUp recovery,
+      StartupCatchUp startupCatchUp,
       ResponseHeaders headers,
       OpenStreams openStreams,
       ScheduledExecutorService scheduler,
@@ -53,7 +53,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
     this.access = access;
     this.hub = hub;
     this.router = router;
-    this.recovery = recovery;
+    this.startupCatchUp = startupCatchUp;
     this.headers = headers;
     this.openStreams = openStreams;
     this.scheduler = scheduler;
@@ -73,7 +73,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
             access,
             hub,
             router,
-            recovery,
+            startupCatchUp,
             headers,
             openStreams,
             scheduler,

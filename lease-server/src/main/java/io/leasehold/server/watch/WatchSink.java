@@ -15,12 +15,12 @@ public interface WatchSink {
   long NO_WATCHER = -1;
 
   /**
-   * Returns whether the sink accepts more. Call {@link Subscriber#ready} when it becomes ready
+   * Returns whether the sink accepts more. Call {@link WatchSubscriber#ready} when it becomes ready
    * again.
    */
   boolean isReady();
 
-  /** A request that was handed to the {@link Subscriber} has been dealt with. */
+  /** A request that was handed to the {@link WatchSubscriber} has been dealt with. */
   void handled();
 
   void created(long watchId, long revision);

@@ -1,7 +1,7 @@
 package io.leasehold.server.watch;
 
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 
 /**
  * Describes what a watcher wants: its keys, its first revision and its options.
@@ -12,7 +12,7 @@ import io.leasehold.core.key.KeyRange;
  * @param mayFragment a large message may be split into several
  */
 public record WatchSpec(
-    KeyRange range,
+    KeyBounds range,
     long startRevision,
     boolean wantsPuts,
     boolean wantsDeletes,
@@ -21,7 +21,7 @@ public record WatchSpec(
     boolean mayFragment) {
 
   /** Returns a spec for all changes of a range, without options. */
-  public static WatchSpec of(KeyRange range, long startRevision) {
+  public static WatchSpec of(KeyBounds range, long startRevision) {
     return new WatchSpec(range, startRevision, true, true, false, false, false);
   }
 

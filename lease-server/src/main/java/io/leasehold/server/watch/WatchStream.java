@@ -8,8 +8,8 @@ import io.leasehold.api.etcdserverpb.WatchCreateRequest.FilterType;
 import io.leasehold.api.etcdserverpb.WatchRequest;
 import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.api.mvccpb.Event;
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.EventLoopWriter;
@@ -52,13 +52,13 @@ final class WatchStream implements StreamObserver<WatchRequest>, OpenStreams.Ope
 
   private final ServerCallStreamObserver<WatchResponse> call;
   private final EventLoopWriter<WatchResponse> sender;
-  private final StartupCatchUp recovery;
+  private final StartupCatchUp startupCatchUp;
   private final ResponseHeaders headers;
   private final OpenStreams openStreams;
   private final ScheduledExecutorService scheduler;
   private final long progressIntervalMillis;
   private final WatchGuard guard;
-  private final Subscriber subscriber;
+  private final WatchSubscriber subscriber;
   private final OrderedWatchRequests requests;
 
   /** Answered requests whose flow-control credit has not been returned yet. */
@@ -80,14 +80,14 @@ final class WatchStream implements StreamObserver<WatchRequest>, OpenStreams.Ope
       WatchAccess access,
       WatchHub hub,
       RequestRouter router,
-      StartupCatchUp recovery,
+      StartupCatchUp startupCatchUp,
       ResponseHeaders headers,
       OpenStreams openStreams,
       ScheduledExecutorService scheduler,
       long progressIntervalMillis) {
     this.call = call;
-    this.sender = new EventLoopWriter<>(call, loop, this::roomAgain, this::ended);
-    this.recovery = recovery;
+    this.sender = new EventLoopWriter<>(call, loop, this::writableAgain, this::ended);
+    this.startupCatchUp = startupCatchUp;
     this.headers = headers;
     this.openStreams = openStreams;
     this.scheduler = scheduler;
@@ -107,7 +107,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, OpenStreams.Ope
     call.setOnCloseHandler(this::ended);
     call.setOnReadyHandler(this::ready);
     openStreams.add(this, requiresLeader);
-    recovery.whenOver(() -> call.request(WINDOW));
+    startupCatchUp.whenOver(() -> call.request(WINDOW));
   }
 
   /* The client's side. */
@@ -144,13 +144,13 @@ final class WatchStream implements StreamObserver<WatchRequest>, OpenStreams.Ope
   }
 
   /** Returns the keys that a client wants to watch. */
-  static KeyRange range(WatchCreateRequest request) {
+  static KeyBounds range(WatchCreateRequest request) {
     ByteString key = request.getKey().isEmpty() ? ZERO_BYTE : request.getKey();
-    return KeyRange.of(bytes(key), bytes(request.getRangeEnd()));
+    return KeyBounds.of(bytes(key), bytes(request.getRangeEnd()));
   }
 
-  private static Bytes bytes(ByteString string) {
-    return Bytes.wrap(string.toByteArray());
+  private static ByteArray bytes(ByteString string) {
+    return ByteArray.wrap(string.toByteArray());
   }
 
   @Override
@@ -174,7 +174,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, OpenStreams.Ope
     askForMore();
   }
 
-  private void roomAgain() {
+  private void writableAgain() {
     subscriber.ready();
   }
 

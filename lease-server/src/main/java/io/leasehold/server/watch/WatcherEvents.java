@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Collects the events that one {@link EventScan} finds for one watcher, in messages that are ready
- * to be sent. Used by one thread at a time; reads only the watcher's immutable fields.
+ * Collects the events that one {@link WatchEventMatcher} finds for one watcher, in messages that
+ * are ready to be sent. Used by one thread at a time; reads only the watcher's immutable fields.
  */
 final class WatcherEvents {
   /** A message is closed at the end of the revision with which it reaches this size. */

@@ -15,7 +15,7 @@ import io.leasehold.core.auth.AuthChange;
 import io.leasehold.core.auth.AuthChanges;
 import io.leasehold.core.auth.AuthMode;
 import io.leasehold.core.auth.AuthState;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.server.config.TokenSettings;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,7 +41,7 @@ final class TokensTest {
         new AuthChange[] {
           new AuthChange.AddUser("root", "hash"),
           new AuthChange.GrantRole("root", "root"),
-          new AuthChange.Enable(AuthMode.ON, Bytes.utf8(secret))
+          new AuthChange.Enable(AuthMode.ON, ByteArray.utf8(secret))
         }) {
       state = AuthChanges.apply(state, change).state();
     }

@@ -10,7 +10,7 @@ import io.grpc.StatusRuntimeException;
 import io.leasehold.api.etcdserverpb.SnapshotRequest;
 import io.leasehold.api.etcdserverpb.SnapshotResponse;
 import io.leasehold.backup.BackupReader;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.raft.storage.LeaseRecord;
 import io.leasehold.server.fake.LeaseCalls;
@@ -71,7 +71,7 @@ final class BackupsTest {
     return keys;
   }
 
-  private static String text(Bytes key) {
+  private static String text(ByteArray key) {
     return ByteString.copyFrom(key.array()).toStringUtf8();
   }
 

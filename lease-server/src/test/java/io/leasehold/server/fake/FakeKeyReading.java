@@ -1,10 +1,10 @@
 package io.leasehold.server.fake;
 
 import io.leasehold.core.key.Attachment;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.ForwardingKeyView;
 import io.leasehold.core.key.HistoryHash;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyReading;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.MemoryKeyStore;
@@ -48,7 +48,7 @@ final class FakeKeyReading extends ForwardingKeyView implements KeyReading {
   public HistoryHash hash(long revision) {
     int[] hash = {0};
     keys.forEach(
-        KeyRange.prefix(Bytes.EMPTY),
+        KeyBounds.prefix(ByteArray.EMPTY),
         revision,
         keyValue -> {
           hash[0] = 31 * hash[0] + keyValue.hashCode();

@@ -7,9 +7,9 @@ import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.event.EntryEvents;
 import io.leasehold.core.event.StoredEvents;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyReading;
 import io.leasehold.core.key.MemoryKeyStore;
 import io.leasehold.core.lease.LeaseTable;
@@ -73,7 +73,7 @@ public final class FakeReplica implements Replica {
   private final AtomicInteger defragmentations = new AtomicInteger();
   private final List<Runnable> scrubWaiters = new ArrayList<>();
   private boolean isScrubbingHeld;
-  private final List<KeyRange> readAhead = new CopyOnWriteArrayList<>();
+  private final List<KeyBounds> readAhead = new CopyOnWriteArrayList<>();
   private final Object readGate = new Object();
   private boolean areReadsHeld;
   private volatile KeyListener keyListener = KeyListener.NONE;
@@ -177,7 +177,7 @@ public final class FakeReplica implements Replica {
   }
 
   /** Returns the ranges whose keys were to be read before their deletion. */
-  public List<KeyRange> readAhead() {
+  public List<KeyBounds> readAhead() {
     return readAhead;
   }
 
@@ -498,20 +498,20 @@ public final class FakeReplica implements Replica {
   }
 
   @Override
-  public long keysAbout(KeyRange range) {
+  public long keysAbout(KeyBounds range) {
     synchronized (keys) {
       return range.isEmpty() ? 0 : keys.count(range, keys.revision());
     }
   }
 
   @Override
-  public void whenReadAhead(KeyRange range, Runnable done) {
+  public void whenReadAhead(KeyBounds range, Runnable done) {
     readAhead.add(range);
     done.run();
   }
 
   @Override
-  public void whenScrubbed(long revision, Consumer<Boolean> done) {
+  public void whenPurged(long revision, Consumer<Boolean> done) {
     synchronized (scrubWaiters) {
       if (isScrubbingHeld) {
         scrubWaiters.add(() -> done.accept(true));

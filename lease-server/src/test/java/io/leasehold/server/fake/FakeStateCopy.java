@@ -1,9 +1,9 @@
 package io.leasehold.server.fake;
 
 import io.leasehold.core.command.ClusterVersion;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.MemoryKeyStore;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.lease.LeaseTable;
@@ -20,7 +20,7 @@ final class FakeStateCopy implements StateCopy {
 
   private final List<LeaseRecord> leases = new ArrayList<>();
   private final List<VersionedKeyValue> keys = new ArrayList<>();
-  private final Moment moment;
+  private final Summary summary;
 
   /**
    * @param copied is not changed any more
@@ -28,15 +28,15 @@ final class FakeStateCopy implements StateCopy {
   FakeStateCopy(LeaseTable table, MemoryKeyStore copied) {
     table.forEach(lease -> leases.add(new LeaseRecord(lease.id(), lease.ttlMillis())));
     leases.sort((one, other) -> Long.compareUnsigned(one.id(), other.id()));
-    copied.forEach(new KeyRange(Bytes.EMPTY, null), copied.revision(), keys::add);
+    copied.forEach(new KeyBounds(ByteArray.EMPTY, null), copied.revision(), keys::add);
     keys.sort(Comparator.comparingLong(VersionedKeyValue::modRevision));
-    moment =
-        new Moment(CLUSTER_ID, copied.revision(), copied.keysHash(), ClusterVersion.REQUEST_IDS);
+    summary =
+        new Summary(CLUSTER_ID, copied.revision(), copied.keysHash(), ClusterVersion.REQUEST_IDS);
   }
 
   @Override
-  public Moment moment() {
-    return moment;
+  public Summary summary() {
+    return summary;
   }
 
   @Override

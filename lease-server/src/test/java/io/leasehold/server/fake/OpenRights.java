@@ -3,8 +3,8 @@ package io.leasehold.server.fake;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.server.auth.AccessChecker;
-import io.leasehold.server.auth.RefusalReports;
-import io.leasehold.server.auth.RenewalRights;
+import io.leasehold.server.auth.DryRunDenialLog;
+import io.leasehold.server.auth.RenewalAuthorizer;
 import io.leasehold.server.route.RequestRouter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 
@@ -18,13 +18,13 @@ public final class OpenRights {
   }
 
   /** Returns the rights to renew all leases. */
-  public static RenewalRights renewals(RequestRouter router) {
-    return new RenewalRights(
+  public static RenewalAuthorizer renewals(RequestRouter router) {
+    return new RenewalAuthorizer(
         access(),
         new LeaseTable(),
         (reader, failed) -> {},
         router,
-        new RefusalReports(new SimpleMeterRegistry()),
+        new DryRunDenialLog(new SimpleMeterRegistry()),
         null,
         System::nanoTime);
   }

@@ -5,9 +5,9 @@ import static io.leasehold.core.Polling.await;
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyReading;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.server.route.LocalLeader;
@@ -123,8 +123,9 @@ public final class RoutedReplicas implements AutoCloseable {
   /** Writes a key and returns the revision. */
   public long put(String through, String key, int valueBytes) {
     TxnOp.Put put =
-        new TxnOp.Put(Bytes.utf8(key), Bytes.wrap(new byte[valueBytes]), 0, false, false, false);
-    Outcome outcome = apply(through, new Command.Transact(Txn.of(put)));
+        new TxnOp.Put(
+            ByteArray.utf8(key), ByteArray.wrap(new byte[valueBytes]), 0, false, false, false);
+    Outcome outcome = apply(through, new Command.Transact(Transaction.of(put)));
     return ((Outcome.Transacted) outcome).revision();
   }
 

@@ -8,9 +8,9 @@ import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.Outcome;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyReading;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.log.ProposalResult.Rejection;
@@ -115,8 +115,8 @@ final class CommandsAppliedOnceTest {
     assertThat(applied).isGreaterThan(PUTS / 2);
   }
 
-  private static Bytes key(int number) {
-    return Bytes.utf8("put/" + number);
+  private static ByteArray key(int number) {
+    return ByteArray.utf8("put/" + number);
   }
 
   private void putNext() {
@@ -124,13 +124,13 @@ final class CommandsAppliedOnceTest {
     if (number >= PUTS) {
       return;
     }
-    TxnOp put = new TxnOp.Put(key(number), Bytes.EMPTY, 0, false, false, false);
+    TxnOp put = new TxnOp.Put(key(number), ByteArray.EMPTY, 0, false, false, false);
     members
         .get(NAMES.get(number % NAMES.size()))
         .router
         .propose(
             ClientIdentity.MEMBER,
-            new Command.Transact(Txn.of(put)),
+            new Command.Transact(Transaction.of(put)),
             Reply.of(outcome -> ended(number, outcome), why -> ended(number, why)));
   }
 

@@ -50,7 +50,7 @@ final class JsonFuzzTest {
         }
 
         @Override
-        public void giveBack(long bytes) {}
+        public void release(long bytes) {}
       };
 
   private final long seed = Long.getLong("seed", 20260802);
@@ -175,7 +175,7 @@ final class JsonFuzzTest {
         whole.writeBytes(json);
         whole.writeBytes(" \n\t".substring(random.nextInt(4)).getBytes(StandardCharsets.US_ASCII));
       }
-      RequestText text = new RequestText(Unpooled.buffer(), TEXT_BYTES_MAX, MEMORY);
+      RequestBodyBuffer text = new RequestBodyBuffer(Unpooled.buffer(), TEXT_BYTES_MAX, MEMORY);
       List<String> found = new ArrayList<>();
       while (whole.isReadable()) {
         ByteBuf part = whole.readSlice(1 + random.nextInt(Math.min(50, whole.readableBytes())));
@@ -188,7 +188,7 @@ final class JsonFuzzTest {
     }
   }
 
-  private static void takeAll(RequestText text, boolean isComplete, List<String> found) {
+  private static void takeAll(RequestBodyBuffer text, boolean isComplete, List<String> found) {
     ByteBuf object = text.nextObject(isComplete);
     while (object != null) {
       found.add(object.toString(StandardCharsets.UTF_8).strip());

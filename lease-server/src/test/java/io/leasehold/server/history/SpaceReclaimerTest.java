@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.Alarm;
 import io.leasehold.core.command.Command;
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.server.fake.RoutedReplicas;
 import io.leasehold.server.quota.SpaceQuota;
@@ -80,7 +80,7 @@ final class SpaceReclaimerTest {
 
   private void takes(String name, Member member, long bytes) {
     members.replica(name).stateBytes(bytes);
-    member.quota().look();
+    member.quota().check();
   }
 
   @Test
@@ -265,7 +265,7 @@ final class SpaceReclaimerTest {
     members.apply(
         "n1",
         new Command.Transact(
-            Txn.of(new TxnOp.DeleteRange(KeyRange.single(Bytes.utf8("a")), false))));
+            Transaction.of(new TxnOp.DeleteRange(KeyBounds.single(ByteArray.utf8("a")), false))));
     nanos.addAndGet(SpaceReclaimer.REST_NANOS_MIN);
     check("n1", member);
     await().until(() -> members.replica("n1").defragmentations() == rewritten + 1);

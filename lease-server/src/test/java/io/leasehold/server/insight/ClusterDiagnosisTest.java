@@ -71,14 +71,14 @@ final class ClusterDiagnosisTest {
             "does not answer", "no leader", "CORRUPT", "2.0 %", "7 leases", "off by 5.0 s");
   }
 
-  private static Examiner.Told answer(long sent, long readThere, long received) {
-    return new Examiner.Told(
+  private static DiagnosticsCollector.Report answer(long sent, long readThere, long received) {
+    return new DiagnosticsCollector.Report(
         healthy().setClockNanos(readThere * MILLI).build(), sent * MILLI, received * MILLI, 0);
   }
 
   @Test
   void aDelayedAnswerIsNoDriftOfTheClock() {
-    Examiner.Told first = answer(0, 1, 2);
+    DiagnosticsCollector.Report first = answer(0, 1, 2);
     assertThat(answer(1500, 1501, 1700).driftSince(first)).isZero();
     assertThat(answer(1500, 1531, 1502).driftSince(first)).isBetween(0.018, 0.02);
     assertThat(answer(1500, 1471, 1502).driftSince(first)).isBetween(-0.02, -0.018);

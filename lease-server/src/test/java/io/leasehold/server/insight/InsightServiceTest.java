@@ -271,7 +271,7 @@ final class InsightServiceTest {
     cluster.replica("n1").holdReads(true);
     InsightGrpc.InsightFutureStub insight = InsightGrpc.newFutureStub(cluster.channel("n1"));
     List<Future<HoldsResponse>> answers = new ArrayList<>();
-    int most = KeyScans.RUNNING_MAX + KeyScans.WAITING_MAX;
+    int most = KeyScanLimiter.RUNNING_MAX + KeyScanLimiter.WAITING_MAX;
     for (int i = 0; i <= most; i++) {
       answers.add(insight.holds(HoldsRequest.getDefaultInstance()));
     }

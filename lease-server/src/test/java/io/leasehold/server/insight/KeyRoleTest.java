@@ -3,18 +3,18 @@ package io.leasehold.server.insight;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.api.v1.HoldKind;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import org.junit.jupiter.api.Test;
 
 final class KeyRoleTest {
   private static final long LEASE = 0x3f20;
 
   private static KeyRole of(String key, String value) {
-    return KeyRole.of(Bytes.utf8(key), LEASE, Bytes.utf8(value));
+    return KeyRole.of(ByteArray.utf8(key), LEASE, ByteArray.utf8(value));
   }
 
   private static KeyRole role(HoldKind kind, String name) {
-    return new KeyRole(kind, Bytes.utf8(name));
+    return new KeyRole(kind, ByteArray.utf8(name));
   }
 
   @Test
@@ -30,7 +30,7 @@ final class KeyRoleTest {
 
   @Test
   void etcdWritesNegativeLeasesWithASign() {
-    assertThat(KeyRole.of(Bytes.utf8("a/-1f"), -0x1f, Bytes.EMPTY))
+    assertThat(KeyRole.of(ByteArray.utf8("a/-1f"), -0x1f, ByteArray.EMPTY))
         .isEqualTo(role(HoldKind.LOCK, "a"));
   }
 

@@ -15,21 +15,21 @@ import io.leasehold.api.etcdserverpb.RequestOp;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.TxnResponse;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.BranchResult;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.Comparison;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.RangeQuery;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.TxnOpResult;
-import io.leasehold.core.key.TxnResult;
 import io.leasehold.core.key.VersionedKeyValue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class KeyMessagesTest {
   private static final VersionedKeyValue KEY_VALUE =
-      new VersionedKeyValue(Bytes.utf8("k"), Bytes.utf8("v"), 2, 5, 3, -7);
+      new VersionedKeyValue(ByteArray.utf8("k"), ByteArray.utf8("v"), 2, 5, 3, -7);
 
   @Test
   void everyFieldOfARangeRequestArrives() {
@@ -51,7 +51,7 @@ final class KeyMessagesTest {
     assertThat(query)
         .isEqualTo(
             new RangeQuery(
-                new KeyRange(Bytes.utf8("a"), Bytes.utf8("b")),
+                new KeyBounds(ByteArray.utf8("a"), ByteArray.utf8("b")),
                 4,
                 3,
                 RangeQuery.SortTarget.VALUE,
@@ -87,25 +87,27 @@ final class KeyMessagesTest {
             .build();
     assertThat(KeyMessages.txn(request))
         .isEqualTo(
-            new Txn(
+            new Transaction(
                 List.of(
                     new Comparison(
-                        new KeyRange(Bytes.utf8("c"), Bytes.utf8("d")),
+                        new KeyBounds(ByteArray.utf8("c"), ByteArray.utf8("d")),
                         Comparison.Target.LEASE,
                         Comparison.Relation.NOT_EQUAL,
                         9,
-                        Bytes.EMPTY),
+                        ByteArray.EMPTY),
                     new Comparison(
-                        KeyRange.single(Bytes.utf8("c")),
+                        KeyBounds.single(ByteArray.utf8("c")),
                         Comparison.Target.VALUE,
                         Comparison.Relation.GREATER,
                         0,
-                        Bytes.utf8("x"))),
-                List.of(new TxnOp.Put(Bytes.utf8("k"), Bytes.utf8("v"), -3, false, true, true)),
+                        ByteArray.utf8("x"))),
+                List.of(
+                    new TxnOp.Put(ByteArray.utf8("k"), ByteArray.utf8("v"), -3, false, true, true)),
                 List.of(
                     new TxnOp.Nested(
-                        Txn.of(
-                            new TxnOp.DeleteRange(new KeyRange(Bytes.utf8("\0"), null), true))))));
+                        Transaction.of(
+                            new TxnOp.DeleteRange(
+                                new KeyBounds(ByteArray.utf8("\0"), null), true))))));
   }
 
   @Test
@@ -124,7 +126,7 @@ final class KeyMessagesTest {
   @Test
   void valuesAreNotCopiedOnTheWayOut() {
     byte[] array = {1, 2, 3};
-    ByteString field = KeyMessages.field(Bytes.wrap(array));
+    ByteString field = KeyMessages.field(ByteArray.wrap(array));
     array[0] = 9;
     assertThat(field.byteAt(0)).isEqualTo((byte) 9);
   }
@@ -148,13 +150,13 @@ final class KeyMessagesTest {
     TxnOpResult.Range range = new TxnOpResult.Range(List.of(KEY_VALUE), 1, false);
     TxnResponse response =
         KeyMessages.txnResponse(
-            new TxnResult(
+            new BranchResult(
                 true,
                 List.of(
                     range,
                     new TxnOpResult.DeleteRange(0, List.of()),
                     new TxnOpResult.Nested(
-                        new TxnResult(false, List.of(range, new TxnOpResult.Put(KEY_VALUE)))),
+                        new BranchResult(false, List.of(range, new TxnOpResult.Put(KEY_VALUE)))),
                     range)),
             ResponseHeader.newBuilder().setMemberId(3).setRevision(8).build());
     assertThat(response.getSucceeded()).isTrue();
@@ -178,7 +180,7 @@ final class KeyMessagesTest {
   void c66_answersWithinATransactionThatChangedNothingTellItsRevision() {
     TxnResponse response =
         KeyMessages.txnResponse(
-            new TxnResult(false, List.of(new TxnOpResult.Range(List.of(), 0, false))),
+            new BranchResult(false, List.of(new TxnOpResult.Range(List.of(), 0, false))),
             ResponseHeader.newBuilder().setRevision(8).build());
     assertThat(response.getResponses(0).getResponseRange().getHeader().getRevision()).isEqualTo(8);
   }

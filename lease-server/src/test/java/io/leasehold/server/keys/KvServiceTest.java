@@ -27,7 +27,7 @@ import io.leasehold.api.etcdserverpb.RequestOp;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.TxnResponse;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.server.fake.KeepAliveClient;
 import io.leasehold.server.fake.LeaseCalls;
 import io.leasehold.server.fake.TestCluster;
@@ -263,7 +263,7 @@ final class KvServiceTest {
     DeleteRangeResponse wide = keys.deleteRange(request);
     assertThat(wide.getDeleted()).isEqualTo(count);
     assertThat(wide.getHeader().getRevision()).isEqualTo(before + 1);
-    KeyRange range = KeyMessages.deleteRange(request).range();
+    KeyBounds range = KeyMessages.deleteRange(request).range();
     assertThat(cluster.replica(member).readAhead()).containsOnlyOnce(range);
     assertThat(keys.deleteRange(request).getDeleted()).isZero();
     assertThat(cluster.replica(member).readAhead()).containsOnlyOnce(range);

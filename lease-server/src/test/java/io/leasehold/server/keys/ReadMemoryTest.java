@@ -15,7 +15,7 @@ class ReadMemoryTest {
       assertThat(first.take(6_000)).isTrue();
       assertThat(second.take(4_000)).isTrue();
       assertThat(second.take(1)).isFalse();
-      first.giveBack(1);
+      first.release(1);
       assertThat(second.take(1)).isTrue();
     }
   }

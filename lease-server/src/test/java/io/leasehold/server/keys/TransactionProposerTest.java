@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.Comparison;
-import io.leasehold.core.key.KeyRange;
-import io.leasehold.core.key.Txn;
+import io.leasehold.core.key.KeyBounds;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.server.fake.FakeCluster.Commits;
 import io.leasehold.server.fake.FakeReplica;
@@ -32,10 +32,10 @@ import org.junit.jupiter.api.Timeout;
 final class TransactionProposerTest {
   private static final String MEMBER = "n1";
   private static final long SECONDS_MAX = 20;
-  private static final KeyRange WIDE = KeyRange.prefix(Bytes.utf8("wide/"));
+  private static final KeyBounds WIDE = KeyBounds.prefix(ByteArray.utf8("wide/"));
   private static final TxnOp DELETION = new TxnOp.DeleteRange(WIDE, false);
   private static final TxnOp ONE_KEY =
-      new TxnOp.DeleteRange(KeyRange.single(Bytes.utf8("wide/1")), false);
+      new TxnOp.DeleteRange(KeyBounds.single(ByteArray.utf8("wide/1")), false);
 
   private final AtomicLong nanos = new AtomicLong();
   @AutoClose private final RoutedReplicas replicas = new RoutedReplicas(nanos::get, MEMBER);
@@ -47,9 +47,9 @@ final class TransactionProposerTest {
   void putKeys() {
     List<TxnOp> puts = new ArrayList<>();
     for (int i = 0; i < TransactionProposer.KEYS_MIN; i++) {
-      puts.add(new TxnOp.Put(Bytes.utf8("wide/" + i), Bytes.EMPTY, 0, false, false, false));
+      puts.add(new TxnOp.Put(ByteArray.utf8("wide/" + i), ByteArray.EMPTY, 0, false, false, false));
     }
-    replicas.apply(MEMBER, new Command.Transact(new Txn(List.of(), puts, List.of())));
+    replicas.apply(MEMBER, new Command.Transact(new Transaction(List.of(), puts, List.of())));
     assertThat(replica.keysAbout(WIDE)).isEqualTo(TransactionProposer.KEYS_MIN);
   }
 
@@ -57,16 +57,16 @@ final class TransactionProposerTest {
   void onlyADeletionThatIsCertainToRunIsAnnounced() throws Exception {
     Comparison exists =
         new Comparison(
-            KeyRange.single(Bytes.utf8("none")),
+            KeyBounds.single(ByteArray.utf8("none")),
             Comparison.Target.VERSION,
             Comparison.Relation.GREATER,
             0,
-            Bytes.EMPTY);
-    outcome(propose(new Txn(List.of(exists), List.of(DELETION), List.of())));
-    outcome(propose(new Txn(List.of(), List.of(), List.of(DELETION))));
+            ByteArray.EMPTY);
+    outcome(propose(new Transaction(List.of(exists), List.of(DELETION), List.of())));
+    outcome(propose(new Transaction(List.of(), List.of(), List.of(DELETION))));
     assertThat(replica.readAhead()).isEmpty();
     assertThat(replica.keysAbout(WIDE)).isEqualTo(TransactionProposer.KEYS_MIN);
-    outcome(propose(Txn.of(DELETION)));
+    outcome(propose(Transaction.of(DELETION)));
     assertThat(replica.readAhead()).containsExactly(WIDE);
     assertThat(replica.keysAbout(WIDE)).isZero();
   }
@@ -74,7 +74,7 @@ final class TransactionProposerTest {
   @Test
   void withoutALeaderItFailsAtTheDeadlineOfTheAnnouncement() throws Exception {
     replica.loseLeader();
-    CompletableFuture<Object> deletion = propose(Txn.of(DELETION));
+    CompletableFuture<Object> deletion = propose(Transaction.of(DELETION));
     nanos.addAndGet(RequestRouter.DEADLINE_NANOS);
     assertThat(outcome(deletion)).isEqualTo(RequestFailure.NO_LEADER);
     assertThat(router.waiting()).isZero();
@@ -83,10 +83,10 @@ final class TransactionProposerTest {
   @Test
   void theDeletionHasTheTimeThatTheAnnouncementLeaves() throws Exception {
     replicas.commits(Commits.HELD);
-    CompletableFuture<Object> deletion = propose(Txn.of(DELETION));
+    CompletableFuture<Object> deletion = propose(Transaction.of(DELETION));
     nanos.addAndGet(RequestRouter.DEADLINE_NANOS / 2);
     replica.loseLeader();
-    CompletableFuture<Object> later = propose(Txn.of(ONE_KEY));
+    CompletableFuture<Object> later = propose(Transaction.of(ONE_KEY));
     replicas.commits(Commits.AT_ONCE);
     await().until(() -> !replica.readAhead().isEmpty() && router.waiting() == 2);
     nanos.addAndGet(RequestRouter.DEADLINE_NANOS - RequestRouter.DEADLINE_NANOS / 2);
@@ -98,7 +98,7 @@ final class TransactionProposerTest {
   @Test
   void anAnnouncementThatIsLostDoesNotKeepTheDeletionFromBeingProposed() throws Exception {
     replicas.commits(Commits.HELD);
-    CompletableFuture<Object> deletion = propose(Txn.of(DELETION));
+    CompletableFuture<Object> deletion = propose(Transaction.of(DELETION));
     replicas.elect(MEMBER); // the announcement's outcome is unknown
     replicas.commits(Commits.AT_ONCE);
     assertThat(outcome(deletion)).isInstanceOf(Outcome.Transacted.class);
@@ -106,7 +106,7 @@ final class TransactionProposerTest {
   }
 
   /** Answers with the outcome or the failure. */
-  private CompletableFuture<Object> propose(Txn txn) {
+  private CompletableFuture<Object> propose(Transaction txn) {
     CompletableFuture<Object> answer = new CompletableFuture<>();
     deletions.propose(ClientIdentity.NONE, txn, Reply.of(answer::complete, answer::complete));
     return answer;

@@ -9,7 +9,7 @@ import io.grpc.Status.Code;
 import io.leasehold.api.v1.RenewBatchResponse;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LeaseIds;
-import io.leasehold.core.command.Millis;
+import io.leasehold.core.command.RemainingTimes;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.server.fake.FakeCluster.Commits;
 import io.leasehold.server.fake.FakeReplica;
@@ -265,7 +265,9 @@ final class RenewBatchTest {
     FakeReplica replica = cluster.replica(leader);
     long term = replica.leadership().term();
     replica.propose(
-        new Command.Checkpoint(LeaseIds.of(leaseId), Millis.of(20_000), 0, term), term, r -> {});
+        new Command.Checkpoint(LeaseIds.of(leaseId), RemainingTimes.of(20_000), 0, term),
+        term,
+        r -> {});
     for (String member : List.of("n1", "n2", "n3")) {
       await().until(() -> cluster.replica(member).leases().get(leaseId).endMillis() == 20_000);
     }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.leasehold.api.v3electionpb.CampaignRequest;
 import io.leasehold.api.v3lockpb.LockRequest;
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.fake.FakeCall;
@@ -107,7 +107,7 @@ class CancelledQueueEntryTest {
   }
 
   private long entries() {
-    return keys.view().count(new KeyRange(Bytes.EMPTY, null), keys.view().revision());
+    return keys.view().count(new KeyBounds(ByteArray.EMPTY, null), keys.view().revision());
   }
 
   /** A client's call: what it sent, and what it receives. */

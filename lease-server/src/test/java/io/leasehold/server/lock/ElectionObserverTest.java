@@ -3,7 +3,7 @@ package io.leasehold.server.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.VersionedKeyValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,20 +12,20 @@ import org.junit.jupiter.api.Test;
 
 class ElectionObserverTest {
   private final FakeKeys keys = new FakeKeys();
-  private final List<String> seen = new ArrayList<>();
+  private final List<String> actOn = new ArrayList<>();
   private final ElectionObserver observation =
       new ElectionObserver(
           keys,
-          Bytes.utf8("post"),
+          ByteArray.utf8("post"),
           new ElectionObserver.Listener() {
             @Override
             public void leads(VersionedKeyValue first, long revision) {
-              seen.add(first.key() + "=" + first.value());
+              actOn.add(first.key() + "=" + first.value());
             }
 
             @Override
             public void failed(Throwable cause) {
-              seen.add("failed: " + cause);
+              actOn.add("failed: " + cause);
             }
           });
 
@@ -45,17 +45,17 @@ class ElectionObserverTest {
     keys.run();
     keys.end(1);
     keys.run();
-    assertThat(seen).containsExactly("post/1=a", "post/1=a2", "post/2=b");
+    assertThat(actOn).containsExactly("post/1=a", "post/1=a2", "post/2=b");
   }
 
   @Test
   void startsWithoutALeader() {
     observation.begin();
     keys.run();
-    assertThat(seen).isEmpty();
+    assertThat(actOn).isEmpty();
     keys.put("post/2", "b", 2);
     keys.run();
-    assertThat(seen).containsExactly("post/2=b");
+    assertThat(actOn).containsExactly("post/2=b");
   }
 
   @Test
@@ -64,7 +64,7 @@ class ElectionObserverTest {
     keys.put("posts/1", "a", 1);
     keys.put("pos/1", "a", 1);
     keys.run();
-    assertThat(seen).isEmpty();
+    assertThat(actOn).isEmpty();
   }
 
   @Test
@@ -76,7 +76,7 @@ class ElectionObserverTest {
     keys.put("post/1", "a3", 1);
     keys.compact();
     keys.run();
-    assertThat(seen).containsExactly("post/1=a", "post/1=a3");
+    assertThat(actOn).containsExactly("post/1=a", "post/1=a3");
     assertThat(keys.watches()).isEqualTo(1);
   }
 
@@ -85,7 +85,7 @@ class ElectionObserverTest {
     keys.refuseWatches(Status.RESOURCE_EXHAUSTED.withDescription("too many"));
     observation.begin();
     keys.run();
-    assertThat(seen).hasSize(1).first().asString().contains("RESOURCE_EXHAUSTED: too many");
+    assertThat(actOn).hasSize(1).first().asString().contains("RESOURCE_EXHAUSTED: too many");
     assertThat(keys.watches()).isZero();
   }
 
@@ -96,7 +96,7 @@ class ElectionObserverTest {
     observation.close();
     keys.put("post/1", "a", 1);
     keys.run();
-    assertThat(seen).isEmpty();
+    assertThat(actOn).isEmpty();
     assertThat(keys.watches()).isZero();
   }
 }

@@ -2,16 +2,16 @@ package io.leasehold.server.lock;
 
 import io.grpc.Status;
 import io.leasehold.core.command.Outcome;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeySpace;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.MemoryKeyStore;
-import io.leasehold.core.key.Txn;
-import io.leasehold.core.key.TxnAnswer;
+import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
+import io.leasehold.core.key.TxnOutcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -50,11 +50,14 @@ public final class FakeKeys implements KeyAccess, KeyListener {
 
   void put(String key, String value, long leaseId) {
     space.transact(
-        Txn.of(new TxnOp.Put(Bytes.utf8(key), Bytes.utf8(value), leaseId, false, false, false)));
+        Transaction.of(
+            new TxnOp.Put(
+                ByteArray.utf8(key), ByteArray.utf8(value), leaseId, false, false, false)));
   }
 
   public void delete(String key) {
-    space.transact(Txn.of(new TxnOp.DeleteRange(KeyRange.single(Bytes.utf8(key)), false)));
+    space.transact(
+        Transaction.of(new TxnOp.DeleteRange(KeyBounds.single(ByteArray.utf8(key)), false)));
   }
 
   void compact() {
@@ -114,11 +117,11 @@ public final class FakeKeys implements KeyAccess, KeyListener {
   }
 
   @Override
-  public CompletableFuture<Outcome.Transacted> transact(Txn txn) {
+  public CompletableFuture<Outcome.Transacted> transact(Transaction txn) {
     CompletableFuture<Outcome.Transacted> answer = new CompletableFuture<>();
     Runnable transaction =
         () -> {
-          if (space.transact(txn) instanceof TxnAnswer.Ran ran) {
+          if (space.transact(txn) instanceof TxnOutcome.Ran ran) {
             answer.complete(new Outcome.Transacted(store.revision(), ran.result()));
           } else {
             answer.completeExceptionally(
@@ -136,7 +139,7 @@ public final class FakeKeys implements KeyAccess, KeyListener {
   }
 
   @Override
-  public <T> CompletableFuture<T> read(KeyRange range, Function<KeyView, T> reading) {
+  public <T> CompletableFuture<T> read(KeyBounds range, Function<KeyView, T> reading) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     queue.add(() -> answer.complete(reading.apply(store)));
     return answer;
@@ -154,9 +157,9 @@ public final class FakeKeys implements KeyAccess, KeyListener {
   }
 
   @Override
-  public Watching watch(List<KeyRange> ranges, long firstRevision, Watcher watcher) {
+  public Watching watch(List<KeyBounds> ranges, long firstRevision, Watcher watcher) {
     List<Watch> begun = new ArrayList<>();
-    for (KeyRange range : ranges) {
+    for (KeyBounds range : ranges) {
       Watch watch = new Watch(range, firstRevision, watcher);
       begun.add(watch);
       queue.add(watch::begin);
@@ -167,13 +170,13 @@ public final class FakeKeys implements KeyAccess, KeyListener {
 
   /** Of one range. */
   private final class Watch {
-    private final KeyRange range;
+    private final KeyBounds range;
     private final Watcher watcher;
     private long nextRevision;
     private boolean begun;
     private boolean over;
 
-    Watch(KeyRange range, long firstRevision, Watcher watcher) {
+    Watch(KeyBounds range, long firstRevision, Watcher watcher) {
       this.range = range;
       this.nextRevision = firstRevision;
       this.watcher = watcher;
@@ -196,11 +199,11 @@ public final class FakeKeys implements KeyAccess, KeyListener {
       for (long revision = nextRevision; revision <= store.revision(); revision++) {
         List<KeyEvent> events = new ArrayList<>();
         store.forEachEvent(revision, revision, events::add);
-        tell(revision, events);
+        publish(revision, events);
       }
     }
 
-    void tell(long revision, List<KeyEvent> events) {
+    void publish(long revision, List<KeyEvent> events) {
       List<KeyEvent> matching =
           events.stream().filter(event -> range.contains(event.key())).toList();
       if (begun && !over && revision >= nextRevision && !matching.isEmpty()) {
@@ -219,7 +222,7 @@ public final class FakeKeys implements KeyAccess, KeyListener {
   public void changed(long revision, List<KeyEvent> events) {
     for (Watch watch : List.copyOf(watches)) {
       if (watch.begun) {
-        queue.add(() -> watch.tell(revision, events));
+        queue.add(() -> watch.publish(revision, events));
       }
     }
   }

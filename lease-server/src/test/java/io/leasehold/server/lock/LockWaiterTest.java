@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Status;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -19,7 +19,7 @@ class LockWaiterTest {
   @Test
   void c67_freeLockIsTakenAtOnceAndItsTokenIsTheRevision() {
     QueueHead entry = settled(enter(0xabc)).join();
-    assertThat(entry.key()).isEqualTo(Bytes.utf8("lock/abc"));
+    assertThat(entry.key()).isEqualTo(ByteArray.utf8("lock/abc"));
     assertThat(entry.createRevision()).isEqualTo(entry.revision()).isEqualTo(2);
     assertThat(keys.watches()).isZero();
   }
@@ -44,7 +44,7 @@ class LockWaiterTest {
 
   @Test
   void c101_endOfOneWakesOnlyTheNext() {
-    settle(enter(1));
+    tryComplete(enter(1));
     CompletableFuture<QueueHead> second = settled(enter(2));
     CompletableFuture<QueueHead> third = settled(enter(3));
     keys.delete("lock/1");
@@ -56,7 +56,7 @@ class LockWaiterTest {
 
   @Test
   void removingAMiddleEntryDoesNotGrantTheLock() {
-    settle(enter(1));
+    tryComplete(enter(1));
     CompletableFuture<QueueHead> second = settled(enter(2));
     CompletableFuture<QueueHead> third = settled(enter(3));
     keys.delete("lock/2");
@@ -69,39 +69,39 @@ class LockWaiterTest {
 
   @Test
   void c102_waiterWhoseLeaseEndsIsNotifiedAtOnce() {
-    settle(enter(1));
+    tryComplete(enter(1));
     CompletableFuture<QueueHead> second = settled(enter(2));
     keys.end(2);
-    settle(second);
+    tryComplete(second);
     assertThatThrownBy(second::join).hasMessageContaining("mutex: session is expired");
     assertThat(keys.watches()).isZero();
   }
 
   @Test
   void c105_ownKeyThatIsGoneWhenItsTurnComesIsNoSuccess() {
-    settle(enter(1));
+    tryComplete(enter(1));
     CompletableFuture<QueueHead> second = settled(enter(2));
     // Both happen before any waiter is notified.
     keys.delete("lock/2");
     keys.delete("lock/1");
-    settle(second);
+    tryComplete(second);
     assertThatThrownBy(second::join).hasMessageContaining("session is expired");
   }
 
   @Test
   void ownKeyOfALaterLifeDoesNotCount() {
-    settle(enter(1));
+    tryComplete(enter(1));
     CompletableFuture<QueueHead> second = settled(enter(2));
     keys.delete("lock/2");
     keys.put("lock/2", "", 2);
     keys.delete("lock/1");
-    settle(second);
+    tryComplete(second);
     assertThatThrownBy(second::join).hasMessageContaining("session is expired");
   }
 
   @Test
   void c98_deletionBetweenTheEntryAndTheWatchIsNotMissed() {
-    settle(enter(1));
+    tryComplete(enter(1));
     CompletableFuture<QueueHead> second = enter(2);
     keys.runOne(); // creates its queue entry
     keys.delete("lock/1");
@@ -110,8 +110,8 @@ class LockWaiterTest {
 
   @Test
   void c98_deletionBetweenTheLookAndTheWatchIsNotMissed() {
-    settle(enter(1));
-    settle(enter(2));
+    tryComplete(enter(1));
+    tryComplete(enter(2));
     CompletableFuture<QueueHead> again = enter(2);
     keys.runOne(); // finds its queue entry
     keys.runOne(); // looks
@@ -121,8 +121,8 @@ class LockWaiterTest {
 
   @Test
   void lastWaiterWaitsOnlyForItsPredecessor() {
-    settle(enter(9));
-    settle(enter(1));
+    tryComplete(enter(9));
+    tryComplete(enter(1));
     CompletableFuture<QueueHead> third = settled(enter(5));
     keys.delete("lock/9");
     keys.run();
@@ -133,7 +133,7 @@ class LockWaiterTest {
 
   @Test
   void c103_endOfTheHoldersLeaseLetsTheNextIn() {
-    settle(enter(1));
+    tryComplete(enter(1));
     CompletableFuture<QueueHead> second = settled(enter(2));
     keys.end(1);
     assertThat(settled(second)).isDone();
@@ -141,7 +141,7 @@ class LockWaiterTest {
 
   @Test
   void compactionWhileWaitingLosesNothing() {
-    settle(enter(1));
+    tryComplete(enter(1));
     CompletableFuture<QueueHead> second = enter(2);
     keys.runOne(); // creates its queue entry
     keys.put("other", "1", 0);
@@ -153,57 +153,57 @@ class LockWaiterTest {
 
   @Test
   void waiterThatCannotWaitFailsAndLeavesTheQueue() {
-    settle(enter(1));
+    tryComplete(enter(1));
     keys.refuseWatches(Status.RESOURCE_EXHAUSTED.withDescription("too many"));
     CompletableFuture<QueueHead> second = settled(enter(2));
     assertThatThrownBy(second::join).hasMessageContaining("RESOURCE_EXHAUSTED: too many");
-    assertThat(keys.view().get(Bytes.utf8("lock/2"), keys.view().revision())).isNull();
+    assertThat(keys.view().get(ByteArray.utf8("lock/2"), keys.view().revision())).isNull();
     assertThat(keys.watches()).isZero();
   }
 
   @Test
   void unknownLeaseIsRefused() {
     CompletableFuture<QueueHead> entry =
-        new LockWaiter(keys, Bytes.utf8("lock"), 77, Bytes.EMPTY, EXPIRED).enter();
-    settle(entry);
+        new LockWaiter(keys, ByteArray.utf8("lock"), 77, ByteArray.EMPTY, EXPIRED).enter();
+    tryComplete(entry);
     assertThatThrownBy(entry::join).hasMessageContaining("requested lease not found");
   }
 
   @Test
   void negativeLeaseHasASignInItsKey() {
-    assertThat(settled(enter(-255)).join().key()).isEqualTo(Bytes.utf8("lock/-ff"));
+    assertThat(settled(enter(-255)).join().key()).isEqualTo(ByteArray.utf8("lock/-ff"));
   }
 
   @Test
   void leavingRemovesTheQueueEntry() {
-    settle(enter(1));
+    tryComplete(enter(1));
     keys.lease(2);
-    LockWaiter leaver = new LockWaiter(keys, Bytes.utf8("lock"), 2, Bytes.EMPTY, EXPIRED);
+    LockWaiter leaver = new LockWaiter(keys, ByteArray.utf8("lock"), 2, ByteArray.EMPTY, EXPIRED);
     CompletableFuture<QueueHead> second = settled(leaver.enter());
     leaver.leave();
     keys.run();
     assertThat(second).isCancelled();
     assertThat(keys.watches()).isZero();
-    assertThat(keys.view().get(Bytes.utf8("lock/2"), keys.view().revision())).isNull();
+    assertThat(keys.view().get(ByteArray.utf8("lock/2"), keys.view().revision())).isNull();
   }
 
   @Test
   void leavingBeforeTheEntryIsConfirmedRemovesIt() {
     keys.lease(2);
-    LockWaiter leaver = new LockWaiter(keys, Bytes.utf8("lock"), 2, Bytes.EMPTY, EXPIRED);
+    LockWaiter leaver = new LockWaiter(keys, ByteArray.utf8("lock"), 2, ByteArray.EMPTY, EXPIRED);
     CompletableFuture<QueueHead> entry = leaver.enter();
     leaver.leave();
     keys.run();
     assertThat(entry).isCancelled();
-    assertThat(keys.view().get(Bytes.utf8("lock/2"), keys.view().revision())).isNull();
+    assertThat(keys.view().get(ByteArray.utf8("lock/2"), keys.view().revision())).isNull();
   }
 
   @Test
   void candidateThatComesAgainPublishesItsNewValue() {
-    settle(enter(1, "old"));
-    settle(enter(1, "new"));
-    assertThat(keys.view().get(Bytes.utf8("lock/1"), keys.view().revision()))
-        .satisfies(found -> assertThat(found.value()).isEqualTo(Bytes.utf8("new")));
+    tryComplete(enter(1, "old"));
+    tryComplete(enter(1, "new"));
+    assertThat(keys.view().get(ByteArray.utf8("lock/1"), keys.view().revision()))
+        .satisfies(found -> assertThat(found.value()).isEqualTo(ByteArray.utf8("new")));
   }
 
   /** Any order of arrivals, ends and departures: never two holders, and no waiter starves. */
@@ -221,7 +221,8 @@ class LockWaiterTest {
           space.lease(lease);
           leases.add(lease);
           entries.add(
-              new LockWaiter(space, Bytes.utf8("lock"), lease, Bytes.EMPTY, EXPIRED).enter());
+              new LockWaiter(space, ByteArray.utf8("lock"), lease, ByteArray.EMPTY, EXPIRED)
+                  .enter());
         } else if (choice < 6 && !leases.isEmpty()) {
           space.end(leases.remove(random.nextInt(leases.size())));
         } else if (choice < 9) {
@@ -261,30 +262,30 @@ class LockWaiterTest {
   @Test
   void leavingBeforeEnteringCreatesNoEntry() {
     keys.lease(1);
-    LockWaiter waiter = new LockWaiter(keys, Bytes.utf8("lock"), 1, Bytes.EMPTY, EXPIRED);
+    LockWaiter waiter = new LockWaiter(keys, ByteArray.utf8("lock"), 1, ByteArray.EMPTY, EXPIRED);
     waiter.leave();
-    settle(waiter.enter());
-    assertThat(keys.view().get(Bytes.utf8("lock/1"), keys.view().revision())).isNull();
+    tryComplete(waiter.enter());
+    assertThat(keys.view().get(ByteArray.utf8("lock/1"), keys.view().revision())).isNull();
   }
 
   @Test
   void releasedEntryPassesTheLockToTheNextWaiter() {
     keys.lease(1);
-    LockWaiter waiter = new LockWaiter(keys, Bytes.utf8("lock"), 1, Bytes.EMPTY, EXPIRED);
-    settle(waiter.enter());
+    LockWaiter waiter = new LockWaiter(keys, ByteArray.utf8("lock"), 1, ByteArray.EMPTY, EXPIRED);
+    tryComplete(waiter.enter());
     CompletableFuture<QueueHead> second = settled(enter(2));
-    waiter.giveBack();
+    waiter.release();
     assertThat(settled(second)).isDone();
   }
 
   @Test
   void recreatedEntryIsNotReleased() {
     keys.lease(1);
-    LockWaiter waiter = new LockWaiter(keys, Bytes.utf8("lock"), 1, Bytes.EMPTY, EXPIRED);
-    settle(waiter.enter());
+    LockWaiter waiter = new LockWaiter(keys, ByteArray.utf8("lock"), 1, ByteArray.EMPTY, EXPIRED);
+    tryComplete(waiter.enter());
     keys.delete("lock/1");
     QueueHead later = settled(enter(1)).join();
-    waiter.giveBack();
+    waiter.release();
     keys.run();
     assertThat(keys.view().get(later.key(), keys.view().revision())).isNotNull();
   }
@@ -295,16 +296,17 @@ class LockWaiterTest {
 
   private CompletableFuture<QueueHead> enter(long leaseId, String value) {
     keys.lease(leaseId);
-    return new LockWaiter(keys, Bytes.utf8("lock"), leaseId, Bytes.utf8(value), EXPIRED).enter();
+    return new LockWaiter(keys, ByteArray.utf8("lock"), leaseId, ByteArray.utf8(value), EXPIRED)
+        .enter();
   }
 
   private CompletableFuture<QueueHead> settled(CompletableFuture<QueueHead> entry) {
-    settle(entry);
+    tryComplete(entry);
     return entry;
   }
 
   /** Answers all requests; the queue entry's outcome is irrelevant or checked later. */
-  private void settle(CompletableFuture<QueueHead> entry) {
+  private void tryComplete(CompletableFuture<QueueHead> entry) {
     assertThat(entry).isNotNull();
     keys.run();
   }

@@ -3,8 +3,8 @@ package io.leasehold.server.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.VersionedKeyValue;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -38,7 +38,7 @@ class SharedQueueEntryTest {
   void deleteOfAWaitThatIsOverSparesTheEntryThatALaterCallTookOver() {
     assertThat(enter(OTHER)).isCompleted();
     LockWaiter leaver = waiter(LEASE);
-    settle(leaver.enter());
+    tryComplete(leaver.enter());
     keys.parks(true);
     leaver.leave();
     keys.parks(false);
@@ -55,9 +55,9 @@ class SharedQueueEntryTest {
   @Test
   void deleteOfAMissedAnswerSparesTheEntryThatALaterCallTookOver() {
     LockWaiter missed = waiter(LEASE);
-    settle(missed.enter());
+    tryComplete(missed.enter());
     keys.parks(true);
-    missed.giveBack();
+    missed.release();
     keys.parks(false);
     assertThat(enter(LEASE)).isCompleted();
     keys.unpark();
@@ -69,8 +69,8 @@ class SharedQueueEntryTest {
   void callThatFindsTheFirstEntryTakenAndMissesItsAnswerLeavesItToTheHolder() {
     assertThat(enter(LEASE)).isCompleted();
     LockWaiter missed = waiter(LEASE);
-    settle(missed.enter());
-    missed.giveBack();
+    tryComplete(missed.enter());
+    missed.release();
     keys.run();
     assertThat(entry()).isNotNull();
   }
@@ -86,7 +86,7 @@ class SharedQueueEntryTest {
     keys.run();
     assertThat(holder).isCompleted();
     assertThat(missed).isCompleted();
-    later.giveBack();
+    later.release();
     keys.run();
     assertThat(entry()).isNotNull();
   }
@@ -95,9 +95,9 @@ class SharedQueueEntryTest {
   void entryIsGivenUpByTheCallThatWroteItLast() {
     assertThat(enter(OTHER)).isCompleted();
     LockWaiter earlier = waiter(LEASE);
-    settle(earlier.enter());
+    tryComplete(earlier.enter());
     LockWaiter later = waiter(LEASE);
-    settle(later.enter());
+    tryComplete(later.enter());
     earlier.leave();
     keys.run();
     assertThat(entry()).isNotNull();
@@ -120,7 +120,7 @@ class SharedQueueEntryTest {
     assertThat(one.join().createRevision())
         .isEqualTo(two.join().createRevision())
         .isEqualTo(taken.createRevision());
-    assertThat(entry().value()).isEqualTo(Bytes.utf8("two"));
+    assertThat(entry().value()).isEqualTo(ByteArray.utf8("two"));
   }
 
   @Test
@@ -191,7 +191,7 @@ class SharedQueueEntryTest {
       space.run();
       check();
       if (!areLeasesShared) {
-        assertThat(space.view().count(KeyRange.prefix(Bytes.EMPTY), space.view().revision()))
+        assertThat(space.view().count(KeyBounds.prefix(ByteArray.EMPTY), space.view().revision()))
             .as("entries left with seed %d", seed)
             .isEqualTo(holders.size());
       }
@@ -203,7 +203,7 @@ class SharedQueueEntryTest {
       long lease = areLeasesShared ? 1 + random.nextInt(SHARED_LEASES) : calls.size() + 1;
       space.lease(lease);
       LockWaiter waiter =
-          new LockWaiter(space, Bytes.utf8("lock"), lease, Bytes.EMPTY, Status.ABORTED);
+          new LockWaiter(space, ByteArray.utf8("lock"), lease, ByteArray.EMPTY, Status.ABORTED);
       boolean isThere = random.nextInt(3) > 0;
       calls.add(waiter);
       CompletableFuture<Void> unused =
@@ -215,7 +215,7 @@ class SharedQueueEntryTest {
                       holders.add(lease);
                       held++;
                     } else {
-                      waiter.giveBack();
+                      waiter.release();
                     }
                   });
     }
@@ -237,7 +237,8 @@ class SharedQueueEntryTest {
         assertThat(
                 space
                     .view()
-                    .get(Bytes.utf8("lock/" + Long.toHexString(lease)), space.view().revision()))
+                    .get(
+                        ByteArray.utf8("lock/" + Long.toHexString(lease)), space.view().revision()))
             .as("key of holder %d with seed %d", lease, seed)
             .isNotNull();
       }
@@ -249,7 +250,8 @@ class SharedQueueEntryTest {
   }
 
   private LockWaiter waiter(long leaseId, String value) {
-    return new LockWaiter(keys, Bytes.utf8("lock"), leaseId, Bytes.utf8(value), Status.ABORTED);
+    return new LockWaiter(
+        keys, ByteArray.utf8("lock"), leaseId, ByteArray.utf8(value), Status.ABORTED);
   }
 
   private CompletableFuture<QueueHead> enter(long leaseId) {
@@ -259,12 +261,12 @@ class SharedQueueEntryTest {
   }
 
   /** Answers all requests; the queue entry's outcome is checked later. */
-  private void settle(CompletableFuture<QueueHead> entry) {
+  private void tryComplete(CompletableFuture<QueueHead> entry) {
     assertThat(entry).isNotNull();
     keys.run();
   }
 
   private @Nullable VersionedKeyValue entry() {
-    return keys.view().get(Bytes.utf8("lock/1"), keys.view().revision());
+    return keys.view().get(ByteArray.utf8("lock/1"), keys.view().revision());
   }
 }

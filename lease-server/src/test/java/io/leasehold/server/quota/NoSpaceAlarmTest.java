@@ -32,7 +32,7 @@ final class NoSpaceAlarmTest {
 
   private void takes(SpaceQuota quota, long bytes) {
     members.replica("n1").stateBytes(bytes);
-    quota.look();
+    quota.check();
   }
 
   private boolean isRaised() {

@@ -223,10 +223,10 @@ final class PendingCommandsTest {
 
   @Test
   void atTheDeadlineTheOutcomeIsUnknownUnlessTheLeaderRefused() throws Exception {
-    CompletableFuture<Object> underWay = propose();
+    CompletableFuture<Object> waiting = propose();
     next();
     aheadNanos.set(RequestRouter.DEADLINE_NANOS);
-    assertThat(result(underWay)).isEqualTo(RequestFailure.UNKNOWN_OUTCOME);
+    assertThat(result(waiting)).isEqualTo(RequestFailure.UNKNOWN_OUTCOME);
     replicas.replica("n1").loseLeader();
     CompletableFuture<Object> neverSent = propose();
     aheadNanos.set(2 * RequestRouter.DEADLINE_NANOS);

@@ -1,9 +1,9 @@
 package io.leasehold.server.watch;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.HistoryHash;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.KeyReading;
 import io.leasehold.core.key.VersionedKeyValue;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyHistory implements HistoryReads {
   private final List<List<KeyEvent>> revisions = new ArrayList<>();
-  private final TreeMap<Bytes, TreeMap<Long, KeyEvent>> versions = new TreeMap<>();
+  private final TreeMap<ByteArray, TreeMap<Long, KeyEvent>> versions = new TreeMap<>();
   private long compacted;
 
   public synchronized long revision() {
@@ -34,7 +34,7 @@ public final class KeyHistory implements HistoryReads {
   }
 
   /** Returns a key's live version, or null. */
-  public synchronized @Nullable VersionedKeyValue get(Bytes key) {
+  public synchronized @Nullable VersionedKeyValue get(ByteArray key) {
     return at(key, revision());
   }
 
@@ -43,13 +43,13 @@ public final class KeyHistory implements HistoryReads {
     long revision = revision() + 1;
     List<KeyEvent> events = new ArrayList<>();
     for (String name : keys) {
-      Bytes key = Bytes.utf8(name);
+      ByteArray key = ByteArray.utf8(name);
       VersionedKeyValue before = get(key);
       events.add(
           new KeyEvent.Put(
               new VersionedKeyValue(
                   key,
-                  Bytes.utf8(value),
+                  ByteArray.utf8(value),
                   before == null ? revision : before.createRevision(),
                   revision,
                   before == null ? 1 : before.version() + 1,
@@ -63,8 +63,8 @@ public final class KeyHistory implements HistoryReads {
     long revision = revision() + 1;
     List<KeyEvent> events = new ArrayList<>();
     for (String name : keys) {
-      if (get(Bytes.utf8(name)) != null) {
-        events.add(new KeyEvent.Deleted(Bytes.utf8(name), revision));
+      if (get(ByteArray.utf8(name)) != null) {
+        events.add(new KeyEvent.Deleted(ByteArray.utf8(name), revision));
       }
     }
     return record(events);
@@ -91,7 +91,7 @@ public final class KeyHistory implements HistoryReads {
     return events;
   }
 
-  private synchronized @Nullable VersionedKeyValue at(Bytes key, long revision) {
+  private synchronized @Nullable VersionedKeyValue at(ByteArray key, long revision) {
     TreeMap<Long, KeyEvent> ofKey = versions.get(key);
     var entry = ofKey == null ? null : ofKey.floorEntry(revision);
     return entry != null && entry.getValue() instanceof KeyEvent.Put put ? put.keyValue() : null;
@@ -121,7 +121,7 @@ public final class KeyHistory implements HistoryReads {
     }
 
     @Override
-    public @Nullable VersionedKeyValue get(Bytes key, long at) {
+    public @Nullable VersionedKeyValue get(ByteArray key, long at) {
       check(at);
       return at(key, at);
     }
@@ -147,12 +147,12 @@ public final class KeyHistory implements HistoryReads {
     }
 
     @Override
-    public void forEach(KeyRange range, long at, Visitor<VersionedKeyValue> visitor) {
+    public void forEach(KeyBounds range, long at, Visitor<VersionedKeyValue> visitor) {
       throw new UnsupportedOperationException();
     }
 
     @Override
-    public long count(KeyRange range, long at) {
+    public long count(KeyBounds range, long at) {
       throw new UnsupportedOperationException();
     }
 
@@ -165,7 +165,7 @@ public final class KeyHistory implements HistoryReads {
     public void close() {}
 
     @Override
-    public void forEachAttached(long leaseId, Visitor<Bytes> visitor) {
+    public void forEachAttached(long leaseId, Visitor<ByteArray> visitor) {
       throw new UnsupportedOperationException();
     }
   }

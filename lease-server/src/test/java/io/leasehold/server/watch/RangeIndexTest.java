@@ -2,8 +2,8 @@ package io.leasehold.server.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,17 +20,17 @@ final class RangeIndexTest {
     for (long seed = 1; seed <= SEEDS; seed++) {
       Random random = new Random(seed);
       RangeIndex<Integer> index = new RangeIndex<>();
-      Map<Integer, KeyRange> model = new HashMap<>();
+      Map<Integer, KeyBounds> model = new HashMap<>();
       for (int step = 0; step < STEPS; step++) {
         if (model.isEmpty() || random.nextInt(5) < 3) {
-          KeyRange range = range(random);
+          KeyBounds range = range(random);
           index.add(range, step);
           model.put(step, range);
         } else {
           Integer any = List.copyOf(model.keySet()).get(random.nextInt(model.size()));
           index.remove(model.remove(any), any);
         }
-        Bytes key = key(random);
+        ByteArray key = key(random);
         List<Integer> found = new ArrayList<>();
         index.forEachAt(key, found::add);
         // Sorted: AssertJ compares lists in any order in quadratic time.
@@ -52,33 +52,33 @@ final class RangeIndexTest {
     RangeIndex<Integer> index = new RangeIndex<>();
     int ranges = 100_000;
     for (int i = 0; i < ranges; i++) {
-      index.add(KeyRange.prefix(Bytes.utf8(String.format("service/%06d/", i))), i);
+      index.add(KeyBounds.prefix(ByteArray.utf8(String.format("service/%06d/", i))), i);
     }
     for (int i = 0; i < ranges; i++) {
       List<Integer> found = new ArrayList<>();
-      index.forEachAt(Bytes.utf8(String.format("service/%06d/member", i)), found::add);
+      index.forEachAt(ByteArray.utf8(String.format("service/%06d/member", i)), found::add);
       assertThat(found).containsExactly(i);
     }
   }
 
-  private static KeyRange range(Random random) {
+  private static KeyBounds range(Random random) {
     return switch (random.nextInt(4)) {
-      case 0 -> KeyRange.single(key(random));
-      case 1 -> KeyRange.prefix(key(random));
-      case 2 -> new KeyRange(key(random), null);
+      case 0 -> KeyBounds.single(key(random));
+      case 1 -> KeyBounds.prefix(key(random));
+      case 2 -> new KeyBounds(key(random), null);
       default -> {
-        Bytes a = key(random);
-        Bytes b = key(random);
-        yield a.compareTo(b) < 0 ? new KeyRange(a, b) : new KeyRange(b, a);
+        ByteArray a = key(random);
+        ByteArray b = key(random);
+        yield a.compareTo(b) < 0 ? new KeyBounds(a, b) : new KeyBounds(b, a);
       }
     };
   }
 
-  private static Bytes key(Random random) {
+  private static ByteArray key(Random random) {
     byte[] key = new byte[random.nextInt(4)];
     for (int i = 0; i < key.length; i++) {
       key[i] = (byte) (random.nextInt(4) * 85);
     }
-    return Bytes.wrap(key);
+    return ByteArray.wrap(key);
   }
 }

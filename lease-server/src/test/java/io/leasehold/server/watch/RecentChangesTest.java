@@ -2,17 +2,18 @@ package io.leasehold.server.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyEvent;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class RecentChangesTest {
-  private static final long ONE = Change.of(2, List.of(new KeyEvent.Deleted(key(), 2))).bytes();
+  private static final long ONE =
+      RevisionEvents.of(2, List.of(new KeyEvent.Deleted(key(), 2))).bytes();
 
-  private static Bytes key() {
-    return Bytes.utf8("key");
+  private static ByteArray key() {
+    return ByteArray.utf8("key");
   }
 
   private static void append(RecentChanges recent, long revision, int events) {
@@ -20,9 +21,9 @@ final class RecentChangesTest {
   }
 
   private static List<Long> revisions(RecentChanges recent, long from, long to, int eventsMax) {
-    List<Change> slice = recent.slice(from, to, eventsMax);
+    List<RevisionEvents> slice = recent.slice(from, to, eventsMax);
     assertThat(slice).isNotNull();
-    return slice.stream().map(Change::revision).toList();
+    return slice.stream().map(RevisionEvents::revision).toList();
   }
 
   @Test

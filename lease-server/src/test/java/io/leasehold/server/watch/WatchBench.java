@@ -1,8 +1,8 @@
 package io.leasehold.server.watch;
 
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import java.util.ArrayDeque;
 import java.util.List;
 
@@ -65,15 +65,15 @@ final class WatchBench {
     }
   }
 
-  static KeyRange key(String name) {
-    return KeyRange.single(Bytes.utf8(name));
+  static KeyBounds key(String name) {
+    return KeyBounds.single(ByteArray.utf8(name));
   }
 
-  static KeyRange prefix(String name) {
-    return KeyRange.prefix(Bytes.utf8(name));
+  static KeyBounds prefix(String name) {
+    return KeyBounds.prefix(ByteArray.utf8(name));
   }
 
-  static WatchSpec withPrevious(KeyRange range, long startRevision) {
+  static WatchSpec withPrevious(KeyBounds range, long startRevision) {
     return new WatchSpec(range, startRevision, true, true, true, false, false);
   }
 }

@@ -3,9 +3,9 @@ package io.leasehold.server.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.api.mvccpb.Event;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.VersionedKeyValue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -70,7 +70,7 @@ final class WatchHubModelTest {
     final RecordingSink sink = new RecordingSink();
     final ArrayDeque<WatchSpec> creating = new ArrayDeque<>();
     final Map<Long, ClusterLastRenewals> live = new HashMap<>();
-    Subscriber subscriber;
+    WatchSubscriber subscriber;
   }
 
   private static final class Run {
@@ -303,7 +303,7 @@ final class WatchHubModelTest {
         if (each.revision() >= event.getKv().getModRevision()) {
           break;
         }
-        if (each.key().equals(Bytes.wrap(event.getKv().getKey().toByteArray()))) {
+        if (each.key().equals(ByteArray.wrap(event.getKv().getKey().toByteArray()))) {
           previous = each instanceof KeyEvent.Put put ? put.keyValue() : null;
         }
       }
@@ -318,12 +318,12 @@ final class WatchHubModelTest {
       return event.hasPrevKv() ? event.toBuilder().clearPrevKv().build() : event;
     }
 
-    KeyRange range() {
+    KeyBounds range() {
       return switch (random.nextInt(4)) {
-        case 0 -> KeyRange.prefix(Bytes.utf8("k"));
-        case 1 -> new KeyRange(Bytes.utf8(key()), null);
-        case 2 -> new KeyRange(Bytes.utf8("k0"), Bytes.utf8("k5"));
-        default -> KeyRange.single(Bytes.utf8(key()));
+        case 0 -> KeyBounds.prefix(ByteArray.utf8("k"));
+        case 1 -> new KeyBounds(ByteArray.utf8(key()), null);
+        case 2 -> new KeyBounds(ByteArray.utf8("k0"), ByteArray.utf8("k5"));
+        default -> KeyBounds.single(ByteArray.utf8(key()));
       };
     }
 

@@ -6,8 +6,8 @@ import static io.leasehold.server.watch.WatchBench.withPrevious;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.reflect.Reflection;
-import io.leasehold.core.key.Bytes;
-import io.leasehold.core.key.KeyRange;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyReading;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 final class WatchHubTest {
   private final WatchBench bench = new WatchBench();
   private final RecordingSink sink = new RecordingSink();
-  private final Subscriber stream = bench.hub.open(sink);
+  private final WatchSubscriber stream = bench.hub.open(sink);
 
   private void create(WatchSpec spec) {
     stream.create(0, spec);
@@ -95,7 +95,7 @@ final class WatchHubTest {
   @Test
   void c87_pastThatMemoryHasForgottenIsReadFromDisk() {
     WatchBench small = new WatchBench(1000);
-    Subscriber late = small.hub.open(sink);
+    WatchSubscriber late = small.hub.open(sink);
     for (int i = 2; i <= 100; i++) {
       small.put("a" + i % 2, String.valueOf(i));
     }
@@ -147,8 +147,8 @@ final class WatchHubTest {
     stream.create(5, WatchSpec.of(key("a"), -1));
     stream.create(5, WatchSpec.of(key("a"), 0));
     stream.create(5, WatchSpec.of(key("b"), 0));
-    stream.create(0, WatchSpec.of(new KeyRange(Bytes.utf8("b"), Bytes.utf8("a")), 0));
-    stream.create(0, WatchSpec.of(new KeyRange(Bytes.utf8("b"), Bytes.utf8("b")), 0));
+    stream.create(0, WatchSpec.of(new KeyBounds(ByteArray.utf8("b"), ByteArray.utf8("a")), 0));
+    stream.create(0, WatchSpec.of(new KeyBounds(ByteArray.utf8("b"), ByteArray.utf8("b")), 0));
     bench.run();
     assertThat(sink.take())
         .containsExactly(
@@ -211,7 +211,7 @@ final class WatchHubTest {
     bench.dispatch();
     assertThat(bench.readers).hasSize(1);
     for (int i = 0; i < 20; i++) {
-      Subscriber gone = bench.hub.open(new RecordingSink());
+      WatchSubscriber gone = bench.hub.open(new RecordingSink());
       for (int j = 0; j < WatchHub.SERVED_PER_STREAM_MAX; j++) {
         gone.create(0, withPrevious(key("a"), 2));
       }
@@ -427,7 +427,7 @@ final class WatchHubTest {
   @Test
   void watcherThatDoesNotReadIsCanceledWhenItsHistoryIsGone() {
     WatchBench small = new WatchBench(300);
-    Subscriber slow = small.hub.open(sink);
+    WatchSubscriber slow = small.hub.open(sink);
     slow.create(0, WatchSpec.of(key("a"), 0));
     small.run();
     sink.room = 0;
@@ -446,7 +446,7 @@ final class WatchHubTest {
   @Test
   void changesThatFellOutOfMemoryBeforeTheyWereDispatchedAreReadFromDisk() {
     WatchBench small = new WatchBench(500);
-    Subscriber subscriber = small.hub.open(sink);
+    WatchSubscriber subscriber = small.hub.open(sink);
     subscriber.create(0, WatchSpec.of(prefix(""), 0));
     subscriber.create(0, WatchSpec.of(key("a"), 12));
     small.run();
@@ -503,7 +503,7 @@ final class WatchHubTest {
   @Test
   void endOfALeaseThatIsTooLargeForMemoryIsReadByThoseWhoWatchIt() {
     WatchBench small = new WatchBench(500);
-    Subscriber subscriber = small.hub.open(sink);
+    WatchSubscriber subscriber = small.hub.open(sink);
     subscriber.create(0, WatchSpec.of(key("k9"), 0));
     String[] names = IntStream.range(0, 10).mapToObj(i -> "k" + i).toArray(String[]::new);
     small.changed(small.keys.put(7, "v", names));
@@ -619,7 +619,7 @@ final class WatchHubTest {
             tasks::add);
     RecordingSink other = new RecordingSink();
     hub.open(other).create(0, WatchSpec.of(key("a"), 0));
-    Subscriber subscriber = hub.open(sink);
+    WatchSubscriber subscriber = hub.open(sink);
     subscriber.create(0, withPrevious(key("a"), 0));
     tasks.remove().run();
     isBroken[0] = true;
@@ -639,13 +639,13 @@ final class WatchHubTest {
 
   @Test
   void hubTellsNothingTwiceToWatchersOfOneKeyInSeveralWays() {
-    for (KeyRange range :
+    for (KeyBounds range :
         List.of(
             key("k1"),
             prefix("k"),
             prefix("k1"),
-            new KeyRange(Bytes.utf8("a"), Bytes.utf8("z")),
-            new KeyRange(Bytes.utf8("k1"), null))) {
+            new KeyBounds(ByteArray.utf8("a"), ByteArray.utf8("z")),
+            new KeyBounds(ByteArray.utf8("k1"), null))) {
       stream.create(0, WatchSpec.of(range, 0));
     }
     bench.run();

@@ -4,9 +4,9 @@ import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.api.mvccpb.Event;
-import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -82,7 +82,7 @@ final class WatchHubThreadsTest {
     }
   }
 
-  private record Watching(SlowSink sink, Subscriber stream, KeyRange range, long start) {}
+  private record Watching(SlowSink sink, WatchSubscriber stream, KeyBounds range, long start) {}
 
   @Test
   void slowStreamsAndNewWatchersReceiveEachEventOnce() {
@@ -147,11 +147,11 @@ final class WatchHubThreadsTest {
 
   private static Watching open(KeyHistory keys, WatchHub hub, Random random) {
     SlowSink sink = new SlowSink();
-    Subscriber stream = hub.open(sink);
-    KeyRange range =
+    WatchSubscriber stream = hub.open(sink);
+    KeyBounds range =
         random.nextBoolean()
-            ? KeyRange.prefix(Bytes.utf8("k1"))
-            : KeyRange.single(Bytes.utf8("k" + random.nextInt(KEYS)));
+            ? KeyBounds.prefix(ByteArray.utf8("k1"))
+            : KeyBounds.single(ByteArray.utf8("k" + random.nextInt(KEYS)));
     long start = 1L + random.nextInt((int) keys.revision() + 20);
     stream.create(0, WatchSpec.of(range, start));
     return new Watching(sink, stream, range, start);

@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 /**
  * Tracks the leader lease: the time during which this member is certainly the only leader. The
  * lease starts with a heartbeat round acknowledged by a majority. It lasts as long as those members
- * refuse votes (see {@link VoteGate}), less a margin for clock drift.
+ * refuse votes (see {@link LeaderStickiness}), less a margin for clock drift.
  *
  * <p>The lease covers only the other members. This member may grant a vote or see a later term long
  * before its apply thread learns of the step-down. Each query therefore also checks the current
@@ -42,7 +42,7 @@ public final class LeaderLease {
    * Transfer messages for which the lease was released in that term, and that may still be
    * delivered.
    */
-  private int successorsTold;
+  private int successorsNotified;
 
   /**
    * @param currentTerm the term this member is in: advances before this member votes or follows in
@@ -81,15 +81,15 @@ public final class LeaderLease {
    * election that bypasses the vote window. No timeout would be safe, since that message can be
    * delayed indefinitely; a later term invalidates it.
    *
-   * @return that term, for {@link #takeBack}
+   * @return that term, for {@link #resume}
    */
   public synchronized long giveUp() {
     long term = currentTerm.getAsLong();
     if (givenUpTerm != term) {
       givenUpTerm = term;
-      successorsTold = 0;
+      successorsNotified = 0;
     }
-    successorsTold++;
+    successorsNotified++;
     held = false;
     return term;
   }
@@ -98,10 +98,10 @@ public final class LeaderLease {
    * Records that the transfer message for which the lease was released in {@code term} was never
    * sent. Unless another was sent, the next round restarts the lease.
    */
-  public synchronized void takeBack(long term) {
+  public synchronized void resume(long term) {
     if (givenUpTerm == term) {
-      successorsTold--;
-      if (successorsTold == 0) {
+      successorsNotified--;
+      if (successorsNotified == 0) {
         givenUpTerm = NONE;
       }
     }

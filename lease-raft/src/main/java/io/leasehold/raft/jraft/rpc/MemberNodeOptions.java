@@ -5,7 +5,7 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 /** Passes this member's transport to JRaft's RPC client, through JRaft's options. */
 public final class MemberNodeOptions extends NodeOptions {
   private final RaftTransport transport;
-  private int leaderPatienceMillis;
+  private int stepDownMillis;
 
   public MemberNodeOptions(RaftTransport transport) {
     this.transport = transport;
@@ -19,8 +19,8 @@ public final class MemberNodeOptions extends NodeOptions {
    * Sets how long a leader keeps leading without responses from a majority. Call before the node
    * starts.
    */
-  public void setLeaderPatienceMillis(int millis) {
-    leaderPatienceMillis = millis;
+  public void setStepDownMillis(int millis) {
+    stepDownMillis = millis;
   }
 
   /**
@@ -29,6 +29,6 @@ public final class MemberNodeOptions extends NodeOptions {
    */
   @Override
   public int getLeaderLeaseTimeoutMs() {
-    return leaderPatienceMillis;
+    return stepDownMillis;
   }
 }

@@ -6,7 +6,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.leasehold.raft.NativeLoops;
+import io.leasehold.raft.NettyEventLoops;
 import io.leasehold.raft.PeerAddress;
 import io.leasehold.raft.tls.PeerTls;
 import java.util.concurrent.TimeUnit;
@@ -25,12 +25,12 @@ public final class PeerChannel {
     return builder(address, identity, tls).build();
   }
 
-  /** Opens a channel on the loops of a {@link NativeLoops#group}. */
+  /** Opens a channel on the loops of a {@link NettyEventLoops#group}. */
   static ManagedChannel open(
       PeerAddress address, ClientInterceptor identity, PeerTls tls, EventLoopGroup loops) {
     return builder(address, identity, tls)
         .eventLoopGroup(loops)
-        .channelType(NativeLoops.clientChannel())
+        .channelType(NettyEventLoops.clientChannel())
         .build();
   }
 
@@ -53,7 +53,7 @@ public final class PeerChannel {
   }
 
   /** Reconnects a failed channel now, skipping gRPC's backoff. */
-  public static void hurry(ManagedChannel channel) {
+  public static void skipBackoff(ManagedChannel channel) {
     if (hasFailed(channel)) {
       channel.resetConnectBackoff();
     }

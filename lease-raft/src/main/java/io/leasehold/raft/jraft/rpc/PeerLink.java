@@ -69,7 +69,7 @@ final class PeerLink {
   private @Nullable PeerAddress dialled;
 
   /** Whether the last stream was refused: another member may have the address now. */
-  private boolean isTurnedAway;
+  private boolean wasRejected;
 
   private @Nullable Stream stream;
   private boolean closed;
@@ -81,7 +81,7 @@ final class PeerLink {
   private long triedSinceNanos;
 
   /** When the link last received anything, on any of its streams. */
-  private volatile long heardNanos;
+  private volatile long receivedNanos;
 
   /** Whether the peer lacked disk space when it last answered. */
   private volatile boolean lacksSpace;
@@ -102,7 +102,7 @@ final class PeerLink {
       Runnable connected,
       @Nullable PeerLink companion) {
     this.companion = companion;
-    this.heardNanos = transport.clock().nanoTime();
+    this.receivedNanos = transport.clock().nanoTime();
     this.peer = peer;
     this.transport = transport;
     this.channels = channels;
@@ -193,40 +193,40 @@ final class PeerLink {
    * Fails timed-out calls, and reopens the link when it is broken or silent. Timer thread, every
    * few tens of milliseconds.
    */
-  void lookAfter() {
+  void maintain() {
     List<Call> overdue = new ArrayList<>();
-    List<Call> cutOff = List.of();
+    List<Call> aborted = List.of();
     long now = transport.clock().nanoTime();
     synchronized (this) {
       if (closed) {
         return;
       }
-      if (isTurnedAway || hasFailedToConnect()) {
-        isTurnedAway = false;
+      if (wasRejected || hasFailedToConnect()) {
+        wasRejected = false;
         tryNextAddress();
       }
       if (stream == null) {
         open();
       }
       if (channel != null) {
-        PeerChannel.hurry(channel);
+        PeerChannel.skipBackoff(channel);
       }
       if (stream != null) {
         stream.takeOverdue(now, overdue);
         if (stream.isSilent(now)) {
-          cutOff = stream.takeAll();
+          aborted = stream.takeAll();
           dropChannel();
         }
       }
     }
     fail(overdue, () -> new InvokeTimeoutException("no answer in time from " + peer));
-    fail(cutOff, () -> new RemotingException("no response from " + peer));
+    fail(aborted, () -> new RemotingException("no response from " + peer));
   }
 
   /** Returns whether calls have waited for {@code nanos} with nothing received on this link. */
   synchronized boolean isQuietFor(long nanos) {
     return stream != null
-        && stream.isWaitingSince(heardNanos, transport.clock().nanoTime() - nanos);
+        && stream.isWaitingSince(receivedNanos, transport.clock().nanoTime() - nanos);
   }
 
   boolean lacksSpace() {
@@ -238,13 +238,13 @@ final class PeerLink {
   }
 
   void close() {
-    List<Call> cutOff;
+    List<Call> aborted;
     synchronized (this) {
       closed = true;
-      cutOff = stream == null ? List.of() : stream.takeAll();
+      aborted = stream == null ? List.of() : stream.takeAll();
       dropChannel();
     }
-    fail(cutOff, () -> new RemotingException("the link to " + peer + " was closed"));
+    fail(aborted, () -> new RemotingException("the link to " + peer + " was closed"));
   }
 
   @Override
@@ -299,14 +299,14 @@ final class PeerLink {
   }
 
   private void broken(Stream brokenStream, Status status) {
-    List<Call> cutOff;
+    List<Call> aborted;
     synchronized (this) {
-      cutOff = brokenStream.takeAll();
+      aborted = brokenStream.takeAll();
       if (stream == brokenStream) {
         stream = null;
         startTrying();
         // A peer that is still starting reports unavailable, but its address is correct.
-        isTurnedAway =
+        wasRejected =
             brokenStream.accepted.getCount() > 0 && status.getCode() != Status.Code.UNAVAILABLE;
       }
       if (status.getCode() == Status.Code.FAILED_PRECONDITION
@@ -316,7 +316,8 @@ final class PeerLink {
       }
     }
     fail(
-        cutOff, () -> new RemotingException("the link to " + peer + " broke: " + status.getCode()));
+        aborted,
+        () -> new RemotingException("the link to " + peer + " broke: " + status.getCode()));
   }
 
   private void fail(List<Call> calls, Supplier<RemotingException> reason) {
@@ -371,8 +372,8 @@ final class PeerLink {
 
     boolean isSilent(long now) {
       long moment = now - transport.silenceNanos();
-      return isWaitingSince(heardNanos, moment)
-          && (companion == null || companion.heardNanos - moment < 0);
+      return isWaitingSince(receivedNanos, moment)
+          && (companion == null || companion.receivedNanos - moment < 0);
     }
 
     /** Returns whether calls have been waiting since {@code moment} with nothing received. */
@@ -406,10 +407,10 @@ final class PeerLink {
       Call call;
       boolean keepsUp;
       synchronized (PeerLink.this) {
-        heardNanos = transport.clock().nanoTime();
+        receivedNanos = transport.clock().nanoTime();
         if (frame.getCallId() == RaftLinkService.ACCEPTED) {
           if (frame.getVersion() < ClusterVersion.REQUEST_IDS) {
-            leaveAlone();
+            ignoreEarlierRelease();
             return;
           }
           peerVersion = frame.getVersion();
@@ -442,7 +443,7 @@ final class PeerLink {
      * one writes, so it must neither vote for this member nor follow it. The stream stays open
      * until that member stops; then the link is reopened.
      */
-    private void leaveAlone() {
+    private void ignoreEarlierRelease() {
       if (companion == null) { // the other link meets the same member
         LOG.warn(
             "member {} runs an earlier release: stop all members of that release, then start them"

@@ -83,11 +83,11 @@ final class PeerLinks {
    * Returns the disk space status that the peer last reported; updated at least with each
    * heartbeat.
    */
-  Replicators.Room room() {
+  Replicators.Space space() {
     if (urgent.lacksSpace()) {
-      return Replicators.Room.LACKING;
+      return Replicators.Space.LACKING;
     }
-    return urgent.isConnected() ? Replicators.Room.ENOUGH : Replicators.Room.UNKNOWN;
+    return urgent.isConnected() ? Replicators.Space.ENOUGH : Replicators.Space.UNKNOWN;
   }
 
   /** Returns the highest cluster version that the peer understands; 0 while it is not connected. */
@@ -109,15 +109,15 @@ final class PeerLinks {
         && (append.getEntriesCount() > 0 || append.hasData());
   }
 
-  /** Checks both links, as {@link PeerLink#lookAfter}. */
-  void lookAfter() {
+  /** Checks both links, as {@link PeerLink#maintain}. */
+  void maintain() {
     long intervalNanos = transport.silenceNanos() / PROBES_PER_SILENCE;
     long now = transport.clock().nanoTime();
     if (bulk.isQuietFor(intervalNanos) && now - probedNanos >= intervalNanos) {
       probe(now);
     }
-    bulk.lookAfter();
-    urgent.lookAfter();
+    bulk.maintain();
+    urgent.maintain();
   }
 
   /**

@@ -33,12 +33,12 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerRpcClient implements RpcClient {
   private static final Logger LOG = LoggerFactory.getLogger(PeerRpcClient.class);
-  private static final long LOOK_AFTER_MILLIS = 50;
+  private static final long MAINTAIN_MILLIS = 50;
 
   private final Map<Endpoint, PeerLinks> links = new ConcurrentHashMap<>();
   private volatile @Nullable RaftTransport transport;
   private volatile @Nullable Replicators replicators;
-  private @Nullable ScheduledFuture<?> lookAfter;
+  private @Nullable ScheduledFuture<?> maintain;
   private volatile boolean stopped;
 
   @Override
@@ -52,18 +52,18 @@ final class PeerRpcClient implements RpcClient {
     for (PeerAddress other : ours.others()) {
       PeerLinks unused = links(new Endpoint(other.host(), other.port()));
     }
-    lookAfter =
+    maintain =
         ours.timer()
             .scheduleWithFixedDelay(
-                this::lookAfterLinks, LOOK_AFTER_MILLIS, LOOK_AFTER_MILLIS, TimeUnit.MILLISECONDS);
+                this::maintainLinks, MAINTAIN_MILLIS, MAINTAIN_MILLIS, TimeUnit.MILLISECONDS);
     return true;
   }
 
   /** An exception here would end the schedule, and with it every recovery of a broken link. */
-  private void lookAfterLinks() {
+  private void maintainLinks() {
     for (PeerLinks toPeer : links.values()) {
       try {
-        toPeer.lookAfter();
+        toPeer.maintain();
       } catch (RuntimeException e) {
         LOG.warn("looking after {} failed", toPeer, e);
       }
@@ -73,8 +73,8 @@ final class PeerRpcClient implements RpcClient {
   @Override
   public void shutdown() {
     stopped = true;
-    if (lookAfter != null) {
-      lookAfter.cancel(false);
+    if (maintain != null) {
+      maintain.cancel(false);
     }
     links.values().forEach(PeerLinks::close);
     links.clear();
@@ -119,9 +119,9 @@ final class PeerRpcClient implements RpcClient {
               }
 
               @Override
-              public Replicators.Room room(Endpoint follower) {
+              public Replicators.Space space(Endpoint follower) {
                 PeerLinks toPeer = links.get(follower);
-                return toPeer == null ? Replicators.Room.UNKNOWN : toPeer.room();
+                return toPeer == null ? Replicators.Space.UNKNOWN : toPeer.space();
               }
 
               @Override
@@ -179,24 +179,24 @@ final class PeerRpcClient implements RpcClient {
       throws RemotingException {
     RaftTransport ours = requireTransport();
     boolean transfer = false;
-    long patienceMillis = timeoutMs;
+    long waitMillis = timeoutMs;
     InvokeCallback answered = callback;
     if (request instanceof AppendEntriesRequest append) {
       answered = ObservedAppend.sent(endpoint, append, callback, ours.appends());
     } else if (request instanceof RequestVoteRequest vote) {
-      if (!ours.gate().mayAskForVotes(vote.getTerm(), vote.getPreVote())) {
+      if (!ours.stickiness().mayAskForVotes(vote.getTerm(), vote.getPreVote())) {
         throw new RemotingException("the leader is assumed alive: not requesting votes");
       }
-      transfer = ours.gate().isSuccessor(vote.getTerm(), vote.getPreVote());
+      transfer = ours.stickiness().isSuccessor(vote.getTerm(), vote.getPreVote());
       // JRaft would wait only for the current election timeout, which is too short for voters that
       // write to slow disks.
-      patienceMillis = Math.max(timeoutMs, ours.silenceNanos() / 1_000_000);
+      waitMillis = Math.max(timeoutMs, ours.silenceNanos() / 1_000_000);
     } else if (request instanceof TimeoutNowRequest) {
-      tellSuccessor(endpoint, request, callback, timeoutMs);
+      notifySuccessor(endpoint, request, callback, timeoutMs);
       return;
     }
     try {
-      links(endpoint).call((Message) request, transfer, answered, patienceMillis);
+      links(endpoint).call((Message) request, transfer, answered, waitMillis);
     } catch (RemotingException | RuntimeException e) {
       if (request instanceof AppendEntriesRequest) {
         // No callback will follow, so notify the listener here.
@@ -206,7 +206,7 @@ final class PeerRpcClient implements RpcClient {
     }
   }
 
-  private void tellSuccessor(
+  private void notifySuccessor(
       Endpoint endpoint, Object request, InvokeCallback callback, long timeoutMs)
       throws RemotingException {
     LeaderLease lease = requireTransport().lease();
@@ -214,7 +214,7 @@ final class PeerRpcClient implements RpcClient {
     try {
       links(endpoint).call((Message) request, false, callback, timeoutMs);
     } catch (RemotingException e) {
-      lease.takeBack(term); // thrown before anything is sent
+      lease.resume(term); // thrown before anything is sent
       throw e;
     }
   }

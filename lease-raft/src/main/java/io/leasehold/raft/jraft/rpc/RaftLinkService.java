@@ -23,7 +23,7 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.leasehold.core.command.ClusterVersion;
-import io.leasehold.raft.jraft.lead.VoteGate;
+import io.leasehold.raft.jraft.lead.LeaderStickiness;
 import io.leasehold.raft.jraft.lead.VoteWindow;
 import io.leasehold.raft.proto.v1.RaftFrame;
 import io.leasehold.raft.proto.v1.RaftLinkGrpc;
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Receives Raft messages of other members and passes each to JRaft's processor, in order where
- * order matters. Vote requests are checked by {@code VoteGate} first.
+ * order matters. Vote requests are checked by {@code LeaderStickiness} first.
  *
  * <p>Frames arrive on network threads. Entries and commit notices are handled there: JRaft only
  * takes its lock for them and queues them for its disk thread, and the leader's client waits for
@@ -51,17 +51,17 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
   static final long ACCEPTED = 0;
 
   /** The call ID used when no response is wanted. */
-  private static final long NOBODY = -1;
+  private static final long NO_RESPONSE = -1;
 
   /** A member that led a term. */
   private record Leader(String name, long term) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(RaftLinkService.class);
 
-  private final VoteGate gate;
+  private final LeaderStickiness stickiness;
   private final Executor executor;
   private final int port;
-  private volatile Runnable leaderCutOff = () -> {};
+  private volatile Runnable leaderDisconnected = () -> {};
   private volatile BooleanSupplier lacksSpace = () -> false;
   private final Map<String, RpcProcessor<?>> processors = new ConcurrentHashMap<>();
   private volatile boolean started;
@@ -72,8 +72,8 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
   /** The streams that are open: two from each other member. Guarded by itself. */
   private final Set<Inbound> inbounds = new HashSet<>();
 
-  public RaftLinkService(VoteGate gate, Executor executor, int port) {
-    this.gate = gate;
+  public RaftLinkService(LeaderStickiness stickiness, Executor executor, int port) {
+    this.stickiness = stickiness;
     this.executor = executor;
     this.port = port;
     registerProcessors();
@@ -93,8 +93,8 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
    * Calls back when the most recent leader has no open stream any more: its process has ended, or
    * the network has cut it off. On a network thread.
    */
-  public void onLeaderCutOff(Runnable listener) {
-    leaderCutOff = listener;
+  public void onLeaderDisconnected(Runnable listener) {
+    leaderDisconnected = listener;
   }
 
   /**
@@ -172,7 +172,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
     PeerIdentity.Caller caller = PeerIdentity.CALLER.get();
     if (!started) {
       answers.onError(Status.UNAVAILABLE.withDescription("not started yet").asRuntimeException());
-      return new Deaf();
+      return new RejectedStream();
     }
     Inbound inbound = new Inbound((ServerCallStreamObserver<RaftFrame>) answers, caller);
     String why;
@@ -185,7 +185,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
     }
     if (why != null) {
       answers.onError(Status.FAILED_PRECONDITION.withDescription(why).asRuntimeException());
-      return new Deaf();
+      return new RejectedStream();
     }
     inbound.send(
         RaftFrame.newBuilder().setCallId(ACCEPTED).setVersion(ClusterVersion.NEWEST).build());
@@ -193,7 +193,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
   }
 
   /** Discards frames that still arrive on a rejected stream. */
-  private static final class Deaf implements StreamObserver<RaftFrame> {
+  private static final class RejectedStream implements StreamObserver<RaftFrame> {
     @Override
     public void onNext(RaftFrame frame) {}
 
@@ -233,7 +233,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
       }
       Answer answer =
           new Answer(
-              this, frame.getOneWay() ? NOBODY : frame.getCallId(), lacksSpace.getAsBoolean());
+              this, frame.getOneWay() ? NO_RESPONSE : frame.getCallId(), lacksSpace.getAsBoolean());
       if (frame.getOneWay() || PeerLinks.isEntries(request)) {
         handleHere(processor, request, frame, answer);
         return;
@@ -281,10 +281,12 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
         }
         done = true;
       }
-      boolean isCutOff = forget();
+      boolean isDisconnected = forget();
       Leader last = leader;
-      if (isCutOff && last.name().equals(caller) && gate.wasLastHeardIn(last.term())) {
-        leaderCutOff.run();
+      if (isDisconnected
+          && last.name().equals(caller)
+          && stickiness.wasLastContactedIn(last.term())) {
+        leaderDisconnected.run();
       }
     }
 
@@ -328,7 +330,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
   private record Answer(Inbound inbound, long callId, boolean lacksSpace) implements RpcContext {
     @Override
     public void sendResponse(Object response) {
-      if (callId == NOBODY) {
+      if (callId == NO_RESPONSE) {
         return;
       }
       Message message = (Message) response;
@@ -358,12 +360,12 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
         // No caller waits for the response, and a dead leader must not appear alive.
         return;
       }
-      leaderHeard(append.getTerm(), frame.getVoteWindowMicros(), answer.inbound());
+      leaderContacted(append.getTerm(), frame.getVoteWindowMicros(), answer.inbound());
     } else if (request instanceof TimeoutNowRequest timeoutNow) {
-      gate.appointedSuccessor(timeoutNow.getTerm());
+      stickiness.appointedSuccessor(timeoutNow.getTerm());
     } else if (request instanceof RequestVoteRequest) {
       Object considered =
-          gate.considerVote(
+          stickiness.considerVote(
               frame.getTransfer(),
               () -> {
                 dispatch(processor, request, answer);
@@ -381,11 +383,11 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
     dispatch(processor, request, answer);
   }
 
-  private void leaderHeard(long term, long windowMicros, Inbound from) {
+  private void leaderContacted(long term, long windowMicros, Inbound from) {
     if (term > leader.term()) {
       leader = new Leader(from.caller, term);
     }
-    gate.leaderHeard(
+    stickiness.leaderContacted(
         term,
         windowMicros > 0 ? windowMicros * 1000 : VoteWindow.longest(from.callerElectionNanos));
   }

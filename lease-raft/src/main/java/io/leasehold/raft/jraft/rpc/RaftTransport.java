@@ -7,7 +7,7 @@ import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.PeerAddress;
 import io.leasehold.raft.PeerRoutes;
 import io.leasehold.raft.jraft.lead.LeaderLease;
-import io.leasehold.raft.jraft.lead.VoteGate;
+import io.leasehold.raft.jraft.lead.LeaderStickiness;
 import io.leasehold.raft.tls.PeerTls;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * @param loops serve only the links that carry entries; responses to entries are handled there and
  *     may wait for JRaft's locks
  * @param routes resolves the addresses of peers
- * @param gate decides whether this member may request votes
+ * @param stickiness decides whether this member may request votes
  * @param lease released before another member is asked to campaign
  * @param replicators receives the replicators once they are known
  * @param appends observes requests sent to followers
@@ -38,7 +38,7 @@ public record RaftTransport(
     List<PeerAddress> others,
     EventLoopGroup loops,
     PeerRoutes routes,
-    VoteGate gate,
+    LeaderStickiness stickiness,
     LeaderLease lease,
     Consumer<Replicators> replicators,
     AppendListener appends,

@@ -15,7 +15,7 @@ import io.leasehold.core.command.ClusterVersion;
  */
 public final class Replicators {
   /** The known disk space status of a follower. */
-  public enum Room {
+  public enum Space {
     ENOUGH,
     LACKING,
     /** The follower is not connected, and had free space when it last was. */
@@ -29,8 +29,8 @@ public final class Replicators {
     void sendOneWay(Endpoint follower, AppendEntriesRequest request);
 
     /** Returns the disk space status that the follower last reported. */
-    default Room room(Endpoint follower) {
-      return Room.UNKNOWN;
+    default Space space(Endpoint follower) {
+      return Space.UNKNOWN;
     }
 
     /**
@@ -56,9 +56,9 @@ public final class Replicators {
     links.sendOneWay(follower.getEndpoint(), request);
   }
 
-  /** As {@link Links#room}. */
-  public Room room(PeerId follower) {
-    return links.room(follower.getEndpoint());
+  /** As {@link Links#space}. */
+  public Space space(PeerId follower) {
+    return links.space(follower.getEndpoint());
   }
 
   /** As {@link Links#version}. */

@@ -30,7 +30,7 @@ public final class SnapshotAudit implements Replicator.ReplicatorStateListener {
   private final MemberSnapshotStorage storage;
   private final Executor executor;
   private final Runnable transferLeadership;
-  private final AtomicBoolean isUnderWay = new AtomicBoolean();
+  private final AtomicBoolean isInProgress = new AtomicBoolean();
   private volatile int damagedFiles;
 
   /** The snapshot that was checked last. Used by one audit at a time. */
@@ -54,14 +54,14 @@ public final class SnapshotAudit implements Replicator.ReplicatorStateListener {
 
   @Override
   public void onError(PeerId follower, Status status) {
-    if (status.getCode() != ResumingCopier.DAMAGED || !isUnderWay.compareAndSet(false, true)) {
+    if (status.getCode() != ResumingCopier.DAMAGED || !isInProgress.compareAndSet(false, true)) {
       return;
     }
     LOG.warn("follower {} cannot use the snapshot: {}", follower, status.getErrorMsg());
     try {
       executor.execute(this::audit);
     } catch (RejectedExecutionException e) {
-      isUnderWay.set(false); // this member stops
+      isInProgress.set(false); // this member stops
     }
   }
 
@@ -79,7 +79,7 @@ public final class SnapshotAudit implements Replicator.ReplicatorStateListener {
       LOG.error("the snapshot cannot be checked: {}", e.toString());
       transferLeadership.run();
     } finally {
-      isUnderWay.set(false);
+      isInProgress.set(false);
     }
   }
 

@@ -96,7 +96,7 @@ class LeaderLeaseTest {
   void leaseResumesWhenNoSuccessorWasNotified() {
     lease.lead(3);
     long term = lease.giveUp();
-    lease.takeBack(term);
+    lease.resume(term);
     assertThat(lease.isCertain(3)).isFalse();
     lease.confirm(new Round(3, now.get(), LENGTH));
     assertThat(lease.isCertain(3)).isTrue();
@@ -107,7 +107,7 @@ class LeaderLeaseTest {
     lease.lead(3);
     lease.giveUp();
     long unsent = lease.giveUp();
-    lease.takeBack(unsent);
+    lease.resume(unsent);
     lease.confirm(new Round(3, now.get(), LENGTH));
     assertThat(lease.isCertain(3)).isFalse();
   }
@@ -119,7 +119,7 @@ class LeaderLeaseTest {
     currentTerm.set(5);
     lease.lead(5);
     lease.giveUp();
-    lease.takeBack(unsent);
+    lease.resume(unsent);
     lease.confirm(new Round(5, now.get(), LENGTH));
     assertThat(lease.isCertain(5)).isFalse();
   }

@@ -11,10 +11,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates elections with the real {@link VoteGate} and {@link LeaderLease}. It covers slow and
- * lost messages, paused and restarted members, clocks of different rates, and members of an earlier
- * release that announce no window. Members ask for votes as early and as often as they are allowed
- * to.
+ * Simulates elections with the real {@link LeaderStickiness} and {@link LeaderLease}. It covers
+ * slow and lost messages, paused and restarted members, clocks of different rates, and members of
+ * an earlier release that announce no window. Members ask for votes as early and as often as they
+ * are allowed to.
  *
  * <p>After every event it checks that no member is certain of its leadership once another has been
  * elected. A seed determines the whole run.
@@ -167,7 +167,7 @@ final class LeadershipSimulation {
     private long term;
     private @Nullable Member votedFor;
 
-    private VoteGate gate;
+    private LeaderStickiness stickiness;
     private LeaderLease lease;
     private boolean leads;
     private long namedNanos;
@@ -178,7 +178,7 @@ final class LeadershipSimulation {
 
     Member(boolean isEarlierRelease) {
       this.isEarlierRelease = isEarlierRelease;
-      this.gate = newGate(VoteWindow.longest(ELECTION));
+      this.stickiness = newGate(VoteWindow.longest(ELECTION));
       this.lease = newLease();
     }
 
@@ -186,8 +186,8 @@ final class LeadershipSimulation {
       return offsetNanos + (long) ((now - lostNanos) * rate);
     }
 
-    private VoteGate newGate(long startWindow) {
-      return new VoteGate(this::clock, startWindow, ELECTION);
+    private LeaderStickiness newGate(long startWindow) {
+      return new LeaderStickiness(this::clock, startWindow, ELECTION);
     }
 
     private LeaderLease newLease() {
@@ -235,7 +235,8 @@ final class LeadershipSimulation {
       count(Event.RESTART);
       life++;
       leads = false;
-      gate = newGate(variant == Variant.RESTARTED_VOTER_FORGETS ? 0 : VoteWindow.longest(ELECTION));
+      stickiness =
+          newGate(variant == Variant.RESTARTED_VOTER_FORGETS ? 0 : VoteWindow.longest(ELECTION));
       lease = newLease();
       standLater();
     }
@@ -307,7 +308,7 @@ final class LeadershipSimulation {
                             && leads
                             && term == ledTerm) {
                           lease.confirm(asConfirmed(round));
-                          gate.leadershipProven(lease.window().nanos());
+                          stickiness.leadershipProven(lease.window().nanos());
                           next.run();
                         }
                       }));
@@ -333,7 +334,7 @@ final class LeadershipSimulation {
         send(
             successor,
             () -> {
-              successor.gate.appointedSuccessor(ledTerm);
+              successor.stickiness.appointedSuccessor(ledTerm);
               successor.stand();
             });
       }
@@ -360,9 +361,9 @@ final class LeadershipSimulation {
           || (variant == Variant.MISSING_WINDOW_IS_SHORT && named == 0)) {
         window = SHORT_WINDOW;
       } else if (variant == Variant.SHORT_WINDOW_ENDS_LONG) {
-        gate = newGate(0);
+        stickiness = newGate(0);
       }
-      gate.leaderHeard(leaderTerm, window);
+      stickiness.leaderContacted(leaderTerm, window);
     }
 
     private void moveTo(long laterTerm) {
@@ -384,8 +385,8 @@ final class LeadershipSimulation {
     }
 
     private void stand() {
-      boolean isSuccessor = gate.isSuccessor(term + 1, false);
-      if (leads || !gate.mayAskForVotes(term + 1, false)) {
+      boolean isSuccessor = stickiness.isSuccessor(term + 1, false);
+      if (leads || !stickiness.mayAskForVotes(term + 1, false)) {
         return;
       }
       moveTo(term + 1);
@@ -412,7 +413,7 @@ final class LeadershipSimulation {
 
     private void vote(Member candidate, long asked, boolean isTransfer, Runnable granted) {
       Boolean isGranted =
-          gate.considerVote(
+          stickiness.considerVote(
               isTransfer,
               () -> {
                 if (asked > term) {

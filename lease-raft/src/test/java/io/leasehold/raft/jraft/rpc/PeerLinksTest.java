@@ -30,11 +30,11 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.stub.StreamObserver;
 import io.leasehold.core.command.ClusterVersion;
-import io.leasehold.raft.NativeLoops;
+import io.leasehold.raft.NettyEventLoops;
 import io.leasehold.raft.PeerAddress;
 import io.leasehold.raft.PeerRoutes;
 import io.leasehold.raft.jraft.lead.LeaderLease;
-import io.leasehold.raft.jraft.lead.VoteGate;
+import io.leasehold.raft.jraft.lead.LeaderStickiness;
 import io.leasehold.raft.jraft.lead.VoteWindow;
 import io.leasehold.raft.proto.v1.RaftFrame;
 import io.leasehold.raft.proto.v1.RaftLinkGrpc;
@@ -85,7 +85,7 @@ class PeerLinksTest {
   private volatile boolean answersEntries = true;
   private volatile boolean lacksSpace;
   private volatile int peerVersion = ClusterVersion.NEWEST;
-  private final EventLoopGroup loops = NativeLoops.group(LOOP, 1);
+  private final EventLoopGroup loops = NettyEventLoops.group(LOOP, 1);
   private Server peer;
   private PeerLinks links;
 
@@ -127,17 +127,17 @@ class PeerLinksTest {
 
   @Test
   void peerSaysWithEachAnswerWhetherItLacksSpace() throws Exception {
-    assertThat(links.room()).isEqualTo(Replicators.Room.ENOUGH);
+    assertThat(links.space()).isEqualTo(Replicators.Space.ENOUGH);
     lacksSpace = true;
     assertThat(call(PING).get(WAIT_SECONDS, TimeUnit.SECONDS)).isNotNull();
-    assertThat(links.room()).isEqualTo(Replicators.Room.LACKING);
+    assertThat(links.space()).isEqualTo(Replicators.Space.LACKING);
     lacksSpace = false;
     assertThat(call(PING).get(WAIT_SECONDS, TimeUnit.SECONDS)).isNotNull();
-    assertThat(links.room()).isEqualTo(Replicators.Room.ENOUGH);
+    assertThat(links.space()).isEqualTo(Replicators.Space.ENOUGH);
     lacksSpace = true;
     assertThat(call(PING).get(WAIT_SECONDS, TimeUnit.SECONDS)).isNotNull();
     links.close(); // its disk was full, and it is down
-    assertThat(links.room()).isEqualTo(Replicators.Room.LACKING);
+    assertThat(links.space()).isEqualTo(Replicators.Space.LACKING);
   }
 
   @Test
@@ -146,11 +146,11 @@ class PeerLinksTest {
     CompletableFuture<Object> answer = call(FETCH);
     assertThat(next()).isEqualTo("GetFileRequest");
     nanos.addAndGet(SILENCE_NANOS / 2);
-    links.lookAfter();
+    links.maintain();
     assertThat(next()).isEqualTo("PingRequest");
     assertThat(answer).isNotDone();
     nanos.addAndGet(SILENCE_NANOS + 1);
-    links.lookAfter();
+    links.maintain();
     assertThatThrownBy(() -> answer.get(WAIT_SECONDS, TimeUnit.SECONDS))
         .hasCauseInstanceOf(RemotingException.class);
   }
@@ -162,7 +162,7 @@ class PeerLinksTest {
     answersPings = false;
     CompletableFuture<Object> unanswered = call(PING);
     nanos.addAndGet(SILENCE_NANOS + 1);
-    links.lookAfter();
+    links.maintain();
     assertThatThrownBy(() -> unanswered.get(WAIT_SECONDS, TimeUnit.SECONDS))
         .hasCauseInstanceOf(RemotingException.class);
   }
@@ -222,7 +222,7 @@ class PeerLinksTest {
         new Callback((result, error) -> failure.complete(error), handed::set),
         1000);
     nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
-    links.lookAfter();
+    links.maintain();
     assertThat(failure).isNotDone();
     handed.get().run();
     assertThat(failure).isCompletedWithValueMatching(InvokeTimeoutException.class::isInstance);
@@ -252,7 +252,7 @@ class PeerLinksTest {
       await()
           .until(
               () -> {
-                moved.lookAfter();
+                moved.maintain();
                 return moved.awaitConnected(10);
               });
     } finally {
@@ -273,7 +273,7 @@ class PeerLinksTest {
       assertThat(outdated.isConnected()).isFalse();
       assertThat(answered.await(WAIT_SECONDS, TimeUnit.SECONDS)).isTrue();
       assertThat(outdated.isConnected()).isFalse();
-      assertThat(outdated.room()).isEqualTo(Replicators.Room.UNKNOWN);
+      assertThat(outdated.space()).isEqualTo(Replicators.Space.UNKNOWN);
       for (Message request : List.of(PING, ENTRIES)) {
         assertThatThrownBy(() -> outdated.call(request, false, onAnswer(() -> {}), LONG_MILLIS))
             .isInstanceOf(RemotingException.class);
@@ -289,7 +289,7 @@ class PeerLinksTest {
   private void lookAfterUntilPinged() throws InterruptedException {
     String message = null;
     for (int i = 0; i < 1000 && message == null; i++) {
-      links.lookAfter();
+      links.maintain();
       message = received.poll(10, TimeUnit.MILLISECONDS);
       if (message == null) {
         nanos.addAndGet(SILENCE_NANOS / 1000);
@@ -391,7 +391,7 @@ class PeerLinksTest {
         List.of(),
         loops,
         routes,
-        new VoteGate(nanos::get, SILENCE_NANOS, SILENCE_NANOS),
+        new LeaderStickiness(nanos::get, SILENCE_NANOS, SILENCE_NANOS),
         new LeaderLease(nanos::get, () -> 1, true, new VoteWindow(1000)),
         replicators -> {},
         new IgnoredAppends(),

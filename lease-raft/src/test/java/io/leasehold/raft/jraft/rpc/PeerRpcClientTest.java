@@ -11,10 +11,10 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.stub.MetadataUtils;
-import io.leasehold.raft.NativeLoops;
+import io.leasehold.raft.NettyEventLoops;
 import io.leasehold.raft.PeerRoutes;
 import io.leasehold.raft.jraft.lead.LeaderLease;
-import io.leasehold.raft.jraft.lead.VoteGate;
+import io.leasehold.raft.jraft.lead.LeaderStickiness;
 import io.leasehold.raft.jraft.lead.VoteWindow;
 import io.leasehold.raft.tls.PeerTls;
 import java.util.List;
@@ -31,7 +31,7 @@ class PeerRpcClientTest {
   private static final Endpoint DOWN = new Endpoint("127.0.0.1", 1);
 
   private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
-  private final EventLoopGroup loops = NativeLoops.group("test-client", 1);
+  private final EventLoopGroup loops = NettyEventLoops.group("test-client", 1);
   private final LeaderLease lease =
       new LeaderLease(() -> 0, () -> TERM, true, new VoteWindow(1000));
   private final PeerRpcClient client = new PeerRpcClient();
@@ -69,7 +69,7 @@ class PeerRpcClientTest {
         List.of(),
         loops,
         PeerRoutes.DIRECT,
-        new VoteGate(() -> 0, LENGTH, LENGTH),
+        new LeaderStickiness(() -> 0, LENGTH, LENGTH),
         lease,
         replicators -> {},
         new PeerLinksTest.IgnoredAppends(),

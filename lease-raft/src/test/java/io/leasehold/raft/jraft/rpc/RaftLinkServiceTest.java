@@ -7,7 +7,7 @@ import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.leasehold.core.command.ClusterVersion;
-import io.leasehold.raft.jraft.lead.VoteGate;
+import io.leasehold.raft.jraft.lead.LeaderStickiness;
 import io.leasehold.raft.proto.v1.RaftFrame;
 import java.util.ArrayDeque;
 import java.util.concurrent.Callable;
@@ -22,15 +22,15 @@ class RaftLinkServiceTest {
   private static final long MILLI = 1_000_000;
 
   private final AtomicLong now = new AtomicLong();
-  private final VoteGate gate = new VoteGate(now::get, 0, 0);
+  private final LeaderStickiness stickiness = new LeaderStickiness(now::get, 0, 0);
   private final ArrayDeque<Runnable> held = new ArrayDeque<>();
-  private final RaftLinkService service = new RaftLinkService(gate, held::add, 1);
-  private final AtomicInteger cutOff = new AtomicInteger();
+  private final RaftLinkService service = new RaftLinkService(stickiness, held::add, 1);
+  private final AtomicInteger aborted = new AtomicInteger();
 
   @BeforeEach
   void start() {
     assertThat(service.init(null)).isTrue();
-    service.onLeaderCutOff(cutOff::incrementAndGet);
+    service.onLeaderDisconnected(aborted::incrementAndGet);
   }
 
   @Test
@@ -38,7 +38,7 @@ class RaftLinkServiceTest {
     StreamObserver<RaftFrame> leader = open("n1");
     leader.onNext(heartbeat(200_000));
     handle();
-    assertThat(gate.nanosToVote()).isEqualTo(200 * MILLI);
+    assertThat(stickiness.nanosToVote()).isEqualTo(200 * MILLI);
   }
 
   @Test
@@ -46,7 +46,7 @@ class RaftLinkServiceTest {
     StreamObserver<RaftFrame> leader = open("n1");
     leader.onNext(heartbeat(0));
     handle();
-    assertThat(gate.nanosToVote()).isEqualTo(800 * MILLI);
+    assertThat(stickiness.nanosToVote()).isEqualTo(800 * MILLI);
   }
 
   @Test
@@ -58,9 +58,9 @@ class RaftLinkServiceTest {
     handle();
     heartbeats.onError(new IllegalStateException("broken"));
     follower.onError(new IllegalStateException("broken"));
-    assertThat(cutOff).hasValue(0);
+    assertThat(aborted).hasValue(0);
     entries.onError(new IllegalStateException("broken"));
-    assertThat(cutOff).hasValue(1);
+    assertThat(aborted).hasValue(1);
   }
 
   @Test
@@ -70,7 +70,7 @@ class RaftLinkServiceTest {
     leader.onNext(heartbeat(200_000));
     leader.onError(new IllegalStateException("broken"));
     handle();
-    assertThat(gate.silenceNanos()).isEqualTo(5);
+    assertThat(stickiness.silenceNanos()).isEqualTo(5);
   }
 
   private void handle() {

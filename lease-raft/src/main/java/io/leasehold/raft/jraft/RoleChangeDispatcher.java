@@ -1,0 +1,129 @@
+package io.leasehold.raft.jraft;
+
+import io.leasehold.core.command.ClusterVersion;
+import io.leasehold.core.command.LoggedCommand;
+import io.leasehold.core.command.RequestId;
+import io.leasehold.raft.PeerAddress;
+import io.leasehold.raft.member.DataDirectory;
+import io.leasehold.raft.member.DataDirectoryException;
+import io.leasehold.raft.member.Roster;
+import java.util.List;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notifies the lessor, leadership tracking and membership when this member's Raft role changes, and
+ * when entries are committed or applied. Apply thread.
+ */
+final class RoleChangeDispatcher implements LeaseStateMachineAdapter.Roles {
+  private static final Logger LOG = LoggerFactory.getLogger(RoleChangeDispatcher.class);
+
+  private final Roster roster;
+  private final DataDirectory directory;
+  private final LeadershipTracker leadership;
+  private final LessorLifecycle lessors;
+  private final RaftMembership membership;
+  private final CommitIndexNotifier commitNotices;
+  private final SnapshotTrigger snapshotTrigger;
+  private final IntSupplier clusterVersion;
+
+  /** The last leader that this member followed. */
+  private @Nullable PeerAddress followed;
+
+  /** The cluster version that the data directory was last marked with. */
+  private int directoryVersion = ClusterVersion.NONE;
+
+  RoleChangeDispatcher(
+      Roster roster,
+      DataDirectory directory,
+      LeadershipTracker leadership,
+      LessorLifecycle lessors,
+      RaftMembership membership,
+      CommitIndexNotifier commitNotices,
+      SnapshotTrigger snapshotTrigger,
+      IntSupplier clusterVersion) {
+    this.roster = roster;
+    this.directory = directory;
+    this.leadership = leadership;
+    this.lessors = lessors;
+    this.membership = membership;
+    this.commitNotices = commitNotices;
+    this.snapshotTrigger = snapshotTrigger;
+    this.clusterVersion = clusterVersion;
+  }
+
+  @Override
+  public void leaderStarted(long term) {
+    commitNotices.startOver(term);
+    boolean isResumed = lessors.begin(term);
+    membership.leads(isResumed);
+  }
+
+  @Override
+  public void leaderStopped(String why) {
+    lessors.end(why);
+  }
+
+  @Override
+  public void following(long term, PeerAddress leader) {
+    followed = leader;
+    String name = roster.nameOf(leader);
+    LOG.info("following {} in term {}", name, term);
+    leadership.follows(term, name);
+  }
+
+  @Override
+  public void leaderLost(long term) {
+    leadership.follows(term, null);
+  }
+
+  @Override
+  public void configured(List<PeerAddress> voters) {
+    membership.configured(voters);
+  }
+
+  @Override
+  public void entriesCommitted(long index, long term, List<LoggedCommand> commands) {
+    if (lessors.isPromoted()) {
+      commitNotices.committed(index, term, commands.stream().anyMatch(this::isAwaitedElsewhere));
+    }
+  }
+
+  /** Returns whether a client of another member waits until that member applies a command. */
+  private boolean isAwaitedElsewhere(LoggedCommand command) {
+    long asked = command.request().member();
+    return asked != RequestId.NONE.member() && asked != roster.own().id();
+  }
+
+  @Override
+  public void entriesApplied(long index, long term) {
+    if (lessors.isPromoted()) {
+      commitNotices.applied(index, term);
+    }
+    snapshotTrigger.applied(index);
+    PeerAddress leader = followed;
+    if (membership.applied() && leader != null) {
+      leadership.leaderIsNamed(roster.nameOf(leader));
+    }
+    int version = clusterVersion.getAsInt();
+    if (version > directoryVersion) {
+      directoryVersion = version;
+      markDirectory(version);
+    }
+  }
+
+  /**
+   * After a failure an earlier release can still open the directory, but the other members reject
+   * it.
+   */
+  private void markDirectory(int version) {
+    try {
+      directory.requireClusterVersion(version);
+      LOG.info("the cluster has version {}", version);
+    } catch (DataDirectoryException e) {
+      LOG.warn("{}; it is tried again when this member starts", e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,74 @@
+package io.leasehold.server;
+
+import io.leasehold.server.config.HttpUrl;
+import io.leasehold.server.config.ServerConfig;
+import io.leasehold.tls.TlsSettings;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs a one-line warning about ports that accept unauthenticated clients, and how to secure them.
+ */
+final class UnsecuredPorts {
+  private static final Logger LOG = LoggerFactory.getLogger(UnsecuredPorts.class);
+
+  private UnsecuredPorts() {}
+
+  /**
+   * Warns of open ports, if there are any.
+   *
+   * @param checksRights whether clients need a user
+   */
+  static void warn(ServerConfig config, boolean checksRights) {
+    String warning = warning(config, checksRights);
+    if (!warning.isEmpty()) {
+      LOG.warn(
+          "OPEN TO THE NETWORK: {}; docs/security.md closes them: https:// URLs with certificates,"
+              + " then users",
+          warning);
+    }
+  }
+
+  /** Returns what unauthenticated clients can do from other machines; empty for nothing. */
+  static String warning(ServerConfig config, boolean checksRights) {
+    String open = String.join(", ", open(config, checksRights));
+    String readable = String.join(", ", readable(config, checksRights));
+    return Stream.of(
+            open.isEmpty() ? "" : "whoever reaches " + open + " may read and change everything",
+            readable.isEmpty() ? "" : "whoever listens in at " + readable + " gets users' tokens")
+        .filter(part -> !part.isEmpty())
+        .collect(Collectors.joining("; "));
+  }
+
+  /** Returns the URLs at which unauthenticated clients can read and change everything. */
+  static List<String> open(ServerConfig config, boolean checksRights) {
+    // A peer port executes members' decisions without checking permissions.
+    return Stream.concat(
+            checksRights
+                ? Stream.<HttpUrl>empty()
+                : open(config.listenClient(), config.security().client()),
+            open(List.of(config.listenPeer()), config.security().peer()))
+        .map(HttpUrl::toString)
+        .toList();
+  }
+
+  /** Returns the URLs at which users log in, and send their tokens in plain text. */
+  static List<String> readable(ServerConfig config, boolean checksRights) {
+    return checksRights
+        ? config.listenClient().stream()
+            .filter(url -> !url.isLoopback() && !url.isTls())
+            .map(HttpUrl::toString)
+            .toList()
+        : List.of();
+  }
+
+  /** Returns the URLs at which other machines connect without a certificate. */
+  private static Stream<HttpUrl> open(List<HttpUrl> urls, @Nullable TlsSettings tls) {
+    boolean needsCertificate = tls != null && tls.needsCertificate();
+    return urls.stream().filter(url -> !url.isLoopback() && !(url.isTls() && needsCertificate));
+  }
+}

@@ -1,0 +1,86 @@
+package io.leasehold.server.auth;
+
+import io.leasehold.core.time.NanoClock;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Limits failed password attempts per address and user, and per address overall. A client cannot
+ * lock out a user at another address. Any thread.
+ */
+final class LoginAttemptLimiter {
+  private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final int OF_ONE_USER_MAX = 10;
+  private static final int OF_ALL_USERS_MAX = 100;
+
+  /** Maximum tracked addresses and users; the oldest are evicted first. */
+  private static final int REMEMBERED_MAX = 20_000;
+
+  /** Longer names are truncated: the name length of failed logins is not checked elsewhere. */
+  private static final int NAME_MAX = 128;
+
+  private record Origin(String host, String user) {
+    static Origin of(String host, String user) {
+      return new Origin(host, user.length() <= NAME_MAX ? user : user.substring(0, NAME_MAX));
+    }
+  }
+
+  /** Wrong passwords since a moment. */
+  private static final class Attempts {
+    private long sinceNanos;
+    private int wrong;
+  }
+
+  private final NanoClock clock;
+
+  /** Guarded by this. */
+  private final Map<Origin, Attempts> attempts =
+      new LinkedHashMap<>() {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<Origin, Attempts> eldest) {
+          return size() > REMEMBERED_MAX;
+        }
+      };
+
+  LoginAttemptLimiter(NanoClock clock) {
+    this.clock = clock;
+  }
+
+  /** Returns whether another password may be tried. */
+  synchronized boolean allows(String user, String address) {
+    String host = host(address);
+    return wrong(Origin.of(host, user)) < OF_ONE_USER_MAX
+        && wrong(Origin.of(host, "")) < OF_ALL_USERS_MAX;
+  }
+
+  private int wrong(Origin origin) {
+    Attempts known = attempts.get(origin);
+    return known == null || clock.nanoTime() - known.sinceNanos >= WINDOW_NANOS ? 0 : known.wrong;
+  }
+
+  /** Counts a wrong password. */
+  synchronized void wasWrong(String user, String address) {
+    String host = host(address);
+    count(Origin.of(host, user));
+    count(Origin.of(host, ""));
+  }
+
+  private void count(Origin origin) {
+    long nowNanos = clock.nanoTime();
+    Attempts counted = attempts.computeIfAbsent(origin, unknown -> new Attempts());
+    if (counted.wrong == 0 || nowNanos - counted.sinceNanos >= WINDOW_NANOS) {
+      counted.sinceNanos = nowNanos;
+      counted.wrong = 0;
+    }
+    counted.wrong++;
+  }
+
+  /** Returns an address without its port, which changes with each connection. */
+  static String host(String address) {
+    int colon = address.lastIndexOf(':');
+    return colon < 0 ? address : address.substring(0, colon);
+  }
+}

@@ -1,0 +1,95 @@
+package io.leasehold.server.insight;
+
+import io.leasehold.core.command.ClientIdentity;
+import io.leasehold.core.event.EndCause;
+import io.leasehold.core.key.Attachment;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.lease.Holder;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes a hold, the unit of lock diagnostics: a key that is or was attached to a lease, or a
+ * lease without keys.
+ *
+ * @param key empty for a lease without keys
+ */
+record HeldKey(long leaseId, Holder holder, Attachment key) {
+  static final Attachment NO_KEY = Attachment.of(ByteArray.EMPTY);
+
+  /** Placeholder for a hold that was not recorded. */
+  static final HeldKey UNKNOWN = new HeldKey(0, Holder.UNKNOWN, NO_KEY);
+
+  private static final Pattern NAMED = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[0-9:.]+Z (.+)");
+  private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}|\uFFFD");
+
+  /**
+   * The end of a hold.
+   *
+   * @param held {@link #UNKNOWN} where a restore may have ended anything
+   * @param by who revoked the lease, or took the key
+   */
+  record End(HeldKey held, EndCause cause, ClientIdentity by, long millis) {
+    /**
+     * Returns whether the holder itself ended it: over the connection that renewed, or from its
+     * host.
+     *
+     * @param contact the last renewal; null when no member remembers one
+     */
+    boolean isByHolder(ClusterLastRenewals.@Nullable Contact contact) {
+      if (cause == EndCause.EXPIRED || isRestore() || !by.user().equals(held.holder().user())) {
+        return false;
+      }
+      String renewer = contact == null ? "" : contact.record().getAddress();
+      return renewer.isEmpty()
+          ? by.host().equals(held.holder().host())
+          : renewer.equals(by.address());
+    }
+
+    boolean isRestore() {
+      return cause == EndCause.RESTORED;
+    }
+  }
+
+  /** Returns the fencing token; 0 when it is not on record. */
+  long token() {
+    return key.createRevision();
+  }
+
+  /** Returns the holder's display name. */
+  String name() {
+    String name = holder.description().name();
+    if (name.isEmpty()) {
+      name = nameInValue();
+    }
+    if (name.isEmpty()) {
+      name = hostAndProcess();
+    }
+    if (name.isEmpty()) {
+      name = holder.user().isEmpty() ? holder.host() : holder.user();
+    }
+    return name.isEmpty() ? "lease " + idOf(leaseId) : name;
+  }
+
+  /** The name that lock holders without a description write into their key's value. */
+  private String nameInValue() {
+    String text = new String(key.value().array(), StandardCharsets.UTF_8);
+    Matcher named = NAMED.matcher(text);
+    String name = named.matches() ? named.group(1) : text;
+    return CONTROL.matcher(name).find() ? "" : name;
+  }
+
+  private String hostAndProcess() {
+    String host = holder.description().labels().getOrDefault("host", "");
+    String process = holder.description().labels().get("process");
+    return host.isEmpty() || process == null ? host : host + " (process " + process + ")";
+  }
+
+  /** Returns the ID of a lease as etcdctl prints it. */
+  static String idOf(long leaseId) {
+    return String.format(Locale.ROOT, "%016x", leaseId);
+  }
+}

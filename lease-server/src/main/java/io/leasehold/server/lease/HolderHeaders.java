@@ -1,0 +1,79 @@
+package io.leasehold.server.lease;
+
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.leasehold.api.etcdserverpb.LeaseGrpc;
+import io.leasehold.core.command.Description;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses the holder name and labels in the headers of a lease grant: {@code leasehold-name}, and
+ * {@code leasehold-labels} as {@code host=web-3,process=4711}. Non-ASCII characters, commas and
+ * equals signs within them are percent-encoded.
+ *
+ * <p>A description that is too long is truncated, and never a reason to refuse a lease.
+ */
+public final class HolderHeaders implements ServerInterceptor {
+  private static final Metadata.Key<String> NAME =
+      Metadata.Key.of("leasehold-name", Metadata.ASCII_STRING_MARSHALLER);
+  private static final Metadata.Key<String> LABELS =
+      Metadata.Key.of("leasehold-labels", Metadata.ASCII_STRING_MARSHALLER);
+
+  private static final Context.Key<Description> KEY = Context.key("leasehold-description");
+
+  private static final String GRANT = LeaseGrpc.getLeaseGrantMethod().getFullMethodName();
+
+  /** Returns the description that came with the call being started. */
+  static Description current() {
+    Description description = KEY.get();
+    return description == null ? Description.NONE : description;
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
+    if (!GRANT.equals(call.getMethodDescriptor().getFullMethodName())) {
+      return next.startCall(call, metadata);
+    }
+    String name = metadata.get(NAME);
+    String labels = metadata.get(LABELS);
+    if (name == null && labels == null) {
+      return next.startCall(call, metadata);
+    }
+    return Contexts.interceptCall(
+        Context.current().withValue(KEY, read(name, labels)), call, metadata, next);
+  }
+
+  /** Returns the description that two headers give. */
+  static Description read(@Nullable String name, @Nullable String labels) {
+    TreeMap<String, String> byLabel = new TreeMap<>();
+    if (labels != null) {
+      for (String pair : labels.split(",", -1)) {
+        int equals = pair.indexOf('=');
+        if (equals > 0 && byLabel.size() < Description.LABELS_MAX) {
+          byLabel.put(text(pair.substring(0, equals)), text(pair.substring(equals + 1)));
+        }
+      }
+    }
+    return new Description(name == null ? "" : text(name), byLabel);
+  }
+
+  private static String text(String encoded) {
+    String text = encoded.strip();
+    try {
+      text = URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
+    } catch (IllegalArgumentException e) {
+      // Not encoded: taken as it is.
+    }
+    return text.length() <= Description.LETTERS_MAX
+        ? text
+        : text.substring(0, Description.LETTERS_MAX);
+  }
+}

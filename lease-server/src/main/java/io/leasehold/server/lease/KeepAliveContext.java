@@ -1,0 +1,23 @@
+package io.leasehold.server.lease;
+
+import io.leasehold.core.time.NanoClock;
+import io.leasehold.server.auth.Authenticator;
+import io.leasehold.server.auth.RenewalAuthorizer;
+import io.leasehold.server.call.OpenStreams;
+import io.leasehold.server.call.RequireLeader;
+import io.leasehold.server.call.ResponseHeaders;
+import io.leasehold.server.contact.LastRenewals;
+import io.leasehold.server.metrics.ServerMetrics;
+import io.leasehold.server.route.RequestRouter;
+
+/** Holds the dependencies shared by all LeaseKeepAlive streams of a member. */
+public record KeepAliveContext(
+    RequestRouter router,
+    Authenticator callers,
+    RenewalAuthorizer rights,
+    ResponseHeaders headers,
+    OpenStreams openStreams,
+    RequireLeader requireLeader,
+    LastRenewals lastRenewals,
+    NanoClock clock,
+    ServerMetrics metrics) {}
