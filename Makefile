@@ -17,7 +17,7 @@ help: ## Show this list.
 
 .PHONY: fmt
 fmt: ## Format all sources; fixes a failed format check.
-	$(MVN) -q -P client-tests,services spotless:apply
+	$(MVN) -q -P client-tests,services -pl '!leasehold-bom' spotless:apply
 
 .PHONY: check
 check: ## Run all static checks without tests; includes Error Prone and NullAway on JDK 21 or newer.

@@ -118,7 +118,8 @@ class BackupTest {
     try (BackupReader backup = BackupReader.open(OF_ETCD, true)) {
       assertThat(backup.isOfEtcd()).isTrue();
       assertThat(backup.savedMillis()).isEqualTo(Files.getLastModifiedTime(OF_ETCD).toMillis());
-      assertThat(backup.summary()).isEqualTo(new StateSource.Summary(0, 12, 0, ClusterVersion.NONE));
+      assertThat(backup.summary())
+          .isEqualTo(new StateSource.Summary(0, 12, 0, ClusterVersion.NONE));
       List<LeaseRecord> leases = new ArrayList<>();
       backup.forEachRecord(
           (key, value) -> {

@@ -456,7 +456,7 @@ public final class LeaseholdCluster
 
   /** Wakes the lessor, which keeps reading the clock while it advances. */
   private static void wakeUp(Lessor lessor) {
-    lessor.whenSettled(NO_LEASE, () -> {});
+    lessor.whenRevokeDecided(NO_LEASE, () -> {});
   }
 
   /** Waits until all leases due by that time are gone on every member. */

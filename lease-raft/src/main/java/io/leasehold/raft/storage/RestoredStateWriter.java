@@ -145,13 +145,11 @@ public final class RestoredStateWriter {
     long revision = summary.revision();
     put(
         KeyCodec.numbersKey(),
-        KeyCodec.numbers(
-            new Numbers(revision, revision, summary.keysHash(), EndedLeases.NONE)));
+        KeyCodec.numbers(new Numbers(revision, revision, summary.keysHash(), EndedLeases.NONE)));
     put(KeyCodec.purgedKey(), KeyCodec.purged(new Purged(revision, revision + 1, 0)));
     put(
         StateCodec.clusterVersionKey(),
-        StateCodec.clusterVersion(
-            Math.max(summary.clusterVersion(), ClusterVersion.REQUEST_IDS)));
+        StateCodec.clusterVersion(Math.max(summary.clusterVersion(), ClusterVersion.REQUEST_IDS)));
     put(StateCodec.restorationKey(), StateCodec.restoration(restoration));
     put(StateCodec.appliedKey(), StateCodec.applied(index, term));
     commit();
