@@ -1,13 +1,13 @@
 import io.leasehold.core.command.Alarm;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LeaseIds;
+import io.leasehold.core.command.Millis;
 import io.leasehold.core.command.Outcome;
-import io.leasehold.core.command.RemainingTimes;
 import io.leasehold.core.command.RevokeCause;
-import io.leasehold.core.key.ByteArray;
-import io.leasehold.core.key.KeyBounds;
-import io.leasehold.core.key.Transaction;
+import io.leasehold.core.key.Bytes;
+import io.leasehold.core.key.KeyRange;
 import io.leasehold.core.key.TxnOp;
+import io.leasehold.core.key.Txn;
 import io.leasehold.raft.Replica;
 import io.leasehold.raft.cluster.Await;
 import io.leasehold.raft.cluster.LocalCluster;
@@ -63,8 +63,8 @@ public final class ReleasedData {
   }
 
   /**
-   * Writes one sample of each kind of data that a member stores. The test expects these samples.
-   */
+ * Writes one sample of each kind of data that a member stores. The test expects these samples.
+ */
   private static void fill(LocalCluster cluster) {
     for (long leaseId : new long[] {1, 2, 3, 4, -5}) {
       expect(cluster, new Command.Grant(leaseId, DAY_MILLIS), Outcome.Granted.class);
@@ -78,8 +78,8 @@ public final class ReleasedData {
     Command revoke = new Command.Revoke(LeaseIds.of(4), RevokeCause.REQUESTED, Command.NOT_FENCED);
     expect(cluster, revoke, Outcome.Revoked.class);
     put(cluster, "deleted", "d", 0);
-    TxnOp delete = new TxnOp.DeleteRange(KeyBounds.single(ByteArray.utf8("deleted")), false);
-    expect(cluster, new Command.Transact(Transaction.of(delete)), Outcome.Transacted.class);
+    TxnOp delete = new TxnOp.DeleteRange(KeyRange.single(Bytes.utf8("deleted")), false);
+    expect(cluster, new Command.Transact(Txn.of(delete)), Outcome.Transacted.class);
     expect(cluster, new Command.Compact(10), Outcome.Compacted.class);
     checkpoint(cluster, 2, 40_000_000, 0);
     checkpoint(cluster, 3, 50_000_000, 1_000_000);
@@ -87,9 +87,8 @@ public final class ReleasedData {
   }
 
   private static void put(LocalCluster cluster, String key, String value, long leaseId) {
-    TxnOp put =
-        new TxnOp.Put(ByteArray.utf8(key), ByteArray.utf8(value), leaseId, false, false, false);
-    expect(cluster, new Command.Transact(Transaction.of(put)), Outcome.Transacted.class);
+    TxnOp put = new TxnOp.Put(Bytes.utf8(key), Bytes.utf8(value), leaseId, false, false, false);
+    expect(cluster, new Command.Transact(Txn.of(put)), Outcome.Transacted.class);
   }
 
   private static void checkpoint(
@@ -97,8 +96,7 @@ public final class ReleasedData {
     long term = cluster.replica(cluster.awaitLeader()).leadership().term();
     expect(
         cluster,
-        new Command.Checkpoint(
-            LeaseIds.of(leaseId), RemainingTimes.of(remainingMillis), timeMillis, term),
+        new Command.Checkpoint(LeaseIds.of(leaseId), Millis.of(remainingMillis), timeMillis, term),
         Outcome.Checkpointed.class);
   }
 
