@@ -46,6 +46,19 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- The same for the launcher, which trains the archive that members start from. -->
+    <dependency>
+      <groupId>io.leasehold</groupId>
+      <artifactId>lease-launcher</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Starts members as processes. -->
     <dependency>
       <groupId>io.leasehold</groupId>

@@ -43,6 +43,19 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- The same for the launcher, which trains the archive that members start from. -->
+    <dependency>
+      <groupId>io.leasehold</groupId>
+      <artifactId>lease-launcher</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty-shaded</artifactId>

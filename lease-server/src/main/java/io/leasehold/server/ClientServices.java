@@ -32,7 +32,7 @@ import io.leasehold.server.insight.MemberInsightService;
 import io.leasehold.server.keys.KeyReads;
 import io.leasehold.server.keys.KvService;
 import io.leasehold.server.keys.ReadMemory;
-import io.leasehold.server.lease.HolderHeaders;
+import io.leasehold.server.lease.HolderInterceptor;
 import io.leasehold.server.lease.KeepAliveContext;
 import io.leasehold.server.lease.KeepAliveFrames;
 import io.leasehold.server.lease.LeaseService;
@@ -302,7 +302,7 @@ final class ClientServices {
 
   /** Returns the interceptors of all calls; the last runs first. */
   List<ServerInterceptor> interceptors() {
-    return List.of(keepAlives.requireLeader(), new HolderHeaders(), auth.interceptor());
+    return List.of(keepAlives.requireLeader(), new HolderInterceptor(), auth.interceptor());
   }
 
   /** Prepares a new HTTP/2 connection before it reads anything. */

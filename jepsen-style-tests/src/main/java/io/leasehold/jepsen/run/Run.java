@@ -198,7 +198,7 @@ final class Run {
     MemberReading reading =
         isOurs ? MemberReading.ofLeasehold(cluster, clock) : MemberReading.plain(cluster, clock);
     try (Recorder recorder = new Recorder(directory.resolve(HISTORY));
-        RepeatingTask stalls = StallDetector.start(clock, recorder);
+        RepeatingTask stalls = RunnerStallMonitor.start(clock, recorder);
         Connections connections = new Connections(cluster);
         MemberPoll poll = new MemberPoll(cluster, reading, POLL_INTERVAL, recorder);
         WorkloadContext context =

@@ -90,7 +90,7 @@ final class AtRiskLeases {
     for (long leaseId : leaseIds) {
       Lease lease = replica.leases().get(leaseId);
       if (lease != null) {
-        HeldKey held = new HeldKey(leaseId, lease.holder(), HeldKey.NO_KEY);
+        LeaseHold held = new LeaseHold(leaseId, lease.holder(), LeaseHold.NO_KEY);
         if (visibility.isVisible(held)) {
           events.add(
               Event.newBuilder()

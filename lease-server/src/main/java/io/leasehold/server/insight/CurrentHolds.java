@@ -22,7 +22,7 @@ final class CurrentHolds {
   /** Maximum keys scanned for one name. */
   private static final int VISITED_MAX = 10_000;
 
-  private static final Comparator<HeldKey> BY_TOKEN = Comparator.comparingLong(HeldKey::token);
+  private static final Comparator<LeaseHold> BY_TOKEN = Comparator.comparingLong(LeaseHold::token);
 
   private final LeaseTable leases;
 
@@ -31,8 +31,8 @@ final class CurrentHolds {
   }
 
   /** Returns the holders and waiters of a name, in queue order. */
-  List<HeldKey> ofName(KeyReading view, ByteArray name, Predicate<HeldKey> isVisible) {
-    List<HeldKey> found = new ArrayList<>();
+  List<LeaseHold> ofName(KeyReading view, ByteArray name, Predicate<LeaseHold> isVisible) {
+    List<LeaseHold> found = new ArrayList<>();
     VersionedKeyValue self = view.get(name, view.revision());
     if (self != null && self.leaseId() != 0) {
       found.add(held(self));
@@ -45,7 +45,7 @@ final class CurrentHolds {
         view.revision(),
         keyValue -> {
           if (keyValue.leaseId() != 0) {
-            HeldKey held = held(keyValue);
+            LeaseHold held = held(keyValue);
             if (roleOf(held).name().equals(name)) {
               found.add(held);
             }
@@ -58,21 +58,21 @@ final class CurrentHolds {
   }
 
   /** Returns the keys of a lease, or the lease itself if it has none. */
-  List<HeldKey> ofLease(KeyReading view, Lease lease, int most) {
-    List<HeldKey> found = new ArrayList<>();
+  List<LeaseHold> ofLease(KeyReading view, Lease lease, int most) {
+    List<LeaseHold> found = new ArrayList<>();
     view.forEachAttachment(
         lease.id(),
         attachment -> {
-          found.add(new HeldKey(lease.id(), lease.holder(), attachment));
+          found.add(new LeaseHold(lease.id(), lease.holder(), attachment));
           return found.size() < most;
         });
     if (found.isEmpty()) {
-      found.add(new HeldKey(lease.id(), lease.holder(), HeldKey.NO_KEY));
+      found.add(new LeaseHold(lease.id(), lease.holder(), LeaseHold.NO_KEY));
     }
     return found;
   }
 
-  static KeyRole roleOf(HeldKey held) {
+  static KeyRole roleOf(LeaseHold held) {
     return KeyRole.of(held.key().key(), held.leaseId(), held.key().value());
   }
 
@@ -81,13 +81,13 @@ final class CurrentHolds {
     return lease == null ? Holder.UNKNOWN : lease.holder();
   }
 
-  private HeldKey held(VersionedKeyValue keyValue) {
-    return new HeldKey(
+  private LeaseHold held(VersionedKeyValue keyValue) {
+    return new LeaseHold(
         keyValue.leaseId(), holderOf(keyValue.leaseId()), Attachment.of(keyValue, 0));
   }
 
   /** Returns the hold with its start time, if recorded. */
-  static HeldKey withTime(KeyReading view, HeldKey held) {
+  static LeaseHold withTime(KeyReading view, LeaseHold held) {
     Attachment[] found = {held.key()};
     int[] left = {VISITED_MAX};
     view.forEachAttachment(
@@ -102,6 +102,6 @@ final class CurrentHolds {
           }
           return !isIt && --left[0] > 0;
         });
-    return new HeldKey(held.leaseId(), held.holder(), found[0]);
+    return new LeaseHold(held.leaseId(), held.holder(), found[0]);
   }
 }

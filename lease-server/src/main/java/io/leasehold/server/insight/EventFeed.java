@@ -69,16 +69,16 @@ final class EventFeed {
       List<Event> events) {
     ClusterEvent event = timed.event();
     if (event instanceof ClusterEvent.LeaseGranted granted) {
-      HeldKey held = new HeldKey(granted.leaseId(), granted.holder(), HeldKey.NO_KEY);
+      LeaseHold held = new LeaseHold(granted.leaseId(), granted.holder(), LeaseHold.NO_KEY);
       addLease(begin(timed, Event.Type.LEASE_GRANTED), held, visibility, events);
     } else if (event instanceof ClusterEvent.LeaseEnded end) {
       Event.Type type =
           end.cause() == EndCause.EXPIRED ? Event.Type.LEASE_EXPIRED : Event.Type.LEASE_REVOKED;
-      HeldKey held =
-          new HeldKey(
+      LeaseHold held =
+          new LeaseHold(
               end.leaseId(),
               end.holder(),
-              end.keys().isEmpty() ? HeldKey.NO_KEY : end.keys().get(0));
+              end.keys().isEmpty() ? LeaseHold.NO_KEY : end.keys().get(0));
       Event.Builder message = ended(begin(timed, type), end.cause(), end.by());
       addLease(message, held, visibility, events);
     } else if (event instanceof ClusterEvent.LeaderChanged changed) {
@@ -102,7 +102,7 @@ final class EventFeed {
   }
 
   private void addLease(
-      Event.Builder message, HeldKey held, Visibility visibility, List<Event> events) {
+      Event.Builder message, LeaseHold held, Visibility visibility, List<Event> events) {
     if (visibility.isVisible(held) || visibility.isOwn(held.holder())) {
       events.add(message.setHold(messages.hold(held, NOTHING_SEEN)).build());
     }
@@ -110,9 +110,9 @@ final class EventFeed {
 
   private void addChange(
       TimedEvent timed, QueueEvents.Change change, Visibility visibility, List<Event> events) {
-    HeldKey former = change.former();
-    HeldKey now = change.now();
-    HeldKey any = now == null ? former : now;
+    LeaseHold former = change.former();
+    LeaseHold now = change.now();
+    LeaseHold any = now == null ? former : now;
     if (any == null || !visibility.isVisible(any)) {
       return;
     }

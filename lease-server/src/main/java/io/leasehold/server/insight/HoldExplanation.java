@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 record HoldExplanation(
     String subject,
     HoldKind kind,
-    List<HeldKey> holds,
-    List<HeldKey.End> ends,
+    List<LeaseHold> holds,
+    List<LeaseHold.End> ends,
     ClusterLastRenewals seen,
     long remainingMillis,
     long nowMillis,
@@ -54,7 +54,7 @@ record HoldExplanation(
   }
 
   private String now() {
-    HeldKey first = holds.get(0);
+    LeaseHold first = holds.get(0);
     StringBuilder text = new StringBuilder();
     long since = heldSince();
     text.append(first.name()).append(" holds it");
@@ -102,7 +102,7 @@ record HoldExplanation(
         : since;
   }
 
-  private String end(HeldKey.End end) {
+  private String end(LeaseHold.End end) {
     String name = end.held().name();
     ClusterLastRenewals.Contact contact = seen.latest().get(end.held().leaseId());
     String at = time(end.millis());
@@ -165,7 +165,7 @@ record HoldExplanation(
     };
   }
 
-  private static String by(HeldKey.End end) {
+  private static String by(LeaseHold.End end) {
     String user = end.by().user();
     String address = end.by().address();
     if (user.isEmpty() && address.isEmpty()) {
@@ -175,11 +175,11 @@ record HoldExplanation(
   }
 
   /** Describes the next holder, and how soon it took over. */
-  private String successor(HeldKey.End end) {
+  private String successor(LeaseHold.End end) {
     if (!isQueue() || holds.isEmpty()) {
       return ".";
     }
-    HeldKey next = holds.get(0);
+    LeaseHold next = holds.get(0);
     long since = next.key().sinceMillis();
     if (since == 0) {
       return ", and " + next.name() + " has it now.";

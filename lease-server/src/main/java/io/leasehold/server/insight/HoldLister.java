@@ -35,7 +35,7 @@ final class HoldLister {
   /** Maximum holds reported per name. */
   private static final int HOLDS_MAX = 20;
 
-  private static final Comparator<HeldKey> BY_TOKEN = Comparator.comparingLong(HeldKey::token);
+  private static final Comparator<LeaseHold> BY_TOKEN = Comparator.comparingLong(LeaseHold::token);
   private static final ClusterLastRenewals NOTHING_SEEN =
       new ClusterLastRenewals(Map.of(), List.of());
 
@@ -53,7 +53,7 @@ final class HoldLister {
     private final HoldKind kind;
 
     /** The first entries of the queue; at most twice as many as are reported. */
-    private final List<HeldKey> holds = new ArrayList<>();
+    private final List<LeaseHold> holds = new ArrayList<>();
 
     private int count;
 
@@ -62,7 +62,7 @@ final class HoldLister {
     }
 
     /** Groups all holds of a name, in queue order. */
-    static Group of(KeyReading view, List<HeldKey> holds) {
+    static Group of(KeyReading view, List<LeaseHold> holds) {
       Group group = new Group(CurrentHolds.roleOf(holds.get(0)).kind());
       group.count = holds.size();
       holds.stream()
@@ -71,7 +71,7 @@ final class HoldLister {
       return group;
     }
 
-    void add(HeldKey held) {
+    void add(LeaseHold held) {
       count++;
       holds.add(held);
       if (holds.size() > 2 * HOLDS_MAX) {
@@ -153,7 +153,7 @@ final class HoldLister {
     Map<ByteArray, Group> page = new HashMap<>();
     Set<ByteArray> incomplete = new HashSet<>();
     for (ByteArray name : names.subList(0, Math.min(limit, names.size()))) {
-      List<HeldKey> holds =
+      List<LeaseHold> holds =
           present.ofName(
               view,
               name,
@@ -180,10 +180,10 @@ final class HoldLister {
       Visibility visibility,
       HoldsRequest request,
       Predicate<ByteArray> isOnPage,
-      BiConsumer<KeyRole, HeldKey> visitor) {
+      BiConsumer<KeyRole, LeaseHold> visitor) {
     view.forEachAttachment(
         (leaseId, attachment) -> {
-          HeldKey held = new HeldKey(leaseId, present.holderOf(leaseId), attachment);
+          LeaseHold held = new LeaseHold(leaseId, present.holderOf(leaseId), attachment);
           KeyRole role = CurrentHolds.roleOf(held);
           if (isOnPage.test(role.name()) && isWanted(role, request) && visibility.isVisible(held)) {
             visitor.accept(role, held);
@@ -192,7 +192,7 @@ final class HoldLister {
         });
   }
 
-  private static void add(KeyReading view, KeyRole role, HeldKey held, Map<ByteArray, Group> page) {
+  private static void add(KeyReading view, KeyRole role, LeaseHold held, Map<ByteArray, Group> page) {
     page.computeIfAbsent(role.name(), name -> new Group(role.kind())).add(withToken(view, held));
   }
 
@@ -221,12 +221,12 @@ final class HoldLister {
   }
 
   /** Keys that were attached before cluster version 3 have no record: they are read. */
-  private static HeldKey withToken(KeyReading view, HeldKey held) {
+  private static LeaseHold withToken(KeyReading view, LeaseHold held) {
     if (held.key().isDescribed()) {
       return held;
     }
     VersionedKeyValue now = view.get(held.key().key(), view.revision());
-    return now == null ? held : new HeldKey(held.leaseId(), held.holder(), Attachment.of(now, 0));
+    return now == null ? held : new LeaseHold(held.leaseId(), held.holder(), Attachment.of(now, 0));
   }
 
   private HoldsResponse.Group message(ByteArray name, Group group) {

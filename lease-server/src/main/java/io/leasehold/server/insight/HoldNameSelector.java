@@ -57,7 +57,7 @@ final class HoldNameSelector {
     }
   }
 
-  void add(KeyRole role, HeldKey held) {
+  void add(KeyRole role, LeaseHold held) {
     Tally tally = tallies.get(role.name());
     if (tally == null) {
       if (tallies.size() >= NAMES_MAX) {
@@ -70,7 +70,7 @@ final class HoldNameSelector {
     tally.isFound |= isFound(role, held);
   }
 
-  private boolean isFound(KeyRole role, HeldKey held) {
+  private boolean isFound(KeyRole role, LeaseHold held) {
     Holder holder = held.holder();
     Description description = holder.description();
     return search.isEmpty()

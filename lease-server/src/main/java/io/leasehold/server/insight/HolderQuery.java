@@ -52,9 +52,9 @@ final class HolderQuery {
   }
 
   /** The current queue and the past holders, as found on this member. */
-  private record Found(HoldKind kind, List<HeldKey> queue, List<HeldKey.End> ends) {
+  private record Found(HoldKind kind, List<LeaseHold> queue, List<LeaseHold.End> ends) {
     /** Returns the part of the queue that is sent. */
-    List<HeldKey> holds() {
+    List<LeaseHold> holds() {
       return queue.subList(0, Math.min(queue.size(), HOLDS_MAX));
     }
   }
@@ -74,7 +74,7 @@ final class HolderQuery {
       Consumer<WhyResponse.Builder> done) {
     Found found = find(view, visibility, subject);
     Set<Long> leaseIds = new LinkedHashSet<>();
-    Stream.concat(found.holds().stream(), found.ends().stream().map(HeldKey.End::held))
+    Stream.concat(found.holds().stream(), found.ends().stream().map(LeaseHold.End::held))
         .forEach(held -> leaseIds.add(held.leaseId()));
     contacts.ask(
         leaseIds,
@@ -110,7 +110,7 @@ final class HolderQuery {
                 }));
   }
 
-  private void remaining(List<HeldKey> holds, Consumer<Long> done) {
+  private void remaining(List<LeaseHold> holds, Consumer<Long> done) {
     if (holds.isEmpty() || !router.knowsLeader()) {
       done.accept(-1L);
       return;
@@ -122,9 +122,9 @@ final class HolderQuery {
 
   private Found find(KeyReading view, Visibility visibility, String subject) {
     ByteArray name = ByteArray.utf8(subject);
-    List<HeldKey> holds =
+    List<LeaseHold> holds =
         name.isEmpty() ? List.of() : present.ofName(view, name, visibility::isVisible);
-    List<HeldKey.End> ends =
+    List<LeaseHold.End> ends =
         past.find(
             held ->
                 (held.key().key().equals(name) || CurrentHolds.roleOf(held).name().equals(name))
@@ -132,10 +132,10 @@ final class HolderQuery {
                     && visibility.isVisible(held),
             ENDS_READ_MAX);
     Long leaseId = leaseId(subject);
-    HeldKey example =
+    LeaseHold example =
         Stream.concat(
                 holds.stream(),
-                ends.stream().filter(end -> !end.isRestore()).map(HeldKey.End::held))
+                ends.stream().filter(end -> !end.isRestore()).map(LeaseHold.End::held))
             .findFirst()
             .orElse(null);
     if (example == null && leaseId != null) {
@@ -143,21 +143,21 @@ final class HolderQuery {
     }
     HoldKind kind =
         example == null ? HoldKind.HOLD_KIND_UNSPECIFIED : CurrentHolds.roleOf(example).kind();
-    List<HeldKey> queue = new ArrayList<>(holds);
+    List<LeaseHold> queue = new ArrayList<>(holds);
     queue
         .subList(0, Math.min(queue.size(), HOLDS_MAX))
         .replaceAll(held -> CurrentHolds.withTime(view, held));
-    List<HeldKey.End> former =
+    List<LeaseHold.End> former =
         QueueOrder.formerHolders(kind, queue, withoutHarmlessRestores(queue, ends));
     return new Found(kind, queue, former.stream().limit(ENDS_MAX).toList());
   }
 
   /** Omits restores that the next holder survived. */
-  private static List<HeldKey.End> withoutHarmlessRestores(
-      List<HeldKey> holds, List<HeldKey.End> ends) {
-    List<HeldKey.End> told = new ArrayList<>();
-    HeldKey next = holds.isEmpty() ? null : holds.get(0);
-    for (HeldKey.End end : ends) {
+  private static List<LeaseHold.End> withoutHarmlessRestores(
+      List<LeaseHold> holds, List<LeaseHold.End> ends) {
+    List<LeaseHold.End> told = new ArrayList<>();
+    LeaseHold next = holds.isEmpty() ? null : holds.get(0);
+    for (LeaseHold.End end : ends) {
       if (!end.isRestore() || next == null || next.key().sinceMillis() > end.millis()) {
         told.add(end);
         next = end.held();
@@ -168,15 +168,15 @@ final class HolderQuery {
 
   private Found findLease(KeyReading view, Visibility visibility, long leaseId) {
     Lease lease = leases.get(leaseId);
-    List<HeldKey> holds =
+    List<LeaseHold> holds =
         lease == null
             ? List.of()
             : present.ofLease(view, lease, HOLDS_MAX).stream()
                 .filter(visibility::isVisible)
                 .toList();
-    List<HeldKey.End> ends =
+    List<LeaseHold.End> ends =
         past.find(held -> held.leaseId() == leaseId && visibility.isVisible(held), ENDS_MAX);
-    List<HeldKey.End> own = ends.stream().filter(end -> !end.isRestore()).toList();
+    List<LeaseHold.End> own = ends.stream().filter(end -> !end.isRestore()).toList();
     // It may have been granted after the backup, from which the cluster was restored later.
     boolean mayBeLost = lease == null && own.isEmpty();
     return new Found(

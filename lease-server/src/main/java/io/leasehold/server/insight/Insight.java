@@ -189,12 +189,12 @@ public final class Insight {
     for (int i = 0; i < found.getLeaseIdsCount(); i++) {
       Lease lease = replica.leases().get(found.getLeaseIds(i));
       if (lease != null
-          && visibility.isVisible(new HeldKey(lease.id(), lease.holder(), HeldKey.NO_KEY))) {
+          && visibility.isVisible(new LeaseHold(lease.id(), lease.holder(), LeaseHold.NO_KEY))) {
         response.addLeases(
             EndingLease.newBuilder()
                 .setLeaseId(lease.id())
                 .setHolder(InsightMessages.holder(lease.holder()))
-                .setDisplayName(new HeldKey(lease.id(), lease.holder(), HeldKey.NO_KEY).name())
+                .setDisplayName(new LeaseHold(lease.id(), lease.holder(), LeaseHold.NO_KEY).name())
                 .setTtlMillis(lease.ttlMillis())
                 .setRemainingMillis(found.getRemainingMillis(i)));
       }

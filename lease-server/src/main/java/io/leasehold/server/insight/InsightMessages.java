@@ -22,7 +22,7 @@ final class InsightMessages {
     this.leases = leases;
   }
 
-  Hold hold(HeldKey held, ClusterLastRenewals seen) {
+  Hold hold(LeaseHold held, ClusterLastRenewals seen) {
     Hold.Builder hold =
         Hold.newBuilder()
             .setKey(KeyMessages.field(held.key().key()))
@@ -40,7 +40,7 @@ final class InsightMessages {
     return contact == null ? hold.build() : hold.setLastRenewal(renewal(contact)).build();
   }
 
-  End end(HeldKey.End end, ClusterLastRenewals seen) {
+  End end(LeaseHold.End end, ClusterLastRenewals seen) {
     return End.newBuilder()
         .setHold(hold(end.held(), seen))
         .setCause(cause(end.cause()))

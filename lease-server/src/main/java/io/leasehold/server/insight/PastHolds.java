@@ -37,9 +37,9 @@ final class PastHolds {
    *
    * @param most maximum number of results
    */
-  List<HeldKey.End> find(Predicate<HeldKey> isWanted, int most) {
+  List<LeaseHold.End> find(Predicate<LeaseHold> isWanted, int most) {
     // Events move to an earlier record when the log is reduced, and may then be read twice.
-    Set<HeldKey.End> found = new LinkedHashSet<>();
+    Set<LeaseHold.End> found = new LinkedHashSet<>();
     newestFirst(
         event -> {
           addEnds(event, isWanted, found);
@@ -58,9 +58,9 @@ final class PastHolds {
     Map<ByteArray, Long> times = new HashMap<>();
     newestFirst(
         event -> {
-          List<HeldKey.End> ends = new ArrayList<>();
+          List<LeaseHold.End> ends = new ArrayList<>();
           addEnds(event, held -> true, ends);
-          for (HeldKey.End end : ends) {
+          for (LeaseHold.End end : ends) {
             ByteArray name = CurrentHolds.roleOf(end.held()).name();
             if (end.held().token() < tokens.getOrDefault(name, 0L)) {
               times.putIfAbsent(name, end.millis());
@@ -89,24 +89,24 @@ final class PastHolds {
   }
 
   private static void addEnds(
-      TimedEvent timed, Predicate<HeldKey> isWanted, Collection<HeldKey.End> found) {
+      TimedEvent timed, Predicate<LeaseHold> isWanted, Collection<LeaseHold.End> found) {
     if (timed.event() instanceof ClusterEvent.LeaseEnded end) {
-      List<Attachment> keys = end.keys().isEmpty() ? List.of(HeldKey.NO_KEY) : end.keys();
+      List<Attachment> keys = end.keys().isEmpty() ? List.of(LeaseHold.NO_KEY) : end.keys();
       for (Attachment key : keys) {
-        HeldKey held = new HeldKey(end.leaseId(), end.holder(), key);
+        LeaseHold held = new LeaseHold(end.leaseId(), end.holder(), key);
         if (isWanted.test(held)) {
-          found.add(new HeldKey.End(held, end.cause(), end.by(), timed.timeMillis()));
+          found.add(new LeaseHold.End(held, end.cause(), end.by(), timed.timeMillis()));
         }
       }
     } else if (timed.event() instanceof ClusterEvent.KeyDetached lost) {
-      HeldKey held = new HeldKey(lost.leaseId(), lost.holder(), lost.key());
+      LeaseHold held = new LeaseHold(lost.leaseId(), lost.holder(), lost.key());
       if (isWanted.test(held)) {
-        found.add(new HeldKey.End(held, lost.cause(), lost.by(), timed.timeMillis()));
+        found.add(new LeaseHold.End(held, lost.cause(), lost.by(), timed.timeMillis()));
       }
     } else if (timed.event() instanceof ClusterEvent.StateRestored) {
       found.add(
-          new HeldKey.End(
-              HeldKey.UNKNOWN, EndCause.RESTORED, ClientIdentity.NONE, timed.timeMillis()));
+          new LeaseHold.End(
+              LeaseHold.UNKNOWN, EndCause.RESTORED, ClientIdentity.NONE, timed.timeMillis()));
     }
   }
 }

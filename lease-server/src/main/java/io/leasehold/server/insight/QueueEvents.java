@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
 final class QueueEvents {
 
   /** An event's effect on the head of a queue: both null if none. */
-  record Change(ByteArray name, @Nullable HeldKey former, @Nullable HeldKey now) {}
+  record Change(ByteArray name, @Nullable LeaseHold former, @Nullable LeaseHold now) {}
 
   private final KeyReading view;
   private final CurrentHolds present;
-  private final Map<ByteArray, NavigableMap<Long, HeldKey>> queues = new HashMap<>();
+  private final Map<ByteArray, NavigableMap<Long, LeaseHold>> queues = new HashMap<>();
 
   /**
    * @param view the keys after the last of the events
@@ -38,14 +38,14 @@ final class QueueEvents {
     this.present = present;
     for (int i = events.size() - 1; i >= 0; i--) {
       ClusterEvent event = events.get(i).event();
-      for (HeldKey held : ended(event)) {
-        NavigableMap<Long, HeldKey> queue = queueOf(held);
+      for (LeaseHold held : ended(event)) {
+        NavigableMap<Long, LeaseHold> queue = queueOf(held);
         if (queue != null) {
           queue.put(held.token(), held);
         }
       }
-      HeldKey taken = taken(event);
-      NavigableMap<Long, HeldKey> queue = taken == null ? null : queueOf(taken);
+      LeaseHold taken = taken(event);
+      NavigableMap<Long, LeaseHold> queue = taken == null ? null : queueOf(taken);
       if (taken != null && queue != null) {
         queue.remove(taken.token());
       }
@@ -53,14 +53,14 @@ final class QueueEvents {
   }
 
   /** Returns the queue that a key belongs to; null if none. */
-  private @Nullable NavigableMap<Long, HeldKey> queueOf(HeldKey held) {
+  private @Nullable NavigableMap<Long, LeaseHold> queueOf(LeaseHold held) {
     KeyRole role = CurrentHolds.roleOf(held);
     if (!role.isQueue() || held.token() == 0) {
       return null;
     }
-    NavigableMap<Long, HeldKey> known = queues.get(role.name());
+    NavigableMap<Long, LeaseHold> known = queues.get(role.name());
     if (known == null) {
-      NavigableMap<Long, HeldKey> read = new TreeMap<>();
+      NavigableMap<Long, LeaseHold> read = new TreeMap<>();
       present.ofName(view, role.name(), any -> true).forEach(one -> read.put(one.token(), one));
       queues.put(role.name(), read);
       return read;
@@ -71,18 +71,18 @@ final class QueueEvents {
   /** Replays an event of the batch. Call in order. */
   List<Change> redo(ClusterEvent event) {
     List<Change> changes = new ArrayList<>();
-    for (HeldKey held : ended(event)) {
-      NavigableMap<Long, HeldKey> queue = queueOf(held);
+    for (LeaseHold held : ended(event)) {
+      NavigableMap<Long, LeaseHold> queue = queueOf(held);
       if (queue != null && !queue.isEmpty() && queue.firstKey() == held.token()) {
         queue.remove(held.token());
-        HeldKey next = queue.isEmpty() ? null : queue.firstEntry().getValue();
+        LeaseHold next = queue.isEmpty() ? null : queue.firstEntry().getValue();
         changes.add(new Change(CurrentHolds.roleOf(held).name(), held, next));
       } else if (queue != null) {
         queue.remove(held.token());
       }
     }
-    HeldKey taken = taken(event);
-    NavigableMap<Long, HeldKey> queue = taken == null ? null : queueOf(taken);
+    LeaseHold taken = taken(event);
+    NavigableMap<Long, LeaseHold> queue = taken == null ? null : queueOf(taken);
     if (taken != null && queue != null) {
       queue.put(taken.token(), taken);
       if (queue.firstKey() == taken.token()) {
@@ -92,21 +92,21 @@ final class QueueEvents {
     return changes;
   }
 
-  private static List<HeldKey> ended(ClusterEvent event) {
-    List<HeldKey> ended = new ArrayList<>();
+  private static List<LeaseHold> ended(ClusterEvent event) {
+    List<LeaseHold> ended = new ArrayList<>();
     if (event instanceof ClusterEvent.LeaseEnded end) {
       for (Attachment key : end.keys()) {
-        ended.add(new HeldKey(end.leaseId(), end.holder(), key));
+        ended.add(new LeaseHold(end.leaseId(), end.holder(), key));
       }
     } else if (event instanceof ClusterEvent.KeyDetached lost) {
-      ended.add(new HeldKey(lost.leaseId(), lost.holder(), lost.key()));
+      ended.add(new LeaseHold(lost.leaseId(), lost.holder(), lost.key()));
     }
     return ended;
   }
 
-  private static @Nullable HeldKey taken(ClusterEvent event) {
+  private static @Nullable LeaseHold taken(ClusterEvent event) {
     return event instanceof ClusterEvent.KeyAttached attached
-        ? new HeldKey(attached.leaseId(), attached.holder(), attached.key())
+        ? new LeaseHold(attached.leaseId(), attached.holder(), attached.key())
         : null;
   }
 }

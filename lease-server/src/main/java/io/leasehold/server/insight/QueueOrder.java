@@ -12,7 +12,7 @@ final class QueueOrder {
   private QueueOrder() {}
 
   /** Returns how many entries at the end of a queue wait; 0 for a kind that has no known order. */
-  static int waiting(HoldKind kind, List<HeldKey> queue) {
+  static int waiting(HoldKind kind, List<LeaseHold> queue) {
     long sharing = queue.stream().takeWhile(held -> !isExclusive(kind, held)).count();
     return (int) Math.max(0, queue.size() - Math.max(1, sharing));
   }
@@ -22,17 +22,17 @@ final class QueueOrder {
    *
    * @param ends the newest first
    */
-  static List<HeldKey.End> formerHolders(
-      HoldKind kind, List<HeldKey> queue, List<HeldKey.End> ends) {
+  static List<LeaseHold.End> formerHolders(
+      HoldKind kind, List<LeaseHold> queue, List<LeaseHold.End> ends) {
     long oldest = queue.isEmpty() ? Long.MAX_VALUE : queue.get(0).token();
     long oldestExclusive =
         queue.stream()
             .filter(held -> isExclusive(kind, held))
-            .mapToLong(HeldKey::token)
+            .mapToLong(LeaseHold::token)
             .findFirst()
             .orElse(Long.MAX_VALUE);
-    List<HeldKey.End> holders = new ArrayList<>();
-    for (HeldKey.End end : ends) {
+    List<LeaseHold.End> holders = new ArrayList<>();
+    for (LeaseHold.End end : ends) {
       long token = end.held().token();
       if (token == 0) {
         holders.add(end);
@@ -48,7 +48,7 @@ final class QueueOrder {
     return holders;
   }
 
-  private static boolean isExclusive(HoldKind kind, HeldKey held) {
+  private static boolean isExclusive(HoldKind kind, LeaseHold held) {
     return KeyRole.isQueue(kind)
         || (kind == HoldKind.READ_WRITE_LOCK && KeyRole.isOfWriter(held.key().key()));
   }

@@ -13,7 +13,7 @@ import java.util.List;
  * thread.
  */
 record Visibility(AccessChecker access, Caller caller) {
-  boolean isVisible(HeldKey held) {
+  boolean isVisible(LeaseHold held) {
     if (!access.isOn() || isAdmin()) {
       return true;
     }

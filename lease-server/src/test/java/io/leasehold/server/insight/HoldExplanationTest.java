@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Test;
 
 final class HoldExplanationTest {
   private static final long NIGHT = Instant.parse("2026-12-24T02:14:00Z").toEpochMilli();
-  private static final HeldKey WEB_1 = held(1, "web-1", 9, NIGHT - 60_000);
-  private static final HeldKey WEB_3 = held(3, "web-3", 5, NIGHT - 90_000);
+  private static final LeaseHold WEB_1 = held(1, "web-1", 9, NIGHT - 60_000);
+  private static final LeaseHold WEB_3 = held(3, "web-3", 5, NIGHT - 90_000);
 
-  private static HeldKey held(long leaseId, String name, long token, long sinceMillis) {
+  private static LeaseHold held(long leaseId, String name, long token, long sinceMillis) {
     Holder holder =
         new Holder("", User.NO_ID, "10.0.0." + leaseId, new Description(name, new TreeMap<>()));
-    return new HeldKey(
+    return new LeaseHold(
         leaseId,
         holder,
         new Attachment(ByteArray.utf8("nightly/" + leaseId), token, sinceMillis, ByteArray.EMPTY));
@@ -45,7 +45,7 @@ final class HoldExplanationTest {
         Map.of(3L, new ClusterLastRenewals.Contact("n2", record)), List.of());
   }
 
-  private static String text(List<HeldKey> holds, HeldKey.End end, ClusterLastRenewals seen) {
+  private static String text(List<LeaseHold> holds, LeaseHold.End end, ClusterLastRenewals seen) {
     return new HoldExplanation(
             "nightly",
             HoldKind.LOCK,
@@ -58,13 +58,13 @@ final class HoldExplanationTest {
         .text();
   }
 
-  private static HeldKey.End ended(EndCause cause, String byAddress) {
-    return new HeldKey.End(WEB_3, cause, new ClientIdentity("", byAddress), NIGHT + 17_000);
+  private static LeaseHold.End ended(EndCause cause, String byAddress) {
+    return new LeaseHold.End(WEB_3, cause, new ClientIdentity("", byAddress), NIGHT + 17_000);
   }
 
   @Test
   void theCauseOfAnExpiryIsWhatTheConnectionSays() {
-    HeldKey.End end = ended(EndCause.EXPIRED, "");
+    LeaseHold.End end = ended(EndCause.EXPIRED, "");
     String seenLast = "web-3 stopped renewing at 02:14:07 (last seen through n2)";
     String after = "; the lease ended at 02:14:17, and web-1, which waited, took over at once.";
     assertThat(text(List.of(WEB_1), end, seen(ConnectionRecord.CONNECTION_CLOSED)))
@@ -94,8 +94,8 @@ final class HoldExplanationTest {
 
   @Test
   void restoreIsReportedWithTheLaterHolder() {
-    HeldKey.End restore =
-        new HeldKey.End(HeldKey.UNKNOWN, EndCause.RESTORED, ClientIdentity.NONE, NIGHT + 17_000);
+    LeaseHold.End restore =
+        new LeaseHold.End(LeaseHold.UNKNOWN, EndCause.RESTORED, ClientIdentity.NONE, NIGHT + 17_000);
     assertThat(restore.isByHolder(null)).isFalse();
     ClusterLastRenewals seen = new ClusterLastRenewals(Map.of(), List.of());
     String restored =
@@ -107,7 +107,7 @@ final class HoldExplanationTest {
 
   @Test
   void laterHolderIsReportedWithTheGap() {
-    HeldKey later = held(1, "web-1", 9, NIGHT + 17_003);
+    LeaseHold later = held(1, "web-1", 9, NIGHT + 17_003);
     assertThat(
             text(
                 List.of(later),

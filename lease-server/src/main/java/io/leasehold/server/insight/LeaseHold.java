@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param key empty for a lease without keys
  */
-record HeldKey(long leaseId, Holder holder, Attachment key) {
+record LeaseHold(long leaseId, Holder holder, Attachment key) {
   static final Attachment NO_KEY = Attachment.of(ByteArray.EMPTY);
 
   /** Placeholder for a hold that was not recorded. */
-  static final HeldKey UNKNOWN = new HeldKey(0, Holder.UNKNOWN, NO_KEY);
+  static final LeaseHold UNKNOWN = new LeaseHold(0, Holder.UNKNOWN, NO_KEY);
 
   private static final Pattern NAMED = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[0-9:.]+Z (.+)");
   private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}|\uFFFD");
@@ -32,7 +32,7 @@ record HeldKey(long leaseId, Holder holder, Attachment key) {
    * @param held {@link #UNKNOWN} where a restore may have ended anything
    * @param by who revoked the lease, or took the key
    */
-  record End(HeldKey held, EndCause cause, ClientIdentity by, long millis) {
+  record End(LeaseHold held, EndCause cause, ClientIdentity by, long millis) {
     /**
      * Returns whether the holder itself ended it: over the connection that renewed, or from its
      * host.

@@ -6,13 +6,13 @@ import io.leasehold.jepsen.history.Entry.Stall;
 import java.util.function.Consumer;
 
 /** Detects stalls of the harness by sleeping briefly and recording when it oversleeps. */
-final class StallDetector {
+final class RunnerStallMonitor {
   private static final long SLEEP_MILLIS = 10;
 
   /** Sleeping is never exact. */
   private static final long STALL_NANOS_MIN = 50_000_000;
 
-  private StallDetector() {}
+  private RunnerStallMonitor() {}
 
   static RepeatingTask start(RunClock clock, Consumer<? super Stall> history) {
     return new RepeatingTask(

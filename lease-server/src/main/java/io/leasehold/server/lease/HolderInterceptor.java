@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A description that is too long is truncated, and never a reason to refuse a lease.
  */
-public final class HolderHeaders implements ServerInterceptor {
+public final class HolderInterceptor implements ServerInterceptor {
   private static final Metadata.Key<String> NAME =
       Metadata.Key.of("leasehold-name", Metadata.ASCII_STRING_MARSHALLER);
   private static final Metadata.Key<String> LABELS =
