@@ -89,7 +89,7 @@ bench-locks: bench-build ## Benchmark locks with jetcd and with our client; ARGS
 
 .PHONY: bench-build
 bench-build: ## Build the load generator and the members it starts.
-	$(MVN) -q -pl lease-server,lease-launcher,lease-bench -am package -DskipTests
+	$(MVN) -q -pl lease-bench -am package -DskipTests
 
 .PHONY: bench
 bench: bench-build ## Run benchmarks, ARGS="renew-leader grant-256 --target etcd"; ARGS=list lists them.

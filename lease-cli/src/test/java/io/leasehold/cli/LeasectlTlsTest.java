@@ -180,6 +180,7 @@ final class LeasectlTlsTest {
         run(
             guarded.endpoint(),
             "lock",
+            "--command-timeout=30s",
             "--cacert",
             server.certificate,
             "--cert",

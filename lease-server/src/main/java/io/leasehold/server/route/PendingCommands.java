@@ -94,6 +94,7 @@ public final class PendingCommands implements EntryListener {
       isFinal = request.copies == 1;
       if (isFinal) {
         remove(number);
+        request.isDecided = why == Rejection.NO_SPACE;
       }
     }
     if (isFinal && why == Rejection.NO_SPACE) {
@@ -130,7 +131,7 @@ public final class PendingCommands implements EntryListener {
     for (int i = 0; i < commands.size(); i++) {
       RequestId id = commands.get(i).request();
       if (id.start() == start && id.member() == member) {
-        Request request = remove(id.number());
+        Request request = decide(id.number());
         if (request != null) {
           Outcome outcome = outcomes.get(i);
           RequestRouter.guarded(request, () -> request.answer(outcome));
@@ -161,6 +162,7 @@ public final class PendingCommands implements EntryListener {
       for (Request request : over) {
         remove(request.number);
         if (request.isMaybeSkipped) {
+          request.isDecided = true;
           lost.add(request);
         } else if (request.isSent) {
           again.add(request);
@@ -174,6 +176,15 @@ public final class PendingCommands implements EntryListener {
     if (!over.isEmpty()) {
       over.get(0).router.retryNow();
     }
+  }
+
+  /** Removes an attempt that was applied, and prevents any further attempt of its request. */
+  private synchronized @Nullable Request decide(long number) {
+    Request request = remove(number);
+    if (request != null) {
+      request.isDecided = true;
+    }
+    return request;
   }
 
   private synchronized @Nullable Request remove(long number) {
@@ -246,6 +257,12 @@ public final class PendingCommands implements EntryListener {
     /** Whether its entry may have been replaced by a snapshot. */
     private boolean isMaybeSkipped;
 
+    /**
+     * Whether its answer is known. The answer is sent outside the lock, and a retry that runs
+     * before that must not send the command again.
+     */
+    private boolean isDecided;
+
     /** Whether it is in the queue, and its turn has come. */
     private boolean isAdmitted;
 
@@ -308,7 +325,7 @@ public final class PendingCommands implements EntryListener {
       synchronized (PendingCommands.this) {
         boolean isRepeated = number != 0;
         boolean isMaybeApplied = isRepeated && (term != termNow || isMaybeSkipped);
-        if (termNow < appliedTerm || isMaybeApplied || isCompleted()) {
+        if (termNow < appliedTerm || isMaybeApplied || isDecided || isCompleted()) {
           return null;
         }
         if (!isRepeated) {

@@ -214,6 +214,28 @@ final class PendingCommandsTest {
   }
 
   @Test
+  void commandIsNotSentAgainWhileItsAnswerIsOnItsWay() throws Exception {
+    CompletableFuture<Object> slowClient = propose();
+    long term = next().term();
+    CompletableFuture<Object> nextClient = propose();
+    next();
+    pending.skipped(term);
+    pending.streamEnded(term);
+    CompletableFuture<Void> mayReturn = new CompletableFuture<>();
+    var unused = slowClient.thenRun(mayReturn::join);
+
+    // The first answer blocks the thread that has the second one, while retries go on.
+    replicas.elect("n3");
+    try {
+      await().until(slowClient::isDone);
+      assertNothingIsSent();
+    } finally {
+      mayReturn.complete(null);
+    }
+    assertThat(result(nextClient)).isEqualTo(RequestFailure.UNKNOWN_OUTCOME);
+  }
+
+  @Test
   void requestThatBeginsAfterASnapshotIsSentAgain() throws Exception {
     pending.skipped(1);
     Sent first = send();
