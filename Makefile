@@ -7,6 +7,7 @@ RUNS ?= 10000
 VARIANT ?=
 # With SEED, simulate one run unless RUNS is set explicitly.
 SIM_RUNS = $(if $(SEED),$(if $(filter file,$(origin RUNS)),1,$(RUNS)),$(RUNS))
+SERVERS ?= LEASEHOLD,ETCD
 NODES ?= 3
 HOURS ?= 1
 ARGS ?=
@@ -44,7 +45,7 @@ sim: ## Run the simulation; SEED=n traces one run, RUNS=n sets the count, VARIAN
 
 .PHONY: it
 it: ## Run the cluster tests (members, kills, snapshots, clients); TEST=Name runs one, SEED=n replays.
-	$(MVN) -P client-tests -pl cluster-tests,compat-tests,client-tests -am verify -Dtest=NoUnitTest $(IN) -Dit.excludedGroups=none $(if $(TEST),-Dit.test=$(TEST)) $(if $(SEED),-Dseed=$(SEED))
+	$(MVN) -P client-tests -pl cluster-tests,compat-tests,client-tests -am verify -Dtest=NoUnitTest $(IN) -Dit.excludedGroups=none -Dleasehold.servers=$(SERVERS) $(if $(TEST),-Dit.test=$(TEST)) $(if $(SEED),-Dseed=$(SEED))
 
 .PHONY: it-services
 it-services: ## Test the integrations on Spring Boot 3 and 4, and the examples; TEST=Name runs one.

@@ -135,11 +135,13 @@
     <lint.args>-Xlint:all,-processing,-classfile,-options</lint.args>
     <!-- Tests and their members exit too soon for the optimizing JIT compiler to repay its CPU time. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
-    <test.jvm.args>-Xmx1g ${test.jit} -Dleasehold.member.jit=${test.jit} -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</test.jvm.args>
+    <test.jvm.args>-Xmx1g -XX:+UseSerialGC ${test.jit} -Dleasehold.member.jit=${test.jit} -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</test.jvm.args>
     <test.native.args/>
     <unit.skip>false</unit.skip>
     <!-- How many test classes run in parallel, each in its own JVM. Tests spend most of their time waiting. -->
     <test.forks>2</test.forks>
+    <!-- The JDK that scripts use in tests. Each further JDK would train start-up archives of its own. -->
+    <it.jdk>${java.home}</it.jdk>
     <!-- JUnit tags: "long" tests take a minute or more; "containers" tests need a container engine and the image. -->
     <it.groups/>
     <it.excludedGroups>long | containers</it.excludedGroups>
@@ -465,6 +467,9 @@
           <configuration>
             <groups>${it.groups}</groups>
             <excludedGroups>${it.excludedGroups}</excludedGroups>
+            <environmentVariables>
+              <JDK_ONLY>${it.jdk}</JDK_ONLY>
+            </environmentVariables>
             <argLine>${test.jvm.args} ${test.native.args}</argLine>
             <forkCount>${test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
@@ -720,6 +725,7 @@
       <properties>
         <unit.skip>true</unit.skip>
         <test.jit>-XX:TieredStopAtLevel=4</test.jit>
+        <it.jdk>newest</it.jdk>
         <it.groups>long</it.groups>
         <it.excludedGroups>containers</it.excludedGroups>
       </properties>

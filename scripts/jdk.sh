@@ -31,8 +31,12 @@ jdk_on_path() {
   java -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java\.home = //p' | head -n 1
 }
 
-# Prints the homes where a JDK may be, one a line.
+# Prints the homes where a JDK may be, one a line. JDK_ONLY names the only one to consider.
 jdk_candidates() {
+  if [ -d "${JDK_ONLY:-}" ]; then
+    echo "$JDK_ONLY"
+    return
+  fi
   [ -z "${JAVA_HOME:-}" ] || echo "$JAVA_HOME"
   jdk_on_path || :
   for _home in /usr/lib/jvm/* /usr/java/* /opt/java/* /opt/jdk* \

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(180)
 @Execution(ExecutionMode.CONCURRENT)
 final class KeysSurviveIT {
-  private static final String SERVERS = "io.leasehold.harness.Server#present";
+  private static final String SERVERS = "io.leasehold.harness.Server#chosen";
   private static final Duration CAUGHT_UP_MAX = Duration.ofSeconds(60);
   private static final Duration EVENTS_MAX = Duration.ofSeconds(20);
 

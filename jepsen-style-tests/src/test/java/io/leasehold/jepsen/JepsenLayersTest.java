@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class JepsenLayersTest {
-  private final JavaClasses harness =
+  private static final JavaClasses HARNESS =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.leasehold.jepsen");

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class BenchLayersTest {
-  private final JavaClasses generator =
+  private static final JavaClasses GENERATOR =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .withImportOption(location -> !location.contains("/bench/clients/"))

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * share the cluster, so each uses its own keys.
  */
 @ParameterizedClass(name = "{0}")
-@MethodSource("io.leasehold.harness.Server#present")
+@MethodSource("io.leasehold.harness.Server#chosen")
 @Timeout(180)
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields
 public abstract class OnEachServer {

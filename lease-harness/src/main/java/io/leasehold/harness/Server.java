@@ -24,7 +24,7 @@ public enum Server {
     }
   },
 
-  /** Debian's {@code etcd-server}, version 3.4; the service of that name need not run. */
+  /** Debian's {@code etcd-server}; the service of that name need not run. */
   ETCD {
     @Override
     List<String> command(String heap, List<String> arguments) {
@@ -36,19 +36,22 @@ public enum Server {
 
   private static final String ETCD_PROGRAM = "etcd";
 
-  /** Names the servers to test, separated by commas; empty for all. */
-  private static final String CHOICE = System.getProperty("leasehold.servers", "");
-
   /** Returns the command of one member. */
   abstract List<String> command(String heap, List<String> arguments);
 
-  /** Returns the servers that suites run against, and reports when etcd is skipped. */
+  /** Returns the installed servers among those in {@code -Dleasehold.servers}; by default ours. */
+  public static List<Server> chosen() {
+    String names = System.getProperty("leasehold.servers", LEASEHOLD.name());
+    return installed(Arrays.stream(names.split(",", -1)).map(Server::valueOf).toList());
+  }
+
+  /** Returns Leasehold, and etcd if it is installed. */
   public static List<Server> present() {
-    List<Server> servers =
-        new ArrayList<>(
-            CHOICE.isEmpty()
-                ? List.of(LEASEHOLD, ETCD)
-                : Arrays.stream(CHOICE.split(",", -1)).map(Server::valueOf).toList());
+    return installed(List.of(LEASEHOLD, ETCD));
+  }
+
+  private static List<Server> installed(List<Server> wanted) {
+    List<Server> servers = new ArrayList<>(wanted);
     if (servers.contains(ETCD) && !HostPrograms.works(ETCD_PROGRAM, "--version")) {
       System.out.println(
           "Skipped against etcd: etcd is not installed (Debian package etcd-server)");

@@ -117,7 +117,8 @@ final class LocalSecurity {
             file("client.key"));
     CommandResult result = CommandResult.of(settings, "", List.of(line.split(" ", -1)));
     if (result.code() != 0) {
-      throw new LaunchException(line + ": " + result.err().strip());
+      throw new LaunchException(
+          "cannot create the users: " + result.err().strip().replaceFirst("^Error: ", ""));
     }
     return result.out().lines().toList();
   }

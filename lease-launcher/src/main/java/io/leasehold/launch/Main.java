@@ -43,7 +43,7 @@ public final class Main {
       System.err.println("leasehold: " + e.getMessage());
       code = 1;
     } catch (WireException e) {
-      System.err.println("leasehold: a member answered " + e.getMessage());
+      System.err.println("leasehold: a call to a member failed: " + e.getMessage());
       code = 1;
     }
     System.out.flush();

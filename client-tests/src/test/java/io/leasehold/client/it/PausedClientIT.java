@@ -37,7 +37,7 @@ final class PausedClientIT {
 
   @BeforeEach
   void start() {
-    cluster = LoopbackCluster.start(Server.present().get(0), home.resolve("cluster"));
+    cluster = LoopbackCluster.start(Server.chosen().get(0), home.resolve("cluster"));
   }
 
   @Test

@@ -1,7 +1,7 @@
 /**
  * Runs clusters of real members, injects faults from outside, and reads their status. Entry class:
- * {@link io.leasehold.jepsen.cluster.FaultCluster}; {@link io.leasehold.jepsen.cluster.Backend}
- * opens one.
+ * {@link io.leasehold.jepsen.cluster.FaultCluster}; {@link
+ * io.leasehold.jepsen.cluster.FaultBackend} opens one.
  */
 @NullMarked
 package io.leasehold.jepsen.cluster;

@@ -1,7 +1,7 @@
 package io.leasehold.jepsen.run;
 
 import io.leasehold.harness.Repository;
-import io.leasehold.jepsen.cluster.Backend;
+import io.leasehold.jepsen.cluster.FaultBackend;
 import io.leasehold.jepsen.cluster.ServerProgram;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -37,7 +37,7 @@ final class Arguments {
   int size = SIZE;
 
   @Option(names = "--backend", paramLabel = "B", description = "process, netns or containers")
-  @Nullable Backend backend;
+  @Nullable FaultBackend backend;
 
   @Option(names = "--target", paramLabel = "T", description = "leasehold or etcd")
   ServerProgram target = ServerProgram.LEASEHOLD;

@@ -156,14 +156,16 @@ public final class JepsenCommands {
   @Command(description = "all combinations of workloads and faults, then tables")
   int matrix(@Mixin Arguments arguments) throws IOException {
     RunOrder common = arguments.order(MATRIX_FAULTS.get(0), MATRIX_SECONDS);
-    Series series = runner.grid("matrix", arguments, Workloads.shortOnes(), MATRIX_FAULTS, common);
+    FaultRunSeries series =
+        runner.grid("matrix", arguments, Workloads.shortOnes(), MATRIX_FAULTS, common);
     return conclude(series, series.table() + "\n" + series.summary());
   }
 
   @Command(description = "the power of all members fails, or a bit of one's log flips")
   int losses(@Mixin Arguments arguments) throws IOException {
     RunOrder common = arguments.order(LOSSES_FAULTS.get(0), LOSSES_SECONDS, LOSSES_SNAPSHOT_COUNT);
-    Series series = runner.grid("losses", arguments, LOSSES_WORKLOADS, LOSSES_FAULTS, common);
+    FaultRunSeries series =
+        runner.grid("losses", arguments, LOSSES_WORKLOADS, LOSSES_FAULTS, common);
     return conclude(series, series.lossesTable());
   }
 
@@ -171,7 +173,7 @@ public final class JepsenCommands {
   int renewals(@Mixin Arguments arguments) throws IOException {
     List<String> kinds = Arguments.names(arguments.faults, RENEWALS_FAULTS);
     RunOrder common = arguments.order(kinds.get(0), RENEWALS_SECONDS);
-    Series series = runner.begin("renewals", arguments);
+    FaultRunSeries series = runner.begin("renewals", arguments);
     for (String faults : kinds) {
       runner.run(
           common
@@ -189,7 +191,7 @@ public final class JepsenCommands {
   int compare(@Mixin Arguments arguments) throws IOException {
     List<String> groups = Arguments.names(arguments.faults, COMPARED_FAULTS);
     RunOrder common = arguments.order(groups.get(0), COMPARED_SECONDS);
-    Series series = runner.begin("compare", arguments);
+    FaultRunSeries series = runner.begin("compare", arguments);
     for (String workload : Arguments.names(arguments.workload, COMPARED_WORKLOADS)) {
       for (String faults : groups) {
         RunOrder order = common.withWorkload(workload).withFaults(faults);
@@ -205,7 +207,7 @@ public final class JepsenCommands {
 
   @Command(description = "the tables of series that were written down")
   int table(@Parameters(paramLabel = "FILE", arity = "1..*") List<Path> files) throws IOException {
-    Series series = Series.read(files);
+    FaultRunSeries series = FaultRunSeries.read(files);
     return conclude(
         series,
         String.join(
@@ -217,7 +219,7 @@ public final class JepsenCommands {
             series.comparison()));
   }
 
-  private int conclude(Series series, String tables) {
+  private int conclude(FaultRunSeries series, String tables) {
     out.println("\n" + tables);
     out.println(series.total());
     return exitCode(series.isOk());
@@ -244,7 +246,7 @@ public final class JepsenCommands {
     long seed = arguments.seed();
     Random random = new Random(seed);
     RunOrder common = arguments.order("none", SOAK_SECONDS);
-    Series series = runner.begin("soak", arguments);
+    FaultRunSeries series = runner.begin("soak", arguments);
     out.println("soak, seed " + seed);
     while (System.nanoTime() - endNanos < 0 && (keepsGoing || series.isOk() || series.isEmpty())) {
       RunOrder order =
@@ -294,7 +296,7 @@ public final class JepsenCommands {
     for (Bug bug : BugBank.all()) {
       orders.add(changed(BugHunt.order(bug), arguments));
     }
-    Series series = runner.begin("bugs-none", arguments);
+    FaultRunSeries series = runner.begin("bugs-none", arguments);
     for (RunOrder order : orders) {
       runner.run(order, series, arguments.runs(), true);
     }

@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.run;
 
-import io.leasehold.jepsen.cluster.Backend;
+import io.leasehold.jepsen.cluster.FaultBackend;
 import io.leasehold.jepsen.cluster.ServerProgram;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Locale;
@@ -21,7 +21,7 @@ record RunOrder(
     int seconds,
     long seed,
     int size,
-    Backend backend,
+    FaultBackend backend,
     ServerProgram target,
     int checkpointSeconds,
     int snapshotCount,
@@ -46,7 +46,7 @@ record RunOrder(
       int seconds,
       long seed,
       int size,
-      Backend backend,
+      FaultBackend backend,
       ServerProgram target,
       int checkpointSeconds,
       int snapshotCount) {
@@ -74,13 +74,13 @@ record RunOrder(
   public RunOrder withFaults(String other) {
     return with()
         .faults(other)
-        .backend(backend == Backend.CONTAINERS ? backend : backendFor(other))
+        .backend(backend == FaultBackend.CONTAINERS ? backend : backendFor(other))
         .build();
   }
 
   /** Returns the process backend that supports these faults. */
-  static Backend backendFor(String faults) {
-    return FaultGroup.of(faults).needsCuts() ? Backend.NETNS : Backend.PROCESS;
+  static FaultBackend backendFor(String faults) {
+    return FaultGroup.of(faults).needsCuts() ? FaultBackend.NETNS : FaultBackend.PROCESS;
   }
 
   /**

@@ -23,9 +23,9 @@ final class SeriesRunner {
   }
 
   /** Starts a series, or resumes the named one. */
-  Series begin(String name, Arguments arguments) throws IOException {
+  FaultRunSeries begin(String name, Arguments arguments) throws IOException {
     if (arguments.series != null) {
-      return Series.goingOn(arguments.series);
+      return FaultRunSeries.goingOn(arguments.series);
     }
     Path log =
         arguments
@@ -33,14 +33,14 @@ final class SeriesRunner {
             .resolve(
                 name + "-" + STAMP.format(LocalDateTime.now(ZoneId.systemDefault())) + ".jsonl");
     out.println("each run is written down in " + log);
-    return new Series(log);
+    return new FaultRunSeries(log);
   }
 
   /**
    * Runs each workload under each fault group, skipping pairs that already passed in a resumed
    * series.
    */
-  Series grid(
+  FaultRunSeries grid(
       String name,
       Arguments arguments,
       List<String> workloadsOtherwise,
@@ -48,7 +48,7 @@ final class SeriesRunner {
       RunOrder common)
       throws IOException {
     List<String> groups = Arguments.names(arguments.faults, faultsOtherwise);
-    Series series = begin(name, arguments);
+    FaultRunSeries series = begin(name, arguments);
     for (String workload : Arguments.names(arguments.workload, workloadsOtherwise)) {
       for (String faults : groups) {
         RunOrder order =
@@ -69,7 +69,8 @@ final class SeriesRunner {
    *
    * @param keepsFailures whether runs that are not OK are kept in full
    */
-  void run(RunOrder order, Series series, Path runs, boolean keepsFailures) throws IOException {
+  void run(RunOrder order, FaultRunSeries series, Path runs, boolean keepsFailures)
+      throws IOException {
     Path directory = directory(runs, order);
     try {
       RunPlan plan = RunPlan.of(order);

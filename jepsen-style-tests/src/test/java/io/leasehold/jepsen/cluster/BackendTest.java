@@ -11,7 +11,7 @@ final class BackendTest {
 
   @Test
   void aPlanUnsupportedByContainersIsRejectedWithoutAnEngine() {
-    Backend containers = Backend.CONTAINERS;
+    FaultBackend containers = FaultBackend.CONTAINERS;
 
     assertThat(containers.reasonUnlike(PLAN)).isNull();
     assertThat(containers.reasonUnlike(ClusterPlan.of(Path.of("home"), ServerProgram.ETCD)))

@@ -8,7 +8,7 @@ final class CrashedRun {
 
   public static void main(String[] arguments) {
     ClusterPlan plan = LeftoversIT.plan(Path.of(arguments[0]));
-    Backend.valueOf(arguments[1]).open(plan).start();
+    FaultBackend.valueOf(arguments[1]).open(plan).start();
     // Neither hooks nor finally blocks run.
     Runtime.getRuntime().halt(1);
   }

@@ -25,7 +25,7 @@ final class LeftoversIT {
 
   @ParameterizedTest
   @EnumSource(names = {"PROCESS", "NETNS"})
-  void leftoversOfACrashedRunAreRemovedByTheNext(Backend backend) throws Exception {
+  void leftoversOfACrashedRunAreRemovedByTheNext(FaultBackend backend) throws Exception {
     Skips.unless(backend, plan(home));
     Path left = home.resolve("left");
     Process run =
@@ -49,7 +49,7 @@ final class LeftoversIT {
       assertThat(HostPrograms.run("mount")).doesNotContain(left.toString());
       assertThat(next.members()).hasSize(1);
     }
-    if (backend == Backend.NETNS) {
+    if (backend == FaultBackend.NETNS) {
       String tag = "lj" + run.pid();
       assertThat(HostPrograms.run("ip", "netns", "list")).doesNotContain(tag);
       assertThat(HostPrograms.run("nft", "list", "tables")).doesNotContain(tag);

@@ -18,8 +18,8 @@ final class NetnsClusterIT {
   @Test
   void aLeaderThatIsCutOffIsReplacedAndStillAnswersClients() {
     ClusterPlan plan = ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD);
-    Skips.unless(Backend.NETNS, plan);
-    try (FaultCluster cluster = Backend.NETNS.open(plan)) {
+    Skips.unless(FaultBackend.NETNS, plan);
+    try (FaultCluster cluster = FaultBackend.NETNS.open(plan)) {
       cluster.start();
       String leader = cluster.leader().orElseThrow();
 

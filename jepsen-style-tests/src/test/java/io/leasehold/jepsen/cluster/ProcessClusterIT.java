@@ -83,8 +83,8 @@ final class ProcessClusterIT {
   @Test
   void etcdIsATargetToo() {
     ClusterPlan plan = ClusterPlan.of(home.resolve("c"), ServerProgram.ETCD);
-    Skips.unless(Backend.PROCESS, plan);
-    try (FaultCluster cluster = Backend.PROCESS.open(plan)) {
+    Skips.unless(FaultBackend.PROCESS, plan);
+    try (FaultCluster cluster = FaultBackend.PROCESS.open(plan)) {
       cluster.start();
       String leader = cluster.leader().orElseThrow();
 
@@ -94,7 +94,7 @@ final class ProcessClusterIT {
   }
 
   private FaultCluster open() {
-    return Backend.PROCESS.open(ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD));
+    return FaultBackend.PROCESS.open(ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD));
   }
 
   static void awaitOtherLeader(FaultCluster cluster, String former) {

@@ -9,7 +9,7 @@ public final class Skips {
   private Skips() {}
 
   /** Skips the test unless the backend can hold such a cluster. */
-  public static void unless(Backend backend, ClusterPlan plan) {
+  public static void unless(FaultBackend backend, ClusterPlan plan) {
     @Nullable String reason = backend.reasonMissing(plan);
     if (reason != null) {
       System.out.println("Skipped: " + reason);

@@ -37,7 +37,7 @@ final class TamperingIT {
   private final RunClock clock = new RunClock();
 
   /** Creates a cluster, or skips the test if this machine cannot run it. */
-  private FaultCluster open(Backend backend, int size, Tampering tampering) {
+  private FaultCluster open(FaultBackend backend, int size, Tampering tampering) {
     ClusterPlan plan =
         ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD)
             .withSize(size)
@@ -72,7 +72,7 @@ final class TamperingIT {
   @Test
   void aMembersClockRunsAtTheRateThatItWasGiven() throws IOException {
     Tampering fast = new Tampering(false, false, false, List.of(2.0));
-    try (FaultCluster cluster = open(Backend.PROCESS, 1, fast)) {
+    try (FaultCluster cluster = open(FaultBackend.PROCESS, 1, fast)) {
       cluster.start();
       assertThat(lifeOf(cluster, 8)).isBetween(Duration.ofMillis(3990), Duration.ofMillis(6500));
     }
@@ -86,7 +86,7 @@ final class TamperingIT {
   @Test
   void aWallClockJumpsAndLeasesDoNotNotice() throws IOException {
     Tampering shim = new Tampering(true, false, false, List.of());
-    try (FaultCluster cluster = open(Backend.PROCESS, 1, shim)) {
+    try (FaultCluster cluster = open(FaultBackend.PROCESS, 1, shim)) {
       cluster.start();
       cluster.wallClock("n1").move(3600);
       assertThat(lifeOf(cluster, 3)).isBetween(Duration.ofSeconds(3), Duration.ofSeconds(6));
@@ -104,7 +104,7 @@ final class TamperingIT {
   @Test
   void aMonotonicClockStandsStillAndLeasesEndInTime() {
     Tampering shim = new Tampering(true, false, false, List.of());
-    try (FaultCluster cluster = open(Backend.PROCESS, 1, shim)) {
+    try (FaultCluster cluster = open(FaultBackend.PROCESS, 1, shim)) {
       cluster.start();
       cluster.pause("n1");
       cluster.wallClock("n1").holdBack(Duration.ofMillis(1));
@@ -117,7 +117,7 @@ final class TamperingIT {
   @Test
   void syncsOfDataAreDelayedAndRefused() {
     Tampering shim = new Tampering(true, false, false, List.of());
-    try (FaultCluster cluster = open(Backend.PROCESS, 1, shim)) {
+    try (FaultCluster cluster = open(FaultBackend.PROCESS, 1, shim)) {
       cluster.start();
       ConcurrentLinkedQueue<String> ended = new ConcurrentLinkedQueue<>();
       cluster.onUnexpectedEnd((member, exitCode) -> ended.add(member + " " + exitCode));
@@ -148,7 +148,7 @@ final class TamperingIT {
   @Test
   void monotonicClocksBeginFarApartAndMembersAgree() {
     Tampering bases = new Tampering(false, false, true, List.of());
-    try (FaultCluster cluster = open(Backend.PROCESS, 3, bases)) {
+    try (FaultCluster cluster = open(FaultBackend.PROCESS, 3, bases)) {
       cluster.start();
       assertThat(cluster.leader()).isPresent();
       cluster.pause("n1");
@@ -161,7 +161,7 @@ final class TamperingIT {
   @Test
   void packetsBetweenMembersAreDelayedAndThoseOfClientsAreNot() {
     Tampering wires = new Tampering(false, true, false, List.of());
-    try (FaultCluster cluster = open(Backend.NETNS, 3, wires)) {
+    try (FaultCluster cluster = open(FaultBackend.NETNS, 3, wires)) {
       cluster.start();
       cluster.degrade(Set.of("n1", "n2", "n3"), LinkQuality.delayed(100, 0));
       try (Connections connections = new Connections(cluster)) {
@@ -181,7 +181,7 @@ final class TamperingIT {
 
   @Test
   void aMemberThatIsKilledDidNotEndByItself() {
-    try (FaultCluster cluster = open(Backend.PROCESS, 1, Tampering.NONE)) {
+    try (FaultCluster cluster = open(FaultBackend.PROCESS, 1, Tampering.NONE)) {
       ConcurrentLinkedQueue<String> ended = new ConcurrentLinkedQueue<>();
       cluster.onUnexpectedEnd((member, exitCode) -> ended.add(member));
       cluster.start();

@@ -12,8 +12,8 @@ import io.leasehold.jepsen.client.ProcessNumbers;
 import io.leasehold.jepsen.client.RecordedWatch;
 import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.client.WatchPlan;
-import io.leasehold.jepsen.cluster.Backend;
 import io.leasehold.jepsen.cluster.ClusterPlan;
+import io.leasehold.jepsen.cluster.FaultBackend;
 import io.leasehold.jepsen.cluster.FaultCluster;
 import io.leasehold.jepsen.cluster.ServerProgram;
 import io.leasehold.jepsen.cluster.Skips;
@@ -56,7 +56,7 @@ final class NemesisIT {
   }
 
   /** Injects faults while a lease is kept. Each must take effect and be healed. */
-  private void breakWhileALeaseIsKept(Backend backend, ClusterPlan plan, Step... steps)
+  private void breakWhileALeaseIsKept(FaultBackend backend, ClusterPlan plan, Step... steps)
       throws InterruptedException {
     Skips.unless(backend, plan);
     try (FaultCluster cluster = backend.open(plan)) {
@@ -149,7 +149,7 @@ final class NemesisIT {
   @Test
   void processesAreKilledPausedAndRestored() throws InterruptedException {
     breakWhileALeaseIsKept(
-        Backend.PROCESS,
+        FaultBackend.PROCESS,
         plan(),
         step(FaultKind.KILL_LEADER, 2000),
         step(FaultKind.PAUSE_LEADER, 3000),
@@ -161,13 +161,13 @@ final class NemesisIT {
   @Test
   void aMemberThatLostItsDataOrFindsItDamagedComesBack() throws InterruptedException {
     breakWhileALeaseIsKept(
-        Backend.PROCESS, plan(), step(FaultKind.WIPE_ONE, 2000), step(FaultKind.FLIP_LOG, 0));
+        FaultBackend.PROCESS, plan(), step(FaultKind.WIPE_ONE, 2000), step(FaultKind.FLIP_LOG, 0));
   }
 
   @Test
   void membersAreAddedReplacedAndRemoved() throws InterruptedException {
     breakWhileALeaseIsKept(
-        Backend.PROCESS,
+        FaultBackend.PROCESS,
         plan().withSpares(2),
         step(FaultKind.GROW_AND_SHRINK, 2000),
         step(FaultKind.REPLACE_LEADER, 0));
@@ -176,7 +176,7 @@ final class NemesisIT {
   @Test
   void membersAreCutOffInEveryShapeAndReachEachOtherAgain() throws InterruptedException {
     breakWhileALeaseIsKept(
-        Backend.NETNS,
+        FaultBackend.NETNS,
         plan(),
         step(FaultKind.PARTITION_LEADER, 3000),
         step(FaultKind.PARTITION_LEADER_MUTE, 3000),
@@ -188,7 +188,7 @@ final class NemesisIT {
   @Test
   void linksLoseHoldUpAndDelayWhatPasses() throws InterruptedException {
     breakWhileALeaseIsKept(
-        Backend.NETNS,
+        FaultBackend.NETNS,
         plan().withTampering(new Tampering(false, true, false, List.of())),
         step(FaultKind.LOSSY_LINKS_ALL, 3000),
         step(FaultKind.SLOW_LINKS_LEADER, 3000),
@@ -198,7 +198,7 @@ final class NemesisIT {
   @Test
   void wallClocksJumpAndDisksAreSlowAndFail() throws InterruptedException {
     breakWhileALeaseIsKept(
-        Backend.PROCESS,
+        FaultBackend.PROCESS,
         plan().withTampering(new Tampering(true, false, false, List.of())),
         step(FaultKind.CLOCK_JUMP_ALL, 3000),
         step(FaultKind.SLOW_DISK_LEADER, 3000),
@@ -208,7 +208,7 @@ final class NemesisIT {
   @Test
   void disksFillUpAndLosePowerAndTheClusterGoesOn() throws InterruptedException {
     breakWhileALeaseIsKept(
-        Backend.PROCESS,
+        FaultBackend.PROCESS,
         plan().withDiskMebibytes(256),
         step(FaultKind.POWER_CUT_ALL, 500),
         step(FaultKind.DISK_FULL_ONE, 3000));

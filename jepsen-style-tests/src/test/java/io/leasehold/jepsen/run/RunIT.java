@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.check.Ruling;
 import io.leasehold.jepsen.check.Verdict;
-import io.leasehold.jepsen.cluster.Backend;
+import io.leasehold.jepsen.cluster.FaultBackend;
 import io.leasehold.jepsen.cluster.ServerProgram;
 import io.leasehold.jepsen.cluster.Skips;
 import io.leasehold.jepsen.report.Report;
@@ -69,7 +69,7 @@ final class RunIT {
   @Test
   @Tag("containers")
   void leaderInAContainerIsCutOffWhileClientsRenew() throws IOException {
-    RunResult result = execute("lease-renew", "partition-leader", Backend.CONTAINERS);
+    RunResult result = execute("lease-renew", "partition-leader", FaultBackend.CONTAINERS);
     assertNothingUnsafe(result);
     assertThat(result.verdicts().of("P1").ruling()).isEqualTo(Ruling.OK);
     assertThat(result.counter("leader changes")).isPositive();
@@ -80,21 +80,23 @@ final class RunIT {
   @Test
   @Tag("long")
   void leasesOfAClosedClusterOutliveItsLeaders() throws IOException {
-    RunResult result = execute(order("lease-renew", "leader-kill", Backend.PROCESS).withTls(true));
+    RunResult result =
+        execute(order("lease-renew", "leader-kill", FaultBackend.PROCESS).withTls(true));
     assertNothingUnsafe(result);
     assertThat(result.verdicts().of("P1").ruling()).isEqualTo(Ruling.OK);
     assertThat(result.counter("leader changes")).isPositive();
   }
 
   private RunResult execute(String workload, String faults) throws IOException {
-    return execute(workload, faults, Backend.PROCESS);
+    return execute(workload, faults, FaultBackend.PROCESS);
   }
 
-  private RunResult execute(String workload, String faults, Backend backend) throws IOException {
+  private RunResult execute(String workload, String faults, FaultBackend backend)
+      throws IOException {
     return execute(order(workload, faults, backend));
   }
 
-  private static RunOrder order(String workload, String faults, Backend backend) {
+  private static RunOrder order(String workload, String faults, FaultBackend backend) {
     return new RunOrder(
         workload,
         faults,

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import io.leasehold.jepsen.check.Belief;
-import io.leasehold.jepsen.cluster.Backend;
+import io.leasehold.jepsen.cluster.FaultBackend;
 import io.leasehold.jepsen.cluster.ServerProgram;
 import io.leasehold.jepsen.cluster.Tampering;
 import io.leasehold.jepsen.history.Json;
@@ -29,7 +29,7 @@ import picocli.CommandLine;
 class RunPlanTest {
   private static final RunOrder ORDER =
       new RunOrder(
-          "lease-renew", "kill", 60, 7, 3, Backend.PROCESS, ServerProgram.LEASEHOLD, 5, 2000);
+          "lease-renew", "kill", 60, 7, 3, FaultBackend.PROCESS, ServerProgram.LEASEHOLD, 5, 2000);
 
   @Test
   void aPlanIsStoredAndReadAgain() throws IOException {
@@ -68,7 +68,15 @@ class RunPlanTest {
 
   private static RunOrder inContainers(String faults) {
     return new RunOrder(
-        "lease-renew", faults, 600, 7, 3, Backend.CONTAINERS, ServerProgram.LEASEHOLD, 5, 2000);
+        "lease-renew",
+        faults,
+        600,
+        7,
+        3,
+        FaultBackend.CONTAINERS,
+        ServerProgram.LEASEHOLD,
+        5,
+        2000);
   }
 
   @Test
@@ -108,9 +116,9 @@ class RunPlanTest {
   @Test
   void aSeriesOfRunsInContainersStaysThere() {
     assertThat(inContainers("kill").withFaults("partition").backend())
-        .isEqualTo(Backend.CONTAINERS);
+        .isEqualTo(FaultBackend.CONTAINERS);
     assertThat(arguments("--backend", "containers").order().backend())
-        .isEqualTo(Backend.CONTAINERS);
+        .isEqualTo(FaultBackend.CONTAINERS);
   }
 
   @Test
@@ -143,7 +151,7 @@ class RunPlanTest {
   private static RunPlan partitions(int size) {
     return RunPlan.of(
         new RunOrder(
-            "set", "partition", 60, 7, size, Backend.NETNS, ServerProgram.LEASEHOLD, 5, 2000));
+            "set", "partition", 60, 7, size, FaultBackend.NETNS, ServerProgram.LEASEHOLD, 5, 2000));
   }
 
   @Test
@@ -183,7 +191,7 @@ class RunPlanTest {
     assertThat(RunPlan.of(ORDER.withFaults("lossy-links-all")).tampering())
         .isEqualTo(Tampering.NONE);
     assertThat(RunPlan.of(ORDER.withFaults("late-links-all")).tampering().wires()).isTrue();
-    assertThat(ORDER.withFaults("slow-network").backend()).isEqualTo(Backend.NETNS);
+    assertThat(ORDER.withFaults("slow-network").backend()).isEqualTo(FaultBackend.NETNS);
   }
 
   @Test
@@ -242,7 +250,7 @@ class RunPlanTest {
 
     assertThat(Arguments.names(arguments.faults, List.of())).containsExactly("kill", "partition");
     assertThat(arguments.order("kill", 40).seconds()).isEqualTo(40);
-    assertThat(arguments.order("partition", 40).backend()).isEqualTo(Backend.NETNS);
+    assertThat(arguments.order("partition", 40).backend()).isEqualTo(FaultBackend.NETNS);
   }
 
   @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.jepsen.check.Ruling;
 import io.leasehold.jepsen.check.Verdict;
 import io.leasehold.jepsen.check.Verdicts;
-import io.leasehold.jepsen.cluster.Backend;
+import io.leasehold.jepsen.cluster.FaultBackend;
 import io.leasehold.jepsen.cluster.ServerProgram;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,7 +31,8 @@ class RunResultTest {
 
   private static RunResult result(
       Verdicts verdicts, String workload, String faults, ServerProgram target) {
-    RunOrder order = new RunOrder(workload, faults, 60, 7, 3, Backend.PROCESS, target, 5, 2000);
+    RunOrder order =
+        new RunOrder(workload, faults, 60, 7, 3, FaultBackend.PROCESS, target, 5, 2000);
     return new RunResult(RunPlan.of(order), Path.of("somewhere"), verdicts);
   }
 
@@ -90,7 +91,7 @@ class RunResultTest {
 
   @Test
   void aSeriesIsOkOnlyIfEveryRunIs() throws IOException {
-    Series series = new Series();
+    FaultRunSeries series = new FaultRunSeries();
     assertThat(series.isOk()).isFalse();
 
     series.add(result(verdicts(Ruling.OK)));
@@ -107,7 +108,7 @@ class RunResultTest {
 
   @Test
   void aRunWithoutAVerdictIsNotOk() throws IOException {
-    Series series = new Series();
+    FaultRunSeries series = new FaultRunSeries();
     series.add(result(verdicts(Ruling.OK)));
     series.addUnfinished(result(verdicts(Ruling.OK)).plan().order());
 
@@ -118,22 +119,23 @@ class RunResultTest {
   @Test
   void aSeriesIsReadAgainFromWhatItWroteDown(@TempDir Path home) throws IOException {
     Path log = home.resolve("runs/series.jsonl");
-    Series series = new Series(log);
+    FaultRunSeries series = new FaultRunSeries(log);
     series.add(result(verdicts(Ruling.OK)));
     series.add(result(verdicts(Ruling.VIOLATED)));
 
-    assertThat(Series.read(List.of(log)).runs()).hasSize(2).isEqualTo(series.runs());
-    assertThat(Series.read(List.of(log, log)).total()).startsWith("4 runs (2 OK, 2 VIOLATED)");
+    assertThat(FaultRunSeries.read(List.of(log)).runs()).hasSize(2).isEqualTo(series.runs());
+    assertThat(FaultRunSeries.read(List.of(log, log)).total())
+        .startsWith("4 runs (2 OK, 2 VIOLATED)");
   }
 
   @Test
   void aSeriesThatGoesOnKnowsWhatItLacks(@TempDir Path home) throws IOException {
     Path log = home.resolve("series.jsonl");
-    Series brokenOff = new Series(log);
+    FaultRunSeries brokenOff = new FaultRunSeries(log);
     brokenOff.add(result(verdicts(Ruling.OK), "set", "kill", ServerProgram.LEASEHOLD));
     brokenOff.add(result(verdicts(Ruling.VIOLATED), "set", "pause", ServerProgram.LEASEHOLD));
 
-    Series series = Series.goingOn(log);
+    FaultRunSeries series = FaultRunSeries.goingOn(log);
     RunOrder kill = brokenOff.runs().get(0).order();
     assertThat(series.hasOk(kill)).isTrue();
     assertThat(series.hasOk(kill.withSeed(8))).isTrue();
@@ -142,12 +144,12 @@ class RunResultTest {
 
     series.add(result(verdicts(Ruling.OK), "set", "pause", ServerProgram.LEASEHOLD));
     assertThat(series.hasOk(kill.withFaults("pause"))).isTrue();
-    assertThat(Series.read(List.of(log)).runs()).hasSize(3);
+    assertThat(FaultRunSeries.read(List.of(log)).runs()).hasSize(3);
   }
 
   @Test
   void runsAreSummedUpByWorkloadAndByFaults() throws IOException {
-    Series series = new Series();
+    FaultRunSeries series = new FaultRunSeries();
     series.add(result(verdicts(Ruling.OK), "set", "kill", ServerProgram.LEASEHOLD));
     series.add(result(verdicts(Ruling.OK), "watch", "kill", ServerProgram.LEASEHOLD));
     series.add(result(verdicts(Ruling.OK), "set", "pause", ServerProgram.LEASEHOLD));
@@ -178,7 +180,7 @@ class RunResultTest {
                     Map.of("leases renewed in time", 900.0, "leases lost", 2.0))),
             Map.of("leases", 1000.0, "leader changes", 3.0, "faults", 5.0),
             List.of());
-    Series series = new Series();
+    FaultRunSeries series = new FaultRunSeries();
     series.add(result(judged, "lease-renew", "pause", ServerProgram.ETCD));
 
     assertThat(series.comparison())
@@ -201,7 +203,7 @@ class RunResultTest {
                 "transactions at stake", 30.0,
                 "counter leasehold_engine_snapshots_loaded", 1.0),
             List.of());
-    Series series = new Series();
+    FaultRunSeries series = new FaultRunSeries();
     series.add(result(judged, "set", "POWER_CUT_ALL", ServerProgram.LEASEHOLD));
 
     assertThat(series.lossesTable())

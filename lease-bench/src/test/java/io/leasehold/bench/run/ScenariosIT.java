@@ -60,11 +60,11 @@ final class ScenariosIT {
     assertThat(printed.toString(StandardCharsets.UTF_8)).contains("renew-leader", "p99Millis");
   }
 
-  /** Over mutual TLS, with a user's rights; the same load on etcd, where that is installed. */
+  /** Over mutual TLS, with a user's rights; the same load on etcd, if that is chosen. */
   @Test
   @Timeout(240)
   void clustersWithUsersAreMeasured() throws Exception {
-    for (Server server : Server.present()) {
+    for (Server server : Server.chosen()) {
       Map<String, JsonNode> results =
           measure(
               "run grant-64 renew-leader put-to-event --users --members 1 --seconds 1"

@@ -6,7 +6,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the ways to run members on one machine. */
-public enum Backend {
+public enum FaultBackend {
   /** Separate processes on loopback: every machine, no root. */
   PROCESS {
     @Override

@@ -9,7 +9,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 /**
  * Creates the client for injection, and closes it with the application.
  */
-public class Cluster {
+public class LeaseClientFactory {
   @Produces
   @Singleton
   LeaseClient client(@ConfigProperty(name = "leasehold.endpoints") String endpoints) {

@@ -11,7 +11,7 @@ import java.util.Map;
  * Attaches zero to many keys to leases, moves or detaches keys, then revokes the leases or lets
  * them expire. Exactly the attached keys must be deleted, atomically; their names may be reused.
  */
-final class Attach implements Workload {
+final class AttachWorkload implements Workload {
   private static final int OWNERS = 4;
   private static final int LEASES_PER_OWNER = 4;
   private static final int KEYS_MAX = 200;
@@ -30,7 +30,7 @@ final class Attach implements Workload {
     for (int i = 0; i < OWNERS; i++) {
       context.startClient("owner-" + i, i, new Owner());
     }
-    context.startClient("hoarder", OWNERS, Attach::hoard);
+    context.startClient("hoarder", OWNERS, AttachWorkload::hoard);
   }
 
   @Override

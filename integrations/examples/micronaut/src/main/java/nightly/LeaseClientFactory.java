@@ -10,7 +10,7 @@ import jakarta.inject.Singleton;
  * Creates the client for injection, and closes it with the application.
  */
 @Factory
-class Cluster {
+class LeaseClientFactory {
   @Bean(preDestroy = "close")
   @Singleton
   LeaseClient client(@Value("${leasehold.endpoints}") String endpoints) {

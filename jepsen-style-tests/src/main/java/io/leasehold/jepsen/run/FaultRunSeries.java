@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  * Aggregates the results of consecutive runs. Persists each as it finishes, so an interrupted
  * series is not lost. Single-threaded.
  */
-final class Series {
+final class FaultRunSeries {
   private final List<RunSummary> runs = new ArrayList<>();
   private final @Nullable Path log;
 
-  Series() {
+  FaultRunSeries() {
     this(null);
   }
 
@@ -32,7 +32,7 @@ final class Series {
    *
    * @param log to which each run is appended as a line
    */
-  Series(@Nullable Path log) {
+  FaultRunSeries(@Nullable Path log) {
     this.log = log;
   }
 
@@ -41,8 +41,8 @@ final class Series {
    *
    * @throws IOException if its file cannot be read
    */
-  static Series goingOn(Path log) throws IOException {
-    Series series = new Series(log);
+  static FaultRunSeries goingOn(Path log) throws IOException {
+    FaultRunSeries series = new FaultRunSeries(log);
     series.runs.addAll(read(List.of(log)).runs);
     return series;
   }
@@ -52,8 +52,8 @@ final class Series {
    *
    * @throws IOException if a file cannot be read
    */
-  static Series read(List<Path> logs) throws IOException {
-    Series series = new Series();
+  static FaultRunSeries read(List<Path> logs) throws IOException {
+    FaultRunSeries series = new FaultRunSeries();
     for (Path log : logs) {
       for (String line : Files.readAllLines(log)) {
         series.runs.add(Json.read(line, RunSummary.class));
