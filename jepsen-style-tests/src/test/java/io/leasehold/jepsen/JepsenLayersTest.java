@@ -28,7 +28,7 @@ final class JepsenLayersTest {
             "io.leasehold.server..",
             "io.leasehold.launch..")
         .because("who judges the product must share no mistake with it")
-        .check(harness);
+        .check(HARNESS);
   }
 
   @Test
@@ -40,7 +40,7 @@ final class JepsenLayersTest {
         .onlyDependOnClassesThat()
         .resideInAnyPackage("..jepsen.check..", "..jepsen.history..", "java..", "org.jspecify..")
         .because("a stored history is judged again without a cluster")
-        .check(harness);
+        .check(HARNESS);
   }
 
   @Test
@@ -76,6 +76,6 @@ final class JepsenLayersTest {
         .mayOnlyBeAccessedByLayers("bugs", "client", "nemesis", "workload", "run")
         .whereLayer("check")
         .mayOnlyBeAccessedByLayers("workload", "report", "run")
-        .check(harness);
+        .check(HARNESS);
   }
 }

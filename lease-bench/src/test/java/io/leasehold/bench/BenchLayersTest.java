@@ -28,7 +28,7 @@ final class BenchLayersTest {
             "io.leasehold.server..",
             "io.leasehold.client..")
         .because("both programs are measured by the same generator, from outside")
-        .check(generator);
+        .check(GENERATOR);
   }
 
   @Test
@@ -40,7 +40,7 @@ final class BenchLayersTest {
         .dependOnClassesThat()
         .resideInAnyPackage("io.leasehold.api..", "com.google.protobuf..")
         .because("it carries bytes")
-        .check(generator);
+        .check(GENERATOR);
   }
 
   @Test
@@ -67,6 +67,6 @@ final class BenchLayersTest {
         .mayOnlyBeAccessedByLayers("etcd", "report", "scenario")
         .whereLayer("wire")
         .mayOnlyBeAccessedByLayers("load", "etcd", "scenario", "run")
-        .check(generator);
+        .check(GENERATOR);
   }
 }

@@ -29,7 +29,7 @@ final class CliLayersTest {
             "java..",
             "org.jspecify..")
         .because("a guard, a flag and a clock are the same whatever the cluster is")
-        .check(product);
+        .check(PRODUCT);
   }
 
   @Test
@@ -41,7 +41,7 @@ final class CliLayersTest {
         .dependOnClassesThat()
         .resideInAnyPackage("io.leasehold.cli.command..", "io.leasehold.cli.wire..", "io.grpc..")
         .because("a format is a function from answers to text")
-        .check(product);
+        .check(PRODUCT);
   }
 
   @Test
@@ -53,7 +53,7 @@ final class CliLayersTest {
         .dependOnClassesThat()
         .resideInAnyPackage("io.leasehold.cli.command..", "io.leasehold.cli.output..")
         .because("commands stand on requests, not the other way round")
-        .check(product);
+        .check(PRODUCT);
   }
 
   @Test
@@ -63,6 +63,6 @@ final class CliLayersTest {
         .dependOnClassesThat()
         .resideInAPackage("io.leasehold.client.internal..")
         .because("in its jar nothing else can be named")
-        .check(product);
+        .check(PRODUCT);
   }
 }

@@ -4,7 +4,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Provides the commands that start a member of the current build or of the last release. */
+/**
+ * Builds the command line that starts a member process, of the current build or of the last
+ * release.
+ */
 public final class Distribution {
   public static final Path ROOT = Repository.root();
 

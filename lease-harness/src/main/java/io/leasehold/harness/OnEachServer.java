@@ -10,8 +10,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs a suite against a Leasehold cluster and, if installed, an etcd cluster. All tests of a suite
- * share the cluster, so each uses its own keys.
+ * Runs a test suite against each server that {@code -Dleasehold.servers} names: Leasehold, etcd or
+ * both. All tests of a suite share the cluster, so each uses its own keys.
  */
 @ParameterizedClass(name = "{0}")
 @MethodSource("io.leasehold.harness.Server#chosen")

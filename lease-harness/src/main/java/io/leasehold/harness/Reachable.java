@@ -2,7 +2,7 @@ package io.leasehold.harness;
 
 import io.grpc.ManagedChannel;
 
-/** Provides a client's view of a member: a connection, and whether it is worth trying. */
+/** Gives a test client a connection to a member, and tells whether the member is running. */
 public interface Reachable {
   boolean isRunning();
 

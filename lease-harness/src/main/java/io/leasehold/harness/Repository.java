@@ -4,7 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Locates the repository's sources and build output. */
+/** Locates this source checkout and its build output, for tests and tools. */
 public final class Repository {
   private static final String MARK = "scripts/jdk.sh";
 

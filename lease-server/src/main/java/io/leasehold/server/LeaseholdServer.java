@@ -91,7 +91,7 @@ public final class LeaseholdServer implements AutoCloseable {
     }
   }
 
-  /** Starts the engine and assembles the rest. After a failure nothing is left running. */
+  /** Starts the engine and assembles the rest. A failure stops what was started. */
   private LeaseholdServer(
       ServerConfig config,
       MemberEngine.Starter starter,
@@ -109,6 +109,7 @@ public final class LeaseholdServer implements AutoCloseable {
     ServerMetrics metrics = new ServerMetrics(registry);
     MemberInsightService peerInsight = new MemberInsightService(threads.leaseLists);
     MemberEngine started = null;
+    ClientServices assembled = null;
     try {
       started =
           starter.start(
@@ -121,9 +122,10 @@ public final class LeaseholdServer implements AutoCloseable {
               metrics,
               fatal);
       this.engine = started;
-      this.services =
+      assembled =
           new ClientServices(
               config, environment, engine, threads, loops, registry, metrics, peerInsight);
+      this.services = assembled;
       HealthChecks checks = new HealthChecks(engine.replica(), services.router(), isStopping::get);
       this.clientPort =
           new ClientPort(
@@ -142,6 +144,9 @@ public final class LeaseholdServer implements AutoCloseable {
     } catch (StartException | RuntimeException e) {
       if (started != null) {
         started.close(Duration.ZERO);
+      }
+      if (assembled != null) {
+        assembled.close();
       }
       loops.close(0, 0);
       tls.close();

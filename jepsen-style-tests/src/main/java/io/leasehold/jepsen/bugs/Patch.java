@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Parses and applies a unified diff. Hunks are located by their text, which must occur exactly
- * once, so shifted line numbers do not matter.
+ * Parses the unified diff of a planted bug, and applies it to the product's sources. Hunks are
+ * located by their text, which must occur exactly once, so shifted line numbers do not matter.
  */
 record Patch(List<FileChange> files) {
   private static final String OLD_FILE = "--- ";

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Counts the operations, faults and other events of a run. A run in which too little happened
- * proves nothing.
+ * Counts the operations, faults and other events of a fault run, for its report. A run in which too
+ * little happened proves nothing.
  *
  * <p>Names: {@code ops}, {@code ops ok}, {@code ops fail}, {@code ops info}, {@code ops ok per
  * second}, {@code leases}, {@code leases ended}, {@code grants at stake}, {@code puts at stake} and

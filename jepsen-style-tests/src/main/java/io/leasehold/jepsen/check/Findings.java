@@ -10,7 +10,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Collects what one checker finds. Confined to one call of it. */
+/**
+ * Collects the violations and figures that one checker finds in the history of a fault run.
+ * Confined to one call of it.
+ */
 final class Findings {
   /** Further violations of the same property do not help the reader. */
   private static final int VIOLATIONS_KEPT_MAX = 20;

@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Holds the observations of one lease. Filled by {@link LeaseLives}, then only read. */
+/**
+ * Holds what the clients of a fault run observed of one lease. Filled by {@link LeaseLives}, then
+ * only read.
+ */
 final class LeaseLife {
   private final long leaseId;
   private final List<Promise> promises = new ArrayList<>();

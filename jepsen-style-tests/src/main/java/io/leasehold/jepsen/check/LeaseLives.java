@@ -23,8 +23,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the evidence that each lease was alive or gone. Only requests sent after the grant was
- * acknowledged can prove it gone: earlier, it may not exist yet.
+ * Collects from the history of a fault run the evidence that each lease was alive or gone. Only
+ * requests sent after the grant was acknowledged can prove it gone: earlier, it may not exist yet.
  */
 final class LeaseLives {
   private final Map<Long, LeaseLife> lives = new LinkedHashMap<>();

@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.check;
 
-/** Lists the possible outcomes of checking a history. */
+/** Lists the possible outcomes of checking the history of a fault run. */
 public enum Ruling {
   /** The property holds in all that was recorded. */
   OK,

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Holds the result of one checker.
+ * Holds the result of checking one property on the history of a fault run.
  *
  * @param property as the README lists it: {@code P1}
  * @param reason why, in a sentence; empty if it is OK

@@ -9,7 +9,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Combines all checkers' verdicts on a run.
+ * Combines the verdicts of all checkers on a fault run.
  *
  * @param each one verdict per property
  * @param counters event counts, by the names of {@link Counters}

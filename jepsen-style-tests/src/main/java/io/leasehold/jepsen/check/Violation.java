@@ -4,7 +4,7 @@ import io.leasehold.jepsen.history.Entry;
 import java.util.List;
 
 /**
- * Holds one proof that a property does not hold.
+ * Holds one proof, from the history of a fault run, that a property does not hold.
  *
  * @param proof the recorded lines that cannot all be true of a correct cluster
  */

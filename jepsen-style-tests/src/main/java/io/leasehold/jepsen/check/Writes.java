@@ -7,7 +7,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Extracts key accesses from recorded operations. */
+/** Extracts the keys that each recorded operation of a fault run reads and writes. */
 final class Writes {
   private Writes() {}
 

@@ -28,7 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Sends one request to one member and returns the response. Throws {@link StatusRuntimeException}.
+ * Sends one request of a fault run's client to one member, and returns the response. Throws {@link
+ * StatusRuntimeException}.
  */
 final class Exchange {
   private final Channel channel;

@@ -11,8 +11,8 @@ import io.leasehold.api.etcdserverpb.ResponseHeader;
 import java.util.function.Consumer;
 
 /**
- * Streams renewals to one member. Requests are sent by one thread; the listener is called on
- * network threads.
+ * Streams the lease renewals of a fault run's client to one member. Requests are sent by one
+ * thread; the listener is called on network threads.
  */
 abstract class KeeperStream {
   /** Receives the outcomes of renewals. */

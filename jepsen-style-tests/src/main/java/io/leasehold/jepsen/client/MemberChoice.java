@@ -2,7 +2,7 @@ package io.leasehold.jepsen.client;
 
 import java.util.List;
 
-/** Chooses the member for a client's next request. Not thread-safe. */
+/** Chooses the member for the next request of a fault run's client. Not thread-safe. */
 public final class MemberChoice {
   private final List<String> members;
   private int at;

@@ -1,6 +1,9 @@
 package io.leasehold.jepsen.client;
 
-/** Provides a run's single clock, in nanoseconds since its creation. Thread-safe. */
+/**
+ * Provides the one clock by which a fault run timestamps its history, in nanoseconds since its
+ * creation. Thread-safe.
+ */
 public final class RunClock {
   private final long startNanos = System.nanoTime();
 

@@ -3,7 +3,7 @@ package io.leasehold.jepsen.client;
 import io.leasehold.jepsen.history.RecordedKeyRange;
 
 /**
- * Specifies the watch to open.
+ * Specifies a watch that a fault run's client opens.
  *
  * @param startRevision 0 for what comes after its creation
  * @param previous whether each event includes the previous key-value

@@ -3,7 +3,7 @@ package io.leasehold.jepsen.cluster;
 import io.leasehold.harness.HarnessException;
 import org.jspecify.annotations.Nullable;
 
-/** Runs every cleanup step, even if earlier ones fail. Not thread-safe. */
+/** Runs every cleanup step of a fault run's cluster, even if earlier ones fail. Not thread-safe. */
 public final class Cleanup {
   /** A step that may fail. */
   public interface Step {

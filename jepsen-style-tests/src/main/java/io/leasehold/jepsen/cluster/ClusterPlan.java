@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Specifies the cluster to create.
+ * Specifies the cluster that a fault run creates.
  *
  * @param home directory of this cluster alone; made when it does not exist
  * @param size number of members

@@ -5,7 +5,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the ways to run members on one machine. */
+/** Lists the ways in which a fault run can host its members, and the faults that each rules out. */
 public enum FaultBackend {
   /** Separate processes on loopback: every machine, no root. */
   PROCESS {

@@ -1,6 +1,6 @@
 package io.leasehold.jepsen.cluster;
 
-/** Holds the host and port of a listener. */
+/** Holds the host and port on which a member of a fault run listens. */
 public record HostPort(String host, int port) {
   @Override
   public String toString() {

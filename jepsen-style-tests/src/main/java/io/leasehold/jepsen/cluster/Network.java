@@ -3,7 +3,7 @@ package io.leasehold.jepsen.cluster;
 import java.util.List;
 import java.util.Set;
 
-/** Assigns addresses to members and controls the links between them. */
+/** Assigns addresses to the members of a fault run, and cuts or degrades the links between them. */
 interface Network extends AutoCloseable {
   /** Returns the addresses of a member, counted from 0. */
   Places places(int member);

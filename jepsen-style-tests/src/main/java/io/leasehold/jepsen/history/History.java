@@ -16,8 +16,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Holds everything that one run recorded. Operations are sorted by the time at which they were
- * sent.
+ * Holds everything that one fault run recorded: operations, watch events, faults and member states.
+ * Operations are sorted by the time at which they were sent.
  */
 public final class History {
   private final List<Entry> entries;

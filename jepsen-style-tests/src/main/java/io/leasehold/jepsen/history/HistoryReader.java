@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what a {@link HistoryWriter} wrote. */
+/** Reads the history of a fault run from its file. */
 public final class HistoryReader {
   private static final int LINE_BYTES_MAX = 64 << 20;
 

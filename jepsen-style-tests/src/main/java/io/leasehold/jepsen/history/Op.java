@@ -4,7 +4,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records one completed operation: its request, timing and outcome.
+ * Records one completed client operation of a fault run: its request, timing and outcome.
  *
  * @param process the client; one whose operation ended as {@link Result#INFO} never uses its number
  *     again

@@ -4,7 +4,10 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Groups faults that look alike. Each has a colour in page.css. Public for the templates. */
+/**
+ * Groups the faults that the plots of a report draw alike. Each has a colour in page.css. Public
+ * for the templates.
+ */
 public enum FaultFamily {
   GONE("KILL|STOP|RESTART|REPLACE|GROW", "a member is killed, restarted, added or removed"),
   WRONG_TIME("CLOCK", "a clock is wrong"),

@@ -12,7 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Plots each member's self-reported role and term. */
+/** Plots each member's self-reported role and term in the report of a fault run. */
 final class Leaderships {
   private static final String FOLLOWER = "follower";
 

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Counts the problems that a member logged. Public for the templates.
+ * Counts the warnings and errors that a member logged, for the report of a fault run. Public for
+ * the templates.
  *
  * @param path relative to the run's directory
  * @param firstErrors the first error lines, shortened

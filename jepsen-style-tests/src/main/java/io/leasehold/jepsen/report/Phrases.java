@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Formats history entries as text, using their component names. Public for the templates. */
+/** Formats history entries as text for the report of a fault run. Public for the templates. */
 public final class Phrases {
   /** Long responses are truncated; the history has them in full. */
   private static final int LENGTH_MAX = 360;

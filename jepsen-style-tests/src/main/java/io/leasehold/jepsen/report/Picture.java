@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the data of one figure, which the page's script draws: stacked plots over the same part of
- * a run. Times are in seconds of the run; a kind is the name of a colour in the page's style.
+ * Holds the data of one figure in the report of a fault run: stacked plots over the same time span.
+ * Times are in seconds of the run; a kind is the name of a colour in the page's style.
  */
 record Picture(double from, double to, List<Plot> plots) {
 

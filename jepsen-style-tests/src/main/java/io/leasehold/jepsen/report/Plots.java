@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Writes the data of the pages' figures as JSON. Public for the templates. */
+/** Writes the data of a report's figures as JSON, for uPlot to draw. Public for the templates. */
 public final class Plots {
   private final History history;
   private final double end;

@@ -2,7 +2,7 @@ package io.leasehold.jepsen.report;
 
 import java.util.Locale;
 
-/** Writes numbers with their units, as people read them. Public for the templates. */
+/** Formats numbers with their units, for the report of a fault run. Public for the templates. */
 public final class ReadableNumbers {
   private ReadableNumbers() {}
 

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the contents of a run's directory. Public for the templates.
+ * Holds the plan, history and verdict that a finished fault run left in its directory. Public for
+ * the templates.
  *
  * @param name of the directory
  * @param plan empty if there is none

@@ -16,7 +16,8 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 
 /**
- * Turns leaderships, operations and proofs into the bars of a timeline. Public for the templates.
+ * Turns leaderships, operations and proofs into the bars of a fault run's timeline page. Public for
+ * the templates.
  */
 public final class Timeline {
   /** As many as a browser draws without delay. */

@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Holds the options of the commands that run something. */
+/** Holds the command-line options of the commands that start fault runs. */
 final class Arguments {
   private static final String RUNS = "jepsen-style-tests/target/runs";
   private static final int SECONDS = 120;

@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Names a set of related faults. A comma-separated list of faults is also a group.
+ * Names a set of related faults, as {@code --faults} selects them. A comma-separated list of faults
+ * is also a group.
  *
  * @param kinds faults to choose from at random; empty for a fault-free run
  */

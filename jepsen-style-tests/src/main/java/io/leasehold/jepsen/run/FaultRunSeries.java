@@ -16,7 +16,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Aggregates the results of consecutive runs. Persists each as it finishes, so an interrupted
+ * Aggregates the results of consecutive fault runs. Persists each as it finishes, so an interrupted
  * series is not lost. Single-threaded.
  */
 final class FaultRunSeries {

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the history and counts its entries. Thread-safe. */
+/** Writes the history of a fault run while it runs, and counts its entries. Thread-safe. */
 final class Recorder implements Consumer<Entry>, AutoCloseable {
   private final HistoryWriter writer;
   private final AtomicReference<@Nullable IOException> failure = new AtomicReference<>();

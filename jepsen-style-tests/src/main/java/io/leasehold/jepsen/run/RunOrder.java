@@ -7,7 +7,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Specifies a run by the minimal options that reproduce it.
+ * Specifies a fault run by the minimal options that reproduce it.
  *
  * @param seconds duration of the workload and faults, excluding the reads before and after
  * @param checkpointSeconds how long a lease goes unrenewed before it is checkpointed

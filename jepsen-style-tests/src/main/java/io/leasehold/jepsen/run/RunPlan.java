@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Holds a run's options and everything derived from them and the seed.
+ * Holds the options of a fault run, and everything derived from them and the seed.
  *
  * @param schedule longer than the run may take; what does not fit into its time is left out
  * @param diskMebibytes size of a disk for each member, 0 for none

@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** Holds the outcome of a run. */
+/** Holds the verdicts and the directory of a finished fault run. */
 record RunResult(RunPlan plan, Path directory, Verdicts verdicts) {
   private static final int VIOLATIONS_SHOWN = 3;
 

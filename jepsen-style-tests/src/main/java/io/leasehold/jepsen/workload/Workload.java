@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 
-/** Defines what clients do. An instance serves one run. */
+/** Defines what the clients do during a fault run. An instance serves one run. */
 public interface Workload {
   /** Starts the clients, which run until they are stopped. */
   void begin(WorkloadContext context);

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Encodes {@code leasehold.v1} batch renewals, which etcd lacks. Messages are encoded once and
- * reused, so the generator takes little CPU time from the members.
+ * Generates the benchmark's renewal load as batches of leasehold.v1, which etcd lacks. Messages are
+ * encoded once and reused, so the generator takes little CPU time from the members.
  */
 final class BatchRenewalMessages implements RenewalMessages {
   static final Method RENEW_BATCH = Method.of("leasehold.v1.Renewals/RenewBatch");

@@ -9,7 +9,9 @@ import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.function.LongFunction;
 
-/** Sends one request after the other to the JSON gateway, over a connection of its own. */
+/**
+ * Generates benchmark load on the JSON gateway, one request at a time over a connection of its own.
+ */
 public final class JsonLane extends Lane {
   private static final JsonMapper JSON = new JsonMapper();
 

@@ -7,7 +7,7 @@ import io.leasehold.api.v3lockpb.UnlockRequest;
 import io.leasehold.bench.load.Lane;
 import io.leasehold.bench.wire.ReconnectingLink;
 
-/** Acquires and releases a lock repeatedly, using one lease. */
+/** Generates benchmark load by acquiring and releasing a lock repeatedly, using one lease. */
 public final class LockLane extends Lane {
   /** How long it took to get the lock, in nanoseconds. */
   public static final String LOCK = "lock";

@@ -3,7 +3,7 @@ package io.leasehold.bench.etcd;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.leasehold.bench.wire.Method;
 
-/** Encodes renewals as etcd keepalives, one lease per message. */
+/** Generates the benchmark's renewal load as etcd keepalives, one lease per message. */
 final class SingleRenewalMessages implements RenewalMessages {
   private final LeaseRange leases;
   private final KeepAliveMessages answer = new KeepAliveMessages();

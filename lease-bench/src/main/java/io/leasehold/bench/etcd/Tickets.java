@@ -2,7 +2,10 @@ package io.leasehold.bench.etcd;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Allocates consecutive numbers up to a limit, each once. Thread-safe. */
+/**
+ * Hands out consecutive numbers up to a limit, so that benchmark lanes share a set of operations.
+ * Thread-safe.
+ */
 public final class Tickets {
   private final AtomicLong next;
   private final long first;

@@ -5,7 +5,7 @@ import io.leasehold.bench.wire.Method;
 import io.leasehold.bench.wire.ReconnectingLink;
 import java.util.function.LongFunction;
 
-/** Calls one unary method repeatedly, one call at a time. */
+/** Generates benchmark load by calling one unary method repeatedly, one call at a time. */
 public final class UnaryLane extends Lane {
   private final ReconnectingLink link;
   private final Method method;

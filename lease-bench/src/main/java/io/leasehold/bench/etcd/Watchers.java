@@ -17,7 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Opens watches on one stream and reports their events. Confined to the link's event loop. */
+/**
+ * Opens a benchmark's watches on one stream and reports their events. Confined to the link's event
+ * loop.
+ */
 public final class Watchers {
   /** Receives every event, on the event loop. */
   public interface Listener {

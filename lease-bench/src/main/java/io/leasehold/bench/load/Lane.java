@@ -11,8 +11,8 @@ import io.leasehold.bench.wire.ReconnectingLink;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one operation at a time, so the number of lanes is the number of operations in flight.
- * Confined to its event loop.
+ * Runs one benchmark operation at a time, so the number of lanes is the number of operations in
+ * flight. Confined to its event loop.
  */
 public abstract class Lane {
   /** Takes the answer of a call. */

@@ -10,9 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Schedules the lanes of one event loop. In a closed loop, each starts its next operation when the
- * previous one completes. At a fixed rate, operations are due at equal intervals; one that finds no
- * free lane waits, and its latency counts from when it was due. Confined to its event loop.
+ * Starts the operations of the benchmark lanes on one event loop, back to back or at a fixed rate.
+ * In a closed loop, each starts its next operation when the previous one completes. At a fixed
+ * rate, operations are due at equal intervals; one that finds no free lane waits, and its latency
+ * counts from when it was due. Confined to its event loop.
  */
 final class LaneLoop {
   private static final long TICK_MICROS = 500;

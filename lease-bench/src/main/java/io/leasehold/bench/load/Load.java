@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/** Controls lanes on their event loops from the thread that collects their statistics. */
+/** Starts and stops a benchmark's lanes, and collects their statistics. */
 public final class Load implements AutoCloseable {
   /** How long to wait for outstanding responses after the lanes are stopped. */
   private static final Duration DRAIN_MAX = Duration.ofSeconds(10);

@@ -3,7 +3,7 @@ package io.leasehold.bench.measure;
 import java.util.Map;
 
 /**
- * Holds the CPU time used in an interval.
+ * Holds the CPU time that members, the load generator and other programs used during a benchmark.
  *
  * @param generatorSeconds of this process
  * @param serverSeconds of each server; empty when they are not known

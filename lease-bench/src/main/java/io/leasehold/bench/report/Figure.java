@@ -1,7 +1,7 @@
 package io.leasehold.bench.report;
 
 /**
- * Holds one measured value.
+ * Holds one named value that a benchmark measured.
  *
  * @param name ends with the unit
  * @param value NaN if there was no data

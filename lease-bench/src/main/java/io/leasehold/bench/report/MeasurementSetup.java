@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 
 /**
- * Records the conditions of a measurement.
+ * Records the conditions of a benchmark run: server, version, cluster size and JDK.
  *
  * @param at when it finished
  * @param target the program's name or address

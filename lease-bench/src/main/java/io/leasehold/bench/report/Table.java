@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Formats text in columns. By default the first is left-aligned and the others right-aligned. */
+/**
+ * Formats benchmark results as text in columns. By default the first is left-aligned and the others
+ * right-aligned.
+ */
 public final class Table {
   private static final String GAP = "  ";
 

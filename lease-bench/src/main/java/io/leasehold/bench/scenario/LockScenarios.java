@@ -7,7 +7,10 @@ import io.leasehold.bench.wire.ReconnectingLink;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Measures locks. Each client has its own connection and lease. */
+/**
+ * Measures how fast locks are acquired and released, with and without contention. Each client has
+ * its own connection and lease.
+ */
 final class LockScenarios {
   private LockScenarios() {}
 

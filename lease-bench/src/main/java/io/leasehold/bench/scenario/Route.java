@@ -4,7 +4,7 @@ import io.leasehold.bench.cluster.BenchCluster;
 import io.leasehold.bench.cluster.BenchMember;
 import java.util.List;
 
-/** Selects the members that clients connect to. */
+/** Selects the members that a benchmark's clients connect to: the leader, followers or all. */
 public enum Route {
   LEADER,
   /** A follower, or the only member of a single-member cluster. */

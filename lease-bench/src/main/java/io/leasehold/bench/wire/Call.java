@@ -5,7 +5,10 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/** Represents one gRPC call on a connection. Confined to the connection's event loop. */
+/**
+ * Represents one gRPC call of the benchmark's minimal HTTP/2 client. Confined to the connection's
+ * event loop.
+ */
 public final class Call {
   private final BenchConnection connection;
   private final int streamId;

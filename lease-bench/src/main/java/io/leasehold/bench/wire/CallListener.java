@@ -3,7 +3,7 @@ package io.leasehold.bench.wire;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 
-/** Receives a call's messages and outcome, on its connection's event loop. */
+/** Receives the messages and outcome of a benchmark call, on its connection's event loop. */
 public interface CallListener {
   /**
    * A message has come.

@@ -15,7 +15,10 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 
-/** Answers the requests of one HTTP/1.1 connection, each at once. Confined to the event loop. */
+/**
+ * Answers HTTP/1.1 requests at once in the stub server, which measures the load generator's
+ * ceiling. Confined to the event loop.
+ */
 final class Http1Answers extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final int REQUEST_BYTES_MAX = 1 << 20;
 

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains a connection to one address and reconnects when it breaks. Confined to its event loop,
- * except for {@link #open} and {@link #close}.
+ * Maintains a benchmark client's connection to one member, and reconnects when it breaks. Confined
+ * to its event loop, except for {@link #open} and {@link #close}.
  */
 public final class ReconnectingLink implements AutoCloseable {
   private static final long RETRY_MILLIS = 20;

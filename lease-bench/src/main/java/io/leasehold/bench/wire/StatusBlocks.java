@@ -9,9 +9,9 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import java.util.Arrays;
 
 /**
- * Decodes the gRPC status from trailers. The peer's dynamic table is disabled, so blocks are
- * independent: the OK block is decoded once and then recognized by its bytes. Confined to the event
- * loop.
+ * Decodes the gRPC status from HTTP/2 trailers, for the benchmark's minimal client. The peer's
+ * dynamic table is disabled, so blocks are independent: the OK block is decoded once and then
+ * recognized by its bytes. Confined to the event loop.
  */
 final class StatusBlocks {
   private static final boolean IS_VALIDATED = false;

@@ -21,7 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends requests that need the leader to the current leader, and retries them until their deadline.
+ * Routes writes, renewals and lease queries to the current leader, and retries them until their
+ * deadline.
  *
  * <p>A request that finds no leader, or one being demoted or promoted, is retried until its
  * deadline, seven seconds after it came; nothing is refused because leadership moved. A command is
@@ -370,7 +371,7 @@ public final class RequestRouter implements AutoCloseable {
     try {
       var unused = scheduler.schedule(this::retryParked, delayMillis, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
-      // The scheduler is shut down last: a task that arrives now no longer matters.
+      // The scheduler is shut down after this router is closed, so no request waits any more.
       isClosed = true;
     }
   }
