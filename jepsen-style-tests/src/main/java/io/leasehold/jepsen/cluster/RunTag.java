@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Names the fault run that owns a namespace, mount or container, so that leftovers can be removed.
+ * Names the fault run that owns a namespace, mount or container.
  * Members carry the tag in their environment, so a run can find the leftovers of a killed run
  * without touching an active one.
  */

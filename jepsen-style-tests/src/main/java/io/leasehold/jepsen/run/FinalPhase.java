@@ -22,8 +22,7 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Finishes a fault run after all faults are healed, by reading the final state from every member.
- * Every member must serve again; then clients stop, their leases expire, and each member's final
+ * Finishes a fault run after all faults are healed. Every member must serve again; then clients stop, their leases expire, and each member's final
  * state is read.
  */
 final class FinalPhase {
