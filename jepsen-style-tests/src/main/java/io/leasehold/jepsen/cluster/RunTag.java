@@ -12,9 +12,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Names the fault run that owns a namespace, mount or container.
- * Members carry the tag in their environment, so a run can find the leftovers of a killed run
- * without touching an active one.
+ * Names the fault run that owns a namespace, mount or container. Members carry the tag in their
+ * environment, so a run can find the leftovers of a killed run without touching an active one.
  */
 final class RunTag {
   static final String VARIABLE = "JEPSEN_OWNER";

@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Finishes a fault run after all faults are healed. Every member must serve again; then clients stop, their leases expire, and each member's final
- * state is read.
+ * Finishes a fault run after all faults are healed. Every member must serve again; then clients
+ * stop, their leases expire, and each member's final state is read.
  */
 final class FinalPhase {
   /** Time that leader changes and a slow machine may add to the last lease's lifetime. */

@@ -192,7 +192,8 @@ final class HoldLister {
         });
   }
 
-  private static void add(KeyReading view, KeyRole role, LeaseHold held, Map<ByteArray, Group> page) {
+  private static void add(
+      KeyReading view, KeyRole role, LeaseHold held, Map<ByteArray, Group> page) {
     page.computeIfAbsent(role.name(), name -> new Group(role.kind())).add(withToken(view, held));
   }
 

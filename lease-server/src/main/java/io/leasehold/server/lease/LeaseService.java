@@ -109,7 +109,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                       .build());
             });
     ClientIdentity client = Caller.current().identity();
-    Description description = router.recordsHolders() ? HolderInterceptor.current() : Description.NONE;
+    Description description =
+        router.recordsHolders() ? HolderInterceptor.current() : Description.NONE;
     if (request.getID() == 0) {
       router.grant(client, ttlMillis, description, reply);
     } else {

@@ -95,7 +95,8 @@ final class HoldExplanationTest {
   @Test
   void restoreIsReportedWithTheLaterHolder() {
     LeaseHold.End restore =
-        new LeaseHold.End(LeaseHold.UNKNOWN, EndCause.RESTORED, ClientIdentity.NONE, NIGHT + 17_000);
+        new LeaseHold.End(
+            LeaseHold.UNKNOWN, EndCause.RESTORED, ClientIdentity.NONE, NIGHT + 17_000);
     assertThat(restore.isByHolder(null)).isFalse();
     ClusterLastRenewals seen = new ClusterLastRenewals(Map.of(), List.of());
     String restored =
