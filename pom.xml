@@ -142,9 +142,10 @@
     <test.forks>2</test.forks>
     <!-- The JDK that scripts use in tests. Each further JDK would train start-up archives of its own. -->
     <it.jdk>${java.home}</it.jdk>
-    <!-- JUnit tags: "long" tests take a minute or more; "containers" tests need a container engine and the image. -->
+    <!-- JUnit tags: "long" tests take a minute or more; "tools" tests run the fault injector or the load generator
+         against real members; "containers" tests need a container engine and the image. -->
     <it.groups/>
-    <it.excludedGroups>long | containers</it.excludedGroups>
+    <it.excludedGroups>long | tools | containers</it.excludedGroups>
   </properties>
 
   <dependencyManagement>
@@ -726,7 +727,7 @@
         <unit.skip>true</unit.skip>
         <test.jit>-XX:TieredStopAtLevel=4</test.jit>
         <it.jdk>newest</it.jdk>
-        <it.groups>long</it.groups>
+        <it.groups>long | tools</it.groups>
         <it.excludedGroups>containers</it.excludedGroups>
       </properties>
     </profile>

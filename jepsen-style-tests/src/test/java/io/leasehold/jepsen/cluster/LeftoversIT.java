@@ -6,12 +6,14 @@ import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.Repository;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(240)
+@Tag("tools")
 final class LeftoversIT {
   /** Larger than the log that etcd reserves before it starts. */
   private static final int DISK_MEBIBYTES = 320;

@@ -14,11 +14,13 @@ import java.util.concurrent.TimeUnit;
 import org.jsoup.Jsoup;
 import org.jsoup.nodes.Document;
 import org.jsoup.nodes.Element;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.opentest4j.TestAbortedException;
 
 /** Tests the report pages by opening their files in Chromium. Skipped if it is not installed. */
+@Tag("tools")
 class BrowserIT {
   @TempDir Path directory;
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests complete runs as the commands start them, short enough for every build. */
 @Timeout(300)
+@Tag("tools")
 final class RunIT {
   private static final int SECONDS = 16;
   private static final long SEED = 7;

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that minimal runs of the scenarios against real members produce results, regardless of the
  * values.
  */
+@Tag("tools")
 final class ScenariosIT {
   @TempDir Path temp;
 
