@@ -23,25 +23,26 @@ final class WatchAll implements Workload {
   /** Covers the keys written individually and those with large values. */
   private static final String ALL_KEYS = "w";
 
-  /**
-   * Written every 150 ms: in two seconds more than a quarter of a MiB, which is what Leasehold
-   * buffers per stream.
-   */
   private static final int LARGE_CHARS_MAX = 40 << 10;
 
-  private static final long UNREAD_MILLIS = 2400;
+  /** More than a member, gRPC and the client together buffer for one stream. */
+  private static final long UNREAD_BYTES = 400 << 10;
+
   private static final long READ_MILLIS = 800;
+  private static final long POLL_MILLIS = 50;
 
   /** Long enough that any event not delivered by then is late. */
-  private static final long READ_LONG_MILLIS = 6500;
+  private static final long CATCH_UP_MILLIS_MAX = 6500;
 
   @Override
   public void begin(WorkloadContext context) {
     AtomicLong head = new AtomicLong(1);
+    AtomicLong largeBytes = new AtomicLong();
     context.startClients(WRITERS, "writer", client -> write(client, head));
-    context.startClient("large-writer", 0, client -> writeLarge(client, head));
+    context.startClient("large-writer", 0, client -> writeLarge(client, head, largeBytes));
     for (String member : context.members()) {
-      context.startClient("sleeper-" + member, 0, client -> watchAsleep(client, member, head));
+      context.startClient(
+          "sleeper-" + member, 0, client -> watchAsleep(client, member, head, largeBytes));
     }
     for (int i = 0; i < WATCHERS_PER_MEMBER; i++) {
       for (String member : context.members()) {
@@ -75,12 +76,15 @@ final class WatchAll implements Workload {
     client.sleepAbout(60);
   }
 
-  private static void writeLarge(WorkloadClient client, AtomicLong head)
+  private static void writeLarge(WorkloadClient client, AtomicLong head, AtomicLong largeBytes)
       throws InterruptedException {
     String value = client.context().value() + "-".repeat(client.between(1, LARGE_CHARS_MAX));
     String key = "wide/" + client.random().nextInt(KEYS);
     Op op = client.call(new Request.Put(key, value, 0, false));
     head.accumulateAndGet(op.revision(), Math::max);
+    if (op.revision() > 0) {
+      largeBytes.addAndGet(value.length());
+    }
     client.sleepAbout(150);
   }
 
@@ -112,24 +116,36 @@ final class WatchAll implements Workload {
     }
   }
 
-  /** Leaves a watch unread, then drains it, and resumes with another where it ended. */
-  private static void watchAsleep(WorkloadClient client, String member, AtomicLong head)
+  /** Leaves a watch unread until its buffers are full, drains it, and resumes with another. */
+  private static void watchAsleep(
+      WorkloadClient client, String member, AtomicLong head, AtomicLong largeBytes)
       throws InterruptedException {
     WatchPlan plan = WatchPlan.of(RecordedKeyRange.prefix(ALL_KEYS), Math.max(1, head.get()));
     for (int lives = client.between(1, 4); lives > 0; lives--) {
       RecordedWatch watch = client.context().watch(member, plan, RecordedWatch.Reading.WHEN_TOLD);
       try {
-        client.sleepAbout(UNREAD_MILLIS);
-        watch.read();
-        if (client.chance(0.3)) {
-          client.sleep(READ_LONG_MILLIS);
-        } else {
-          client.sleepAbout(READ_MILLIS);
+        long fullAtBytes = largeBytes.get() + UNREAD_BYTES;
+        while (largeBytes.get() < fullAtBytes && !watch.ended().isDone()) {
+          client.sleep(POLL_MILLIS);
         }
+        readUpTo(head.get(), watch, client);
+        client.sleepAbout(READ_MILLIS);
       } finally {
         watch.close();
       }
       plan = plan.from(Math.max(plan.startRevision(), watch.nextRevision()));
+    }
+  }
+
+  /** Reads until the watch has delivered the revision, has ended, or is late beyond doubt. */
+  private static void readUpTo(long revision, RecordedWatch watch, WorkloadClient client)
+      throws InterruptedException {
+    watch.read();
+    for (long waited = 0; waited < CATCH_UP_MILLIS_MAX; waited += POLL_MILLIS) {
+      if (watch.nextRevision() > revision || watch.ended().isDone()) {
+        return;
+      }
+      client.sleep(POLL_MILLIS);
     }
   }
 
