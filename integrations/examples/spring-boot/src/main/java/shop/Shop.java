@@ -7,15 +7,21 @@ import org.springframework.boot.*;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
 
+/** Shows a Spring Boot service that takes a lock and campaigns in a leader election. */
 @SpringBootApplication
 public class Shop {
-  public static void main(String[] args) { SpringApplication.run(Shop.class, args); }
+  public static void main(String[] args) {
+    SpringApplication.run(Shop.class, args);
+  }
 
-  @Bean LeaderElection leadership(LeaseClient client) {
+  @Bean
+  LeaderElection leadership(LeaseClient client) {
     return client.campaign("shop", "me", Duration.ofSeconds(10), System.out::println);
   }
 
-  @Bean CommandLineRunner report(LeaseLocks locks) {
-    return args -> locks.run("report", hold -> System.out.printf("lock, token %d%n", hold.requireHeld()));
+  @Bean
+  CommandLineRunner report(LeaseLocks locks) {
+    return args ->
+        locks.run("report", hold -> System.out.printf("lock, token %d%n", hold.requireHeld()));
   }
 }

@@ -2,7 +2,10 @@ package io.leasehold.backup;
 
 import java.util.List;
 
-/** Names the buckets of etcd's database, and ours. */
+/**
+ * Defines the names of the bbolt buckets in a backup file: etcd's, and one for Leasehold's own
+ * records.
+ */
 final class Buckets {
   /** Changes of keys by revision. */
   static final String KEY = "key";

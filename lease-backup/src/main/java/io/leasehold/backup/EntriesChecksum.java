@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** Computes a checksum over visited entries and their lengths. Used by one thread. */
+/**
+ * Computes a CRC-32C over the key-value entries of a backup's buckets as they are written or read.
+ * Used by one thread.
+ */
 final class EntriesChecksum {
   private final CRC32C sum = new CRC32C();
   private final ByteBuffer lengths = ByteBuffer.allocate(2 * Integer.BYTES);

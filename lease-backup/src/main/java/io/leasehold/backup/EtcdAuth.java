@@ -26,8 +26,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Translates between users and roles and the entries that etcd has for them. Passwords stay the
- * same: both hash them by bcrypt. Stateless.
+ * Converts users and roles to and from the entries in the auth buckets of an etcd snapshot.
+ * Passwords stay the same: both hash them by bcrypt. Stateless.
  */
 final class EtcdAuth {
   private static final byte[] ENABLED = "authEnabled".getBytes(StandardCharsets.US_ASCII);

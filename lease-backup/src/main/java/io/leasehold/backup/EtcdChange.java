@@ -9,9 +9,9 @@ import io.leasehold.core.key.KeyEvent;
 import java.nio.ByteBuffer;
 
 /**
- * Translates between changes of keys and the entries that etcd has for them. The key of an entry is
- * the revision, an underscore, the position within the revision, and a letter if it is a deletion.
- * Stateless.
+ * Converts puts and deletes to and from the MVCC entries in the key bucket of an etcd snapshot. The
+ * key of an entry is the revision, an underscore, the position within the revision, and a letter if
+ * it is a deletion. Stateless.
  */
 final class EtcdChange {
   private static final int REVISION_BYTES = Long.BYTES + 1 + Long.BYTES;

@@ -3,7 +3,8 @@ package io.leasehold.bolt;
 import java.io.IOException;
 
 /**
- * Names a bucket and gives its entries.
+ * Describes one bucket to write to a bbolt file: its name and a source of its sorted key-value
+ * entries.
  *
  * @param name not empty
  */

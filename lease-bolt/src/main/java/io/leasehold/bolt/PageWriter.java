@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes pages one after the other, or only counts them. Used by one thread.
+ * Writes the pages of a bbolt file sequentially, or counts them in a dry run. Used by one thread.
  *
  * <p>The metadata come first in a file and name its last page, so a file is written twice: the
  * first time without an output.

@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Opens one session for each further cluster in which a session uses a name. Clients of a single
- * cluster never need one. Any thread.
+ * Extends a session across clusters: opens one additional session in each other cluster where it
+ * takes a lock or attaches a key. Clients of a single cluster never need one. Any thread.
  */
 final class ClusterSessions {
   private final Session main;

@@ -121,7 +121,7 @@ public final class DistributedLock implements Lock {
    *     will have no lease
    */
   public boolean tryLockThroughOutages(Duration most) throws InterruptedException {
-    return OutageWait.take(session, this, most);
+    return RetryingLockAcquirer.take(session, this, most);
   }
 
   /** Requires {@link #local}, and keeps it if and only if this returns true. */

@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
-/** Runs work under a held key, and interrupts it when the key is at risk or lost. */
+/**
+ * Runs a task while a lock, permit or leadership is held, and interrupts it when the lease is at
+ * risk or the key is lost.
+ */
 final class GuardedWork {
   private GuardedWork() {}
 

@@ -10,10 +10,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Represents ownership that lasts until it is closed, its key is deleted, or its session's lease is
- * lost. It covers a share of a {@link DistributedReadWriteLock}, a permit of a {@link
- * DistributedSemaphore}, a {@link DistributedLock} under which work runs, or one term of a {@link
- * LeaderElection}. It belongs to no thread.
+ * Represents an acquired lock, permit or leadership, held until this is closed, its key is deleted,
+ * or its session's lease is lost. It covers a share of a {@link DistributedReadWriteLock}, a permit
+ * of a {@link DistributedSemaphore}, a {@link DistributedLock} under which work runs, or one term
+ * of a {@link LeaderElection}. It belongs to no thread.
  *
  * <p>Like a lock, it does not keep the last write of a paused holder from arriving late: see {@link
  * DistributedLock}.

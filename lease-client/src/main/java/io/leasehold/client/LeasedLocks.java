@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Takes locks in one call, each with a lease of its own that ends with it. Stateless. */
+/**
+ * Acquires a lock without a caller-supplied session: grants a dedicated lease, and revokes it when
+ * the lock is released. Stateless.
+ */
 final class LeasedLocks {
   private LeasedLocks() {}
 

@@ -10,8 +10,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps names to a session's locks, keeping each instance while it is held, being released, or
- * referenced by a caller. Drops all other instances, however many names there are. Any thread.
+ * Caches one {@link DistributedLock} instance per name for a session, while the lock is held, being
+ * released, or referenced by a caller. Drops all other instances, however many names there are. Any
+ * thread.
  */
 final class LockTable {
   private final Session session;

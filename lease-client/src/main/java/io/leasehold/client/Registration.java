@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a key in the cluster as long as this is open and the cluster is reachable.
+ * Keeps a key, such as a service instance's entry, registered under a lease until this is closed.
  *
  * <p>Rewrites the key if it is deleted. If another client overwrites it, such as an instance with
  * the same ID, this stays unregistered until the key is deleted. Otherwise the two would overwrite

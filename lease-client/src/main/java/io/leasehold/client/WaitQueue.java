@@ -3,8 +3,8 @@ package io.leasehold.client;
 import java.util.List;
 
 /**
- * Describes a queue of keys that admits an entry when fewer than {@code permits} competing entries
- * are older.
+ * Describes the FIFO queue of keys behind a lock, semaphore or election: its key prefixes and the
+ * number of concurrent holders.
  *
  * <p>A key with a further slash belongs to a nested name, such as {@code orders/42} under {@code
  * orders}, and does not compete.

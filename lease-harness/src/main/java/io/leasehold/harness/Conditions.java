@@ -11,8 +11,8 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits for conditions on members under faults: a condition that throws does not hold yet. An
- * interrupt ends the wait with a {@link HarnessException}.
+ * Polls a test condition until it holds or times out, and treats an exception from the condition as
+ * false. An interrupt ends the wait with a {@link HarnessException}.
  */
 public final class Conditions {
   private static final Duration POLL = Duration.ofMillis(20);

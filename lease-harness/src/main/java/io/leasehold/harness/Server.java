@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Lists the servers under test: Leasehold, and etcd, which proves that a suite expects only etcd's
- * behaviour. Both take the same flags.
+ * Lists the servers that a test suite can run against: Leasehold, its previous release, and etcd as
+ * the reference for compatibility. Both take the same flags.
  */
 public enum Server {
   LEASEHOLD {

@@ -4,8 +4,8 @@ import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.leasehold.tls.CertificateAuthority;
-import io.leasehold.tls.CertificateOrder;
-import io.leasehold.tls.CertificateOrder.Usage;
+import io.leasehold.tls.CertificateSpec;
+import io.leasehold.tls.CertificateSpec.Usage;
 import io.leasehold.tls.PemText;
 import io.leasehold.tls.time.SystemInstantSource;
 import java.io.IOException;
@@ -83,7 +83,7 @@ public final class TlsFixtures {
   private void issue(String name, Usage usage, List<String> hosts) {
     try {
       PemText.write(
-          authority.issue(new CertificateOrder(name, hosts, usage, notBefore, VALIDITY)),
+          authority.issue(new CertificateSpec(name, hosts, usage, notBefore, VALIDITY)),
           file(name + ".pem"),
           file(name + ".key"));
     } catch (IOException e) {

@@ -6,8 +6,8 @@ import io.leasehold.cli.CommandResult;
 import io.leasehold.cli.wire.Tls;
 import io.leasehold.tls.CertificateAuthority;
 import io.leasehold.tls.CertificateDirectory;
-import io.leasehold.tls.CertificateOrder;
-import io.leasehold.tls.CertificateOrder.Usage;
+import io.leasehold.tls.CertificateSpec;
+import io.leasehold.tls.CertificateSpec.Usage;
 import io.leasehold.tls.TlsException;
 import io.leasehold.tls.time.SystemInstantSource;
 import java.io.IOException;
@@ -53,17 +53,17 @@ final class LocalSecurity {
   /** Issues certificates for members and users. Creates the CA on first use. */
   static void issueCertificates(CertificateDirectory directory) {
     Instant now = new SystemInstantSource().instant().minus(CLOCK_JUMP);
-    Map<String, CertificateOrder> orders =
+    Map<String, CertificateSpec> orders =
         Map.of(
             "member",
-                new CertificateOrder(
+                new CertificateSpec(
                     "member",
                     List.of("localhost", "127.0.0.1", "::1"),
                     Usage.MEMBER,
                     now,
                     VALIDITY),
-            "client", new CertificateOrder(ROOT, List.of(), Usage.CLIENT, now, VALIDITY),
-            "app", new CertificateOrder(APP, List.of(), Usage.CLIENT, now, VALIDITY));
+            "client", new CertificateSpec(ROOT, List.of(), Usage.CLIENT, now, VALIDITY),
+            "app", new CertificateSpec(APP, List.of(), Usage.CLIENT, now, VALIDITY));
     try {
       if (!Files.exists(directory.certificate(AUTHORITY))
           || !Files.exists(directory.key(AUTHORITY))) {

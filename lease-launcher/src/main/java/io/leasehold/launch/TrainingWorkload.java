@@ -29,8 +29,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a training workload on the first member, as follower and as leader. Its JVM can then record
- * the classes it needs and, where supported, the methods worth compiling.
+ * Trains the JVM startup archive by sending typical requests to the first member, both as follower
+ * and as leader. Its JVM can then record the classes it needs and, where supported, the methods
+ * worth compiling.
  */
 final class TrainingWorkload {
   private static final Duration LEADER_MAX = Duration.ofMinutes(2);

@@ -18,8 +18,8 @@ import io.leasehold.raft.jraft.lead.LeaderStickiness;
 import io.leasehold.raft.jraft.lead.VoteWindow;
 import io.leasehold.raft.jraft.rpc.MemberNodeOptions;
 import io.leasehold.raft.jraft.rpc.PeerIdentity;
+import io.leasehold.raft.jraft.rpc.PeerLinkContext;
 import io.leasehold.raft.jraft.rpc.RaftLinkService;
-import io.leasehold.raft.jraft.rpc.RaftTransport;
 import io.leasehold.raft.member.ClusterFile;
 import io.leasehold.raft.member.ClusterIdentity;
 import io.leasehold.raft.member.ClusterJoin;
@@ -249,8 +249,8 @@ public final class RaftMember implements AutoCloseable {
           timer.scheduleWithFixedDelay(
               channels::skipBackoff, RECONNECT_MILLIS, RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
       boolean isFounder = join.awaitAdmission();
-      RaftTransport transport =
-          new RaftTransport(
+      PeerLinkContext transport =
+          new PeerLinkContext(
               identity.clientInterceptor(),
               tls,
               others(roster),

@@ -5,7 +5,7 @@ import io.leasehold.core.event.EntryEvents;
 import io.leasehold.core.event.StoredEvents;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.lessor.Lessor;
 import io.leasehold.core.log.CommandLog;
@@ -75,7 +75,7 @@ public interface Replica extends CommandLog, AutoCloseable {
    * Returns the keys as applied by this member at this moment, to be closed by the caller. Opening
    * takes microseconds; reading may wait for the disk, so event loops leave it to another thread.
    */
-  KeyReading openKeys();
+  KeyReadTransaction openKeys();
 
   /**
    * Estimates the number of keys in a range; may return 0 if there are few. Does not read the disk.

@@ -11,7 +11,7 @@ import io.leasehold.core.command.RevokeCause;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.VersionedKeyValue;
@@ -105,7 +105,7 @@ class KeysTest {
           });
       cluster.awaitSameState();
       for (String name : cluster.names()) {
-        try (KeyReading reading = cluster.replica(name).openKeys()) {
+        try (KeyReadTransaction reading = cluster.replica(name).openKeys()) {
           long now = reading.revision();
           for (int i = 0; i < LONGEST_VALUES; i++) {
             VersionedKeyValue found = reading.get(ByteArray.utf8("k" + i), now);
@@ -132,8 +132,8 @@ class KeysTest {
       await("a snapshot").until(() -> replica.revision() == 152);
       cluster.apply(put("last", 10, 0));
       cluster.awaitSameState();
-      try (KeyReading reading = replica.openKeys();
-          KeyReading leaders = cluster.replica(cluster.awaitLeader()).openKeys()) {
+      try (KeyReadTransaction reading = replica.openKeys();
+          KeyReadTransaction leaders = cluster.replica(cluster.awaitLeader()).openKeys()) {
         assertThat(reading.get(ByteArray.utf8("k7"), 153)).isNotNull();
         assertThat(reading.hash(153)).isEqualTo(leaders.hash(153));
       }
@@ -163,7 +163,7 @@ class KeysTest {
           revision
               + ": "
               + String.join(" ", events.stream().map(event -> event.key().toString()).toList()));
-      try (KeyReading reading = replica.openKeys()) {
+      try (KeyReadTransaction reading = replica.openKeys()) {
         if (reading.revision() < revision) {
           unread.add("revision " + revision);
         }

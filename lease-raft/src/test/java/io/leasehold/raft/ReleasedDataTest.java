@@ -12,7 +12,7 @@ import io.leasehold.core.command.Outcome;
 import io.leasehold.core.command.RevokeCause;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.lessor.LessorListener;
 import io.leasehold.core.state.AlarmRecord;
@@ -109,7 +109,7 @@ class ReleasedDataTest {
       for (String name : NAMES) {
         assertThat(cluster.replica(name).leases().get(1)).isNull();
         assertThat(cluster.replica(name).leases().get(6)).isNotNull();
-        try (KeyReading keys = cluster.replica(name).openKeys()) {
+        try (KeyReadTransaction keys = cluster.replica(name).openKeys()) {
           assertThat(keys.get(ByteArray.utf8("attached/a"), keys.revision())).isNull();
           assertThat(value(keys, "attached/a", revision())).isEqualTo(ByteArray.utf8("a"));
         }
@@ -171,7 +171,7 @@ class ReleasedDataTest {
     assertThat(replica.leases().get(3).endMillis()).isEqualTo(51_000_000);
     assertThat(replica.alarms()).containsExactly(new AlarmRecord(7, Alarm.NO_SPACE));
     assertThat(replica.revision()).isEqualTo(revision());
-    try (KeyReading keys = replica.openKeys()) {
+    try (KeyReadTransaction keys = replica.openKeys()) {
       assertThat(keys.compactedRevision()).isEqualTo(10);
       assertThat(value(keys, "history", revision())).isEqualTo(ByteArray.utf8("value 20"));
       assertThat(value(keys, "history", 15)).isEqualTo(ByteArray.utf8("value 14"));
@@ -187,7 +187,7 @@ class ReleasedDataTest {
     return Long.parseLong(expected.getProperty("revision"));
   }
 
-  private static ByteArray value(KeyReading keys, String key, long revision) {
+  private static ByteArray value(KeyReadTransaction keys, String key, long revision) {
     VersionedKeyValue found = keys.get(ByteArray.utf8(key), revision);
     assertThat(found).as(key).isNotNull();
     return found.value();

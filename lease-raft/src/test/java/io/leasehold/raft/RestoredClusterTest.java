@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.key.ByteArray;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.VersionedKeyValue;
@@ -49,7 +49,7 @@ class RestoredClusterTest {
   }
 
   private static VersionedKeyValue key(Replica replica, ByteArray key) {
-    try (KeyReading keys = replica.openKeys()) {
+    try (KeyReadTransaction keys = replica.openKeys()) {
       return keys.get(key, keys.revision());
     }
   }

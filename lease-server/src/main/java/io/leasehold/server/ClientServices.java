@@ -19,7 +19,7 @@ import io.leasehold.server.cluster.MemberService;
 import io.leasehold.server.cluster.MoveLeaderHandler;
 import io.leasehold.server.config.HttpUrl;
 import io.leasehold.server.config.ServerConfig;
-import io.leasehold.server.contact.ClientConnections;
+import io.leasehold.server.contact.ClientProbers;
 import io.leasehold.server.contact.LastRenewals;
 import io.leasehold.server.forward.ForwardClient;
 import io.leasehold.server.forward.LeaseLister;
@@ -41,8 +41,8 @@ import io.leasehold.server.lock.ClientKeyAccess;
 import io.leasehold.server.lock.ElectionService;
 import io.leasehold.server.lock.KeyAccess;
 import io.leasehold.server.lock.LockService;
-import io.leasehold.server.metrics.EventMetrics;
 import io.leasehold.server.metrics.KeyMetrics;
+import io.leasehold.server.metrics.LeaseEndMetrics;
 import io.leasehold.server.metrics.ServerMetrics;
 import io.leasehold.server.quota.AbsentMemberAlarms;
 import io.leasehold.server.quota.SpaceQuota;
@@ -86,7 +86,7 @@ final class ClientServices {
   private final SpaceQuota quota;
   private final HistoryGrowth historyGrowth = new HistoryGrowth();
   private final Backups backups;
-  private final ClientConnections connections;
+  private final ClientProbers connections;
   private final LastRenewals lastRenewals;
   private final KeepAliveContext keepAlives;
   private final Insight insight;
@@ -153,7 +153,7 @@ final class ClientServices {
             environment.clock(),
             environment.wallClock(),
             ServerThreads.named("backups"));
-    this.connections = new ClientConnections(environment.wallClock());
+    this.connections = new ClientProbers(environment.wallClock());
     this.lastRenewals =
         new LastRenewals(
             replica.leases(), environment.leaseClock(), environment.wallClock(), connections);
@@ -209,7 +209,7 @@ final class ClientServices {
         lastRenewals,
         engine::channel,
         threads.insight,
-        new EventMetrics(registry));
+        new LeaseEndMetrics(registry));
   }
 
   /** Returns all gRPC services; the JSON gateway calls the same. */

@@ -9,7 +9,7 @@ import io.leasehold.server.auth.AuthDryRun;
 import io.leasehold.server.auth.Authenticator;
 import io.leasehold.server.auth.DryRunDenialLog;
 import io.leasehold.server.auth.KeyFileException;
-import io.leasehold.server.auth.KeyViews;
+import io.leasehold.server.auth.KeyViewExecutor;
 import io.leasehold.server.auth.RenewalAuthorizer;
 import io.leasehold.server.auth.Tokens;
 import io.leasehold.server.auth.UserLimiter;
@@ -89,7 +89,7 @@ final class MemberAuth implements AutoCloseable {
             new CertificateNames(settings.certificateName()),
             environment.wallClock());
     this.access = new AccessChecker(replica::auth, replica.leases());
-    KeyViews views = (reader, failed) -> keyReads.read(false, reader::accept, failed);
+    KeyViewExecutor views = (reader, failed) -> keyReads.read(false, reader::accept, failed);
     DryRunDenialLog reports = new DryRunDenialLog(registry);
     AuthDryRun reporter = new AuthDryRun(access, reports, views);
     UserLimiter rates = new UserLimiter(environment.clock());

@@ -1,8 +1,8 @@
 package io.leasehold.testkit;
 
 import io.leasehold.tls.CertificateAuthority;
-import io.leasehold.tls.CertificateOrder;
-import io.leasehold.tls.CertificateOrder.Usage;
+import io.leasehold.tls.CertificateSpec;
+import io.leasehold.tls.CertificateSpec.Usage;
 import io.leasehold.tls.PemText;
 import io.leasehold.tls.time.SystemInstantSource;
 import java.io.IOException;
@@ -51,7 +51,7 @@ final class ClusterCertificates {
       PemText.write(own.resolve(TRUSTED), PemText.of(authority.own().chain()));
       PemText.write(
           authority.issue(
-              new CertificateOrder(commonName, hosts, usage, notBefore, VALIDITY.multipliedBy(2))),
+              new CertificateSpec(commonName, hosts, usage, notBefore, VALIDITY.multipliedBy(2))),
           own.resolve(CERTIFICATE),
           own.resolve(KEY));
       return own;

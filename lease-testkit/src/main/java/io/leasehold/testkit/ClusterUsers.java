@@ -16,7 +16,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Collects the users of a cluster, and lists the changes that add them. Not thread-safe. */
+/**
+ * Collects the users configured for a test cluster, and builds the auth changes that create them
+ * and enable authentication. Not thread-safe.
+ */
 final class ClusterUsers {
   /** The minimum bcrypt cost: tests log in often, and their passwords guard nothing. */
   private static final int BCRYPT_COST = 4;

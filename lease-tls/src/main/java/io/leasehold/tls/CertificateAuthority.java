@@ -1,6 +1,6 @@
 package io.leasehold.tls;
 
-import io.leasehold.tls.CertificateOrder.Usage;
+import io.leasehold.tls.CertificateSpec.Usage;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -40,11 +40,11 @@ public final class CertificateAuthority {
       String commonName, Instant notBefore, Duration validity) {
     return new CertificateAuthority(
         selfSigned(
-            new CertificateOrder(commonName, List.of(), Usage.AUTHORITY, notBefore, validity)));
+            new CertificateSpec(commonName, List.of(), Usage.AUTHORITY, notBefore, validity)));
   }
 
   /** Returns a new key with a self-signed certificate, which peers must trust explicitly. */
-  public static Credentials selfSigned(CertificateOrder order) {
+  public static Credentials selfSigned(CertificateSpec order) {
     KeyPair keys = newKeys();
     try {
       X509Certificate certificate =
@@ -59,7 +59,7 @@ public final class CertificateAuthority {
    * Returns a new key with a certificate issued by this CA, followed by the chain leading to the
    * trusted CA.
    */
-  public Credentials issue(CertificateOrder order) {
+  public Credentials issue(CertificateSpec order) {
     KeyPair keys = newKeys();
     try {
       List<X509Certificate> chain = new ArrayList<>();

@@ -1,6 +1,6 @@
 package io.leasehold.tls;
 
-import io.leasehold.tls.CertificateOrder.Usage;
+import io.leasehold.tls.CertificateSpec.Usage;
 import java.math.BigInteger;
 import java.net.IDN;
 import java.net.InetAddress;
@@ -56,7 +56,7 @@ final class CertificateEncoder {
    * @param signer the issuer's key
    */
   static X509Certificate certificate(
-      CertificateOrder order, PublicKey holder, @Nullable X509Certificate issuer, PrivateKey signer)
+      CertificateSpec order, PublicKey holder, @Nullable X509Certificate issuer, PrivateKey signer)
       throws GeneralSecurityException {
     X500Principal subject = new X500Principal("CN=" + Rdn.escapeValue(order.commonName()));
     Instant notAfter = order.notBefore().plus(order.validity());
@@ -83,7 +83,7 @@ final class CertificateEncoder {
   }
 
   private static List<byte[]> extensions(
-      CertificateOrder order, PublicKey holder, @Nullable X509Certificate issuer)
+      CertificateSpec order, PublicKey holder, @Nullable X509Certificate issuer)
       throws GeneralSecurityException {
     boolean isAuthority = order.usage() == Usage.AUTHORITY;
     List<byte[]> extensions = new ArrayList<>();

@@ -11,8 +11,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Holds what several files contained at one moment. Two readings are equal when every file is the
- * same in both, so a change is noticed whatever the files' timestamps say.
+ * Holds a snapshot of the contents of TLS files, to detect when they need reloading. Two readings
+ * are equal when every file is the same in both, so a change is noticed whatever the files'
+ * timestamps say.
  *
  * @param texts the content of each file that could be read, one character a byte
  * @param problems what is wrong with each of the others

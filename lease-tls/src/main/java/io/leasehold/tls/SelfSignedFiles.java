@@ -1,6 +1,6 @@
 package io.leasehold.tls;
 
-import io.leasehold.tls.CertificateOrder.Usage;
+import io.leasehold.tls.CertificateSpec.Usage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ public final class SelfSignedFiles {
       Files.createDirectories(directory);
       PemText.write(
           CertificateAuthority.selfSigned(
-              new CertificateOrder(commonName, hosts, Usage.MEMBER, now, validity)),
+              new CertificateSpec(commonName, hosts, Usage.MEMBER, now, validity)),
           certificate(),
           key());
     } catch (IOException e) {

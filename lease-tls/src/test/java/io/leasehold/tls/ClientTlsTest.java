@@ -3,7 +3,7 @@ package io.leasehold.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.tls.CertificateOrder.Usage;
+import io.leasehold.tls.CertificateSpec.Usage;
 import io.leasehold.tls.time.SystemInstantSource;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -46,7 +46,7 @@ final class ClientTlsTest {
 
   private static Credentials issue(CertificateAuthority authority, String name, String... hosts) {
     return authority.issue(
-        new CertificateOrder(
+        new CertificateSpec(
             name,
             List.of(hosts),
             hosts.length == 0 ? Usage.CLIENT : Usage.MEMBER,

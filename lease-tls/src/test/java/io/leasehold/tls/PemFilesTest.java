@@ -3,7 +3,7 @@ package io.leasehold.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.tls.CertificateOrder.Usage;
+import io.leasehold.tls.CertificateSpec.Usage;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.Charset;
@@ -41,7 +41,7 @@ final class PemFilesTest {
   @BeforeEach
   void issue() {
     authority = CertificateAuthority.create("test CA", NOW, YEAR);
-    member = authority.issue(new CertificateOrder("n1", List.of("n1"), Usage.MEMBER, NOW, YEAR));
+    member = authority.issue(new CertificateSpec("n1", List.of("n1"), Usage.MEMBER, NOW, YEAR));
     certificates = PemText.of(member.chain());
     key = PemText.of("PRIVATE KEY", member.key().getEncoded());
   }
@@ -77,10 +77,10 @@ final class PemFilesTest {
   void chainsMayBeInAnyOrder() throws Exception {
     Credentials subordinate =
         new CertificateAuthority(authority.own())
-            .issue(new CertificateOrder("sub CA", List.of(), Usage.AUTHORITY, NOW, YEAR));
+            .issue(new CertificateSpec("sub CA", List.of(), Usage.AUTHORITY, NOW, YEAR));
     Credentials leaf =
         new CertificateAuthority(subordinate)
-            .issue(new CertificateOrder("n2", List.of("n2"), Usage.MEMBER, NOW, YEAR));
+            .issue(new CertificateSpec("n2", List.of("n2"), Usage.MEMBER, NOW, YEAR));
     assertThat(leaf.chain()).hasSize(2);
     List<String> parts = new ArrayList<>();
     leaf.chain().forEach(one -> parts.add(PemText.of(List.of(one))));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.tls.CertificateOrder.Usage;
+import io.leasehold.tls.CertificateSpec.Usage;
 import io.leasehold.tls.time.SystemInstantSource;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateRevokedException;
@@ -26,7 +26,7 @@ final class TrustTest {
 
   private Credentials issue(String commonName, Usage usage, String... hosts) {
     return authority.issue(
-        new CertificateOrder(
+        new CertificateSpec(
             commonName, List.of(hosts), usage, now.minusSeconds(60), Duration.ofDays(1)));
   }
 
@@ -53,7 +53,7 @@ final class TrustTest {
     CertificateAuthority subordinate = new CertificateAuthority(issue("sub CA", Usage.AUTHORITY));
     Credentials leaf =
         subordinate.issue(
-            new CertificateOrder(
+            new CertificateSpec(
                 "web", List.of(), Usage.CLIENT, now.minusSeconds(60), Duration.ofHours(1)));
     trust(CertificateRules.NONE).checkClientTrusted(chain(leaf), KIND);
   }
@@ -64,7 +64,7 @@ final class TrustTest {
         CertificateAuthority.create("test CA", now.minusSeconds(60), Duration.ofDays(1));
     Credentials stranger =
         other.issue(
-            new CertificateOrder(
+            new CertificateSpec(
                 "web", List.of(), Usage.CLIENT, now.minusSeconds(60), Duration.ofDays(1)));
     assertThatThrownBy(() -> trust(CertificateRules.NONE).checkClientTrusted(chain(stranger), KIND))
         .isInstanceOf(CertificateException.class);

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
 /**
- * Gives Liquibase the application's client, with its TLS settings and name, instead of one created
- * from {@link LeaseholdConfiguration#ENDPOINTS}. Any thread.
+ * Registers the application's {@link LeaseClient} for Liquibase's locks, so that Liquibase does not
+ * create its own from {@link LeaseholdConfiguration#ENDPOINTS}. Any thread.
  */
 public final class ApplicationClients {
   /**

@@ -8,7 +8,10 @@ import liquibase.sqlgenerator.SqlGeneratorChain;
 import liquibase.sqlgenerator.core.AbstractSqlGenerator;
 import liquibase.statement.core.LockDatabaseChangeLogStatement;
 
-/** Locks Liquibase's row with a {@link RowMark} where there is one, and else as Liquibase does. */
+/**
+ * Generates the SQL that takes Liquibase's changelog lock and writes the current {@link RowMark},
+ * if any, to its LOCKEDBY column.
+ */
 public final class MarkedLockGenerator
     extends AbstractSqlGenerator<LockDatabaseChangeLogStatement> {
   /** Takes precedence over the database-specific generators. */

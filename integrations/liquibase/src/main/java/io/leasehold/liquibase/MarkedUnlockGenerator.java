@@ -9,8 +9,9 @@ import liquibase.sqlgenerator.core.AbstractSqlGenerator;
 import liquibase.statement.core.UnlockDatabaseChangeLogStatement;
 
 /**
- * Unlocks Liquibase's row only if it has the current {@link RowMark}, so another holder's lock is
- * never released. Without a mark, behaves as Liquibase does.
+ * Generates the SQL that releases Liquibase's changelog lock only if LOCKEDBY holds the current
+ * {@link RowMark}, so another holder's lock is never released. Without a mark, behaves as Liquibase
+ * does.
  */
 public final class MarkedUnlockGenerator
     extends AbstractSqlGenerator<UnlockDatabaseChangeLogStatement> {

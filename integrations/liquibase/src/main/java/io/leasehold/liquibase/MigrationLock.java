@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import liquibase.Scope;
 
-/** Holds the lease of one migration, and stops the migration when that is at risk. */
+/**
+ * Holds the distributed lock of one Liquibase migration, and aborts the migration's database
+ * connection when the lock's lease may be about to expire.
+ */
 final class MigrationLock implements AutoCloseable {
   private final MigrationCluster cluster;
   private final Hold hold;

@@ -5,7 +5,10 @@ import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 
-/** Exposes a {@link HeldJob} as a ShedLock lock, valid until it is unlocked or extended. */
+/**
+ * Adapts a {@link HeldJob} to ShedLock's {@link SimpleLock}; extending the lock returns a new
+ * instance that replaces this one.
+ */
 final class JobLock extends AbstractSimpleLock {
   private final HeldJob job;
 

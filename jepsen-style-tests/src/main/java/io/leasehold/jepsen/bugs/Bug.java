@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Describes a plausible product bug and the run that must catch it.
+ * Describes a bug to inject into the product as a patch, and the fault run whose checkers must
+ * detect it.
  *
  * @param what the defect, in one sentence
  * @param breaks the guarantee that it violates

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks P4: a lease ends atomically with exactly the keys attached to it then, in a revision of
- * its own. None of these keys is read at that revision or later, and none is attached again.
+ * Checks P4: revoking or expiring a lease deletes exactly its attached keys, atomically, in one
+ * revision that contains no other change. None of these keys is read at that revision or later, and
+ * none is attached again.
  */
 final class AtomicEnds implements Checker {
   private static final String PROPERTY = "P4";

@@ -1,6 +1,9 @@
 package io.leasehold.jepsen.check;
 
-/** Defines how long a client believes that it holds a lock. */
+/**
+ * Selects when the lock checker assumes that a client stops considering itself the holder: at its
+ * lease deadline, or only on release.
+ */
 public enum Belief {
   /**
    * Until its lease's TTL, counted from when it sent the last acknowledged renewal, runs out on its

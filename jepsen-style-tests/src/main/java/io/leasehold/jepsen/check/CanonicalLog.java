@@ -14,8 +14,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Merges all members' canonical watches into one log of key changes by revision. Revisions are
- * consecutive, so gaps are detectable.
+ * Builds the checkers' reference log of key changes, ordered by revision, from the all-keys watches
+ * recorded on every member. Revisions are consecutive, so gaps are detectable.
  */
 public final class CanonicalLog {
   /** The revision of the first change that an empty cluster makes. */

@@ -4,7 +4,8 @@ import io.leasehold.jepsen.history.Op;
 import java.util.List;
 
 /**
- * Describes one lease expiry that property L1 checks.
+ * Records when one unrenewed lease was due to expire, how late it expired, and how much lateness
+ * property L1 allows.
  *
  * @param last the acknowledged grant or renewal with the latest deadline
  * @param dueNanos the latest possible deadline

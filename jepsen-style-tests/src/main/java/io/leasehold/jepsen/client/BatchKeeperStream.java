@@ -13,7 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends all due renewals in one {@code leasehold.v1} batch, regardless of their TTLs.
+ * Sends a fault run client's due lease renewals as one RenewBatch request, even if the leases have
+ * different TTLs.
  *
  * <p>The response guarantees each lease its own TTL and carries the shortest. If that value is
  * correct, the listener receives each lease's own TTL; otherwise it receives the response's.

@@ -11,8 +11,9 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs operations sequentially and never retries. After an unknown outcome it continues under a new
- * process number, as if it had crashed. Not thread-safe.
+ * Sends the requests of one Jepsen client process, one at a time and without retries, and returns
+ * each outcome for the history. After an unknown outcome it continues under a new process number,
+ * as if it had crashed. Not thread-safe.
  */
 public final class Client {
   private final Connections connections;

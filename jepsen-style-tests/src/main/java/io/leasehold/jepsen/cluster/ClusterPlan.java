@@ -14,7 +14,7 @@ import java.util.List;
  * @param classesFirst directories of classes that precede the program's own on the class path; etcd
  *     has none
  * @param diskMebibytes size of the disk that each member gets for itself; 0 for a directory
- * @param tampering fault injection hooks for clocks, syncs and packets
+ * @param hooks fault injection hooks for clocks, syncs and packets
  * @param isClosed whether members use mutual TLS and check permissions
  */
 @RecordBuilder
@@ -26,7 +26,7 @@ public record ClusterPlan(
     List<String> flags,
     List<Path> classesFirst,
     int diskMebibytes,
-    Tampering tampering,
+    FaultHooks hooks,
     boolean isClosed)
     implements ClusterPlanBuilder.With {
   private static final int SIZE_MAX = 9;
@@ -45,6 +45,7 @@ public record ClusterPlan(
 
   /** Returns a default three-member plan with extra flags. */
   public static ClusterPlan of(Path home, ServerProgram target, String... flags) {
-    return new ClusterPlan(home, target, 3, 0, List.of(flags), List.of(), 0, Tampering.NONE, false);
+    return new ClusterPlan(
+        home, target, 3, 0, List.of(flags), List.of(), 0, FaultHooks.NONE, false);
   }
 }

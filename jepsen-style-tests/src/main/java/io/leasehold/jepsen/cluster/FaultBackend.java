@@ -66,7 +66,7 @@ public enum FaultBackend {
         return "the members of the compose file speak plain text; leave --tls out";
       } else if (!plan.classesFirst().isEmpty()) {
         return "members in containers run as their image has them";
-      } else if (plan.diskMebibytes() > 0 || !plan.tampering().equals(Tampering.NONE)) {
+      } else if (plan.diskMebibytes() > 0 || !plan.hooks().equals(FaultHooks.NONE)) {
         return "nothing is put between members in containers and their clocks, disks and links";
       }
       return ComposeFiles.reasonMissing(plan);
@@ -109,12 +109,12 @@ public enum FaultBackend {
       reason = LoopDisk.reasonMissing();
     }
     if (reason == null) {
-      reason = plan.tampering().reasonMissing();
+      reason = plan.hooks().reasonMissing();
     }
-    if (reason == null && plan.tampering().wires() && this != NETNS) {
+    if (reason == null && plan.hooks().wires() && this != NETNS) {
       reason = "packets can only be delayed between network namespaces";
     }
-    boolean isPreloaded = plan.tampering().shim() || !plan.tampering().clockRates().isEmpty();
+    boolean isPreloaded = plan.hooks().shim() || !plan.hooks().clockRates().isEmpty();
     if (reason == null && isPreloaded && plan.target() != ServerProgram.LEASEHOLD) {
       reason = plan.target() + " asks the kernel itself: its clock and syncs cannot be hindered";
     }

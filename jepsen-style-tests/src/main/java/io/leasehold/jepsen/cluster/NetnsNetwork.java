@@ -115,7 +115,7 @@ final class NetnsNetwork implements Network {
   }
 
   private void build(ClusterPlan plan) {
-    Path wire = plan.tampering().wires() ? makeWire(plan.home()) : null;
+    Path wire = plan.hooks().wires() ? makeWire(plan.home()) : null;
     HostPrograms.run("ip", "link", "add", "name", tag, "type", "bridge", "forward_delay", "0");
     HostPrograms.run("ip", "address", "add", prefix + "1/24", "dev", tag);
     HostPrograms.run("ip", "link", "set", tag, "up");

@@ -46,8 +46,8 @@ final class ProcessCluster extends ManagedCluster<ServerProcess> {
   static FaultCluster open(ClusterPlan plan, Supplier<Network> network) {
     RunTag.killLeftovers();
     LoopDisk.removeLeftovers();
-    if (!plan.tampering().clockRates().isEmpty()) {
-      Tampering.removeLeftovers();
+    if (!plan.hooks().clockRates().isEmpty()) {
+      FaultHooks.removeLeftovers();
     }
     return new ProcessCluster(plan, network.get()).open();
   }
@@ -71,7 +71,7 @@ final class ProcessCluster extends ManagedCluster<ServerProcess> {
     // Another cluster that once had these addresses must not be mistaken for this one.
     String token = RunTag.current() + "-" + plan.home();
     List<String> program = plan.target().command(plan.classesFirst());
-    Path shim = plan.tampering().shim() ? NativeHelpers.shim(plan.home()) : null;
+    Path shim = plan.hooks().shim() ? NativeHelpers.shim(plan.home()) : null;
     for (int i = 0; i < plan.size() + plan.spares(); i++) {
       String name = name(i);
       boolean isSpare = i >= plan.size();
@@ -84,7 +84,7 @@ final class ProcessCluster extends ManagedCluster<ServerProcess> {
       }
       Network.Places at = network.places(i);
       List<String> command = new ArrayList<>(network.commandPrefix(i));
-      command.addAll(plan.tampering().commandPrefix(i, shims.get(name)));
+      command.addAll(plan.hooks().commandPrefix(i, shims.get(name)));
       command.addAll(program);
       command.addAll(List.of("--name", name, "--data-dir", dataDirectory(name).toString()));
       command.addAll(List.of("--listen-client-urls", at.client().url(plan.isClosed())));
@@ -136,7 +136,7 @@ final class ProcessCluster extends ManagedCluster<ServerProcess> {
     if (plan.diskMebibytes() > 0) {
       capabilities.add(Capability.DISKS);
     }
-    if (plan.tampering().shim()) {
+    if (plan.hooks().shim()) {
       capabilities.add(Capability.WALL_CLOCKS);
       capabilities.add(Capability.SYNCS);
     }
@@ -285,8 +285,8 @@ final class ProcessCluster extends ManagedCluster<ServerProcess> {
     disks.values().forEach(disk -> cleanup.attempt(disk::close));
     shims.values().forEach(shim -> cleanup.attempt(shim::close));
     cleanup.attempt(network::close);
-    if (!plan.tampering().clockRates().isEmpty()) {
-      cleanup.attempt(Tampering::removeLeftovers);
+    if (!plan.hooks().clockRates().isEmpty()) {
+      cleanup.attempt(FaultHooks::removeLeftovers);
     }
   }
 }

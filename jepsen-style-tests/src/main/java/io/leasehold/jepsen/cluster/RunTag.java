@@ -12,8 +12,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Names the fault run that owns a namespace, mount or container. Members carry the tag in their
- * environment, so a run can find the leftovers of a killed run without touching an active one.
+ * Tags namespaces, mounts and containers with the fault run that created them, so that leftovers
+ * can be cleaned up. Members carry the tag in their environment, so a run can find the leftovers of
+ * a killed run without touching an active one.
  */
 final class RunTag {
   static final String VARIABLE = "JEPSEN_OWNER";

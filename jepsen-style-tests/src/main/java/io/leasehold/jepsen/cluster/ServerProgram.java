@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Selects the server under test: Leasehold, or etcd, which shows that checkers can fail. */
+/**
+ * Selects the server that a fault run tests: Leasehold, or etcd as a control that shows the
+ * checkers can detect violations.
+ */
 public enum ServerProgram {
   LEASEHOLD {
     @Override

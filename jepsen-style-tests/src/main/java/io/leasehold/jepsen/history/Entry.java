@@ -3,7 +3,10 @@ package io.leasehold.jepsen.history;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.List;
 
-/** Represents one line of a history. */
+/**
+ * Represents one record in a fault run's history, such as a client operation, a fault, a watch
+ * response or a member's status.
+ */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")
 public sealed interface Entry
     permits Op,

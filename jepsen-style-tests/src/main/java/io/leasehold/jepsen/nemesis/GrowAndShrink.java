@@ -7,7 +7,10 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Adds members, which vote for a while, and removes them again. */
+/**
+ * Injects membership changes: adds the spare members to the cluster as voters, and removes them
+ * when the fault is healed.
+ */
 final class GrowAndShrink implements Fault {
   private final Set<String> added = new TreeSet<>();
 

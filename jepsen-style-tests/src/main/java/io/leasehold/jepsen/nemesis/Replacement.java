@@ -4,7 +4,10 @@ import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.FaultCluster;
 import java.util.Random;
 
-/** Replaces a member by a spare one, and that by a new member at the address of the first. */
+/**
+ * Replaces a member with a spare; healing replaces the spare with a new member at the original
+ * address.
+ */
 final class Replacement extends TargetedFault {
 
   Replacement(Victims victims, Random random) {

@@ -5,8 +5,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * Groups the faults that the plots of a report draw alike. Each has a colour in page.css. Public
- * for the templates.
+ * Classifies faults into the categories that a report's plots distinguish, such as partitions,
+ * pauses and disk faults. Each has a colour in page.css. Public for the templates.
  */
 public enum FaultFamily {
   GONE("KILL|STOP|RESTART|REPLACE|GROW", "a member is killed, restarted, added or removed"),

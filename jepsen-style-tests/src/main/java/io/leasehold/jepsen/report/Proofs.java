@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Numbers the violations of a run and the recorded lines that prove them: 2.1, 2.2. */
+/**
+ * Numbers a fault run's violations and the history entries that prove them, for the report: 2.1 is
+ * the first entry of violation 2.
+ */
 final class Proofs {
   private static final Set<String> NAMES = Set.of("leaseId", "key", "lock");
 

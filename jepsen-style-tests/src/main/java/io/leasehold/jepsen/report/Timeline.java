@@ -16,8 +16,8 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 
 /**
- * Turns leaderships, operations and proofs into the bars of a fault run's timeline page. Public for
- * the templates.
+ * Builds the timeline page of a fault run's report, with bars for leader terms, client operations
+ * and the operations that prove violations. Public for the templates.
  */
 public final class Timeline {
   /** As many as a browser draws without delay. */

@@ -46,7 +46,7 @@ final class Arguments {
       names = "--checkpoint-seconds",
       paramLabel = "N",
       description = "how often members record remaining TTLs")
-  int checkpointSeconds = RunOrder.CHECKPOINT_SECONDS;
+  int checkpointSeconds = RunSpec.CHECKPOINT_SECONDS;
 
   @Option(
       names = "--snapshot-count",
@@ -81,25 +81,25 @@ final class Arguments {
     return out == null ? Repository.root().resolve(RUNS) : out.toAbsolutePath();
   }
 
-  RunOrder order() {
+  RunSpec order() {
     return order(faults == null ? "leader-kill" : faults, SECONDS);
   }
 
   /** As above, for a series of several workloads and fault groups. */
-  RunOrder order(String group, int secondsOtherwise) {
-    return order(group, secondsOtherwise, RunOrder.SNAPSHOT_COUNT);
+  RunSpec order(String group, int secondsOtherwise) {
+    return order(group, secondsOtherwise, RunSpec.SNAPSHOT_COUNT);
   }
 
   /** As above, for a series that tests snapshots. */
-  RunOrder order(String group, int secondsOtherwise, int snapshotCountOtherwise) {
-    RunOrder order =
-        new RunOrder(
+  RunSpec order(String group, int secondsOtherwise, int snapshotCountOtherwise) {
+    RunSpec order =
+        new RunSpec(
             workload == null ? "lease-renew" : workload,
             group,
             seconds == null ? secondsOtherwise : seconds,
             seed(),
             size,
-            backend == null ? RunOrder.backendFor(group) : backend,
+            backend == null ? RunSpec.backendFor(group) : backend,
             target,
             checkpointSeconds,
             snapshotCount == null ? snapshotCountOtherwise : snapshotCount);

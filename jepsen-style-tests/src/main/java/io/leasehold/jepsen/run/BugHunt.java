@@ -33,21 +33,21 @@ final class BugHunt {
   }
 
   /** The scenario in which a bug must be caught. */
-  static RunOrder order(Bug bug) {
-    return new RunOrder(
+  static RunSpec order(Bug bug) {
+    return new RunSpec(
         bug.workload(),
         bug.faults(),
         bug.seconds(),
         bug.seed(),
         bug.members(),
-        RunOrder.backendFor(bug.faults()),
+        RunSpec.backendFor(bug.faults()),
         ServerProgram.LEASEHOLD,
         bug.checkpointSeconds(),
         bug.snapshotEntries());
   }
 
   /** Runs members with the bug. Keeps the run's files only if the bug was not caught. */
-  void hunt(Bug bug, RunOrder order, Path directory) throws IOException {
+  void hunt(Bug bug, RunSpec order, Path directory) throws IOException {
     RunPlan plan = RunPlan.of(order);
     String reason = order.backend().reasonMissing(plan.cluster(directory));
     if (reason != null) {
@@ -67,7 +67,7 @@ final class BugHunt {
     }
   }
 
-  void judge(Bug bug, RunOrder order, RunResult result) throws IOException {
+  void judge(Bug bug, RunSpec order, RunResult result) throws IOException {
     List<Verdict> violated =
         result.verdicts().each().stream()
             .filter(verdict -> verdict.ruling() == Ruling.VIOLATED)
@@ -96,7 +96,7 @@ final class BugHunt {
     return verdict.figure(Verdict.FIRST_VIOLATION);
   }
 
-  private void note(Bug bug, RunOrder order, String by, String seconds) {
+  private void note(Bug bug, RunSpec order, String by, String seconds) {
     rows.add(
         String.format(
             Locale.ROOT,
@@ -114,7 +114,7 @@ final class BugHunt {
             .formatted(bug.name(), by, seconds.isEmpty() ? "" : " after " + seconds + " s"));
   }
 
-  private static String command(Bug bug, RunOrder order) {
+  private static String command(Bug bug, RunSpec order) {
     return "./jepsen-style-tests/jepsen bugs --bug %s --seconds %d --seed %d"
         .formatted(bug.name(), order.seconds(), order.seed());
   }

@@ -67,7 +67,7 @@ final class FaultRunSeries {
   }
 
   /** A run that did not come to a verdict. */
-  void addUnfinished(RunOrder order) throws IOException {
+  void addUnfinished(RunSpec order) throws IOException {
     add(RunSummary.unfinished(order));
   }
 
@@ -85,7 +85,7 @@ final class FaultRunSeries {
   }
 
   /** Returns whether a run of this kind was OK, whatever its seed. */
-  boolean hasOk(RunOrder order) {
+  boolean hasOk(RunSpec order) {
     return runs.stream()
         .anyMatch(run -> run.isOk() && run.order().withSeed(order.seed()).equals(order));
   }
@@ -107,7 +107,7 @@ final class FaultRunSeries {
             |---|---|---:|---|---:|---:|---:|---:|---:|
             """);
     for (RunSummary run : runs) {
-      RunOrder order = run.order();
+      RunSpec order = run.order();
       table.append(
           counts(
               "%s | %s | %s | %s"

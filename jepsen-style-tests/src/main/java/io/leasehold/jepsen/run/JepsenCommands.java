@@ -155,7 +155,7 @@ public final class JepsenCommands {
 
   @Command(description = "all combinations of workloads and faults, then tables")
   int matrix(@Mixin Arguments arguments) throws IOException {
-    RunOrder common = arguments.order(MATRIX_FAULTS.get(0), MATRIX_SECONDS);
+    RunSpec common = arguments.order(MATRIX_FAULTS.get(0), MATRIX_SECONDS);
     FaultRunSeries series =
         runner.grid("matrix", arguments, Workloads.shortOnes(), MATRIX_FAULTS, common);
     return conclude(series, series.table() + "\n" + series.summary());
@@ -163,7 +163,7 @@ public final class JepsenCommands {
 
   @Command(description = "the power of all members fails, or a bit of one's log flips")
   int losses(@Mixin Arguments arguments) throws IOException {
-    RunOrder common = arguments.order(LOSSES_FAULTS.get(0), LOSSES_SECONDS, LOSSES_SNAPSHOT_COUNT);
+    RunSpec common = arguments.order(LOSSES_FAULTS.get(0), LOSSES_SECONDS, LOSSES_SNAPSHOT_COUNT);
     FaultRunSeries series =
         runner.grid("losses", arguments, LOSSES_WORKLOADS, LOSSES_FAULTS, common);
     return conclude(series, series.lossesTable());
@@ -172,7 +172,7 @@ public final class JepsenCommands {
   @Command(description = "a thousand steady leases, while each thing happens that one can suffer")
   int renewals(@Mixin Arguments arguments) throws IOException {
     List<String> kinds = Arguments.names(arguments.faults, RENEWALS_FAULTS);
-    RunOrder common = arguments.order(kinds.get(0), RENEWALS_SECONDS);
+    RunSpec common = arguments.order(kinds.get(0), RENEWALS_SECONDS);
     FaultRunSeries series = runner.begin("renewals", arguments);
     for (String faults : kinds) {
       runner.run(
@@ -190,11 +190,11 @@ public final class JepsenCommands {
   @Command(description = "the same on Leasehold and on etcd, side by side")
   int compare(@Mixin Arguments arguments) throws IOException {
     List<String> groups = Arguments.names(arguments.faults, COMPARED_FAULTS);
-    RunOrder common = arguments.order(groups.get(0), COMPARED_SECONDS);
+    RunSpec common = arguments.order(groups.get(0), COMPARED_SECONDS);
     FaultRunSeries series = runner.begin("compare", arguments);
     for (String workload : Arguments.names(arguments.workload, COMPARED_WORKLOADS)) {
       for (String faults : groups) {
-        RunOrder order = common.withWorkload(workload).withFaults(faults);
+        RunSpec order = common.withWorkload(workload).withFaults(faults);
         runner.run(order.withTarget(ServerProgram.LEASEHOLD), series, arguments.runs(), true);
         runner.run(order.withTarget(ServerProgram.ETCD), series, arguments.runs(), false);
       }
@@ -245,12 +245,12 @@ public final class JepsenCommands {
     long endNanos = System.nanoTime() + (long) (hours * Duration.ofHours(1).toNanos());
     long seed = arguments.seed();
     Random random = new Random(seed);
-    RunOrder common = arguments.order("none", SOAK_SECONDS);
+    RunSpec common = arguments.order("none", SOAK_SECONDS);
     FaultRunSeries series = runner.begin("soak", arguments);
     out.println("soak, seed " + seed);
     while (System.nanoTime() - endNanos < 0 && (keepsGoing || series.isOk() || series.isEmpty())) {
-      RunOrder order =
-          new RunOrder(
+      RunSpec order =
+          new RunSpec(
                   any(Workloads.shortOnes(), random),
                   "none",
                   common.seconds(),
@@ -283,7 +283,7 @@ public final class JepsenCommands {
     }
     BugHunt hunt = new BugHunt(out, report);
     for (Bug bug : name.isEmpty() ? BugBank.all() : List.of(BugBank.of(name))) {
-      RunOrder order = changed(BugHunt.order(bug), arguments);
+      RunSpec order = changed(BugHunt.order(bug), arguments);
       hunt.hunt(bug, order, SeriesRunner.directory(arguments.runs(), order));
     }
     out.println("\n" + hunt.table());
@@ -292,19 +292,19 @@ public final class JepsenCommands {
   }
 
   private int withoutBugs(Arguments arguments) throws IOException {
-    Set<RunOrder> orders = new LinkedHashSet<>();
+    Set<RunSpec> orders = new LinkedHashSet<>();
     for (Bug bug : BugBank.all()) {
       orders.add(changed(BugHunt.order(bug), arguments));
     }
     FaultRunSeries series = runner.begin("bugs-none", arguments);
-    for (RunOrder order : orders) {
+    for (RunSpec order : orders) {
       runner.run(order, series, arguments.runs(), true);
     }
     return conclude(series, series.table());
   }
 
-  private static RunOrder changed(RunOrder order, Arguments arguments) {
-    RunOrder longEnough = arguments.seconds == null ? order : order.withSeconds(arguments.seconds);
+  private static RunSpec changed(RunSpec order, Arguments arguments) {
+    RunSpec longEnough = arguments.seconds == null ? order : order.withSeconds(arguments.seconds);
     return arguments.seed == null ? longEnough : longEnough.withSeed(arguments.seed);
   }
 

@@ -3,8 +3,8 @@ package io.leasehold.jepsen.run;
 import io.leasehold.jepsen.check.RunParameters;
 import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.ClusterPlan;
+import io.leasehold.jepsen.cluster.FaultHooks;
 import io.leasehold.jepsen.cluster.ServerProgram;
-import io.leasehold.jepsen.cluster.Tampering;
 import io.leasehold.jepsen.nemesis.FaultKind;
 import io.leasehold.jepsen.nemesis.Schedule;
 import io.leasehold.jepsen.workload.Workload;
@@ -25,16 +25,16 @@ import java.util.concurrent.TimeUnit;
  *
  * @param schedule longer than the run may take; what does not fit into its time is left out
  * @param diskMebibytes size of a disk for each member, 0 for none
- * @param tampering fault injection hooks for clocks, syncs and packets
+ * @param hooks fault injection hooks for clocks, syncs and packets
  * @param leftOut what was requested but this machine cannot do, with the reasons
  * @param parameters by which the run is judged
  */
 record RunPlan(
-    RunOrder order,
+    RunSpec order,
     List<String> flags,
     int diskMebibytes,
     Schedule schedule,
-    Tampering tampering,
+    FaultHooks hooks,
     List<String> leftOut,
     RunParameters parameters) {
   private static final int DISK_MEBIBYTES = 512;
@@ -71,7 +71,7 @@ record RunPlan(
    *
    * @throws IllegalArgumentException if they contain an unknown name
    */
-  static RunPlan of(RunOrder order) {
+  static RunPlan of(RunSpec order) {
     List<String> leftOut = new ArrayList<>();
     FaultGroup faults = asFarAsOffered(order, leftOut);
     if (order.target() == ServerProgram.ETCD) {
@@ -103,13 +103,13 @@ record RunPlan(
         flags(order),
         faults.needsDisks() ? DISK_MEBIBYTES : 0,
         schedule,
-        tampering(faults, leftOut),
+        hooks(faults, leftOut),
         leftOut,
         parameters(order, faults, schedule, workload));
   }
 
   /** Faults requested by name must be supported; for a group, the supported subset suffices. */
-  private static FaultGroup asFarAsOffered(RunOrder order, List<String> leftOut) {
+  private static FaultGroup asFarAsOffered(RunSpec order, List<String> leftOut) {
     FaultGroup asked = FaultGroup.of(order.faults());
     FaultGroup rest = asked.without(order.backend().ruledOut());
     List<FaultKind> impossible =
@@ -140,7 +140,7 @@ record RunPlan(
       return faults;
     }
     boolean wires = capability == Capability.DELAYS;
-    String reason = new Tampering(!wires, wires, false, List.of()).reasonMissing();
+    String reason = new FaultHooks(!wires, wires, false, List.of()).reasonMissing();
     if (reason == null) {
       return faults;
     }
@@ -150,16 +150,16 @@ record RunPlan(
     return rest;
   }
 
-  private static Tampering tampering(FaultGroup faults, List<String> leftOut) {
+  private static FaultHooks hooks(FaultGroup faults, List<String> leftOut) {
     boolean bases = faults.isAboutClocks();
     if (bases) {
-      String reason = Tampering.reasonNoBases();
+      String reason = FaultHooks.reasonNoBases();
       bases = reason == null;
       if (reason != null) {
         leftOut.add(reason);
       }
     }
-    return new Tampering(
+    return new FaultHooks(
         faults.needs(Capability.WALL_CLOCKS) || faults.needs(Capability.SYNCS),
         faults.needs(Capability.DELAYS),
         bases,
@@ -170,7 +170,7 @@ record RunPlan(
     return faults.hasClockRates() ? CLOCK_RATES : List.of();
   }
 
-  private static List<String> flags(RunOrder order) {
+  private static List<String> flags(RunSpec order) {
     List<String> flags = new ArrayList<>();
     flags.addAll(List.of("--snapshot-count", Integer.toString(order.snapshotCount())));
     if (order.target() == ServerProgram.LEASEHOLD) {
@@ -186,8 +186,8 @@ record RunPlan(
   }
 
   private static RunParameters parameters(
-      RunOrder order, FaultGroup faults, Schedule schedule, Workload workload) {
-    double rho = new Tampering(false, false, false, rates(faults)).rho();
+      RunSpec order, FaultGroup faults, Schedule schedule, Workload workload) {
+    double rho = new FaultHooks(false, false, false, rates(faults)).rho();
     Map<String, Long> lateness = new HashMap<>();
     Set<String> ofAll = new HashSet<>();
     for (FaultKind kind : faults.kinds()) {
@@ -225,7 +225,7 @@ record RunPlan(
 
   /** Half of what the workload calls for: faults stop clients, and the final phase is quiet. */
   private static Map<String, Double> minimums(
-      RunOrder order, FaultGroup faults, Schedule schedule, Workload workload) {
+      RunSpec order, FaultGroup faults, Schedule schedule, Workload workload) {
     Map<String, Double> minimums = new HashMap<>();
     workload
         .minimumsPerSecond()
@@ -259,7 +259,7 @@ record RunPlan(
         .withSize(order.size())
         .withIsClosed(order.isClosed())
         .withSpares(needsSpares() ? SPARES : 0)
-        .withTampering(tampering)
+        .withHooks(hooks)
         .withDiskMebibytes(diskMebibytes);
   }
 

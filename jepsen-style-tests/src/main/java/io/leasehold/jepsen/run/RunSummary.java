@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * @param figures what happened and what was measured, by the names below; missing figures are 0
  */
 record RunSummary(
-    RunOrder order, String verdict, List<String> violated, Map<String, Double> figures) {
+    RunSpec order, String verdict, List<String> violated, Map<String, Double> figures) {
   static final String UNFINISHED = "unfinished";
   static final String OPS = "ops";
   static final String LEASES = "leases";
@@ -116,7 +116,7 @@ record RunSummary(
   }
 
   /** A run that did not come to a verdict. */
-  static RunSummary unfinished(RunOrder order) {
+  static RunSummary unfinished(RunSpec order) {
     return new RunSummary(order, UNFINISHED, List.of(), Map.of());
   }
 

@@ -45,13 +45,13 @@ final class SeriesRunner {
       Arguments arguments,
       List<String> workloadsOtherwise,
       List<String> faultsOtherwise,
-      RunOrder common)
+      RunSpec common)
       throws IOException {
     List<String> groups = Arguments.names(arguments.faults, faultsOtherwise);
     FaultRunSeries series = begin(name, arguments);
     for (String workload : Arguments.names(arguments.workload, workloadsOtherwise)) {
       for (String faults : groups) {
-        RunOrder order =
+        RunSpec order =
             common
                 .withWorkload(workload)
                 .withFaults(faults)
@@ -69,7 +69,7 @@ final class SeriesRunner {
    *
    * @param keepsFailures whether runs that are not OK are kept in full
    */
-  void run(RunOrder order, FaultRunSeries series, Path runs, boolean keepsFailures)
+  void run(RunSpec order, FaultRunSeries series, Path runs, boolean keepsFailures)
       throws IOException {
     Path directory = directory(runs, order);
     try {
@@ -100,7 +100,7 @@ final class SeriesRunner {
   }
 
   /** Returns where a run is stored. */
-  static Path directory(Path runs, RunOrder order) {
+  static Path directory(Path runs, RunSpec order) {
     String stamp = STAMP.format(LocalDateTime.now(ZoneId.systemDefault()));
     String faults = order.faults().toLowerCase(Locale.ROOT).replace(',', '+');
     return runs.resolve(

@@ -2,7 +2,10 @@ package io.leasehold.jepsen.workload;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Grants leases that must be there at the end, each with a key; part of every run. */
+/**
+ * Grants long-TTL leases, each with a key, in every fault run, so that checkers can verify that
+ * they survive all faults.
+ */
 public final class LastingLeases {
   private static final int LEASES_MAX = 200;
   private static final long REST_MILLIS = 500;

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Runs {@code lease-renew} and {@code lease-patient} with batched renewals. Batches mix TTLs,
- * include ended leases, and go through members that fail and return. Pinned clients wait for one
- * member, however long it is unresponsive.
+ * Tests batched lease renewal under faults, both with clients that fail over and with clients
+ * pinned to one member. Batches mix TTLs, include ended leases, and go through members that fail
+ * and return. Pinned clients wait for one member, however long it is unresponsive.
  */
 final class LeaseBatch implements Workload {
   private static final int PATIENT_KEEPERS_PER_MEMBER = 3;

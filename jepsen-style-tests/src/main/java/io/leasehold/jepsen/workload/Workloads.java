@@ -15,7 +15,7 @@ public final class Workloads {
     ALL.put("lease-steady", LeaseSteady::new);
     ALL.put("lease-patient", LeasePatient::new);
     ALL.put("lease-batch", LeaseBatch::new);
-    ALL.put("lease-idle-elections", LeaseIdleElections::new);
+    ALL.put("lease-idle-elections", UnrenewedLeases::new);
     ALL.put("lease-revoke-race", LeaseRevokeRace::new);
     ALL.put("lock-fenced", LockFenced::new);
     ALL.put("lock-naive", LockNaive::new);

@@ -20,7 +20,7 @@ final class BackendTest {
     assertThat(containers.reasonUnlike(PLAN.withDiskMebibytes(100))).contains("disks");
     assertThat(
             containers.reasonUnlike(
-                PLAN.withTampering(new Tampering(false, false, false, List.of(1.05)))))
+                PLAN.withHooks(new FaultHooks(false, false, false, List.of(1.05)))))
         .contains("clocks");
     assertThat(containers.reasonUnlike(PLAN.withClassesFirst(List.of(Path.of("bug")))))
         .contains("their image");

@@ -15,9 +15,9 @@ import io.leasehold.jepsen.client.WatchPlan;
 import io.leasehold.jepsen.cluster.ClusterPlan;
 import io.leasehold.jepsen.cluster.FaultBackend;
 import io.leasehold.jepsen.cluster.FaultCluster;
+import io.leasehold.jepsen.cluster.FaultHooks;
 import io.leasehold.jepsen.cluster.ServerProgram;
 import io.leasehold.jepsen.cluster.Skips;
-import io.leasehold.jepsen.cluster.Tampering;
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Entry;
 import io.leasehold.jepsen.history.Entry.MemberState;
@@ -189,7 +189,7 @@ final class NemesisIT {
   void linksLoseHoldUpAndDelayWhatPasses() throws InterruptedException {
     breakWhileALeaseIsKept(
         FaultBackend.NETNS,
-        plan().withTampering(new Tampering(false, true, false, List.of())),
+        plan().withHooks(new FaultHooks(false, true, false, List.of())),
         step(FaultKind.LOSSY_LINKS_ALL, 3000),
         step(FaultKind.SLOW_LINKS_LEADER, 3000),
         step(FaultKind.LATE_LINKS_ALL, 3000));
@@ -199,7 +199,7 @@ final class NemesisIT {
   void wallClocksJumpAndDisksAreSlowAndFail() throws InterruptedException {
     breakWhileALeaseIsKept(
         FaultBackend.PROCESS,
-        plan().withTampering(new Tampering(true, false, false, List.of())),
+        plan().withHooks(new FaultHooks(true, false, false, List.of())),
         step(FaultKind.CLOCK_JUMP_ALL, 3000),
         step(FaultKind.SLOW_DISK_LEADER, 3000),
         step(FaultKind.FAILING_DISK_LEADER, 3000));

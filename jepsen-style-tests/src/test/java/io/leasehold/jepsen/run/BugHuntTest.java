@@ -35,7 +35,7 @@ class BugHuntTest {
   }
 
   private void judge(Verdict... verdicts) throws IOException {
-    RunOrder order = BugHunt.order(bug);
+    RunSpec order = BugHunt.order(bug);
     hunt.judge(
         bug,
         order,

@@ -97,8 +97,8 @@ final class RunIT {
     return execute(order(workload, faults, backend));
   }
 
-  private static RunOrder order(String workload, String faults, FaultBackend backend) {
-    return new RunOrder(
+  private static RunSpec order(String workload, String faults, FaultBackend backend) {
+    return new RunSpec(
         workload,
         faults,
         SECONDS,
@@ -106,11 +106,11 @@ final class RunIT {
         3,
         backend,
         ServerProgram.LEASEHOLD,
-        RunOrder.CHECKPOINT_SECONDS,
-        RunOrder.SNAPSHOT_COUNT);
+        RunSpec.CHECKPOINT_SECONDS,
+        RunSpec.SNAPSHOT_COUNT);
   }
 
-  private RunResult execute(RunOrder order) throws IOException {
+  private RunResult execute(RunSpec order) throws IOException {
     RunPlan plan = RunPlan.of(order);
     Path directory = home.resolve(order.workload() + "-" + order.faults());
     Skips.unless(order.backend(), plan.cluster(directory));

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.leasehold.jepsen.check.Belief;
 import io.leasehold.jepsen.cluster.FaultBackend;
+import io.leasehold.jepsen.cluster.FaultHooks;
 import io.leasehold.jepsen.cluster.ServerProgram;
-import io.leasehold.jepsen.cluster.Tampering;
 import io.leasehold.jepsen.history.Json;
 import io.leasehold.jepsen.nemesis.FaultKind;
 import io.leasehold.jepsen.workload.Workloads;
@@ -27,8 +27,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
 class RunPlanTest {
-  private static final RunOrder ORDER =
-      new RunOrder(
+  private static final RunSpec ORDER =
+      new RunSpec(
           "lease-renew", "kill", 60, 7, 3, FaultBackend.PROCESS, ServerProgram.LEASEHOLD, 5, 2000);
 
   @Test
@@ -54,20 +54,20 @@ class RunPlanTest {
 
   @Test
   void cutsAreLeftOutWhereNothingCanBeCut() {
-    RunOrder mixed = ORDER.with().faults("mixed").seconds(600).build();
+    RunSpec mixed = ORDER.with().faults("mixed").seconds(600).build();
 
     assertThat(RunPlan.of(mixed).schedule().steps())
         .isNotEmpty()
         .noneMatch(step -> step.kind().name().startsWith("PARTITION"));
     assertThat(RunPlan.of(mixed.withFaults("mixed")).schedule().steps())
         .anyMatch(step -> step.kind().name().startsWith("PARTITION"));
-    RunOrder partition =
+    RunSpec partition =
         ORDER.with().workload("set").faults("partition").target(ServerProgram.ETCD).build();
     assertThatThrownBy(() -> RunPlan.of(partition)).hasMessageContaining("not possible");
   }
 
-  private static RunOrder inContainers(String faults) {
-    return new RunOrder(
+  private static RunSpec inContainers(String faults) {
+    return new RunSpec(
         "lease-renew",
         faults,
         600,
@@ -100,7 +100,7 @@ class RunPlanTest {
     assertThat(mixed.leftOut()).hasSize(1);
     assertThat(mixed.leftOut().get(0))
         .contains("PARTITION_RING", "CLOCK_JUMP_ONE", "not possible with containers");
-    assertThat(mixed.tampering()).isEqualTo(Tampering.NONE);
+    assertThat(mixed.hooks()).isEqualTo(FaultHooks.NONE);
     assertThat(RunPlan.of(inContainers("kill")).leftOut()).isEmpty();
   }
 
@@ -150,7 +150,7 @@ class RunPlanTest {
 
   private static RunPlan partitions(int size) {
     return RunPlan.of(
-        new RunOrder(
+        new RunSpec(
             "set", "partition", 60, 7, size, FaultBackend.NETNS, ServerProgram.LEASEHOLD, 5, 2000));
   }
 
@@ -172,10 +172,10 @@ class RunPlanTest {
   void clocksOfOtherRatesAreAllowedForAndTrueOnesAreNot() {
     RunPlan rates = RunPlan.of(ORDER.withFaults("clock-rate"));
 
-    assertThat(rates.tampering().clockRates()).containsExactly(1.05, 0.95, 1.0);
+    assertThat(rates.hooks().clockRates()).containsExactly(1.05, 0.95, 1.0);
     assertThat(rates.parameters().rho()).isCloseTo(0.05, within(1e-9));
     assertThat(RunPlan.of(ORDER.withFaults("clock")).parameters().rho()).isZero();
-    assertThat(RunPlan.of(ORDER).tampering()).isEqualTo(Tampering.NONE);
+    assertThat(RunPlan.of(ORDER).hooks()).isEqualTo(FaultHooks.NONE);
   }
 
   @Test
@@ -187,10 +187,9 @@ class RunPlanTest {
 
   @Test
   void thePlanIncludesTheHooksThatItsFaultsNeed() {
-    assertThat(RunPlan.of(ORDER.withFaults("slow-disk")).tampering().shim()).isTrue();
-    assertThat(RunPlan.of(ORDER.withFaults("lossy-links-all")).tampering())
-        .isEqualTo(Tampering.NONE);
-    assertThat(RunPlan.of(ORDER.withFaults("late-links-all")).tampering().wires()).isTrue();
+    assertThat(RunPlan.of(ORDER.withFaults("slow-disk")).hooks().shim()).isTrue();
+    assertThat(RunPlan.of(ORDER.withFaults("lossy-links-all")).hooks()).isEqualTo(FaultHooks.NONE);
+    assertThat(RunPlan.of(ORDER.withFaults("late-links-all")).hooks().wires()).isTrue();
     assertThat(ORDER.withFaults("slow-network").backend()).isEqualTo(FaultBackend.NETNS);
   }
 

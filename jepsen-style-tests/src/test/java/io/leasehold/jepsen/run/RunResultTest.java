@@ -31,8 +31,7 @@ class RunResultTest {
 
   private static RunResult result(
       Verdicts verdicts, String workload, String faults, ServerProgram target) {
-    RunOrder order =
-        new RunOrder(workload, faults, 60, 7, 3, FaultBackend.PROCESS, target, 5, 2000);
+    RunSpec order = new RunSpec(workload, faults, 60, 7, 3, FaultBackend.PROCESS, target, 5, 2000);
     return new RunResult(RunPlan.of(order), Path.of("somewhere"), verdicts);
   }
 
@@ -136,7 +135,7 @@ class RunResultTest {
     brokenOff.add(result(verdicts(Ruling.VIOLATED), "set", "pause", ServerProgram.LEASEHOLD));
 
     FaultRunSeries series = FaultRunSeries.goingOn(log);
-    RunOrder kill = brokenOff.runs().get(0).order();
+    RunSpec kill = brokenOff.runs().get(0).order();
     assertThat(series.hasOk(kill)).isTrue();
     assertThat(series.hasOk(kill.withSeed(8))).isTrue();
     assertThat(series.hasOk(kill.withFaults("pause"))).isFalse();

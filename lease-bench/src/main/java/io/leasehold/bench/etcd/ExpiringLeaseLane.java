@@ -8,7 +8,8 @@ import io.leasehold.bench.wire.ReconnectingLink;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Grants leases that are never renewed, and attaches a key to those whose expiry is to be observed.
+ * Generates benchmark load by granting leases that are left to expire, and attaches keys to a
+ * sample so that {@link LeaseEnds} can time the expiry.
  */
 public final class ExpiringLeaseLane extends Lane {
   private final ReconnectingLink link;

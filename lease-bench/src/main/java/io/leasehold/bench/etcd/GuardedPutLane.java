@@ -6,7 +6,8 @@ import io.leasehold.bench.load.Lane;
 import io.leasehold.bench.wire.ReconnectingLink;
 
 /**
- * Writes its keys in turn, each only if no other client has changed it: see {@link GuardedPuts}.
+ * Generates benchmark load of compare-and-swap writes, cycling through its own keys with the
+ * transactions of {@link GuardedPuts}.
  */
 public final class GuardedPutLane extends Lane {
   private final ReconnectingLink link;

@@ -10,8 +10,8 @@ import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.TxnResponse;
 
 /**
- * Builds transactions that write a key if it still has the revision of the last write, and read it
- * if not. Kubernetes changes all of its objects like this. Used by one thread.
+ * Builds compare-and-swap transactions that put a key if its mod revision is unchanged, and
+ * otherwise read it. Kubernetes changes all of its objects like this. Used by one thread.
  */
 final class GuardedPuts {
   private final ByteString prefix;

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Counts long uninterrupted tasks on a member's apply thread during a measurement; they block all
- * writers. Only Leasehold reports them.
+ * Counts the applies that took over 50 ms and over 100 ms during a benchmark, from a member's apply
+ * duration histogram. Only Leasehold reports them.
  */
 final class ApplyTimes {
   private static final String METRIC = "leasehold_raft_apply_duration_seconds";

@@ -8,7 +8,7 @@ import io.leasehold.api.etcdserverpb.WatchCreateRequest;
 import io.leasehold.bench.cluster.BenchException;
 import io.leasehold.bench.cluster.BenchMember;
 import io.leasehold.bench.etcd.EtcdMethods;
-import io.leasehold.bench.etcd.EventLane;
+import io.leasehold.bench.etcd.WatchLatencyLane;
 import io.leasehold.bench.etcd.Watchers;
 import io.leasehold.bench.load.IntervalStats;
 import io.leasehold.bench.load.Load;
@@ -81,7 +81,7 @@ final class WatchScenarios {
       throws InterruptedException {
     ByteString key = newPrefix();
     List<ReconnectingLink> links = links(bench, route, Math.min(watchers, STREAMS_MAX));
-    EventLane lane = new EventLane(links.get(0), key, VALUE, watchers);
+    WatchLatencyLane lane = new WatchLatencyLane(links.get(0), key, VALUE, watchers);
     WatchCreateRequest watch = WatchCreateRequest.newBuilder().setKey(key).build();
     List<Watchers> opened =
         open(bench, links, watchers, any -> watch, (event, nowNanos) -> lane.event(nowNanos));
@@ -93,10 +93,10 @@ final class WatchScenarios {
   private static ScenarioResult ownKeys(Bench bench) throws InterruptedException {
     ByteString prefix = newPrefix();
     List<ReconnectingLink> links = links(bench, Route.ALL, STREAMS_MAX);
-    Map<ByteString, EventLane> lanes = new HashMap<>();
+    Map<ByteString, WatchLatencyLane> lanes = new HashMap<>();
     for (int i = 0; i < OWN_KEYS_IN_FLIGHT; i++) {
       ByteString key = key(prefix, i * (OWN_KEYS / OWN_KEYS_IN_FLIGHT));
-      lanes.put(key, new EventLane(links.get(0), key, VALUE, 1));
+      lanes.put(key, new WatchLatencyLane(links.get(0), key, VALUE, 1));
     }
     List<Watchers> opened =
         open(
@@ -105,7 +105,7 @@ final class WatchScenarios {
             OWN_KEYS,
             i -> WatchCreateRequest.newBuilder().setKey(key(prefix, i)).build(),
             (event, nowNanos) -> {
-              EventLane lane = lanes.get(event.getKv().getKey());
+              WatchLatencyLane lane = lanes.get(event.getKv().getKey());
               if (lane != null) {
                 lane.event(nowNanos);
               }

@@ -11,8 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Carries a client's gRPC calls, which are made on its event loop. Writes are sent on {@link
- * #flush}, or once the current read has been handled.
+ * Implements the client side of one HTTP/2 connection for the benchmark's gRPC calls, which must be
+ * made on its event loop. Writes are sent on {@link #flush}, or once the current read has been
+ * handled.
  */
 public final class BenchConnection extends Http2Handler {
   private static final byte[] PREFACE =

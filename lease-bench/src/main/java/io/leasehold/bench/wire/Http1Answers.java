@@ -16,8 +16,8 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 
 /**
- * Answers HTTP/1.1 requests at once in the stub server, which measures the load generator's
- * ceiling. Confined to the event loop.
+ * Serves the stub server's HTTP/1.1 requests with immediate responses, so that the load generator's
+ * own maximum throughput can be measured. Confined to the event loop.
  */
 final class Http1Answers extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final int REQUEST_BYTES_MAX = 1 << 20;

@@ -6,8 +6,8 @@ import io.leasehold.cli.flag.Flag;
 import io.leasehold.tls.CertificateAuthority;
 import io.leasehold.tls.CertificateDirectory;
 import io.leasehold.tls.CertificateId;
-import io.leasehold.tls.CertificateOrder;
-import io.leasehold.tls.CertificateOrder.Usage;
+import io.leasehold.tls.CertificateSpec;
+import io.leasehold.tls.CertificateSpec.Usage;
 import io.leasehold.tls.Certificates;
 import io.leasehold.tls.Credentials;
 import io.leasehold.tls.PemText;
@@ -105,8 +105,8 @@ final class CertCommands {
                 ? "cert member command needs a name and the hosts of the member"
                 : "cert client command needs a name");
     String name = name(arguments.get(0));
-    CertificateOrder order =
-        new CertificateOrder(
+    CertificateSpec order =
+        new CertificateSpec(
             name, arguments.subList(1, arguments.size()), usage, notBefore(call), validity(call));
     try {
       write(call, name, authority(call).issue(order));

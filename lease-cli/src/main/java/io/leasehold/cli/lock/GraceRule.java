@@ -3,8 +3,8 @@ package io.leasehold.cli.lock;
 import java.time.Duration;
 
 /**
- * Decides when a command receives TERM and KILL, counted back from the end of the lock's guaranteed
- * validity.
+ * Computes when the command that leasectl lock runs receives SIGTERM and SIGKILL, so that it stops
+ * before the lock's lease can expire.
  *
  * @param termAt the remaining time at which TERM is sent
  * @param killAt the remaining time at which KILL is sent

@@ -20,7 +20,11 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 
-/** Prints holders and events. Escapes control characters in user-supplied text. Immutable. */
+/**
+ * Formats the output of leasectl's diagnostic commands: lock holders and waiters, expiring leases,
+ * services, cluster problems and events. Escapes control characters in user-supplied text.
+ * Immutable.
+ */
 public final class InsightPrinter {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS", Locale.ROOT);

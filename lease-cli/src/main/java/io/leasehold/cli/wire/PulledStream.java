@@ -8,7 +8,10 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import org.jspecify.annotations.Nullable;
 
-/** Receives the responses of one stream on demand. gRPC's thread writes, and one thread reads. */
+/**
+ * Wraps a streaming gRPC call as a blocking reader that requests one response at a time. gRPC's
+ * thread writes, and one thread reads.
+ */
 final class PulledStream<Q, A> {
   final String endpoint;
   final ClientCall<Q, A> call;

@@ -17,8 +17,8 @@ import io.leasehold.client.WatchEvent;
 import io.leasehold.client.WatchEvent.Changed;
 
 /**
- * Translates between the keys of a client and those of the cluster, which begin with a prefix.
- * Stateless.
+ * Adds a client's namespace prefix to the keys in requests, and strips it from the keys in
+ * responses. Stateless.
  */
 final class Namespace {
   /** Stands for a range without an end. */

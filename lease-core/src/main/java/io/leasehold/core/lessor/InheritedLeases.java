@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets the deadlines of leases from earlier terms on first use, so that a new leader serves before
- * it has visited any lease.
+ * Computes lease deadlines lazily after a leader change, so that the new leader can serve requests
+ * without first scanning all leases.
  *
  * <p>The deadline counts from the promotion, whenever it is computed. The owner thread visits the
  * remaining leases in its first ticks. The thread that sets a deadline hands the lease to the

@@ -12,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proposes the revokes that clients request, and marks their leases as ending until the log has
- * answered.
+ * Proposes client-requested lease revokes, and marks each lease as being revoked until the outcome
+ * of the proposal is known.
  *
  * <p>The mark is set before the revoke is proposed, so that no renewal is acknowledged after the
  * revoke was, whichever member acknowledges it (rule S3). It is removed when the log or the state

@@ -1,7 +1,8 @@
 package io.leasehold.core.state;
 
 /**
- * Marks a state as restored from a backup, whose revision must rise before clients are served.
+ * Marks the replicated state as restored from a backup, so that the revision is bumped before any
+ * client is served.
  *
  * <p>Fencing tokens are revisions. The original cluster kept issuing them after the backup, so the
  * restored one begins above all that it can have reached.

@@ -11,8 +11,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Keeps the latest events per name when the {@link EventLog} discards the rest, so that mass expiry
- * does not erase a rarely used lock's history.
+ * Retains the latest events of each lock, election and service when the {@link EventLog} is
+ * trimmed, so that mass expiry cannot erase their history.
  *
  * <p>They are merged into multi-entry records, which precede all other records. The result depends
  * only on the records (rule S10). Apply thread.

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rejects grants and puts while disks are so full that one more member failure would lose the
- * quorum.
+ * Rejects grants and puts on the leader while a voter is low on disk space and no majority is known
+ * to have enough.
  *
  * <p>One full member of three blocks nothing, since the other two are a majority. Renewals and
  * commands that shrink the state are always accepted. Any thread may query; disks are checked on

@@ -12,7 +12,7 @@ import io.leasehold.core.event.EntryEvents;
 import io.leasehold.core.event.StoredEvents;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.lessor.Lessor;
 import io.leasehold.core.lessor.LessorConfig;
@@ -347,7 +347,7 @@ public final class JraftReplica implements Replica {
   }
 
   @Override
-  public KeyReading openKeys() {
+  public KeyReadTransaction openKeys() {
     return store.openKeys();
   }
 

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the leader, its term and how certain that is, and holds this member's lessor while it
- * leads.
+ * Tracks the current leader and term, confirms this member's leadership on request, and holds its
+ * lessor while it leads.
  *
  * <p>This member proves that it leads with the leader lease while that is valid, otherwise with a
  * heartbeat round. It renews the leader lease well before it expires.

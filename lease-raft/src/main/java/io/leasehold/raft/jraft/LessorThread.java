@@ -7,7 +7,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the owner thread of one lessor, until the lessor is demoted and has answered all requests.
+ * Runs one lessor's tick loop on a dedicated thread, which handles lease expiry and checkpoints
+ * until this member loses leadership.
  */
 final class LessorThread {
   private final NanoClock clock;

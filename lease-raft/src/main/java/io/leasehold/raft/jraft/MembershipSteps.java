@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the next step that moves Raft's configuration toward the recorded members. Holds
- * point-in-time values; used by one thread.
+ * Chooses the next Raft configuration change, such as adding or promoting a learner, needed to
+ * match the member list in the replicated state. Holds point-in-time values; used by one thread.
  *
  * @param members the cluster's members
  * @param voters the voters in Raft's configuration

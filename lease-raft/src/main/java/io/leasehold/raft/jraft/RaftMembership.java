@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports voters and members, and keeps Raft's voters in line with the recorded members while this
- * member leads. Changes are reported on the apply thread; any thread may query.
+ * Exposes the current voters and members, and on the leader reconciles Raft's configuration with
+ * the member list in the replicated state. Changes are reported on the apply thread; any thread may
+ * query.
  */
 final class RaftMembership {
   private static final Logger LOG = LoggerFactory.getLogger(RaftMembership.class);

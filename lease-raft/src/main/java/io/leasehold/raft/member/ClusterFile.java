@@ -13,10 +13,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Persists the cluster's initial configuration in the data directory, so that the settings may name
- * other members and other addresses later. A line holds the Raft address and the name of a member
- * that formed it. {@link DataDirectory} checks the cluster's ID, a hash of all this, so a damaged
- * file is never trusted. A member that was added later has a line with its own ID. Stateless.
+ * Persists the initial cluster configuration in the data directory, so that a member keeps its
+ * cluster ID when --initial-cluster changes later. A line holds the Raft address and the name of a
+ * member that formed it. {@link DataDirectory} checks the cluster's ID, a hash of all this, so a
+ * damaged file is never trusted. A member that was added later has a line with its own ID.
+ * Stateless.
  */
 public final class ClusterFile {
   static final String FILE = "cluster.properties";

@@ -2,7 +2,10 @@ package io.leasehold.raft.member;
 
 import io.leasehold.raft.RaftStartException;
 
-/** Reports that a new member must start again, under the identity that the cluster has for it. */
+/**
+ * Signals that a joining member's settings yield a different cluster ID than the running cluster
+ * has, so startup must be retried with the cluster's.
+ */
 public final class OtherClusterException extends RaftStartException {
   private static final long serialVersionUID = 1;
 

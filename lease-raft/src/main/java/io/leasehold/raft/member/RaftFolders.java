@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the folders of Raft's log, vote and snapshots, and checks whether something is missing.
+ * Locates the Raft log, vote and snapshot directories of a member, and detects whether their data
+ * was lost or replaced.
  *
  * <p>The log and the vote each carry a marker with the identity of the member, made before the
  * library first runs: a folder that was emptied, or came from elsewhere, lacks it, while one that

@@ -8,8 +8,8 @@ import io.leasehold.raft.storage.StateCodec.DamagedValueException;
 import java.io.IOException;
 
 /**
- * Converts users, roles and limits to and from their state records, for backups, which also store
- * them in another format. Stateless.
+ * Reads and writes users, roles and limits as state store records, so that backups can convert them
+ * to and from etcd's format. Stateless.
  */
 public final class AuthRecords {
   private AuthRecords() {}

@@ -8,8 +8,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a lease to and from its state record, for backups, which also store leases in another
- * format.
+ * Reads and writes a lease's ID and TTL as a state store record, so that backups can convert it to
+ * and from etcd's format.
  *
  * @param ttlMillis its full TTL
  */

@@ -9,8 +9,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the key counts of ranges, so that each page of a listing is counted from the previous
- * page. A range's count at a revision never changes. Any thread.
+ * Caches the key counts of paginated range requests, so that each page's count is derived from the
+ * previous page's without rescanning the range. A range's count at a revision never changes. Any
+ * thread.
  */
 final class PageCounts {
   /** The approximate number of concurrent listings that are cached. */

@@ -5,9 +5,10 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Writes the per-key tombstones that a large range deletion ({@link DeletedRanges}) postponed,
- * taking the keys from history. Writing a part twice is harmless, so the work starts over after a
- * restart. The range's row is deleted to mark completion. Used between two commits.
+ * Writes the deferred per-key tombstones of a large range deletion ({@link DeletedRanges}) in
+ * batches, reading the deleted keys from that revision's history. Writing a part twice is harmless,
+ * so the work starts over after a restart. The range's row is deleted to mark completion. Used
+ * between two commits.
  */
 final class RangeTombstoneWriter {
   private int generation;

@@ -3,7 +3,7 @@ package io.leasehold.raft.storage;
 import io.leasehold.core.key.AnswerBudget;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.KeyView.Visitor;
 import io.leasehold.core.key.VersionedKeyValue;
@@ -36,21 +36,21 @@ final class ReadAhead {
    */
   private static final int CHANGES_MAX = 16_384;
 
-  private final Supplier<KeyReading> readings;
+  private final Supplier<KeyReadTransaction> readings;
   private final Executor threads;
   private volatile @Nullable Reading current;
 
   /**
    * @param readings opens the committed keys as of now
    */
-  ReadAhead(Supplier<KeyReading> readings) {
+  ReadAhead(Supplier<KeyReadTransaction> readings) {
     this(readings, ReadAhead::startThread);
   }
 
   /**
    * @param threads runs each task on a thread of its own
    */
-  ReadAhead(Supplier<KeyReading> readings, Executor threads) {
+  ReadAhead(Supplier<KeyReadTransaction> readings, Executor threads) {
     this.readings = readings;
     this.threads = threads;
   }
@@ -117,7 +117,7 @@ final class ReadAhead {
 
   private void read(Reading reading) {
     Keys keys = null;
-    try (KeyReading view = readings.get()) {
+    try (KeyReadTransaction view = readings.get()) {
       List<VersionedKeyValue> inOrder = new ArrayList<>();
       long[] left = {BYTES_MAX};
       Visitor<VersionedKeyValue> visitor =

@@ -5,7 +5,7 @@ import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.event.StoredEvents;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.KeyStore;
 import io.leasehold.core.lease.Holder;
 import io.leasehold.core.member.Membership;
@@ -144,7 +144,7 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
   }
 
   /** Returns the committed keys as of now, to be closed by the caller. Any thread. */
-  public KeyReading openKeys() {
+  public KeyReadTransaction openKeys() {
     Counted counted = counter.latest(); // before the snapshot, which then has its revision
     return new SnapshotKeys(database.snapshot(), counted, pages);
   }

@@ -5,7 +5,7 @@ import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.HistoryHash;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.raft.storage.KeyCodec.Numbers;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the committed keys and their history from a RocksDB snapshot, for client reads and watches.
  * Any thread, one at a time.
  */
-final class SnapshotKeys implements KeyReading {
+final class SnapshotKeys implements KeyReadTransaction {
   private final DatabaseSnapshot snapshot;
   private final StoredKeys stored;
   private final Numbers numbers;

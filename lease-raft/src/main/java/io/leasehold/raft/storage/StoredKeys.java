@@ -4,7 +4,7 @@ import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyReading.AttachmentVisitor;
+import io.leasehold.core.key.KeyReadTransaction.AttachmentVisitor;
 import io.leasehold.core.key.KeyView.Visitor;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.raft.storage.DeletedRanges.DeletedRange;

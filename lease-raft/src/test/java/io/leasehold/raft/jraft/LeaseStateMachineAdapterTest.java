@@ -19,7 +19,7 @@ import io.leasehold.core.command.RevokeCause;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.lessor.LessorListener;
@@ -284,7 +284,7 @@ class LeaseStateMachineAdapterTest {
     @Override
     public void applied(long term, List<LoggedCommand> commands, List<Outcome> outcomes) {
       assertThat(outcomes).hasSameSizeAs(commands);
-      try (KeyReading reading = store.openKeys()) {
+      try (KeyReadTransaction reading = store.openKeys()) {
         for (Outcome outcome : outcomes) {
           String name = outcome.getClass().getSimpleName();
           told.add("term " + term + ": " + name + " readable at " + reading.revision());
@@ -301,7 +301,7 @@ class LeaseStateMachineAdapterTest {
   private record Telling(List<String> told, RocksStateStore store) implements KeyListener {
     @Override
     public void changed(long revision, List<KeyEvent> events) {
-      try (KeyReading reading = store.openKeys()) {
+      try (KeyReadTransaction reading = store.openKeys()) {
         told.add("changed " + revision + " readable at " + reading.revision());
       }
     }

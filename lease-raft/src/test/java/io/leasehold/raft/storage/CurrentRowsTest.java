@@ -13,7 +13,7 @@ import io.leasehold.core.key.HistoryHash;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.KeySpace;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.RangeQuery;
@@ -80,7 +80,7 @@ class CurrentRowsTest {
         }
       }
       commit(store);
-      try (KeyReading reading = store.openKeys()) {
+      try (KeyReadTransaction reading = store.openKeys()) {
         for (KeyView view : List.of(reading, store.keys().pending())) {
           assertThat(keys(view, ALL)).isEqualTo(List.copyOf(expected.values()));
           for (int i = 0; i < 100; i++) {
@@ -236,7 +236,7 @@ class CurrentRowsTest {
   }
 
   private static HistoryHash hash(RocksStateStore store) {
-    try (KeyReading reading = store.openKeys()) {
+    try (KeyReadTransaction reading = store.openKeys()) {
       return reading.hash(reading.revision());
     }
   }

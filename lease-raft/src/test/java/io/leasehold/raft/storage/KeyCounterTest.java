@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.raft.storage.KeyCodec.Numbers;
 import io.leasehold.raft.storage.KeyCounter.Counted;
@@ -143,7 +143,7 @@ class KeyCounterTest {
       assertThat(store.keys().pending().count(ALL, revision)).isEqualTo(KEYS + 1);
       commit(store);
       assertThat(store.keys().pending().count(ALL, revision)).isEqualTo(KEYS + 1);
-      try (KeyReading reading = store.openKeys()) {
+      try (KeyReadTransaction reading = store.openKeys()) {
         assertThat(reading.count(ALL, revision)).isEqualTo(KEYS + 1);
         assertThat(reading.count(ALL, PUT)).isEqualTo(KEYS);
       }
@@ -168,7 +168,7 @@ class KeyCounterTest {
       awaitCleanedUp(store);
       commit(store); // from now on the lease is named no longer
       assertThat(store.keys().pending().count(ALL, PUT + 3)).isEqualTo(KEYS + 1);
-      try (KeyReading reading = store.openKeys()) {
+      try (KeyReadTransaction reading = store.openKeys()) {
         assertThat(reading.count(ALL, PUT + 3)).isEqualTo(KEYS + 1);
         assertThat(reading.count(ALL, PUT + 2)).isEqualTo(KEYS);
         assertThat(reading.count(ALL, PUT + 1)).isEqualTo(KEYS + 5);
@@ -220,7 +220,7 @@ class KeyCounterTest {
         store.keys().write(revision, List.of(new KeyEvent.Deleted(key(i), revision)));
         assertThat(store.keys().pending().count(ALL, revision)).isEqualTo(KEYS - i - 1);
         commit(store);
-        try (KeyReading reading = store.openKeys()) {
+        try (KeyReadTransaction reading = store.openKeys()) {
           assertThat(reading.count(ALL, revision)).isEqualTo(KEYS - i - 1);
           assertThat(reading.count(ALL, PUT)).isEqualTo(KEYS);
         }

@@ -10,7 +10,7 @@ import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.HistoryHash;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.VersionedKeyValue;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ class RangeDeletionTest {
       boolean wasWritten = false;
       while (!wasWritten) {
         wasWritten = isCleanedUp(store);
-        try (KeyReading reading = store.openKeys()) {
+        try (KeyReadTransaction reading = store.openKeys()) {
           check(reading);
           HistoryHash now = reading.hash(DELETION);
           assertThat(hash == null ? now : hash).isEqualTo(now);
@@ -61,7 +61,7 @@ class RangeDeletionTest {
       }
       assertThat(moments).as("moments looked at").isGreaterThan(1);
       commit(store); // from now on it is named no longer
-      try (KeyReading reading = store.openKeys()) {
+      try (KeyReadTransaction reading = store.openKeys()) {
         check(reading);
         assertThat(reading.hash(DELETION)).isEqualTo(hash);
       }
@@ -98,7 +98,7 @@ class RangeDeletionTest {
     }
     for (int restart = 0; restart < 3; restart++) {
       try (RocksStateStore store = open(dir, repeatedBytesMax);
-          KeyReading reading = store.openKeys()) {
+          KeyReadTransaction reading = store.openKeys()) {
         check(reading);
       }
     }
@@ -207,7 +207,7 @@ class RangeDeletionTest {
         commit(store);
       }
       awaitCleanedUp(store);
-      try (KeyReading reading = store.openKeys()) {
+      try (KeyReadTransaction reading = store.openKeys()) {
         assertThat(names(reading, ALL, DELETION + 2)).containsExactly(key(1), ByteArray.utf8("z"));
         assertThat(reading.count(ALL, DELETION + 1)).isEqualTo(1);
         assertThat(reading.count(ALL, DELETION)).isEqualTo(KEYS + 2);

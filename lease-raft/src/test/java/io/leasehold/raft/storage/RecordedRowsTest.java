@@ -8,7 +8,7 @@ import io.leasehold.core.event.StoredEvents;
 import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.lease.Holder;
 import java.nio.charset.StandardCharsets;
@@ -77,7 +77,7 @@ class RecordedRowsTest {
       store.commit(1, 1);
       assertThat(attachments(store)).containsExactly(described, plain);
       assertThat(store.keys().attachment(LEASE, described.key())).isEqualTo(described);
-      try (KeyReading reading = store.openKeys()) {
+      try (KeyReadTransaction reading = store.openKeys()) {
         List<Attachment> all = new ArrayList<>();
         reading.forEachAttachment(
             (leaseId, attachment) -> {

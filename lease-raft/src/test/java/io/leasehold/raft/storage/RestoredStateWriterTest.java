@@ -27,7 +27,7 @@ import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.RandomCommands;
 import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
@@ -75,7 +75,7 @@ class RestoredStateWriterTest {
 
   private static List<VersionedKeyValue> keys(RocksStateStore store) {
     List<VersionedKeyValue> keys = new ArrayList<>();
-    try (KeyReading reading = store.openKeys()) {
+    try (KeyReadTransaction reading = store.openKeys()) {
       reading.forEach(ALL, reading.revision(), keys::add);
     }
     return keys;

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.HistoryHash;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.KeyStore;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.VersionedKeyValue;
@@ -46,7 +46,7 @@ class RevokedKeyCleanerTest {
       HistoryHash hash = null;
       while (true) {
         boolean wasSwept = isCleanedUp(store);
-        try (KeyReading reading = store.openKeys()) {
+        try (KeyReadTransaction reading = store.openKeys()) {
           checkEnded(reading);
           HistoryHash now = reading.hash(ENDED);
           assertThat(hash == null ? now : hash).isEqualTo(now);
@@ -60,7 +60,7 @@ class RevokedKeyCleanerTest {
       }
       assertThat(moments).as("moments looked at").isGreaterThan(1);
       commit(store); // from now on it is named no longer
-      try (KeyReading reading = store.openKeys()) {
+      try (KeyReadTransaction reading = store.openKeys()) {
         checkEnded(reading);
         assertThat(reading.hash(ENDED)).isEqualTo(hash);
       }
@@ -74,7 +74,7 @@ class RevokedKeyCleanerTest {
       endLease(store);
       awaitCleanedUp(store);
       commit(store);
-      try (KeyReading reading = store.openKeys()) {
+      try (KeyReadTransaction reading = store.openKeys()) {
         cleaned = reading.hash(ENDED);
       }
     }
@@ -87,7 +87,7 @@ class RevokedKeyCleanerTest {
       store.keys().write(ENDED, deletions);
       store.keys().detachAll(LEASE);
       commit(store);
-      try (KeyReading reading = store.openKeys()) {
+      try (KeyReadTransaction reading = store.openKeys()) {
         assertThat(reading.hash(ENDED)).isEqualTo(cleaned);
         checkEnded(reading);
       }
@@ -104,7 +104,7 @@ class RevokedKeyCleanerTest {
     boolean isCleanedUp = false;
     while (!isCleanedUp) {
       try (RocksStateStore store = RocksStateStore.open(dir);
-          KeyReading reading = store.openKeys()) {
+          KeyReadTransaction reading = store.openKeys()) {
         checkEnded(reading);
         commit(store);
         isCleanedUp = isCleanedUp(store);
@@ -134,12 +134,12 @@ class RevokedKeyCleanerTest {
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("other"))) {
       endLease(store); // is running its own cleanup when its state is replaced
       store.replaceWith(snapshot);
-      try (KeyReading reading = store.openKeys()) {
+      try (KeyReadTransaction reading = store.openKeys()) {
         checkEnded(reading);
       }
       awaitCleanedUp(store);
       commit(store);
-      try (KeyReading reading = store.openKeys()) {
+      try (KeyReadTransaction reading = store.openKeys()) {
         checkEnded(reading);
       }
     }
@@ -158,7 +158,7 @@ class RevokedKeyCleanerTest {
       }
       awaitCleanedUp(store);
       commit(store);
-      try (KeyReading reading = store.openKeys()) {
+      try (KeyReadTransaction reading = store.openKeys()) {
         assertThat(reading.count(ALL, revision)).isEqualTo(1 + revision - ENDED);
         assertThat(reading.count(ALL, ENDED)).isEqualTo(1);
         for (int i = KEYS - 1; i >= 0; i -= 10) {
@@ -192,7 +192,7 @@ class RevokedKeyCleanerTest {
           assertThat(events(pending, ENDED)).hasSize(KEYS);
           commit(store);
         }
-        try (KeyReading reading = store.openKeys()) {
+        try (KeyReadTransaction reading = store.openKeys()) {
           assertThat(attached(reading)).containsExactly(again, fresh);
           assertThat(reading.get(again, ENDED)).isNull();
           assertThat(reading.get(again, PUT)).isNotNull();
@@ -217,13 +217,13 @@ class RevokedKeyCleanerTest {
       checkEndedOneByOne(store.keys().pending(), leases);
       commit(store);
       HistoryHash hash;
-      try (KeyReading reading = store.openKeys()) {
+      try (KeyReadTransaction reading = store.openKeys()) {
         checkEndedOneByOne(reading, leases);
         hash = reading.hash(lastRevision);
       }
       awaitCleanedUp(store);
       commit(store);
-      try (KeyReading reading = store.openKeys()) {
+      try (KeyReadTransaction reading = store.openKeys()) {
         checkEndedOneByOne(reading, leases);
         assertThat(reading.hash(lastRevision)).isEqualTo(hash);
       }

@@ -1,7 +1,7 @@
 package io.leasehold.raft.storage;
 
 import io.leasehold.core.key.KeyModelRun;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.KeyStore;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.state.StateStore;
@@ -48,7 +48,7 @@ class RocksKeyModelTest {
 
   private static final class OnRocks implements KeyModelRun.TestedStore, AutoCloseable {
     private final RocksStateStore store;
-    private KeyReading reading;
+    private KeyReadTransaction reading;
 
     OnRocks(Path dir, int batchKeys, CurrentRows currentRows) {
       store = RocksStateStore.open(dir, batchKeys, currentRows);

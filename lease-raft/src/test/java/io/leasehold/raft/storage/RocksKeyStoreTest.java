@@ -10,7 +10,7 @@ import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.HistoryHash;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.state.AlarmRecord;
@@ -58,7 +58,7 @@ class RocksKeyStoreTest {
       store.commit(1, 1);
     }
     try (RocksStateStore store = RocksStateStore.open(dir());
-        KeyReading reading = store.openKeys()) {
+        KeyReadTransaction reading = store.openKeys()) {
       assertThat(store.keys().keysHash()).isEqualTo(-99);
       for (KeyView view : List.of(reading, store.keys().pending())) {
         assertThat(view.revision()).isEqualTo(3);
@@ -90,7 +90,7 @@ class RocksKeyStoreTest {
       store.keys().putKeysHash(5);
       store.putLease(LEASE, 2_000, 0);
       assertThat(keys(store.keys().pending(), ALL, 3)).hasSize(2);
-      try (KeyReading reading = store.openKeys()) {
+      try (KeyReadTransaction reading = store.openKeys()) {
         assertThat(reading.revision()).isEqualTo(2);
         assertThat(keys(reading, ALL, 2)).hasSize(1);
       }
@@ -188,7 +188,7 @@ class RocksKeyStoreTest {
       }
       store.keys().write(2, events);
       store.commit(1, 1);
-      try (KeyReading reading = store.openKeys()) {
+      try (KeyReadTransaction reading = store.openKeys()) {
         assertThat(events(reading, 2, 2)).isEqualTo(events);
         assertThat(reading.count(ALL, 2)).isEqualTo(events.size());
         assertThat(reading.count(ALL, 1)).isZero();
@@ -205,7 +205,7 @@ class RocksKeyStoreTest {
       }
       store.commit(1, 1);
       put(store, 102, key(100));
-      try (KeyReading reading = store.openKeys()) {
+      try (KeyReadTransaction reading = store.openKeys()) {
         for (KeyView view : List.of(reading, store.keys().pending())) {
           List<VersionedKeyValue> some = new ArrayList<>();
           view.forEach(ALL, view.revision(), keyValue -> some.add(keyValue) && some.size() < 50);
@@ -247,7 +247,7 @@ class RocksKeyStoreTest {
         put(store, i, key(1));
       }
       store.commit(1, 1);
-      try (KeyReading reading = store.openKeys()) {
+      try (KeyReadTransaction reading = store.openKeys()) {
         List<KeyEvent> events = events(reading, 2, 10);
         HistoryHash hash = reading.hash(10);
         store.keys().write(11, List.of(new KeyEvent.Deleted(key(1), 11)));
@@ -261,7 +261,7 @@ class RocksKeyStoreTest {
         assertThat(events(reading, 2, 10)).isEqualTo(events).hasSize(9);
         assertThat(reading.hash(10)).isEqualTo(hash);
       }
-      try (KeyReading reading = store.openKeys()) {
+      try (KeyReadTransaction reading = store.openKeys()) {
         assertThat(keys(reading, ALL, 11)).isEmpty();
         assertThat(events(reading, 11, 11)).containsExactly(new KeyEvent.Deleted(key(1), 11));
       }
@@ -333,7 +333,7 @@ class RocksKeyStoreTest {
     }
     try (RocksStateStore store = RocksStateStore.open(dir())) {
       assertThat(purged(store, revisions)).isTrue();
-      try (KeyReading reading = store.openKeys()) {
+      try (KeyReadTransaction reading = store.openKeys()) {
         assertThat(reading.count(ALL, revisions)).isEqualTo(keys);
       }
     }
@@ -350,7 +350,7 @@ class RocksKeyStoreTest {
       store.keys().compact(20);
       store.commit(2, 1);
       assertThat(purged(store, 20)).isTrue();
-      try (KeyReading reading = store.openKeys()) {
+      try (KeyReadTransaction reading = store.openKeys()) {
         purged = reading.hash(25);
         assertThat(reading.hash(26).hash()).isNotEqualTo(purged.hash());
         assertThat(reading.hash(20).hash()).isNotEqualTo(purged.hash());
@@ -401,7 +401,7 @@ class RocksKeyStoreTest {
       put(store, 2, key(1));
       store.commit(1, 1);
       put(store, 3, key(2)); // never committed
-      KeyReading before = store.openKeys();
+      KeyReadTransaction before = store.openKeys();
       store.replaceWith(snapshot);
       KeyView view = store.keys().pending();
       assertThat(view.revision()).isEqualTo(3);
@@ -416,7 +416,7 @@ class RocksKeyStoreTest {
       assertEnded(before);
       put(store, 4, key(1));
       store.commit(51, 2);
-      try (KeyReading after = store.openKeys()) {
+      try (KeyReadTransaction after = store.openKeys()) {
         assertThat(keys(after, ALL, 4)).hasSize(3);
       }
     }
@@ -427,7 +427,7 @@ class RocksKeyStoreTest {
     RocksStateStore store = RocksStateStore.open(dir());
     put(store, 2, key(1));
     store.commit(1, 1);
-    KeyReading reading = store.openKeys();
+    KeyReadTransaction reading = store.openKeys();
     store.close();
     assertEnded(reading);
     assertThatThrownBy(store::openKeys).isInstanceOf(StateStoreException.class);
@@ -436,7 +436,7 @@ class RocksKeyStoreTest {
     assertThat(told).hasValue(false);
   }
 
-  private void assertEnded(KeyReading reading) {
+  private void assertEnded(KeyReadTransaction reading) {
     assertThatThrownBy(() -> reading.get(key(1), 2))
         .isInstanceOf(StateStoreException.class)
         .hasMessageContaining(dir().toString())
@@ -484,7 +484,7 @@ class RocksKeyStoreTest {
 
   private static void readUntil(RocksStateStore store, AtomicBoolean isOver, AtomicLong read) {
     while (!isOver.get()) {
-      try (KeyReading reading = store.openKeys()) {
+      try (KeyReadTransaction reading = store.openKeys()) {
         long revision = reading.revision();
         long count = reading.count(ALL, revision);
         assertThat(keys(reading, ALL, revision)).hasSize((int) count);
@@ -501,13 +501,13 @@ class RocksKeyStoreTest {
   void damagedValuesAreRefusedInOneLine() throws Exception {
     damage(KeyCodec.currentKey(key(1)), new byte[] {1, 2, 3});
     try (RocksStateStore store = RocksStateStore.open(dir());
-        KeyReading reading = store.openKeys()) {
+        KeyReadTransaction reading = store.openKeys()) {
       assertDamaged(() -> reading.get(key(1), 2), "a key's record of 3 bytes");
       assertDamaged(() -> keys(reading, ALL, 2), "a key's record of 3 bytes");
     }
     damage(KeyCodec.versionKey(key(1), 2), null);
     try (RocksStateStore store = RocksStateStore.open(dir());
-        KeyReading reading = store.openKeys()) {
+        KeyReadTransaction reading = store.openKeys()) {
       assertDamaged(() -> events(reading, 2, 2), "revision 2 of a key");
     }
     damage(KeyCodec.numbersKey(), new byte[] {9});

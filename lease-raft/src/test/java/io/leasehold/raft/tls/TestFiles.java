@@ -1,8 +1,8 @@
 package io.leasehold.raft.tls;
 
 import io.leasehold.tls.CertificateAuthority;
-import io.leasehold.tls.CertificateOrder;
-import io.leasehold.tls.CertificateOrder.Usage;
+import io.leasehold.tls.CertificateSpec;
+import io.leasehold.tls.CertificateSpec.Usage;
 import io.leasehold.tls.Credentials;
 import io.leasehold.tls.PemText;
 import io.leasehold.tls.TlsFiles;
@@ -62,7 +62,7 @@ public final class TestFiles {
 
   Credentials issue(String commonName, Usage usage) {
     return authority.issue(
-        new CertificateOrder(
+        new CertificateSpec(
             commonName,
             usage == Usage.CLIENT ? List.of() : List.of("localhost", "127.0.0.1"),
             usage,

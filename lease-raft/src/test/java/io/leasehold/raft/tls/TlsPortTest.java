@@ -20,7 +20,7 @@ import io.leasehold.raft.proto.v1.HelloReply;
 import io.leasehold.raft.proto.v1.HelloRequest;
 import io.leasehold.raft.proto.v1.MembershipGrpc;
 import io.leasehold.tls.CertificateAuthority;
-import io.leasehold.tls.CertificateOrder.Usage;
+import io.leasehold.tls.CertificateSpec.Usage;
 import io.leasehold.tls.Credentials;
 import io.leasehold.tls.TlsException;
 import io.leasehold.tls.TlsSettings;

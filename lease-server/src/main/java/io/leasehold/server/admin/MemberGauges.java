@@ -1,6 +1,6 @@
 package io.leasehold.server.admin;
 
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.lessor.Lessor;
 import io.leasehold.raft.Replica;
 import io.leasehold.server.call.OpenStreams;
@@ -147,7 +147,7 @@ public final class MemberGauges implements AutoCloseable {
   }
 
   private static double compactedRevision(Replica replica) {
-    try (KeyReading keys = replica.openKeys()) {
+    try (KeyReadTransaction keys = replica.openKeys()) {
       return keys.compactedRevision();
     }
   }

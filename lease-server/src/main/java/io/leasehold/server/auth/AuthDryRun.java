@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 public final class AuthDryRun {
   private final AccessChecker access;
   private final DryRunDenialLog reports;
-  private final KeyViews views;
+  private final KeyViewExecutor views;
 
-  public AuthDryRun(AccessChecker access, DryRunDenialLog reports, KeyViews views) {
+  public AuthDryRun(AccessChecker access, DryRunDenialLog reports, KeyViewExecutor views) {
     this.access = access;
     this.reports = reports;
     this.views = views;

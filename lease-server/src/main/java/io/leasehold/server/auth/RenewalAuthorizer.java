@@ -50,7 +50,7 @@ public final class RenewalAuthorizer {
 
   private final AccessChecker access;
   private final LeaseTable leases;
-  private final KeyViews views;
+  private final KeyViewExecutor views;
   private final RequestRouter router;
   private final DryRunDenialLog reports;
   private final @Nullable AuditLog audit;
@@ -62,7 +62,7 @@ public final class RenewalAuthorizer {
   public RenewalAuthorizer(
       AccessChecker access,
       LeaseTable leases,
-      KeyViews views,
+      KeyViewExecutor views,
       RequestRouter router,
       DryRunDenialLog reports,
       @Nullable AuditLog audit,

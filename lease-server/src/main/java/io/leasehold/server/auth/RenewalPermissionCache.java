@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches whether a user may renew other users' leases, until their keys or any permissions change.
- * Any thread.
+ * Caches whether a user may renew another user's lease, until a key is attached to the lease or
+ * permissions change. Any thread.
  *
  * <p>A search registers before it opens its view of the keys. Attaching a key meanwhile removes the
  * registration, so that search's verdict is not cached.

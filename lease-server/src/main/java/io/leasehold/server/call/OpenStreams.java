@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Tracks clients' open streams, and ends them when the member stops or, if they require a leader,
- * when it has long had none. Any thread.
+ * Tracks open client streams, and closes all of them on shutdown, or those that require a leader
+ * after three election timeouts without one. Any thread.
  */
 public final class OpenStreams {
   private static final int ELECTION_TIMEOUTS_WITHOUT_LEADER = 3;

@@ -7,10 +7,10 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers a unary call that may wait as long as its client does, such as a lock. It is answered
- * once, from any thread; it ends when the client cancels, when the member stops, and, if the client
- * asked for that, when the leader has been lost for long. Create it before the service method
- * returns.
+ * Holds a long-running unary gRPC call, such as Lock, that stays open until it is answered or
+ * abandoned. It is answered once, from any thread; it ends when the client cancels, when the member
+ * stops, and, if the client asked for that, when the leader has been lost for long. Create it
+ * before the service method returns.
  */
 public final class PendingCall<T> implements OpenStreams.OpenStream {
   private final ServerCallStreamObserver<T> observer;

@@ -26,7 +26,7 @@ import io.leasehold.core.command.Alarm;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.key.HistoryHash;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.core.state.StateStoreException;
 import io.leasehold.raft.Replica;
@@ -216,7 +216,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
   private void defragmentWhenPurged(UnaryAnswer<DefragmentResponse> answer) {
     long compactedRevision;
-    try (KeyReading keys = replica.openKeys()) {
+    try (KeyReadTransaction keys = replica.openKeys()) {
       compactedRevision = keys.compactedRevision();
     } catch (StateStoreException e) {
       LOG.error("cannot defragment", e);
@@ -270,7 +270,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         answer::failed);
   }
 
-  private void hash(KeyReading view, long asked, UnaryAnswer<HashKVResponse> answer) {
+  private void hash(KeyReadTransaction view, long asked, UnaryAnswer<HashKVResponse> answer) {
     long revision = asked <= 0 ? view.revision() : asked;
     if (revision > view.revision()) {
       answer.fail(EtcdError.FUTURE_REVISION);

@@ -9,17 +9,17 @@ import org.jspecify.annotations.Nullable;
  * stops renewing.
  */
 final class ConnectedRenewer extends Renewer {
-  private final @Nullable ClientConnection connection;
+  private final @Nullable ClientProber connection;
 
   /**
    * @param connection null when it is not known
    */
-  ConnectedRenewer(ClientIdentity client, @Nullable ClientConnection connection) {
+  ConnectedRenewer(ClientIdentity client, @Nullable ClientProber connection) {
     super(client);
     this.connection = connection;
   }
 
-  @Nullable ClientConnection connection() {
+  @Nullable ClientProber connection() {
     return connection;
   }
 }

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
  * that was silent at lease expiry closes later, which says nothing about the lease. Any thread.
  */
 final class ConnectionProbe {
-  private volatile ClientConnection.@Nullable Finding finding;
+  private volatile ClientProber.@Nullable Finding finding;
 
-  void conclude(ClientConnection.Finding found) {
+  void conclude(ClientProber.Finding found) {
     finding = found;
   }
 
@@ -19,8 +19,8 @@ final class ConnectionProbe {
   }
 
   /** Returns the result; nothing while the client still has time to respond. */
-  ClientConnection.Finding finding() {
-    ClientConnection.Finding found = finding;
-    return found == null ? ClientConnection.Finding.NOTHING : found;
+  ClientProber.Finding finding() {
+    ClientProber.Finding found = finding;
+    return found == null ? ClientProber.Finding.NOTHING : found;
   }
 }

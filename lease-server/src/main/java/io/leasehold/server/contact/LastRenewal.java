@@ -14,5 +14,5 @@ public record LastRenewal(
     long leaseId,
     long millis,
     ClientIdentity client,
-    ClientConnection.Finding connection,
+    ClientProber.Finding connection,
     String member) {}

@@ -34,7 +34,7 @@ public final class LastRenewals {
   private final LeaseTable leases;
   private final NanoClock leaseClock;
   private final WallClock wallClock;
-  private final ClientConnections connections;
+  private final ClientProbers connections;
 
   /**
    * The last renewals of ended leases, in a ring buffer. Its monitor guards it and the following
@@ -60,7 +60,7 @@ public final class LastRenewals {
           leaseId,
           millis,
           renewer.client(),
-          probe == null ? ClientConnection.Finding.NOTHING : probe.finding(),
+          probe == null ? ClientProber.Finding.NOTHING : probe.finding(),
           "");
     }
   }
@@ -69,7 +69,7 @@ public final class LastRenewals {
    * @param leaseClock by which leases last
    */
   public LastRenewals(
-      LeaseTable leases, NanoClock leaseClock, WallClock wallClock, ClientConnections connections) {
+      LeaseTable leases, NanoClock leaseClock, WallClock wallClock, ClientProbers connections) {
     this.leases = leases;
     this.leaseClock = leaseClock;
     this.wallClock = wallClock;
@@ -105,7 +105,7 @@ public final class LastRenewals {
       Renewer renewer = lease.renewer();
       if (renewer != null) {
         long millis = wallMillis - Renewer.millisSince(lease.renewedAt(), leaseNanos);
-        ClientConnection connection = connectionOf(renewer);
+        ClientProber connection = connectionOf(renewer);
         ConnectionProbe probe =
             connection != null && ends.cause() == EndCause.EXPIRED ? connection.probe() : null;
         remember(
@@ -175,7 +175,7 @@ public final class LastRenewals {
     Lease lease = leases.get(leaseId);
     Renewer renewer = lease == null ? null : lease.renewer();
     if (lease != null && renewer != null) {
-      ClientConnection connection = connectionOf(renewer);
+      ClientProber connection = connectionOf(renewer);
       long ageMillis = Renewer.millisSince(lease.renewedAt(), leaseClock.nanoTime());
       if (connection != null && ageMillis > lease.ttlMillis() / 2) {
         var unused = connection.probe();
@@ -184,7 +184,7 @@ public final class LastRenewals {
           leaseId,
           millisOf(lease),
           renewer.client(),
-          connection == null ? ClientConnection.Finding.NOTHING : connection.finding(),
+          connection == null ? ClientProber.Finding.NOTHING : connection.finding(),
           "");
     }
     Ended latest = null;
@@ -205,7 +205,7 @@ public final class LastRenewals {
     return wallClock.millis() - Renewer.millisSince(lease.renewedAt(), leaseClock.nanoTime());
   }
 
-  private static @Nullable ClientConnection connectionOf(Renewer renewer) {
+  private static @Nullable ClientProber connectionOf(Renewer renewer) {
     return renewer instanceof ConnectedRenewer connected ? connected.connection() : null;
   }
 }

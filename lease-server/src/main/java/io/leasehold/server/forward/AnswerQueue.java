@@ -7,8 +7,8 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches the leader's responses to one follower's forwarded requests, so that many leases cleared
- * by one log entry take one message. Any thread.
+ * Batches the leader's responses to one follower's forwarded requests, so that responses that are
+ * ready together share one gRPC message. Any thread.
  *
  * <p>Bounded by the follower, which has a limit on in-flight requests.
  */

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts key history older than the retention while this member leads, and more when this member
- * runs short of space.
+ * Compacts key history automatically: by retention on the leader, and beyond retention on any
+ * member that nears its quota.
  *
  * <p>Every member records how old revisions are, so a new leader continues from its own records.
  * Checks twice a second, on the executor; answers come on other threads.

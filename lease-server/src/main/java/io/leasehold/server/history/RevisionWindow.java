@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Finds the newest revision older than a window of time or written bytes, which auto-compaction may
- * compact up to.
+ * Tracks the newest revision that has left a sliding retention window, measured in time or bytes
+ * written, as the target for compaction.
  *
  * <p>Takes a sample for each tenth of the window, so it may name an older revision, never a newer
  * one. Not thread-safe.

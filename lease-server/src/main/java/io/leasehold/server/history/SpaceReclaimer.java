@@ -2,7 +2,7 @@ package io.leasehold.server.history;
 
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.Command;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.state.StateStoreException;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.Replica;
@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Frees space before the quota is reached: compacts more history than the retention asks for, and
- * rewrites this member's state without it.
+ * Compacts history beyond the configured retention and defragments this member's database when it
+ * approaches its storage quota.
  *
  * <p>Each member does so for itself, since each has a quota and a disk of its own. The first run
  * begins when half of the quota is used, the next when half of what the last one left free is used.
@@ -210,7 +210,7 @@ final class SpaceReclaimer {
    */
   private void run(long newest, long passed) {
     long compacted;
-    try (KeyReading keys = replica.openKeys()) {
+    try (KeyReadTransaction keys = replica.openKeys()) {
       compacted = keys.compactedRevision();
     }
     boolean isUnderAlarm = quota.isExceeded();

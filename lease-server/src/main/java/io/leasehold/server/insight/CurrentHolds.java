@@ -3,7 +3,7 @@ package io.leasehold.server.insight;
 import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.lease.Holder;
 import io.leasehold.core.lease.Lease;
@@ -31,7 +31,7 @@ final class CurrentHolds {
   }
 
   /** Returns the holders and waiters of a name, in queue order. */
-  List<LeaseHold> ofName(KeyReading view, ByteArray name, Predicate<LeaseHold> isVisible) {
+  List<LeaseHold> ofName(KeyReadTransaction view, ByteArray name, Predicate<LeaseHold> isVisible) {
     List<LeaseHold> found = new ArrayList<>();
     VersionedKeyValue self = view.get(name, view.revision());
     if (self != null && self.leaseId() != 0) {
@@ -58,7 +58,7 @@ final class CurrentHolds {
   }
 
   /** Returns the keys of a lease, or the lease itself if it has none. */
-  List<LeaseHold> ofLease(KeyReading view, Lease lease, int most) {
+  List<LeaseHold> ofLease(KeyReadTransaction view, Lease lease, int most) {
     List<LeaseHold> found = new ArrayList<>();
     view.forEachAttachment(
         lease.id(),
@@ -87,7 +87,7 @@ final class CurrentHolds {
   }
 
   /** Returns the hold with its start time, if recorded. */
-  static LeaseHold withTime(KeyReading view, LeaseHold held) {
+  static LeaseHold withTime(KeyReadTransaction view, LeaseHold held) {
     Attachment[] found = {held.key()};
     int[] left = {VISITED_MAX};
     view.forEachAttachment(

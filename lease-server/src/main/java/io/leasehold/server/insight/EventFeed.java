@@ -6,7 +6,7 @@ import io.leasehold.core.event.ClusterEvent;
 import io.leasehold.core.event.EndCause;
 import io.leasehold.core.event.EventPosition;
 import io.leasehold.core.event.TimedEvent;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.raft.Replica;
 import io.leasehold.server.keys.KeyMessages;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ final class EventFeed {
 
   /** Returns all events after a position that a user may see. */
   Batch behind(EventPosition position, Visibility visibility) {
-    try (KeyReading view = replica.openKeys()) {
+    try (KeyReadTransaction view = replica.openKeys()) {
       RecentEventBuffer.Behind behind = journal.behind(position, view.revision());
       QueueEvents queues = new QueueEvents(view, present, behind.events());
       List<Event> events = new ArrayList<>();

@@ -6,7 +6,7 @@ import io.leasehold.api.v1.HoldsRequest;
 import io.leasehold.api.v1.HoldsResponse;
 import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.ByteArray;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.server.keys.KeyMessages;
 import java.nio.charset.StandardCharsets;
@@ -62,7 +62,7 @@ final class HoldLister {
     }
 
     /** Groups all holds of a name, in queue order. */
-    static Group of(KeyReading view, List<LeaseHold> holds) {
+    static Group of(KeyReadTransaction view, List<LeaseHold> holds) {
       Group group = new Group(CurrentHolds.roleOf(holds.get(0)).kind());
       group.count = holds.size();
       holds.stream()
@@ -87,7 +87,7 @@ final class HoldLister {
     }
   }
 
-  HoldsResponse.Builder list(KeyReading view, Visibility visibility, HoldsRequest request) {
+  HoldsResponse.Builder list(KeyReadTransaction view, Visibility visibility, HoldsRequest request) {
     int limit = request.getLimit() <= 0 ? LIMIT : Math.min(request.getLimit(), LIMIT_MAX);
     HoldsResponse.Builder page =
         HoldNameSelector.isNeeded(request)
@@ -121,7 +121,7 @@ final class HoldLister {
   }
 
   private HoldsResponse.Builder listInOrder(
-      KeyReading view, Visibility visibility, HoldsRequest request, int limit) {
+      KeyReadTransaction view, Visibility visibility, HoldsRequest request, int limit) {
     ByteArray after = KeyMessages.bytes(request.getAfter());
     TreeMap<ByteArray, Group> page = new TreeMap<>();
     visit(
@@ -146,7 +146,7 @@ final class HoldLister {
    * time.
    */
   private HoldsResponse.Builder listChosen(
-      KeyReading view, Visibility visibility, HoldsRequest request, int limit) {
+      KeyReadTransaction view, Visibility visibility, HoldsRequest request, int limit) {
     HoldNameSelector choice = new HoldNameSelector(request);
     visit(view, visibility, request, name -> true, choice::add);
     List<ByteArray> names = choice.names(limit + 1);
@@ -176,7 +176,7 @@ final class HoldLister {
   }
 
   private void visit(
-      KeyReading view,
+      KeyReadTransaction view,
       Visibility visibility,
       HoldsRequest request,
       Predicate<ByteArray> isOnPage,
@@ -193,7 +193,7 @@ final class HoldLister {
   }
 
   private static void add(
-      KeyReading view, KeyRole role, LeaseHold held, Map<ByteArray, Group> page) {
+      KeyReadTransaction view, KeyRole role, LeaseHold held, Map<ByteArray, Group> page) {
     page.computeIfAbsent(role.name(), name -> new Group(role.kind())).add(withToken(view, held));
   }
 
@@ -222,7 +222,7 @@ final class HoldLister {
   }
 
   /** Keys that were attached before cluster version 3 have no record: they are read. */
-  private static LeaseHold withToken(KeyReading view, LeaseHold held) {
+  private static LeaseHold withToken(KeyReadTransaction view, LeaseHold held) {
     if (held.key().isDescribed()) {
       return held;
     }

@@ -3,7 +3,7 @@ package io.leasehold.server.insight;
 import io.leasehold.api.v1.HoldKind;
 import io.leasehold.api.v1.WhyResponse;
 import io.leasehold.core.key.ByteArray;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.raft.Replica;
@@ -66,7 +66,7 @@ final class HolderQuery {
    * @param done called once, on any thread
    */
   void answer(
-      KeyReading view,
+      KeyReadTransaction view,
       Visibility visibility,
       String subject,
       ZoneId zone,
@@ -120,7 +120,7 @@ final class HolderQuery {
         Reply.of(left -> done.accept(left.remainingMillis()), failure -> done.accept(-1L)));
   }
 
-  private Found find(KeyReading view, Visibility visibility, String subject) {
+  private Found find(KeyReadTransaction view, Visibility visibility, String subject) {
     ByteArray name = ByteArray.utf8(subject);
     List<LeaseHold> holds =
         name.isEmpty() ? List.of() : present.ofName(view, name, visibility::isVisible);
@@ -166,7 +166,7 @@ final class HolderQuery {
     return told;
   }
 
-  private Found findLease(KeyReading view, Visibility visibility, long leaseId) {
+  private Found findLease(KeyReadTransaction view, Visibility visibility, long leaseId) {
     Lease lease = leases.get(leaseId);
     List<LeaseHold> holds =
         lease == null

@@ -1,6 +1,6 @@
 package io.leasehold.server.insight;
 
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.keys.KeyReads;
 import java.util.ArrayDeque;
@@ -34,7 +34,8 @@ final class KeyScanLimiter {
    * @param scan may run a second time if its view is invalidated
    * @param failed called instead of {@code answer} when the scan is refused or fails
    */
-  <A> void read(Function<KeyReading, A> scan, Consumer<A> answer, Consumer<EtcdError> failed) {
+  <A> void read(
+      Function<KeyReadTransaction, A> scan, Consumer<A> answer, Consumer<EtcdError> failed) {
     Runnable start =
         () ->
             keyReads.read(

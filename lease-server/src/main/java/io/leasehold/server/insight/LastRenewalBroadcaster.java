@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the last renewal and connection state of expired leases to other members, so that "why"
- * queries still work without this member. Confined to one thread.
+ * Sends other members the last renewal and connection state of each expired lease, so that they can
+ * explain the expiry if this member is down. Confined to one thread.
  */
 final class LastRenewalBroadcaster {
   /** Just longer than a client has to answer a probe. */

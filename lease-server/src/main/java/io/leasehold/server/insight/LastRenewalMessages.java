@@ -3,7 +3,7 @@ package io.leasehold.server.insight;
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.raft.proto.v1.ConnectionRecord;
 import io.leasehold.raft.proto.v1.ContactRecord;
-import io.leasehold.server.contact.ClientConnection;
+import io.leasehold.server.contact.ClientProber;
 import io.leasehold.server.contact.ConnectionState;
 import io.leasehold.server.contact.LastRenewal;
 
@@ -30,7 +30,7 @@ final class LastRenewalMessages {
         record.getLeaseId(),
         record.getRenewedMillis(),
         new ClientIdentity(record.getUser(), record.getAddress()),
-        new ClientConnection.Finding(state(record.getConnection()), record.getConnectionMillis()),
+        new ClientProber.Finding(state(record.getConnection()), record.getConnectionMillis()),
         record.getMember());
   }
 

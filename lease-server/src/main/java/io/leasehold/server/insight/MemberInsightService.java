@@ -17,8 +17,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves diagnostic queries from other members. It is created before the member, and rejects calls
- * until {@link #start}.
+ * Answers other members' queries about last renewals, expiring leases and status, and stores the
+ * last renewals that they broadcast. It is created before the member, and rejects calls until
+ * {@link #start}.
  */
 public final class MemberInsightService extends MemberInsightGrpc.MemberInsightImplBase {
   private record Sources(LastRenewals renewals, MemberDiagnostics facts) {}

@@ -4,7 +4,7 @@ import io.leasehold.core.event.ClusterEvent;
 import io.leasehold.core.event.TimedEvent;
 import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.ByteArray;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +25,7 @@ final class QueueEvents {
   /** An event's effect on the head of a queue: both null if none. */
   record Change(ByteArray name, @Nullable LeaseHold former, @Nullable LeaseHold now) {}
 
-  private final KeyReading view;
+  private final KeyReadTransaction view;
   private final CurrentHolds present;
   private final Map<ByteArray, NavigableMap<Long, LeaseHold>> queues = new HashMap<>();
 
@@ -33,7 +33,7 @@ final class QueueEvents {
    * @param view the keys after the last of the events
    * @param events a batch, in order; the size of the {@link RecentEventBuffer} limits it
    */
-  QueueEvents(KeyReading view, CurrentHolds present, List<TimedEvent> events) {
+  QueueEvents(KeyReadTransaction view, CurrentHolds present, List<TimedEvent> events) {
     this.view = view;
     this.present = present;
     for (int i = events.size() - 1; i >= 0; i--) {

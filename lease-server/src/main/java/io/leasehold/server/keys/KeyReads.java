@@ -1,6 +1,6 @@
 package io.leasehold.server.keys;
 
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.state.StateStoreException;
 import io.leasehold.server.call.EtcdError;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -32,7 +32,7 @@ public final class KeyReads implements AutoCloseable {
    */
   private static final int LARGE_FACTOR = 4;
 
-  private final Supplier<KeyReading> keys;
+  private final Supplier<KeyReadTransaction> keys;
   private final ExecutorService small;
   private final ExecutorService large;
 
@@ -41,7 +41,7 @@ public final class KeyReads implements AutoCloseable {
    * @param threads how many read single keys
    */
   public KeyReads(
-      Supplier<KeyReading> keys,
+      Supplier<KeyReadTransaction> keys,
       int threads,
       ThreadFactory smallThreads,
       ThreadFactory largeThreads) {
@@ -61,7 +61,7 @@ public final class KeyReads implements AutoCloseable {
    * @param isSmall whether it reads at most a few keys
    * @param failed called if it cannot run or complete
    */
-  public void read(boolean isSmall, Consumer<KeyReading> read, Consumer<EtcdError> failed) {
+  public void read(boolean isSmall, Consumer<KeyReadTransaction> read, Consumer<EtcdError> failed) {
     try {
       (isSmall ? small : large).execute(() -> run(read, failed));
     } catch (RejectedExecutionException e) {
@@ -78,7 +78,7 @@ public final class KeyReads implements AutoCloseable {
     }
   }
 
-  private void run(Consumer<KeyReading> read, Consumer<EtcdError> failed) {
+  private void run(Consumer<KeyReadTransaction> read, Consumer<EtcdError> failed) {
     try {
       readMaybeAnew(read, failed);
     } catch (RuntimeException e) {
@@ -88,7 +88,7 @@ public final class KeyReads implements AutoCloseable {
     }
   }
 
-  private void readMaybeAnew(Consumer<KeyReading> read, Consumer<EtcdError> failed) {
+  private void readMaybeAnew(Consumer<KeyReadTransaction> read, Consumer<EtcdError> failed) {
     try {
       readOnce(read);
     } catch (StateStoreException ended) {
@@ -103,8 +103,8 @@ public final class KeyReads implements AutoCloseable {
     }
   }
 
-  private void readOnce(Consumer<KeyReading> read) {
-    try (KeyReading view = keys.get()) {
+  private void readOnce(Consumer<KeyReadTransaction> read) {
+    try (KeyReadTransaction view = keys.get()) {
       read.accept(view);
     }
   }

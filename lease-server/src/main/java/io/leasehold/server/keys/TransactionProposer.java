@@ -12,9 +12,9 @@ import io.leasehold.server.route.RequestRouter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proposes transactions, and makes all members prefetch if one deletes very many keys. All other
- * writes wait while a deletion is applied, so the deletion of a wide range is announced first, and
- * every member reads the keys beforehand.
+ * Proposes KV transactions to the Raft log, and makes all members prefetch the keys before a large
+ * range deletion. All other writes wait while a deletion is applied, so the deletion of a wide
+ * range is announced first, and every member reads the keys beforehand.
  *
  * <p>The announcement is a transaction in the log that changes nothing. Any thread.
  */

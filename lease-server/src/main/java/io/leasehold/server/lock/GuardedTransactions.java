@@ -7,8 +7,8 @@ import io.leasehold.core.key.TxnOp;
 import java.util.List;
 
 /**
- * Builds transactions that change a key in a lock or election queue only if its revision shows that
- * it is still the same entry.
+ * Builds compare-and-swap transactions that update or delete a waiter's key in a lock or election
+ * queue only if its create or mod revision still matches.
  */
 public final class GuardedTransactions {
   private GuardedTransactions() {}

@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves renewals, TTL queries and proposals while this member leads, and proves leadership before
- * it promises anything (rule S6).
+ * Serves renewals, TTL queries and proposals on the leader, and confirms leadership before it
+ * reports a lease as alive (rule S6).
  *
  * <p>Only this class enforces the rule. A positive response requires a proof of leadership obtained
  * after the lessor answered. "No such lease" requires a read barrier. While this member does not

@@ -3,9 +3,9 @@ package io.leasehold.server.route;
 import java.util.Arrays;
 
 /**
- * Routes a batch of renewals that cannot be answered at once from memory to the leader, and retries
- * those without an answer. Leases are independent: one that waits for the log does not delay the
- * others.
+ * Routes a batch of lease renewals to the leader when the in-memory fast path cannot serve them,
+ * and retries the unanswered ones. Leases are independent: one that waits for the log does not
+ * delay the others.
  *
  * <p>Any thread. At most {@link RequestRouter#BATCH_LEASES_MAX} leases.
  */

@@ -1,6 +1,6 @@
 package io.leasehold.server.watch;
 
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.KeyView;
 import java.util.function.Consumer;
 
@@ -16,11 +16,11 @@ public interface HistoryReads {
    *
    * @throws RuntimeException when the storage fails or is closed
    */
-  KeyReading open();
+  KeyReadTransaction open();
 
   /** Opens a view, hands it to the action and closes it. Any thread; blocks on disk. */
   default void read(Consumer<KeyView> action) {
-    try (KeyReading view = open()) {
+    try (KeyReadTransaction view = open()) {
       action.accept(view);
     }
   }

@@ -1,7 +1,7 @@
 package io.leasehold.server.watch;
 
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +47,7 @@ final class WatchChangeQueue {
 
   private record Known(RevisionEvents change) implements Waiting {}
 
-  private record Unread(long revision, KeyReading view) implements Waiting {}
+  private record Unread(long revision, KeyReadTransaction view) implements Waiting {}
 
   /**
    * @param bytesMax limit on queued changes, and on changes read
@@ -84,7 +84,7 @@ final class WatchChangeQueue {
 
   /** Adds the next committed revision, whose changes must be read from history. */
   void addFromHistory(long revision) {
-    KeyReading view;
+    KeyReadTransaction view;
     try {
       view = reads.open();
     } catch (RuntimeException e) {
@@ -146,7 +146,7 @@ final class WatchChangeQueue {
     long revision = unread.revision();
     List<KeyEvent> events = new ArrayList<>();
     boolean isRead = false;
-    try (KeyReading view = unread.view()) {
+    try (KeyReadTransaction view = unread.view()) {
       Room room = new Room(bytesMax);
       view.forEachEvent(revision, revision, event -> events.add(event) && room.isLeftAfter(event));
       isRead = !events.isEmpty() && room.isLeft();

@@ -19,7 +19,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hides events from a client that has no permission to read their keys, as long as a watcher lives.
+ * Enforces read permissions and the user's watcher limit on one watch stream, and cancels a watcher
+ * that has lost permission to read its keys.
  *
  * <p>A client that connected before login was required is asked to reconnect. Watchers are created
  * in the order of the calls; the hub's callbacks arrive on its dispatcher thread.

@@ -10,7 +10,7 @@ import io.leasehold.core.event.StoredEvents;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.MemoryKeyStore;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.lessor.Lessor;
@@ -482,7 +482,7 @@ public final class FakeReplica implements Replica {
   }
 
   @Override
-  public KeyReading openKeys() {
+  public KeyReadTransaction openKeys() {
     synchronized (readGate) {
       while (areReadsHeld && !isClosed) {
         try {
@@ -493,7 +493,7 @@ public final class FakeReplica implements Replica {
       }
     }
     synchronized (keys) {
-      return new FakeKeyReading(keys.copy());
+      return new FakeKeyReadTransaction(keys.copy());
     }
   }
 

@@ -6,7 +6,7 @@ import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.key.ByteArray;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.time.NanoClock;
@@ -131,7 +131,7 @@ public final class RoutedReplicas implements AutoCloseable {
 
   /** Returns the revision of the last compaction that a member has applied. */
   public long compactedRevision(String name) {
-    try (KeyReading keys = replica(name).openKeys()) {
+    try (KeyReadTransaction keys = replica(name).openKeys()) {
       return keys.compactedRevision();
     }
   }

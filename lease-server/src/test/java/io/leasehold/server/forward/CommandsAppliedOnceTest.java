@@ -9,7 +9,7 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.key.ByteArray;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.VersionedKeyValue;
@@ -98,7 +98,7 @@ final class CommandsAppliedOnceTest {
     await().until(() -> replicas.replica("n1").revision() >= revision);
 
     int applied = 0;
-    try (KeyReading keys = replicas.replica("n1").openKeys()) {
+    try (KeyReadTransaction keys = replicas.replica("n1").openKeys()) {
       for (Map.Entry<Integer, Object> put : results.entrySet()) {
         VersionedKeyValue key = keys.get(key(put.getKey()), keys.revision());
         long version = key == null ? 0 : key.version();

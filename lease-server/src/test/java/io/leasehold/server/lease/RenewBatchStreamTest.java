@@ -10,7 +10,7 @@ import io.leasehold.core.lessor.Lessor;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.call.ResponseHeaders;
-import io.leasehold.server.contact.ClientConnections;
+import io.leasehold.server.contact.ClientProbers;
 import io.leasehold.server.contact.LastRenewals;
 import io.leasehold.server.fake.FakeCall;
 import io.leasehold.server.fake.FakeCluster;
@@ -73,7 +73,7 @@ final class RenewBatchStreamTest {
                 replica.leases(),
                 System::nanoTime,
                 System::currentTimeMillis,
-                new ClientConnections(System::currentTimeMillis)),
+                new ClientProbers(System::currentTimeMillis)),
             OpenRights.renewals(router),
             router,
             new ResponseHeaders(1, 2, replica),

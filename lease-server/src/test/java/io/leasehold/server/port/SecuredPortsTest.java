@@ -17,8 +17,8 @@ import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.server.fake.KeepAliveClient;
 import io.leasehold.server.fake.TestCluster;
 import io.leasehold.tls.CertificateAuthority;
-import io.leasehold.tls.CertificateOrder;
-import io.leasehold.tls.CertificateOrder.Usage;
+import io.leasehold.tls.CertificateSpec;
+import io.leasehold.tls.CertificateSpec.Usage;
 import io.leasehold.tls.ClientTls;
 import io.leasehold.tls.Credentials;
 import io.leasehold.tls.PemText;
@@ -63,7 +63,7 @@ final class SecuredPortsTest {
 
   private Credentials issue(String commonName, Usage usage, String... hosts) {
     return authority.issue(
-        new CertificateOrder(
+        new CertificateSpec(
             commonName,
             List.of(hosts),
             usage,

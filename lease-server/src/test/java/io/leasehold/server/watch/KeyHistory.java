@@ -4,7 +4,7 @@ import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.HistoryHash;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.VersionedKeyValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,7 +75,7 @@ public final class KeyHistory implements HistoryReads {
   }
 
   @Override
-  public synchronized KeyReading open() {
+  public synchronized KeyReadTransaction open() {
     return new View(revision(), compacted);
   }
 
@@ -101,7 +101,7 @@ public final class KeyHistory implements HistoryReads {
     return revisions.get((int) revision - 2);
   }
 
-  private final class View implements KeyReading {
+  private final class View implements KeyReadTransaction {
     private final long revision;
     private final long compactedRevision;
 

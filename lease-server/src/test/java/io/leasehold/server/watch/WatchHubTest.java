@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.reflect.Reflection;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Supplier;
@@ -658,9 +658,9 @@ final class WatchHubTest {
   }
 
   /** Returns a view whose reads all fail. */
-  private static KeyReading failingReading(Supplier<Throwable> failure) {
+  private static KeyReadTransaction failingReading(Supplier<Throwable> failure) {
     return Reflection.newProxy(
-        KeyReading.class,
+        KeyReadTransaction.class,
         (self, method, arguments) -> {
           if (method.getName().equals("close")) {
             return null;

@@ -4,7 +4,10 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.annotation.Bean;
 
-/** Intercepts {@link Locked} methods even without endpoints, so that none runs without its lock. */
+/**
+ * Registers the interceptor for {@link Locked} methods unconditionally, so that they fail rather
+ * than run unlocked when no cluster is configured.
+ */
 @AutoConfiguration
 public final class LockedAutoConfiguration {
   @Bean

@@ -7,7 +7,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.OnPropertyListCondition;
 import org.springframework.context.annotation.Conditional;
 
-/** Matches when the application configures a connection to a cluster. */
+/**
+ * Enables Spring beans only if the application configures Leasehold endpoints, connection details
+ * or a {@link LeaseClient}.
+ */
 final class OnCluster extends AnyNestedCondition {
   OnCluster() {
     super(ConfigurationPhase.REGISTER_BEAN);

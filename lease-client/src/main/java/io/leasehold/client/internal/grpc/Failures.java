@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Classifies gRPC statuses for callers; no other class does.
+ * Classifies a failed gRPC call as retryable, definitely rejected or of unknown outcome, and
+ * creates the matching client exception.
  *
  * <p>A status code alone proves nothing: connections, proxies and gRPC itself return most codes,
  * even after a request took effect. Only a member's own error message proves a rejection.

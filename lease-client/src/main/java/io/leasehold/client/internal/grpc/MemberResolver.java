@@ -21,8 +21,9 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves a host name to one of the members behind it, always the same as long as the name
- * resolves to the same addresses. gRPC asks again whenever a connection fails. Any thread.
+ * Resolves a DNS name that covers several members to the addresses of one, and picks the same
+ * member while the DNS records are unchanged. gRPC asks again whenever a connection fails. Any
+ * thread.
  */
 final class MemberResolver extends NameResolverProvider {
   private static final String SCHEME = "dns";

@@ -1,7 +1,8 @@
 package io.leasehold.raft.jraft.lead;
 
 /**
- * Chooses for how long voters refuse other candidates after each message of this leader.
+ * Adapts the leader stickiness window: how long voters reject other candidates after each message
+ * from this leader.
  *
  * <p>The leader lease is a fraction of this window. A short window lets a successor campaign soon
  * after this member has died. The lease is then short too: when heartbeats are slow, it expires,

@@ -4,14 +4,14 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 
 /** Passes this member's transport to JRaft's RPC client, through JRaft's options. */
 public final class MemberNodeOptions extends NodeOptions {
-  private final RaftTransport transport;
+  private final PeerLinkContext transport;
   private int stepDownMillis;
 
-  public MemberNodeOptions(RaftTransport transport) {
+  public MemberNodeOptions(PeerLinkContext transport) {
     this.transport = transport;
   }
 
-  RaftTransport transport() {
+  PeerLinkContext transport() {
     return transport;
   }
 

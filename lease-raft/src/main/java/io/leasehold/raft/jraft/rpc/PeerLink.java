@@ -58,7 +58,7 @@ final class PeerLink {
       InvokeCallback callback, boolean hasEntries, long deadlineNanos, long bytes) {}
 
   private final PeerAddress peer;
-  private final RaftTransport transport;
+  private final PeerLinkContext transport;
   private final Function<PeerAddress, ManagedChannel> channels;
   private final Runnable connected;
   private final @Nullable PeerLink companion;
@@ -97,7 +97,7 @@ final class PeerLink {
    */
   PeerLink(
       PeerAddress peer,
-      RaftTransport transport,
+      PeerLinkContext transport,
       Function<PeerAddress, ManagedChannel> channels,
       Runnable connected,
       @Nullable PeerLink companion) {

@@ -22,7 +22,7 @@ final class PeerLinks {
   /** The number of probes per silence timeout. */
   private static final int PROBES_PER_SILENCE = 4;
 
-  private final RaftTransport transport;
+  private final PeerLinkContext transport;
   private final PeerLink bulk;
   private final PeerLink urgent;
   private final AtomicBoolean isProbing = new AtomicBoolean();
@@ -33,7 +33,7 @@ final class PeerLinks {
   /**
    * @param connected runs when either link connects
    */
-  PeerLinks(PeerAddress peer, RaftTransport transport, Runnable connected) {
+  PeerLinks(PeerAddress peer, PeerLinkContext transport, Runnable connected) {
     this.transport = transport;
     this.probedNanos = transport.clock().nanoTime();
     ClientInterceptor identity = PeerIdentity.addressedTo(peer, transport.identity());

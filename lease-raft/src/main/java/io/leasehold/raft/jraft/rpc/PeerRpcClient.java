@@ -36,14 +36,14 @@ final class PeerRpcClient implements RpcClient {
   private static final long MAINTAIN_MILLIS = 50;
 
   private final Map<Endpoint, PeerLinks> links = new ConcurrentHashMap<>();
-  private volatile @Nullable RaftTransport transport;
+  private volatile @Nullable PeerLinkContext transport;
   private volatile @Nullable Replicators replicators;
   private @Nullable ScheduledFuture<?> maintain;
   private volatile boolean stopped;
 
   @Override
   public boolean init(RpcOptions options) {
-    RaftTransport ours = ((MemberNodeOptions) options).transport();
+    PeerLinkContext ours = ((MemberNodeOptions) options).transport();
     transport = ours;
     Replicators byJraft = replicators;
     if (byJraft != null) {
@@ -177,7 +177,7 @@ final class PeerRpcClient implements RpcClient {
       InvokeCallback callback,
       long timeoutMs)
       throws RemotingException {
-    RaftTransport ours = requireTransport();
+    PeerLinkContext ours = requireTransport();
     boolean transfer = false;
     long waitMillis = timeoutMs;
     InvokeCallback answered = callback;
@@ -225,7 +225,7 @@ final class PeerRpcClient implements RpcClient {
             endpoint,
             to ->
                 new PeerLinks(
-                    RaftTransport.address(to), requireTransport(), () -> replicateTo(endpoint)));
+                    PeerLinkContext.address(to), requireTransport(), () -> replicateTo(endpoint)));
     if (stopped) {
       // JRaft still calls while it stops: a link created after shutdown must not connect.
       toPeer.close();
@@ -240,8 +240,8 @@ final class PeerRpcClient implements RpcClient {
     }
   }
 
-  private RaftTransport requireTransport() {
-    RaftTransport ours = transport;
+  private PeerLinkContext requireTransport() {
+    PeerLinkContext ours = transport;
     if (ours == null) {
       throw new IllegalStateException("the client was not initialised");
     }

@@ -373,8 +373,8 @@ class PeerLinksTest {
    *
    * @param answered counts down after each frame that the member has taken in
    */
-  private RaftTransport transport(PeerRoutes routes, CountDownLatch answered) {
-    return new RaftTransport(
+  private PeerLinkContext transport(PeerRoutes routes, CountDownLatch answered) {
+    return new PeerLinkContext(
         new ClientInterceptor() {
           @Override
           public <Q, A> ClientCall<Q, A> interceptCall(

@@ -62,8 +62,8 @@ class PeerRpcClientTest {
     assertThat(lease.isCertain(TERM)).isTrue();
   }
 
-  private RaftTransport transport() {
-    return new RaftTransport(
+  private PeerLinkContext transport() {
+    return new PeerLinkContext(
         MetadataUtils.newAttachHeadersInterceptor(new Metadata()),
         PeerTls.plainText(),
         List.of(),

@@ -7,7 +7,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Specifies a fault run by the minimal options that reproduce it.
+ * Holds the options that reproduce a fault run, such as its workload, faults, duration, seed and
+ * cluster size.
  *
  * @param seconds duration of the workload and faults, excluding the reads before and after
  * @param checkpointSeconds how long a lease goes unrenewed before it is checkpointed
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls whether mutual TLS and auth are enabled; null means no
  */
 @RecordBuilder
-record RunOrder(
+record RunSpec(
     String workload,
     String faults,
     int seconds,
@@ -31,7 +32,7 @@ record RunOrder(
   static final int SNAPSHOT_COUNT = 2000;
   private static final int SECONDS_MIN = 10;
 
-  RunOrder {
+  RunSpec {
     if (seconds < SECONDS_MIN) {
       throw new IllegalArgumentException("seconds " + seconds + ": choose at least " + SECONDS_MIN);
     }
@@ -40,7 +41,7 @@ record RunOrder(
   }
 
   /** Specifies a run without TLS. */
-  RunOrder(
+  RunSpec(
       String workload,
       String faults,
       int seconds,
@@ -71,7 +72,7 @@ record RunOrder(
    * Returns a copy with other faults and a backend that supports them. A container backend is kept.
    */
   @Override
-  public RunOrder withFaults(String other) {
+  public RunSpec withFaults(String other) {
     return with()
         .faults(other)
         .backend(backend == FaultBackend.CONTAINERS ? backend : backendFor(other))

@@ -9,7 +9,7 @@ package io.leasehold.core.key;
  * view becomes invalid: from then on its methods throw {@link
  * io.leasehold.core.state.StateStoreException}, and the reader opens another.
  */
-public interface KeyReading extends KeyView, AutoCloseable {
+public interface KeyReadTransaction extends KeyView, AutoCloseable {
 
   /**
    * Returns a hash of all uncompacted versions up to a revision: equal on all members that have the

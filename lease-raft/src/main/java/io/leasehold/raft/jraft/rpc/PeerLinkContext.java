@@ -32,7 +32,7 @@ import java.util.function.Consumer;
  * @param callbacks runs callbacks for which JRaft supplies no executor
  * @param silenceNanos a link with outstanding calls that receives nothing for this long is reopened
  */
-public record RaftTransport(
+public record PeerLinkContext(
     ClientInterceptor identity,
     PeerTls tls,
     List<PeerAddress> others,

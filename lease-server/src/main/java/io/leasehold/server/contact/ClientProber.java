@@ -19,14 +19,14 @@ import org.slf4j.LoggerFactory;
  * packet. If neither happens, the network is down. Any thread may probe; the rest runs on the
  * connection's event loop.
  */
-public final class ClientConnection {
+public final class ClientProber {
   /** Differs from the pings of grpc-java and of {@code StaleCallFilter}. */
   static final long PING = 0x6973_5f69_745f_7570L;
 
   /** Much longer than a packet takes, and much shorter than a person waits. */
   private static final long ANSWER_MILLIS = 1000;
 
-  private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ClientProber.class);
 
   /**
    * A probe's result and its time.
@@ -50,8 +50,7 @@ public final class ClientConnection {
   /** Confined to the event loop. */
   private boolean isAnswered;
 
-  ClientConnection(
-      GrpcHttp2ConnectionHandler handler, ChannelHandlerContext context, WallClock clock) {
+  ClientProber(GrpcHttp2ConnectionHandler handler, ChannelHandlerContext context, WallClock clock) {
     this.handler = handler;
     this.context = context;
     this.clock = clock;

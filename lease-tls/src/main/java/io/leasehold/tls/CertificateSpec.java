@@ -12,7 +12,7 @@ import java.util.List;
  * @param usage what the subject may use it for
  * @param notBefore the start of its validity
  */
-public record CertificateOrder(
+public record CertificateSpec(
     String commonName, List<String> hosts, Usage usage, Instant notBefore, Duration validity) {
 
   /** What a certificate is good for. */
@@ -25,7 +25,7 @@ public record CertificateOrder(
     CLIENT
   }
 
-  public CertificateOrder {
+  public CertificateSpec {
     hosts = List.copyOf(hosts);
     if (commonName.isBlank()) {
       throw new IllegalArgumentException("a certificate needs the name of its holder");

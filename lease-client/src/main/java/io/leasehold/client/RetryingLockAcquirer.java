@@ -8,9 +8,12 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes locks for callers who wait through outages of the cluster. Stateless. */
-final class OutageWait {
-  private static final Logger LOG = LoggerFactory.getLogger(OutageWait.class);
+/**
+ * Retries acquiring a lock through cluster outages and lease loss, until the caller's timeout
+ * expires. Stateless.
+ */
+final class RetryingLockAcquirer {
+  private static final Logger LOG = LoggerFactory.getLogger(RetryingLockAcquirer.class);
 
   /** How long a caller with a zero timeout waits for the session's lease. */
   private static final Duration BRIEF = Duration.ofSeconds(2);
@@ -18,7 +21,7 @@ final class OutageWait {
   /** Before the cluster is asked again. */
   private static final long PAUSE_NANOS = Duration.ofMillis(250).toNanos();
 
-  private OutageWait() {}
+  private RetryingLockAcquirer() {}
 
   static boolean take(Session session, DistributedLock lock, Duration most)
       throws InterruptedException {

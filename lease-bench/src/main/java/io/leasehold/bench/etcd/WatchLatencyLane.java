@@ -6,10 +6,10 @@ import io.leasehold.bench.load.Lane;
 import io.leasehold.bench.wire.ReconnectingLink;
 
 /**
- * Puts a key repeatedly, each time after all its watchers have received the previous put. An
- * operation lasts from the put to the last event.
+ * Measures watch latency: puts a key, waits until all its watchers have received the event, and
+ * repeats. An operation lasts from the put to the last event.
  */
-public final class EventLane extends Lane {
+public final class WatchLatencyLane extends Lane {
   /** From the put to the first event, in nanoseconds. */
   public static final String FIRST = "first";
 
@@ -22,7 +22,7 @@ public final class EventLane extends Lane {
   /**
    * @param watchers how many events each put makes
    */
-  public EventLane(ReconnectingLink link, ByteString key, ByteString value, int watchers) {
+  public WatchLatencyLane(ReconnectingLink link, ByteString key, ByteString value, int watchers) {
     super(link.eventLoop());
     this.link = link;
     this.put = PutRequest.newBuilder().setKey(key).setValue(value).build().toByteArray();

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
  * disk.
  */
 @FunctionalInterface
-public interface KeyViews {
+public interface KeyViewExecutor {
   /**
    * Runs a reader on a view of its own.
    *

@@ -14,16 +14,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the fault injection hooks between members and the operating system.
+ * Configures which low-level fault injection a run's members start with: the preloaded clock and
+ * fsync shim, packet delay, clock offsets and clock drift.
  *
  * @param shim whether clocks can be offset and set back, and syncs delayed and failed
  * @param wires whether peer packets can be delayed; needs network namespaces
  * @param monotonicBases whether monotonic clocks start far apart
  * @param clockRates clock rates, assigned to members round-robin; empty for true clocks
  */
-public record Tampering(
+public record FaultHooks(
     boolean shim, boolean wires, boolean monotonicBases, List<Double> clockRates) {
-  public static final Tampering NONE = new Tampering(false, false, false, List.of());
+  public static final FaultHooks NONE = new FaultHooks(false, false, false, List.of());
 
   /** Far more than any machine's uptime, and not a round number. */
   private static final long BASE_SECONDS = 1_234_567;
@@ -34,7 +35,7 @@ public record Tampering(
   private static final Pattern RATE_LEFTOVER =
       Pattern.compile("(?:faketime_shm_|sem\\.faketime_sem_)(\\d+)");
 
-  public Tampering {
+  public FaultHooks {
     clockRates = List.copyOf(clockRates);
   }
 

@@ -8,15 +8,18 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Locale;
 import java.util.function.Consumer;
 
-/** Counts ended leases and holds by cause, as this member applies them. Apply thread. */
-public final class EventMetrics implements Consumer<EntryEvents> {
+/**
+ * Counts, by cause, the leases that end and the leased keys that are deleted or overwritten, as
+ * this member applies log entries. Apply thread.
+ */
+public final class LeaseEndMetrics implements Consumer<EntryEvents> {
   private final Counter expired;
   private final Counter revoked;
   private final Counter deleted;
   private final Counter overwritten;
   private final Counter restored;
 
-  public EventMetrics(MeterRegistry registry) {
+  public LeaseEndMetrics(MeterRegistry registry) {
     this.expired = counter(registry, EndCause.EXPIRED);
     this.revoked = counter(registry, EndCause.REVOKED);
     this.deleted = counter(registry, EndCause.DELETED);

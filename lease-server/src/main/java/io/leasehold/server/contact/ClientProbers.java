@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * Looks up a client's open connection by its address, so that the client can be probed when its
  * lease expires. Any thread.
  */
-public final class ClientConnections {
-  private final ConcurrentMap<String, ClientConnection> open = new ConcurrentHashMap<>();
+public final class ClientProbers {
+  private final ConcurrentMap<String, ClientProber> open = new ConcurrentHashMap<>();
   private final WallClock clock;
 
-  public ClientConnections(WallClock clock) {
+  public ClientProbers(WallClock clock) {
     this.clock = clock;
   }
 
@@ -30,14 +30,14 @@ public final class ClientConnections {
   }
 
   /** Returns the connection from an address; null when there is none, or not over HTTP/2. */
-  @Nullable ClientConnection find(String address) {
+  @Nullable ClientProber find(String address) {
     return open.get(address);
   }
 
   /** Passes on the frames of one connection. On its event loop. */
   private final class Observer extends Http2FrameListenerDecorator {
     private final GrpcHttp2ConnectionHandler handler;
-    private @Nullable ClientConnection connection;
+    private @Nullable ClientProber connection;
 
     Observer(GrpcHttp2ConnectionHandler handler, Http2FrameListener next) {
       super(next);
@@ -49,7 +49,7 @@ public final class ClientConnections {
     public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings)
         throws Http2Exception {
       if (connection == null) {
-        ClientConnection begun = new ClientConnection(handler, ctx, clock);
+        ClientProber begun = new ClientProber(handler, ctx, clock);
         connection = begun;
         String address = Caller.addressOf(ctx.channel().remoteAddress());
         open.put(address, begun);
@@ -60,7 +60,7 @@ public final class ClientConnections {
 
     @Override
     public void onPingAckRead(ChannelHandlerContext ctx, long data) throws Http2Exception {
-      if (data == ClientConnection.PING && connection != null) {
+      if (data == ClientProber.PING && connection != null) {
         connection.answered();
       } else {
         super.onPingAckRead(ctx, data);

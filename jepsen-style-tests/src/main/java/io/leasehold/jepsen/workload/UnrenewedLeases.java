@@ -11,10 +11,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Leaves leases unrenewed across leader changes, each of which may extend them slightly but never
- * by a full TTL. Polls them continuously to measure their lifetime.
+ * Grants leases and never renews them, to test that a leader change delays their expiry only
+ * slightly and never resets their TTL. Polls them continuously to measure their lifetime.
  */
-final class LeaseIdleElections implements Workload {
+final class UnrenewedLeases implements Workload {
   private static final int LEASES_AT_A_TIME = 30;
   private static final int WATCHERS = 3;
   private static final int[] TTL_SECONDS = {4, 6, 8, 10, 15, 20, 30};

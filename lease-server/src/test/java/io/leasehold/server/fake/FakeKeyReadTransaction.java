@@ -5,16 +5,16 @@ import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.ForwardingKeyView;
 import io.leasehold.core.key.HistoryHash;
 import io.leasehold.core.key.KeyBounds;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.MemoryKeyStore;
 
 /** Holds a reader's private copy of the keys. */
-final class FakeKeyReading extends ForwardingKeyView implements KeyReading {
+final class FakeKeyReadTransaction extends ForwardingKeyView implements KeyReadTransaction {
 
   private final MemoryKeyStore keys;
 
-  FakeKeyReading(MemoryKeyStore keys) {
+  FakeKeyReadTransaction(MemoryKeyStore keys) {
     this.keys = keys;
   }
 

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
  * operating system.
  */
 @Timeout(240)
-@Tag("tools")
-final class TamperingIT {
+@Tag("long")
+final class FaultHooksIT {
   private static final Duration MAX = Duration.ofSeconds(20);
 
   @TempDir private Path home;
@@ -39,11 +39,9 @@ final class TamperingIT {
   private final RunClock clock = new RunClock();
 
   /** Creates a cluster, or skips the test if this machine cannot run it. */
-  private FaultCluster open(FaultBackend backend, int size, Tampering tampering) {
+  private FaultCluster open(FaultBackend backend, int size, FaultHooks hooks) {
     ClusterPlan plan =
-        ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD)
-            .withSize(size)
-            .withTampering(tampering);
+        ClusterPlan.of(home.resolve("c"), ServerProgram.LEASEHOLD).withSize(size).withHooks(hooks);
     Skips.unless(backend, plan);
     return backend.open(plan);
   }
@@ -73,7 +71,7 @@ final class TamperingIT {
 
   @Test
   void aMembersClockRunsAtTheRateThatItWasGiven() throws IOException {
-    Tampering fast = new Tampering(false, false, false, List.of(2.0));
+    FaultHooks fast = new FaultHooks(false, false, false, List.of(2.0));
     try (FaultCluster cluster = open(FaultBackend.PROCESS, 1, fast)) {
       cluster.start();
       assertThat(lifeOf(cluster, 8)).isBetween(Duration.ofMillis(3990), Duration.ofMillis(6500));
@@ -87,7 +85,7 @@ final class TamperingIT {
 
   @Test
   void aWallClockJumpsAndLeasesDoNotNotice() throws IOException {
-    Tampering shim = new Tampering(true, false, false, List.of());
+    FaultHooks shim = new FaultHooks(true, false, false, List.of());
     try (FaultCluster cluster = open(FaultBackend.PROCESS, 1, shim)) {
       cluster.start();
       cluster.wallClock("n1").move(3600);
@@ -105,7 +103,7 @@ final class TamperingIT {
 
   @Test
   void aMonotonicClockStandsStillAndLeasesEndInTime() {
-    Tampering shim = new Tampering(true, false, false, List.of());
+    FaultHooks shim = new FaultHooks(true, false, false, List.of());
     try (FaultCluster cluster = open(FaultBackend.PROCESS, 1, shim)) {
       cluster.start();
       cluster.pause("n1");
@@ -118,7 +116,7 @@ final class TamperingIT {
 
   @Test
   void syncsOfDataAreDelayedAndRefused() {
-    Tampering shim = new Tampering(true, false, false, List.of());
+    FaultHooks shim = new FaultHooks(true, false, false, List.of());
     try (FaultCluster cluster = open(FaultBackend.PROCESS, 1, shim)) {
       cluster.start();
       ConcurrentLinkedQueue<String> ended = new ConcurrentLinkedQueue<>();
@@ -149,7 +147,7 @@ final class TamperingIT {
 
   @Test
   void monotonicClocksBeginFarApartAndMembersAgree() {
-    Tampering bases = new Tampering(false, false, true, List.of());
+    FaultHooks bases = new FaultHooks(false, false, true, List.of());
     try (FaultCluster cluster = open(FaultBackend.PROCESS, 3, bases)) {
       cluster.start();
       assertThat(cluster.leader()).isPresent();
@@ -162,7 +160,7 @@ final class TamperingIT {
 
   @Test
   void packetsBetweenMembersAreDelayedAndThoseOfClientsAreNot() {
-    Tampering wires = new Tampering(false, true, false, List.of());
+    FaultHooks wires = new FaultHooks(false, true, false, List.of());
     try (FaultCluster cluster = open(FaultBackend.NETNS, 3, wires)) {
       cluster.start();
       cluster.degrade(Set.of("n1", "n2", "n3"), LinkQuality.delayed(100, 0));
@@ -183,7 +181,7 @@ final class TamperingIT {
 
   @Test
   void aMemberThatIsKilledDidNotEndByItself() {
-    try (FaultCluster cluster = open(FaultBackend.PROCESS, 1, Tampering.NONE)) {
+    try (FaultCluster cluster = open(FaultBackend.PROCESS, 1, FaultHooks.NONE)) {
       ConcurrentLinkedQueue<String> ended = new ConcurrentLinkedQueue<>();
       cluster.onUnexpectedEnd((member, exitCode) -> ended.add(member));
       cluster.start();
