@@ -29,13 +29,17 @@ test: ## Run the unit tests, the simulation and the layering rules; starts no me
 	$(MVN) test
 
 .PHONY: verify
-verify: ## Run the static checks, unit tests and cluster tests, except the long tests.
+verify: ## Run the static checks, unit tests and cluster tests, except those of the next two targets.
 	$(MVN) verify
 
+.PHONY: verify-tools
+verify-tools: ## Test clients, scripts, the console, the integrations and the tools against real members.
+	$(MVN) -P tools,client-tests,services -pl '!integrations/tests/boot-3' verify
+
 .PHONY: verify-long
-verify-long: ## Run the long tests, and those of the Java client, the integrations and leasectl.
+verify-long: ## Run the long tests, and those of verify-tools.
 	./scripts/former-release
-	$(MVN) -P long,client-tests,services verify
+	$(MVN) -T1 -P long,client-tests,services verify
 
 .PHONY: sim
 sim: ## Run the simulation; SEED=n traces one run, RUNS=n sets the count, VARIANT=name injects a bug.
@@ -45,7 +49,7 @@ sim: ## Run the simulation; SEED=n traces one run, RUNS=n sets the count, VARIAN
 
 .PHONY: it
 it: ## Run the cluster tests (members, kills, snapshots, clients); TEST=Name runs one, SEED=n replays.
-	$(MVN) -P client-tests -pl cluster-tests,compat-tests,client-tests -am verify -Dtest=NoUnitTest $(IN) -Dit.excludedGroups=none -Dleasehold.servers=$(SERVERS) $(if $(TEST),-Dit.test=$(TEST)) $(if $(SEED),-Dseed=$(SEED))
+	$(MVN) -T1 -P client-tests -pl cluster-tests,compat-tests,client-tests -am verify -Dtest=NoUnitTest $(IN) -Dit.excludedGroups=none -Dleasehold.servers=$(SERVERS) $(if $(TEST),-Dit.test=$(TEST)) $(if $(SEED),-Dseed=$(SEED))
 
 .PHONY: it-services
 it-services: ## Test the integrations on Spring Boot 3 and 4, and the examples; TEST=Name runs one.
@@ -119,7 +123,7 @@ image: ## Build the image leasehold:local; without a registry, base images are b
 
 .PHONY: it-containers
 it-containers: ## Run the container tests on the existing image; TEST=Name runs one.
-	$(MVN) -P services -pl deploy-tests,jepsen-style-tests,integrations/tests/boot-4 -am verify -Dtest=NoUnitTest $(IN) -Dit.groups=containers -Dit.excludedGroups=none $(if $(TEST),-Dit.test=$(TEST))
+	$(MVN) -T1 -P services -pl deploy-tests,jepsen-style-tests,integrations/tests/boot-4 -am verify -Dtest=NoUnitTest $(IN) -Dit.groups=containers -Dit.excludedGroups=none $(if $(TEST),-Dit.test=$(TEST))
 
 .PHONY: up
 up: ## Start a local cluster; NODES=1, 3 or 5.

@@ -135,15 +135,17 @@
     <lint.args>-Xlint:all,-processing,-classfile,-options</lint.args>
     <!-- Tests and their members exit too soon for the optimizing JIT compiler to repay its CPU time. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
-    <test.jvm.args>-Xmx1g -XX:+UseSerialGC ${test.jit} -Dleasehold.member.jit=${test.jit} -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</test.jvm.args>
+    <!-- Layer rules name packages only, so ArchUnit need not read the classes of libraries. -->
+    <test.archunit>-Darchunit.resolveMissingDependenciesFromClassPath=false</test.archunit>
+    <test.jvm.args>-Xmx1g ${test.archunit} -XX:+UseSerialGC ${test.jit} -Dleasehold.member.jit=${test.jit} -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</test.jvm.args>
     <test.native.args/>
     <unit.skip>false</unit.skip>
     <!-- How many test classes run in parallel, each in its own JVM. Tests spend most of their time waiting. -->
     <test.forks>2</test.forks>
     <!-- The JDK that scripts use in tests. Each further JDK would train start-up archives of its own. -->
     <it.jdk>${java.home}</it.jdk>
-    <!-- JUnit tags: "long" tests take a minute or more; "tools" tests run the fault injector or the load generator
-         against real members; "containers" tests need a container engine and the image. -->
+    <!-- JUnit tags: "long" tests take a minute or more; "tools" tests run scripts, a browser, other clients, the
+         fault injector or the load generator; "containers" tests need a container engine and the image. -->
     <it.groups/>
     <it.excludedGroups>long | tools | containers</it.excludedGroups>
   </properties>
@@ -721,7 +723,16 @@
       </build>
     </profile>
     <profile>
-      <!-- The integration tests tagged "long", and nothing else: -P long. -->
+      <!-- The integration tests tagged "tools", and nothing else: -P tools. -->
+      <id>tools</id>
+      <properties>
+        <unit.skip>true</unit.skip>
+        <it.groups>tools</it.groups>
+        <it.excludedGroups>long | containers</it.excludedGroups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The integration tests tagged "long" or "tools", and nothing else: -P long. -->
       <id>long</id>
       <properties>
         <unit.skip>true</unit.skip>

@@ -25,12 +25,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests the leader and a follower with the requests of etcd3gw, OpenStack's client for the JSON
  * gateway.
  */
+@Tag("tools")
 final class Etcd3gwIT extends OnEachServer {
   private static final String RECORDING = "/etcd3gw_requests.txt";
   private static final int REQUESTS_MIN = 30;

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that the commands in {@code docs/gateway.md} run unchanged and print what the page shows.
  */
 @Timeout(120)
+@Tag("tools")
 final class GatewayExamplesIT {
   private static final Path PAGE = Distribution.ROOT.resolve("docs/gateway.md");
 

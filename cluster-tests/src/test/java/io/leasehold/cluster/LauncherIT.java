@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the launcher script the way a user runs it. */
 @Timeout(240)
+@Tag("tools")
 final class LauncherIT {
   private static final int PORTS = 30;
 

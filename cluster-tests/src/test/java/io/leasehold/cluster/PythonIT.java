@@ -8,9 +8,11 @@ import io.leasehold.harness.OnEachServer;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests python-etcd3 against the leader and a follower. */
+@Tag("tools")
 final class PythonIT extends OnEachServer {
   /** Debian's own, for which Debian's packages are; another may be first on the path. */
   private static final String PYTHON = "/usr/bin/python3";

@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * JSON requests. With etcd 3.4, behaviour that changed in 3.5 is not compared.
  */
 @Timeout(120)
+@Tag("tools")
 final class SameJsonIT {
   /** Fields that differ between members and clusters. */
   private static final List<String> OWN_FIELDS = List.of("cluster_id", "member_id", "raft_term");

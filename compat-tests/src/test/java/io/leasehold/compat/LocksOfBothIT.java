@@ -18,9 +18,11 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that jetcd and Leasehold's client exclude each other on locks of the same name. */
+@Tag("tools")
 final class LocksOfBothIT extends OnEachServer {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final Duration TTL = Duration.ofSeconds(30);

@@ -13,12 +13,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the dashboard and alerts query only metrics that members publish. */
 @Timeout(120)
+@Tag("tools")
 final class MonitoringIT {
   /** Prometheus' own, about its scraping. */
   private static final Set<String> OF_PROMETHEUS = Set.of("up");

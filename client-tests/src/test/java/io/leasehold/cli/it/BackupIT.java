@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,6 +110,7 @@ final class BackupIT {
   }
 
   @Test
+  @Tag("long")
   void survivorOfALostMajorityStartsANewClusterAndTheOthersJoinIt() {
     try (LoopbackCluster cluster =
             LoopbackCluster.start(Server.LEASEHOLD, home.resolve("cluster"));
@@ -158,6 +160,7 @@ final class BackupIT {
   }
 
   @Test
+  @Tag("long")
   void etcdStateIsImportedAndExported() {
     Programs.assume(
         Programs.isInstalled("etcd", "--version") && Programs.isInstalled("etcdutl", "version"),
@@ -200,6 +203,7 @@ final class BackupIT {
   }
 
   @Test
+  @Tag("long")
   void aMemberThatRefusesTheQuestionIsNotLostAndLostMembersCanBeRemoved() {
     try (LoopbackCluster cluster =
         LoopbackCluster.start(Server.LEASEHOLD, home.resolve("cluster"))) {

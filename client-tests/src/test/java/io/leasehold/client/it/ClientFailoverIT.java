@@ -28,6 +28,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a client's leases and locks during member failures. */
@@ -73,6 +74,7 @@ final class ClientFailoverIT extends WithClient {
   }
 
   @Test
+  @Tag("long")
   void aFrozenMemberCostsNoLease() {
     Programs.assume(
         server == Server.LEASEHOLD, "etcd's leader ends leases that others renewed while it stood");
@@ -169,6 +171,7 @@ final class ClientFailoverIT extends WithClient {
   // Held across a member failure, and released during one.
   @SuppressWarnings("LockNotBeforeTry")
   @Test
+  @Tag("long")
   void aLockPassesOnWhileMembersDie() throws Exception {
     try (LeaseClient other = LeaseClient.connect(cluster.endpoints());
         Session one = client.openSession(TTL);

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,6 +82,7 @@ final class PausedClientIT {
   }
 
   @Test
+  @Tag("long")
   void twoContendersNeverBothBelieveToHoldALockUnderPausesAndLeaderKills() {
     long seed = Long.getLong("seed", System.nanoTime());
     System.out.println("contention: -Dseed=" + seed);

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(240)
-@Tag("tools")
+@Tag("long")
 final class LeftoversIT {
   /** Larger than the log that etcd reserves before it starts. */
   private static final int DISK_MEBIBYTES = 320;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(240)
-@Tag("tools")
+@Tag("long")
 final class NetnsClusterIT {
   private static final Duration CHANGE_MAX = Duration.ofSeconds(30);
 

@@ -64,6 +64,7 @@ final class ScenariosIT {
   /** Over mutual TLS, with a user's rights; the same load on etcd, if that is chosen. */
   @Test
   @Timeout(240)
+  @Tag("long")
   void clustersWithUsersAreMeasured() throws Exception {
     for (Server server : Server.chosen()) {
       Map<String, JsonNode> results =
@@ -112,6 +113,7 @@ final class ScenariosIT {
 
   @Test
   @Timeout(60)
+  @Tag("long")
   void generatorMeasuresItself() throws Exception {
     Map<String, JsonNode> results =
         measure(

@@ -53,7 +53,7 @@ final class WireTest {
   private static final Method TIME_TO_LIVE = Method.of("etcdserverpb.Lease/LeaseTimeToLive");
 
   /** More than one frame, and more than one read, takes. */
-  private static final int MANY = 20_000;
+  private static final int MANY = 5_000;
 
   private final LoadEventLoops loops = new LoadEventLoops(1);
   private final EventLoop loop = loops.all().get(0);

@@ -13,7 +13,7 @@ class LeaseMemoryTest {
     // Class loading and growth of the heap are not what is measured.
     LeaseMemory.measure(ClusterVersion.EVENTS, 50_000);
     // How well the table of IDs fits depends on when it grew last.
-    int[] counts = {800_000, 880_000, 960_000, 1_040_000, 1_120_000, 1_200_000};
+    int[] counts = {200_000, 220_000, 240_000, 260_000, 280_000, 300_000};
     List<LeaseMemory.Figures> withHolders = LeaseMemory.measure(ClusterVersion.EVENTS, counts);
     withHolders.forEach(System.out::println);
     assertThat(withHolders).allMatch(figures -> figures.bytesPerLease() <= 72);

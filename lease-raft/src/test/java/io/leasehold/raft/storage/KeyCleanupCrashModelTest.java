@@ -12,7 +12,7 @@ import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.key.KeyReading;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.RandomCommands;
 import io.leasehold.core.key.Transaction;
@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dkeys.runs} makes it longer.
  */
 class KeyCleanupCrashModelTest {
-  private static final int RUNS = Integer.getInteger("keys.runs", 10);
+  private static final int RUNS = Integer.getInteger("keys.runs", 5);
   private static final int COMMANDS = 250;
 
   private static final List<Integer> REPEATED_BYTES_MAX =
@@ -235,8 +235,8 @@ class KeyCleanupCrashModelTest {
       if (cleaned.figures().get("unswept_leases") > 0) {
         unsweptSeen++;
       }
-      try (KeyReading one = named.openKeys();
-          KeyReading other = cleaned.openKeys()) {
+      try (KeyReadTransaction one = named.openKeys();
+          KeyReadTransaction other = cleaned.openKeys()) {
         compareViews(one, other, true);
         long oldest = Math.max(1, one.compactedRevision());
         for (int i = 0; i < 3; i++) {

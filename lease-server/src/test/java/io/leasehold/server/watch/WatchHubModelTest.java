@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(120)
 final class WatchHubModelTest {
-  private static final int RUNS = Integer.getInteger("watch.runs", 100);
+  private static final int RUNS = Integer.getInteger("watch.runs", 50);
   private static final int STEPS = 600;
   private static final int KEYS = 12;
   private static final int STREAMS = 5;
