@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.run;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.leasehold.jepsen.check.RunParameters;
 import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.cluster.ClusterPlan;
@@ -34,7 +35,7 @@ record RunPlan(
     List<String> flags,
     int diskMebibytes,
     Schedule schedule,
-    FaultHooks hooks,
+    @JsonProperty("tampering") FaultHooks hooks,
     List<String> leftOut,
     RunParameters parameters) {
   private static final int DISK_MEBIBYTES = 512;

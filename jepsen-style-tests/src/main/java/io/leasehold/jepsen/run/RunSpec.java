@@ -27,7 +27,7 @@ record RunSpec(
     int checkpointSeconds,
     int snapshotCount,
     @Nullable Boolean tls)
-    implements RunOrderBuilder.With {
+    implements RunSpecBuilder.With {
   static final int CHECKPOINT_SECONDS = 5;
   static final int SNAPSHOT_COUNT = 2000;
   private static final int SECONDS_MIN = 10;
