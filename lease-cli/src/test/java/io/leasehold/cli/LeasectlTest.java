@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,11 +22,16 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests command lines and their results against a server that accepts every request. */
 @Timeout(60)
 final class LeasectlTest {
-  private static final StubMember MEMBER = new StubMember().acceptingAll();
+  private static StubMember member;
+
+  @BeforeAll
+  static void start() {
+    member = new StubMember().acceptingAll();
+  }
 
   @AfterAll
   static void close() {
-    MEMBER.close();
+    member.close();
   }
 
   private static CommandResult runIn(Map<String, String> environment, String input, String... words)
@@ -35,7 +41,7 @@ final class LeasectlTest {
 
   private static CommandResult run(String line) throws InterruptedException {
     return runIn(
-        Map.of("ETCDCTL_ENDPOINTS", MEMBER.endpoint()),
+        Map.of("ETCDCTL_ENDPOINTS", member.endpoint()),
         "",
         Arrays.stream(line.split(" ", -1)).filter(word -> !word.isEmpty()).toArray(String[]::new));
   }
@@ -134,18 +140,18 @@ final class LeasectlTest {
 
   @Test
   void oneMemberThatAnswersIsEnough() throws Exception {
-    assertThat(run("put a b --endpoints=127.0.0.1:1," + MEMBER.endpoint()))
+    assertThat(run("put a b --endpoints=127.0.0.1:1," + member.endpoint()))
         .isEqualTo(new CommandResult(0, "OK\n", ""));
-    CommandResult status = run("endpoint status --endpoints=127.0.0.1:1," + MEMBER.endpoint());
+    CommandResult status = run("endpoint status --endpoints=127.0.0.1:1," + member.endpoint());
     assertThat(status.code()).isEqualTo(1);
-    assertThat(status.out()).startsWith(MEMBER.endpoint() + ", 1, 3.5.0, 0 B, true, false, 1, ");
+    assertThat(status.out()).startsWith(member.endpoint() + ", 1, 3.5.0, 0 B, true, false, 1, ");
     assertThat(status.err())
         .isEqualTo("Failed to get the status of endpoint 127.0.0.1:1 (Connection refused)\n");
-    CommandResult health = run("endpoint health --endpoints=127.0.0.1:1," + MEMBER.endpoint());
+    CommandResult health = run("endpoint health --endpoints=127.0.0.1:1," + member.endpoint());
     assertThat(health.code()).isEqualTo(1);
     assertThat(health.err())
         .contains("127.0.0.1:1 is unhealthy: failed to commit proposal: Connection refused\n")
-        .contains(MEMBER.endpoint() + " is healthy: ");
+        .contains(member.endpoint() + " is healthy: ");
     assertThat(health.err()).endsWith("\nError: unhealthy cluster\n");
   }
 
@@ -153,7 +159,7 @@ final class LeasectlTest {
   void settingsComeFromTheEnvironmentOursBeforeEtcdctls() throws Exception {
     Map<String, String> environment =
         Map.of(
-            "LEASECTL_ENDPOINTS", MEMBER.endpoint(),
+            "LEASECTL_ENDPOINTS", member.endpoint(),
             "ETCDCTL_ENDPOINTS", "127.0.0.1:1",
             "ETCDCTL_WRITE_OUT", "json");
     assertThat(runIn(environment, "", "lease", "list").out())
@@ -176,7 +182,7 @@ final class LeasectlTest {
     assertThat(run("--user root:secret get a")).isEqualTo(run("get a"));
     Map<String, String> environment =
         Map.of(
-            "ETCDCTL_ENDPOINTS", MEMBER.endpoint(),
+            "ETCDCTL_ENDPOINTS", member.endpoint(),
             "ETCDCTL_USER", "root",
             "ETCDCTL_PASSWORD", "secret",
             "ETCDCTL_INSECURE_TRANSPORT", "1",
@@ -186,7 +192,7 @@ final class LeasectlTest {
 
   @Test
   void aValueIsReadFromStandardInputAsItIs() throws Exception {
-    assertThat(runIn(Map.of("ETCDCTL_ENDPOINTS", MEMBER.endpoint()), "x\n", "put", "a").code())
+    assertThat(runIn(Map.of("ETCDCTL_ENDPOINTS", member.endpoint()), "x\n", "put", "a").code())
         .isZero();
   }
 

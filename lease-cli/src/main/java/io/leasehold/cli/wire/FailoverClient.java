@@ -18,8 +18,10 @@ import io.leasehold.api.etcdserverpb.AuthenticateRequest;
 import io.leasehold.api.etcdserverpb.AuthenticateResponse;
 import io.leasehold.cli.time.Clocks;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -86,6 +88,7 @@ public final class FailoverClient implements AutoCloseable {
       throws InterruptedException {
     List<String> endpoints = settings.endpoints();
     long deadlineNanos = clocks.nanoTime() + settings.commandTimeout().toNanos();
+    Map<String, String> problems = new HashMap<>();
     for (int failures = 1; ; failures++) {
       int asked = current;
       String endpoint = endpoints.get(asked);
@@ -103,6 +106,11 @@ public final class FailoverClient implements AutoCloseable {
         throw WireException.of(status);
       }
       String problem = endpoint + ": " + WireException.text(status);
+      if (!attempt.wasSent && status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+        // An attempt without time to connect says less than the one before it.
+        problem = problems.getOrDefault(endpoint, problem);
+      }
+      problems.put(endpoint, problem);
       if (repeat == Repeat.NEVER && !isUntouched) {
         throw new WireException(status.getCode(), "it may have taken effect, or not: " + problem);
       }
