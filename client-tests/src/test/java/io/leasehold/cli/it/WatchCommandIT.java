@@ -99,7 +99,12 @@ final class WatchCommandIT extends WithLeasectl {
     long id = client.leases().grant(Duration.ofSeconds(3)).id();
     String line = "lease %016x keepalived with TTL(3)\n".formatted(id);
     ChildProcess keeping = run("lease", "keep-alive", Long.toHexString(id));
-    keeping.awaitOutput(line.repeat(4));
+    // On a busy machine the program may take longer to start than the lease lives.
+    Conditions.await(
+        "leasectl renews",
+        SOON,
+        () -> client.leases().keepAliveOnce(id).id() == id && keeping.output().contains(line));
+    keeping.awaitOutput(line.repeat(5));
     client.leases().revoke(id);
     assertThat(keeping.awaitExit(SOON)).isEqualTo(2);
     assertThat(keeping.output()).endsWith("lease %016x expired or revoked.\n".formatted(id));
