@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the output of etcdctl against Leasehold. */
+@Tag("tools")
 final class EtcdctlIT extends OnSharedCluster {
 
   private static final Pattern ADDED =

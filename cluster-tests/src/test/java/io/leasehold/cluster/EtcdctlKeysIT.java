@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the output of etcdctl's key commands on the leader and on a follower. */
+@Tag("tools")
 final class EtcdctlKeysIT extends OnEachServer {
   private static final Duration PRINTED_MAX = Duration.ofSeconds(10);
 

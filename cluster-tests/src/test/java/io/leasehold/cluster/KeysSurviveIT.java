@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -58,6 +59,7 @@ final class KeysSurviveIT {
 
   @ParameterizedTest
   @MethodSource(SERVERS)
+  @Tag("long")
   void everythingIsOnMemberThatMissedTruncatedLog(Server server) {
     try (LoopbackCluster cluster = LoopbackCluster.start(server, home, "--snapshot-count", "100")) {
       MemberProcess behind = cluster.follower();

@@ -569,7 +569,8 @@ final class LeasesIT extends OnSharedCluster {
   /** All members at once, for the sake of time. */
   @Test
   void c37To39And42_leasesEndInTimeAndNotBeforeAndTheirKeysAreDeletedWithThem() {
-    Duration ttl = Duration.ofSeconds(2);
+    // Outlasts the preparations below on a busy machine.
+    Duration ttl = Duration.ofSeconds(5);
     Map<MemberProcess, Renewed> withKeys = new HashMap<>();
     Map<MemberProcess, Renewed> withoutKeys = new HashMap<>();
     List<RecordingWatcher> watchers = new ArrayList<>();

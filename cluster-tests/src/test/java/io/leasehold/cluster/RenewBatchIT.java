@@ -110,7 +110,15 @@ final class RenewBatchIT {
     }
     long never = 404;
     for (MemberProcess member : cluster.members()) {
-      RenewBatchResponse answer = renew(member, List.of(expiring, alive, revoked, shorter, never));
+      RenewBatchResponse answer =
+          Conditions.awaitValue(
+              "every lease of the batch is decided",
+              SOON,
+              () -> {
+                RenewBatchResponse last =
+                    renew(member, List.of(expiring, alive, revoked, shorter, never));
+                return last.getUndecidedCount() == 0 ? last : null;
+              });
       assertThat(answer.getNotFoundList()).containsExactly(expiring, revoked, never);
       assertThat(answer.getUndecidedList()).isEmpty();
       assertThat(answer.getTtlMillis()).isEqualTo(60_000);

@@ -48,9 +48,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests jetcd's lease, key, watch, lock and election clients. Each test uses its own keys. */
+@Tag("tools")
 final class JetcdIT extends OnEachServer {
   private static final Duration MAX = Duration.ofSeconds(15);
   private static final long TTL_SECONDS = 60;

@@ -50,6 +50,7 @@ final class MainTest {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("-Dcom.google.protobuf.use_unsafe_pre22_gencode=true");
     command.add("-Xmx256m");
+    command.add("-XX:TieredStopAtLevel=1");
     command.addAll(options);
     command.add("-cp");
     command.add(System.getProperty("java.class.path"));

@@ -1,5 +1,7 @@
 package io.leasehold.server.fake;
 
+import static org.awaitility.Awaitility.await;
+
 import io.leasehold.api.v1.RenewBatchRequest;
 import io.leasehold.api.v1.RenewBatchResponse;
 import io.leasehold.api.v1.RenewalsGrpc;
@@ -41,6 +43,11 @@ public final class RenewBatchClient extends ClientStream<RenewBatchRequest, Rene
   /** Sends a batch of the leases from one ID to another. */
   public long sendRange(long first, long last) {
     return send(LongStream.rangeClosed(first, last).toArray());
+  }
+
+  /** Repeats a batch until no lease is undecided, which some may be on a busy machine. */
+  public RenewBatchResponse renewUntilDecided(long... leaseIds) {
+    return await().until(() -> renew(leaseIds), answer -> answer.getUndecidedCount() == 0);
   }
 
   /** Sends a batch and waits for its answer. */

@@ -106,7 +106,7 @@ final class RenewalsByTokenTest {
       assertThat(used.renew(0xb2)).isZero();
       awaitOneLine(log, "LeaseKeepAlive", "ID=b2");
       RenewBatchClient batches = RenewBatchClient.open(RenewalsGrpc.newStub(ann));
-      assertThat(batches.renew(own, 0xb3).getNotFoundList()).containsExactly(0xb3L);
+      assertThat(batches.renewUntilDecided(own, 0xb3).getNotFoundList()).containsExactly(0xb3L);
       awaitOneLine(log, "LeaseKeepAlive", "ID=b3");
     }
   }

@@ -192,7 +192,7 @@ final class RightsOfCallsTest {
     assertThat(used.renew(others)).isZero();
     assertThat(used.renew(own)).isEqualTo(60);
     RenewBatchClient batches = RenewBatchClient.open(RenewalsGrpc.newStub(ann));
-    assertThat(batches.renew(own, others).getNotFoundList()).containsExactly(others);
+    assertThat(batches.renewUntilDecided(own, others).getNotFoundList()).containsExactly(others);
   }
 
   @Test

@@ -67,7 +67,7 @@ final class SwitchingOnTest {
     long ofRoot = LeaseCalls.grant(root, 0, 60).getID();
     long ofAnn = LeaseCalls.grant(ann, 0, 60).getID();
     RenewBatchResponse answer =
-        RenewBatchClient.open(RenewalsGrpc.newStub(ann)).renew(ofRoot, 0, ofAnn);
+        RenewBatchClient.open(RenewalsGrpc.newStub(ann)).renewUntilDecided(ofRoot, 0, ofAnn);
     assertThat(answer.getNotFoundList()).containsExactly(0L);
     assertThat(answer.getTtlMillis()).isEqualTo(60_000);
   }

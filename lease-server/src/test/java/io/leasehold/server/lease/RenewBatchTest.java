@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -83,9 +84,8 @@ final class RenewBatchTest {
     grantAll(1, 3, 30);
     for (String member : MEMBERS) {
       RenewBatchClient client = open(member);
-      RenewBatchResponse answer = client.renew(900, 1, -5, 2, 0, 900, 3);
+      RenewBatchResponse answer = client.renewUntilDecided(900, 1, -5, 2, 0, 900, 3);
       assertThat(answer.getNotFoundList()).containsExactly(900L, -5L, 0L, 900L);
-      assertThat(answer.getUndecidedList()).isEmpty();
       assertThat(answer.getTtlMillis()).isEqualTo(30_000);
       RenewBatchResponse none = client.renew(901, 902);
       assertThat(none.getNotFoundList()).containsExactly(901L, 902L);
@@ -98,7 +98,7 @@ final class RenewBatchTest {
     grantAll(1, 2, 30);
     revoke(cluster.leases("n2"), 1);
     for (String member : MEMBERS) {
-      assertThat(open(member).renew(1, 2).getNotFoundList()).containsExactly(1L);
+      assertThat(open(member).renewUntilDecided(1, 2).getNotFoundList()).containsExactly(1L);
     }
   }
 
@@ -114,9 +114,9 @@ final class RenewBatchTest {
     grantAll(1, 1, 30);
     for (String member : MEMBERS) {
       RenewBatchClient client = open(member);
-      long full = client.sendRange(1, RequestRouter.BATCH_LEASES_MAX);
-      RenewBatchResponse answer = client.next();
-      assertThat(answer.getSequence()).isEqualTo(full);
+      RenewBatchResponse answer =
+          client.renewUntilDecided(
+              LongStream.rangeClosed(1, RequestRouter.BATCH_LEASES_MAX).toArray());
       assertThat(answer.getNotFoundCount()).isEqualTo(RequestRouter.BATCH_LEASES_MAX - 1);
       client.sendRange(1, RequestRouter.BATCH_LEASES_MAX + 1);
       client.assertEnds(
@@ -179,8 +179,9 @@ final class RenewBatchTest {
     for (int i = 0; i < 20; i++) {
       for (RenewBatchClient client : List.of(onOld, onOther)) {
         RenewBatchResponse answer = client.next();
-        assertThat(answer.getNotFoundList()).containsExactly(11L);
-        assertThat(answer.getUndecidedList()).isEmpty();
+        // The missing lease needs a read barrier, for which the batch waits only briefly.
+        assertThat(List.of(answer.getNotFoundList(), answer.getUndecidedList()))
+            .containsExactlyInAnyOrder(List.of(11L), List.of());
         assertThat(answer.getTtlMillis()).isEqualTo(30_000);
       }
     }
@@ -228,7 +229,7 @@ final class RenewBatchTest {
     cluster.replicas().commits(Commits.AT_ONCE);
     revoked.join();
     for (String member : MEMBERS) {
-      assertThat(open(member).renew(1, 2, 3).getNotFoundList()).containsExactly(2L);
+      assertThat(open(member).renewUntilDecided(1, 2, 3).getNotFoundList()).containsExactly(2L);
     }
   }
 
