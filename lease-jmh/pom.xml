@@ -28,7 +28,7 @@
       <groupId>io.leasehold</groupId>
       <artifactId>lease-raft</artifactId>
     </dependency>
-    <!-- Keys in memory. -->
+    <!-- Stores that need no disk. -->
     <dependency>
       <groupId>io.leasehold</groupId>
       <artifactId>lease-core</artifactId>

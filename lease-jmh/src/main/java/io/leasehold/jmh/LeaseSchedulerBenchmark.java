@@ -1,6 +1,7 @@
 package io.leasehold.jmh;
 
 import io.leasehold.core.key.MemoryKeyStore;
+import io.leasehold.core.state.DiscardingStore;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

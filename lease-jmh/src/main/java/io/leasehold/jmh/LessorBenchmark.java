@@ -2,6 +2,7 @@ package io.leasehold.jmh;
 
 import io.leasehold.core.key.MemoryKeyStore;
 import io.leasehold.core.lessor.Lessor;
+import io.leasehold.core.state.DiscardingStore;
 import java.time.Duration;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;

@@ -1,15 +1,12 @@
-package io.leasehold.jmh;
+package io.leasehold.core.state;
 
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.lease.Holder;
 import io.leasehold.core.member.Membership;
-import io.leasehold.core.state.AlarmRecord;
-import io.leasehold.core.state.MemberRecord;
-import io.leasehold.core.state.StateStore;
 import java.util.function.Consumer;
 
 /** Discards all writes, so that only in-memory work is measured. */
-final class DiscardingStore implements StateStore {
+public final class DiscardingStore implements StateStore {
   @Override
   public void putLease(long leaseId, long ttlMillis, long endMillis, Holder holder) {}
 
