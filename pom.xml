@@ -469,6 +469,7 @@
           <version>3.5.4</version>
           <configuration>
             <groups>${it.groups}</groups>
+            <runOrder>alphabetical</runOrder>
             <excludedGroups>${it.excludedGroups}</excludedGroups>
             <environmentVariables>
               <JDK_ONLY>${it.jdk}</JDK_ONLY>

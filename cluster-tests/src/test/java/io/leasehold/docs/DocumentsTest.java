@@ -28,11 +28,17 @@ final class DocumentsTest {
   /** A class, or a class and one of its methods, in code type. */
   private static final Pattern CLASS = Pattern.compile("`([A-Z][A-Za-z]+)(?:\\.([a-z]\\w*))?`");
 
+  /** Protobuf's classes, which no page names and which take long to read. */
+  private static final Pattern GENERATED = Pattern.compile(".*/io/leasehold/(api|raft/proto)/.*");
+
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)(?:#[^)]*)?\\)");
 
   @Test
   void everyClassAndMethodThatTheDocumentsNameExists() throws IOException {
-    JavaClasses classes = new ClassFileImporter().importPackages("io.leasehold");
+    JavaClasses classes =
+        new ClassFileImporter()
+            .withImportOption(location -> !location.matches(GENERATED))
+            .importPackages("io.leasehold");
     Map<String, List<JavaClass>> byName =
         classes.stream().collect(Collectors.groupingBy(JavaClass::getSimpleName));
     Set<String> missing = new TreeSet<>();

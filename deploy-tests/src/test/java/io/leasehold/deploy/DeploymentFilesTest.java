@@ -17,9 +17,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests the Compose files, alerts and systemd unit with the programs that will read them. */
 @Timeout(120)
+@Execution(ExecutionMode.CONCURRENT)
 final class DeploymentFilesTest {
   private static final YAMLMapper YAML = new YAMLMapper();
 

@@ -69,6 +69,7 @@ final class WireTest {
   private static Server serve(BindableService service, int window) throws IOException {
     return NettyServerBuilder.forAddress(loopback(0))
         .initialFlowControlWindow(window)
+        .directExecutor()
         .addService(service)
         .build()
         .start();
