@@ -50,14 +50,6 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Starts members as processes; speaks gRPC itself, of which the client must not care. -->
-    <dependency>
-      <groupId>io.leasehold</groupId>
-      <artifactId>cluster-tests</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>io.leasehold</groupId>
       <artifactId>lease-api</artifactId>

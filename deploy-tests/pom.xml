@@ -40,14 +40,6 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Loads, and members as processes. -->
-    <dependency>
-      <groupId>io.leasehold</groupId>
-      <artifactId>cluster-tests</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty-shaded</artifactId>

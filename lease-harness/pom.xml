@@ -35,7 +35,7 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
-      <!-- For OnEachServer, which only tests load. -->
+      <!-- For OnEachServer and OptionalPrograms, which only tests load. -->
       <scope>provided</scope>
     </dependency>
     <dependency>

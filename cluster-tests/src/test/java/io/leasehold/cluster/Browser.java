@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.HarnessException;
+import io.leasehold.harness.OptionalPrograms;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -81,7 +82,7 @@ final class Browser implements AutoCloseable {
             .flatMap(path -> Stream.of(path + "/chromium", path + "/google-chrome"))
             .filter(program -> Files.isExecutable(Path.of(program)))
             .toList();
-    Programs.assume(!programs.isEmpty(), "Chromium is not installed");
+    OptionalPrograms.assume(!programs.isEmpty(), "Chromium is not installed");
     List<String> command =
         new ArrayList<>(
             List.of(

@@ -2,6 +2,7 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.BulkGrants;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.MemberProcess.StateAt;
@@ -74,6 +75,6 @@ final class CatchUpIT {
 
   /** Few at a time, so that the log gets many entries and not a few large ones. */
   private static List<Long> grantPastTruncation(LoopbackCluster cluster, int count) {
-    return Grants.many(cluster.running(), count, 3600, 4);
+    return BulkGrants.many(cluster.running(), count, 3600, 4);
   }
 }

@@ -2,6 +2,7 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.Etcdctl;
 import io.leasehold.harness.LoopbackCluster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;

@@ -2,9 +2,11 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.BulkGrants;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.RenewalLoad;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -126,7 +128,7 @@ final class CheckpointIT {
     try (RenewalLoad pulse = new RenewalLoad(cluster.members(), ttl, PULSE)) {
       pulse.add(LoopbackCluster.grant(cluster.member(0), ttl.toSeconds()));
       long sentNanos = System.nanoTime();
-      List<Long> leases = Grants.many(cluster.members(), LEASES, ttl.toSeconds(), 4);
+      List<Long> leases = BulkGrants.many(cluster.members(), LEASES, ttl.toSeconds(), 4);
       long grantedNanos = System.nanoTime();
       faults.run();
       Set<Long> aliveAfterFaults = leasesOf(cluster);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
+import io.leasehold.harness.Etcdctl;
 import io.leasehold.harness.MemberProcess;
 import java.time.Duration;
 import java.util.List;

@@ -8,6 +8,7 @@ import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.mvccpb.KeyValue;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
+import io.leasehold.harness.Etcdctl;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.OnEachServer;
 import java.time.Duration;

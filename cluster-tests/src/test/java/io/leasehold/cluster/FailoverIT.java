@@ -2,9 +2,11 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.BulkGrants;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.RenewalLoad;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +28,8 @@ final class FailoverIT {
   void killedLeaderEndsNoRenewedLease() {
     try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
       try (RenewalLoad load = new RenewalLoad(cluster.members(), TTL, Duration.ofMillis(1500))) {
-        List<Long> leases = Grants.many(cluster.members(), 1000, TTL.toSeconds(), 64, load::add);
+        List<Long> leases =
+            BulkGrants.many(cluster.members(), 1000, TTL.toSeconds(), 64, load::add);
         load.awaitAnswers(2000);
         load.resetFigures();
 
@@ -59,7 +62,7 @@ final class FailoverIT {
       MemberProcess frozen = cluster.leader();
       List<MemberProcess> others = cluster.othersThan(frozen);
       try (RenewalLoad load = new RenewalLoad(others, TTL, Duration.ofSeconds(1))) {
-        List<Long> leases = Grants.many(others, 300, TTL.toSeconds(), 64, load::add);
+        List<Long> leases = BulkGrants.many(others, 300, TTL.toSeconds(), 64, load::add);
         load.awaitAnswers(600);
 
         frozen.freeze();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.harness.Distribution;
 import io.leasehold.harness.FirstUsers;
 import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.harness.Server;
 import io.leasehold.harness.TlsFixtures;
 import java.io.IOException;
@@ -41,8 +42,9 @@ final class GatewayExamplesIT {
 
   @Test
   void commandsOfThePagePrintWhatItShows() throws Exception {
-    Programs.assume(
-        Programs.isInstalled("curl", "--version"), "curl is not installed (Debian package curl)");
+    OptionalPrograms.assume(
+        OptionalPrograms.isInstalled("curl", "--version"),
+        "curl is not installed (Debian package curl)");
     try (LoopbackCluster cluster = LoopbackCluster.start(home, "384m", 1)) {
       run("http://" + cluster.member(0).endpoint(), "");
     }
@@ -51,8 +53,9 @@ final class GatewayExamplesIT {
   /** With users, too: a certificate names its holder over HTTP as well. */
   @Test
   void theyDoSoInAClosedClusterWithTheFilesThatThePageNames() throws Exception {
-    Programs.assume(
-        Programs.isInstalled("curl", "--version"), "curl is not installed (Debian package curl)");
+    OptionalPrograms.assume(
+        OptionalPrograms.isInstalled("curl", "--version"),
+        "curl is not installed (Debian package curl)");
     String files = "--cacert certs/ca.pem --cert certs/billing.pem --key certs/billing.key";
     assertThat(Files.readString(PAGE)).contains("`" + files + "`");
     TlsFixtures tls = new TlsFixtures(home.resolve("certs"));

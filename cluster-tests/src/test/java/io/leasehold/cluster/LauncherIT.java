@@ -7,6 +7,7 @@ import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Distribution;
 import io.leasehold.harness.FreePorts;
 import io.leasehold.harness.HostPrograms.Ended;
+import io.leasehold.harness.OptionalPrograms;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -100,7 +101,7 @@ final class LauncherIT {
     assertThat(run("leasectl", endpoint, trusted, "lease", "list").exitCode()).isNotZero();
     assertThat(run("leasectl", "--endpoints=127.0.0.1:" + basePort, "lease", "list").exitCode())
         .isNotZero();
-    if (Programs.isInstalled("etcdctl", "version")) {
+    if (OptionalPrograms.isInstalled("etcdctl", "version")) {
       assertThat(ChildProcess.start(Map.of(), List.of("etcdctl"), files).finish().output())
           .contains("granted with TTL(10s)");
     }

@@ -24,6 +24,7 @@ import io.leasehold.api.etcdserverpb.WatchCreateRequest;
 import io.leasehold.api.mvccpb.Event;
 import io.leasehold.api.mvccpb.Event.EventType;
 import io.leasehold.api.mvccpb.KeyValue;
+import io.leasehold.harness.BulkGrants;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.HarnessException;
 import io.leasehold.harness.LoopbackCluster;
@@ -656,7 +657,7 @@ final class LeasesIT extends OnSharedCluster {
     long endNanos = System.nanoTime() + Duration.ofSeconds(4).toNanos();
     // Leases granted late still get the minimum TTL, and expire with the others.
     List<Long> leases =
-        Grants.many(
+        BulkGrants.many(
             cluster.members(),
             count,
             () -> Math.max(2, Duration.ofNanos(endNanos - System.nanoTime()).toSeconds()),

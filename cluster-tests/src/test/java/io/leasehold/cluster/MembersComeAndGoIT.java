@@ -3,8 +3,10 @@ package io.leasehold.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.api.v1.ReplaceRequest;
+import io.leasehold.harness.BulkGrants;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.RenewalLoad;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +36,7 @@ final class MembersComeAndGoIT {
         KeyWriter writer = new KeyWriter(cluster.members())) {
       List<MemberProcess> first = List.copyOf(cluster.members());
       MemberRequests requests = new MemberRequests(cluster);
-      List<Long> leases = Grants.many(first, LEASES, TTL.toSeconds(), 64, load::add);
+      List<Long> leases = BulkGrants.many(first, LEASES, TTL.toSeconds(), 64, load::add);
 
       for (String name : List.of("n4", "n5")) {
         MemberProcess joiner = cluster.prepare(name);

@@ -12,6 +12,7 @@ import io.leasehold.harness.HostPrograms.Ended;
 import io.leasehold.harness.LogEnd;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.OptionalPrograms;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -54,8 +55,8 @@ final class PatroniIT {
 
   @Test
   void thereIsOnePrimaryThroughSwitchoverAndFailover() throws Exception {
-    Programs.assume(
-        Programs.isInstalled("patroni", "--version") && Files.isDirectory(POSTGRESQL),
+    OptionalPrograms.assume(
+        OptionalPrograms.isInstalled("patroni", "--version") && Files.isDirectory(POSTGRESQL),
         "Patroni or PostgreSQL is not installed (Debian packages patroni, python3-etcd,"
             + " postgresql)");
     // PostgreSQL runs as a different user, which cannot access the other directory.

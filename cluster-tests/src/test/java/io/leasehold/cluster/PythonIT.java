@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.harness.HostPrograms;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.OnEachServer;
+import io.leasehold.harness.OptionalPrograms;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +20,8 @@ final class PythonIT extends OnEachServer {
 
   @Test
   void leaseLockTransactionAndWatchWork() throws Exception {
-    Programs.assume(
-        Programs.isInstalled(PYTHON, "-c", "import etcd3"),
+    OptionalPrograms.assume(
+        OptionalPrograms.isInstalled(PYTHON, "-c", "import etcd3"),
         "python-etcd3 is not installed (Debian package python3-etcd3)");
     Path script = home.resolve("etcd3_smoke.py");
     if (Files.notExists(script)) {

@@ -23,6 +23,7 @@ import io.leasehold.api.etcdserverpb.RequestOp;
 import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.harness.Conditions;
+import io.leasehold.harness.Etcdctl;
 import io.leasehold.harness.HostPrograms.Ended;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;

@@ -2,6 +2,7 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.BulkGrants;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.MemberProcess.StateAt;
@@ -31,7 +32,7 @@ final class RandomRestartsIT {
     List<Long> leases = new ArrayList<>();
     try (LoopbackCluster cluster = LoopbackCluster.start(home, "--snapshot-count", "50")) {
       for (int round = 0; round < ROUNDS; round++) {
-        leases.addAll(Grants.many(cluster.members(), 60, 3600, 4));
+        leases.addAll(BulkGrants.many(cluster.members(), 60, 3600, 4));
         List<MemberProcess> victims = new ArrayList<>(cluster.members());
         while (victims.size() > 1 + random.nextInt(3)) {
           victims.remove(random.nextInt(victims.size()));

@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.leasehold.api.v1.RenewBatchRequest;
 import io.leasehold.api.v1.RenewBatchResponse;
+import io.leasehold.harness.BulkGrants;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
@@ -78,7 +79,7 @@ final class RenewBatchIT {
 
   @Test
   void oneMessageRenewsThousandsOfLeasesThroughEachMember() throws Exception {
-    List<Long> leases = Grants.many(cluster.members(), BATCH_MAX, TTL_SECONDS, 256);
+    List<Long> leases = BulkGrants.many(cluster.members(), BATCH_MAX, TTL_SECONDS, 256);
     for (MemberProcess member : cluster.members()) {
       double before = MetricsPage.value(member, "leasehold_renewal_batch_size_count");
       // What had a checkpoint has none any more.
@@ -144,7 +145,7 @@ final class RenewBatchIT {
 
   @Test
   void leaderChangeRefusesNothing() {
-    List<Long> leases = Grants.many(cluster.members(), 500, TTL_SECONDS, 64);
+    List<Long> leases = BulkGrants.many(cluster.members(), 500, TTL_SECONDS, 64);
     MemberProcess killed = cluster.leader();
     List<MemberProcess> others = cluster.othersThan(killed);
     List<GrpcStream<RenewBatchRequest, RenewBatchResponse>> streams = new ArrayList<>();
@@ -167,8 +168,8 @@ final class RenewBatchIT {
     long ttlSeconds = 20;
     MemberProcess leader = cluster.leader();
     MemberProcess follower = cluster.follower();
-    List<Long> throughLeader = Grants.many(cluster.members(), 20, ttlSeconds, 16);
-    List<Long> throughFollower = Grants.many(cluster.members(), 20, ttlSeconds, 16);
+    List<Long> throughLeader = BulkGrants.many(cluster.members(), 20, ttlSeconds, 16);
+    List<Long> throughFollower = BulkGrants.many(cluster.members(), 20, ttlSeconds, 16);
     Conditions.await(
         "half of the time is over, and recorded",
         SOON,
@@ -194,7 +195,7 @@ final class RenewBatchIT {
   /** Rule S6. */
   @Test
   void isolatedLeaderAcknowledgesNoBatch() {
-    List<Long> leases = Grants.many(cluster.members(), 100, TTL_SECONDS, 16);
+    List<Long> leases = BulkGrants.many(cluster.members(), 100, TTL_SECONDS, 16);
     MemberProcess leader = cluster.leader();
     List<MemberProcess> others = cluster.othersThan(leader);
     try (var batches = GrpcStream.batches(leader)) {

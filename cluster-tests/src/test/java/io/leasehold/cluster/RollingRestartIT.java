@@ -2,8 +2,10 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.BulkGrants;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.RenewalLoad;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +29,8 @@ final class RollingRestartIT {
     try (LoopbackCluster cluster = LoopbackCluster.start(home);
         RenewalLoad load = new RenewalLoad(cluster.members(), TTL, Duration.ofSeconds(2));
         KeyWriter writer = new KeyWriter(cluster.members())) {
-      List<Long> leases = Grants.many(cluster.members(), LEASES, TTL.toSeconds(), 64, load::add);
+      List<Long> leases =
+          BulkGrants.many(cluster.members(), LEASES, TTL.toSeconds(), 64, load::add);
       load.awaitAnswers(2 * LEASES);
       load.resetFigures();
 

@@ -12,6 +12,7 @@ import io.leasehold.cluster.Answers.Answer;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.harness.Server;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,7 +58,7 @@ final class SameAnswersIT {
 
   private void compare(Server server) {
     List<Server> present = Server.present();
-    Programs.assume(
+    OptionalPrograms.assume(
         present.contains(Server.ETCD) && present.contains(server),
         "etcd or " + server + " is not there to be compared with");
     long seed = Long.getLong("seed", SEED);

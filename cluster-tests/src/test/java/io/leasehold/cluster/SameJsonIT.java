@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.harness.Server;
 import java.io.BufferedReader;
 import java.io.InputStream;
@@ -100,7 +101,7 @@ final class SameJsonIT {
 
   @Test
   void weAnswerAsEtcdDoes() throws Exception {
-    Programs.assume(
+    OptionalPrograms.assume(
         Server.present().containsAll(List.of(Server.ETCD, Server.LEASEHOLD)),
         "etcd or Leasehold is not there to be compared with");
     try (LoopbackCluster etcd = LoopbackCluster.start(Server.ETCD, home.resolve("etcd"), "64m", 1);

@@ -2,10 +2,12 @@ package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.harness.BulkGrants;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.MetricsPage;
+import io.leasehold.harness.RenewalLoad;
 import io.leasehold.harness.TlsFixtures;
 import io.leasehold.tls.CertificateAuthority;
 import java.nio.file.Path;
@@ -40,7 +42,8 @@ final class TlsUnderLoadIT {
             .toArray(String[]::new);
     try (LoopbackCluster cluster = LoopbackCluster.start(home.resolve("members"));
         RenewalLoad load = new RenewalLoad(cluster.members(), TTL, Duration.ofSeconds(2))) {
-      List<Long> leases = Grants.many(cluster.members(), LEASES, TTL.toSeconds(), 64, load::add);
+      List<Long> leases =
+          BulkGrants.many(cluster.members(), LEASES, TTL.toSeconds(), 64, load::add);
       load.awaitAnswers(2 * LEASES);
 
       restartInTurn(cluster, load, both);
@@ -105,7 +108,7 @@ final class TlsUnderLoadIT {
             LoopbackCluster.startSecured(home.resolve("members"), files.client(), files.flags());
         RenewalLoad load = new RenewalLoad(cluster.members(), LONG_TTL, LONG_TTL.dividedBy(4))) {
       List<Long> leases =
-          Grants.many(cluster.members(), MANY_LEASES, LONG_TTL.toSeconds(), 256, load::add);
+          BulkGrants.many(cluster.members(), MANY_LEASES, LONG_TTL.toSeconds(), 256, load::add);
       load.awaitAnswers(2 * MANY_LEASES);
 
       CertificateAuthority former = files.authority();

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.api.etcdserverpb.ClusterGrpc;
 import io.leasehold.api.etcdserverpb.MemberAddRequest;
+import io.leasehold.harness.BulkGrants;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Distribution;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.MetricsPage;
+import io.leasehold.harness.OptionalPrograms;
+import io.leasehold.harness.RenewalLoad;
 import io.leasehold.harness.Server;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,13 +35,14 @@ final class UpgradeIT {
 
   @Test
   void aClusterGoesToThisReleaseAndBackUntilAllMembersHaveIt() throws Exception {
-    Programs.assume(
+    OptionalPrograms.assume(
         Files.isDirectory(Distribution.FORMER),
         "the last release is not built (scripts/former-release)");
     try (LoopbackCluster cluster = LoopbackCluster.start(Server.FORMER, home);
         RenewalLoad load = new RenewalLoad(cluster.members(), TTL, Duration.ofSeconds(2));
         KeyWriter writer = new KeyWriter(cluster.members())) {
-      List<Long> leases = Grants.many(cluster.members(), LEASES, TTL.toSeconds(), 64, load::add);
+      List<Long> leases =
+          BulkGrants.many(cluster.members(), LEASES, TTL.toSeconds(), 64, load::add);
       MemberProcess first = cluster.member(0);
       MemberProcess second = cluster.member(1);
       double before = MetricsPage.value(first, CLUSTER_VERSION);

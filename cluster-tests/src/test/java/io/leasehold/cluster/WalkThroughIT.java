@@ -6,6 +6,7 @@ import io.leasehold.api.mvccpb.Event;
 import io.leasehold.api.mvccpb.KeyValue;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
+import io.leasehold.harness.Etcdctl;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.OnEachServer;

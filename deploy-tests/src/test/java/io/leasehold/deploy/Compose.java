@@ -1,8 +1,8 @@
 package io.leasehold.deploy;
 
 import com.github.dockerjava.api.exception.NotFoundException;
-import io.leasehold.cluster.Programs;
 import io.leasehold.harness.Conditions;
+import io.leasehold.harness.OptionalPrograms;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -51,10 +51,10 @@ final class Compose implements AutoCloseable {
 
   /** Skips the test, and says why, without an engine, compose and the image. */
   static void assumeUsable() {
-    Programs.assume(
+    OptionalPrograms.assume(
         DockerClientFactory.instance().isDockerAvailable(), "no container engine can be reached");
-    Programs.assume(isInstalled(), "neither docker compose nor docker-compose is there");
-    Programs.assume(hasImage(), "no image " + IMAGE + "; build it with make image");
+    OptionalPrograms.assume(isInstalled(), "neither docker compose nor docker-compose is there");
+    OptionalPrograms.assume(hasImage(), "no image " + IMAGE + "; build it with make image");
   }
 
   private static boolean hasImage() {
@@ -66,7 +66,7 @@ final class Compose implements AutoCloseable {
   }
 
   static boolean isInstalled() {
-    return isPlugin() || Programs.isInstalled("docker-compose", "version");
+    return isPlugin() || OptionalPrograms.isInstalled("docker-compose", "version");
   }
 
   /** Returns the words that compose is called with: of the newer one, when it is there. */
@@ -75,7 +75,7 @@ final class Compose implements AutoCloseable {
   }
 
   private static boolean isPlugin() {
-    return Programs.isInstalled("docker", "compose", "version");
+    return OptionalPrograms.isInstalled("docker", "compose", "version");
   }
 
   List<ComposeMember> members() {

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.github.dockerjava.api.command.CreateContainerResponse;
 import com.github.dockerjava.api.model.HostConfig;
 import io.leasehold.api.mvccpb.KeyValue;
-import io.leasehold.cluster.Grants;
-import io.leasehold.cluster.RenewalLoad;
+import io.leasehold.harness.BulkGrants;
 import io.leasehold.harness.Conditions;
+import io.leasehold.harness.RenewalLoad;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -337,7 +337,7 @@ final class ContainersIT {
   /** Returns a load of leases that are all being renewed already. */
   private static RenewalLoad load(List<ComposeMember> through) {
     RenewalLoad load = new RenewalLoad(through, TTL, INTERVAL);
-    List<Long> leases = Grants.many(through, LEASES, TTL.toSeconds(), 32, load::add);
+    List<Long> leases = BulkGrants.many(through, LEASES, TTL.toSeconds(), 32, load::add);
     assertThat(leases).hasSize(LEASES);
     awaitAnswers(load, 2L * LEASES);
     load.resetFigures();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.leasehold.cluster.Programs;
+import io.leasehold.harness.OptionalPrograms;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -35,8 +35,8 @@ final class DeploymentFilesTest {
         .forEach(match -> tested.add(match.group(1)));
     assertThat(tested).isEqualTo(alerts());
 
-    Programs.assume(
-        Programs.isInstalled("promtool", "--version"),
+    OptionalPrograms.assume(
+        OptionalPrograms.isInstalled("promtool", "--version"),
         "no promtool (Debian: apt install prometheus) to run the alerts' tests with");
     assertThat(output("deploy/prometheus", "promtool", "test", "rules", "alerts.test.yml"))
         .contains("SUCCESS");
@@ -63,7 +63,7 @@ final class DeploymentFilesTest {
 
   @Test
   void composeTakesBothFilesAndEachMemberKnowsAllOthers() throws Exception {
-    Programs.assume(
+    OptionalPrograms.assume(
         Compose.isInstalled(), "neither docker compose nor docker-compose to read the files with");
     assertCluster("docker-compose.yml", 3);
     assertCluster("deploy/docker-compose.5.yml", 5);
@@ -71,7 +71,7 @@ final class DeploymentFilesTest {
 
   @Test
   void composesSecuredMembersSpeakTlsAloneEachWithACertificateOfItsOwn() throws Exception {
-    Programs.assume(
+    OptionalPrograms.assume(
         Compose.isInstalled(), "neither docker compose nor docker-compose to read the file with");
     JsonNode services = services("docker-compose.yml", "tls");
     String issued = services.path("certificates").path("command").toString();
@@ -129,8 +129,8 @@ final class DeploymentFilesTest {
 
   @Test
   void systemdFindsNothingWrongWithTheUnit(@TempDir Path directory) throws Exception {
-    Programs.assume(
-        Programs.isInstalled("systemd-analyze", "--version"), "no systemd-analyze to ask");
+    OptionalPrograms.assume(
+        OptionalPrograms.isInstalled("systemd-analyze", "--version"), "no systemd-analyze to ask");
     // It looks for the program that the unit starts, which is here as well.
     Path unit = directory.resolve("leasehold.service");
     Files.writeString(
@@ -142,7 +142,7 @@ final class DeploymentFilesTest {
 
   @Test
   void packagesHaveAComposeFileOfTheirOwn() throws Exception {
-    Programs.assume(
+    OptionalPrograms.assume(
         Compose.isInstalled(), "neither docker compose nor docker-compose to read the file with");
     List<String> command = new ArrayList<>(Compose.command());
     command.addAll(List.of("-f", "deploy/package/compose.yaml", "config"));

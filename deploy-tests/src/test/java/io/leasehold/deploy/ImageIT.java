@@ -2,7 +2,7 @@ package io.leasehold.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.cluster.Programs;
+import io.leasehold.harness.OptionalPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,9 +31,9 @@ final class ImageIT {
 
   @Test
   void aMemberServesFromTheImageAndIsHealthy() throws Exception {
-    Programs.assume(
+    OptionalPrograms.assume(
         "root".equals(System.getProperty("user.name"))
-            && Programs.isInstalled("buildah", "--version"),
+            && OptionalPrograms.isInstalled("buildah", "--version"),
         "running an image without an engine takes root and buildah (Debian: apt install buildah)");
     Packages.assume(Packages.image());
     // buildah reads the archive uncompressed.

@@ -1,6 +1,6 @@
 package io.leasehold.deploy;
 
-import io.leasehold.cluster.Programs;
+import io.leasehold.harness.OptionalPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,15 +22,15 @@ final class Machines implements AutoCloseable {
 
   /** Skips the test, and says why, where there can be no such machines. */
   static void assumeUsable() {
-    Programs.assume("root".equals(System.getProperty("user.name")), "machines take root");
+    OptionalPrograms.assume("root".equals(System.getProperty("user.name")), "machines take root");
     for (List<String> program :
         List.of(
             List.of("debootstrap", "--version"),
             List.of("systemd-nspawn", "--version"),
             List.of("ip", "-V"),
             List.of("nsenter", "--version"))) {
-      Programs.assume(
-          Programs.isInstalled(program.get(0), program.get(1)),
+      OptionalPrograms.assume(
+          OptionalPrograms.isInstalled(program.get(0), program.get(1)),
           "no " + program.get(0) + " (Debian: debootstrap, systemd-container, iproute2)");
     }
   }

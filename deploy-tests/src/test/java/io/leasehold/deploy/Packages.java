@@ -1,6 +1,6 @@
 package io.leasehold.deploy;
 
-import io.leasehold.cluster.Programs;
+import io.leasehold.harness.OptionalPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ final class Packages {
 
   /** Skips the test, and says why, unless the package is there. */
   static void assume(Path file) {
-    Programs.assume(Files.exists(file), "no " + file + "; build it with make dist");
+    OptionalPrograms.assume(Files.exists(file), "no " + file + "; build it with make dist");
   }
 
   /** Returns the lines of the code in docs/deployment.md that contains a text. */

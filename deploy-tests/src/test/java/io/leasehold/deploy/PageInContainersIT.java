@@ -2,7 +2,7 @@ package io.leasehold.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.cluster.Programs;
+import io.leasehold.harness.OptionalPrograms;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,10 +31,11 @@ final class PageInContainersIT {
 
   @Test
   void threeMembersServeAfterTheLinesOfThePage() throws Exception {
-    Programs.assume(
+    OptionalPrograms.assume(
         DockerClientFactory.instance().isDockerAvailable(), "no container engine can be reached");
-    Programs.assume(
-        Programs.isInstalled("docker", "compose", "version"), "docker has no compose plugin");
+    OptionalPrograms.assume(
+        OptionalPrograms.isInstalled("docker", "compose", "version"),
+        "docker has no compose plugin");
     Packages.assume(Packages.archive());
     Packages.assume(Packages.image());
     for (Path file : List.of(Packages.archive(), Packages.image())) {

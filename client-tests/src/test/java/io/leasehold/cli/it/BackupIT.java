@@ -7,11 +7,11 @@ import io.leasehold.client.KeyRange;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.Session;
-import io.leasehold.cluster.Programs;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.harness.Server;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -162,8 +162,9 @@ final class BackupIT {
   @Test
   @Tag("long")
   void etcdStateIsImportedAndExported() {
-    Programs.assume(
-        Programs.isInstalled("etcd", "--version") && Programs.isInstalled("etcdutl", "version"),
+    OptionalPrograms.assume(
+        OptionalPrograms.isInstalled("etcd", "--version")
+            && OptionalPrograms.isInstalled("etcdutl", "version"),
         "etcd 3.5 or newer is not installed");
     Path fromEtcd = home.resolve("etcd.db");
     Path fromUs = home.resolve("leasehold.db");
@@ -193,7 +194,7 @@ final class BackupIT {
       output(member.endpoint(), "--user", "root:secret", "snapshot", "save", fromUs.toString());
       theirs.kill();
       theirs.wipe();
-      assertThat(Programs.isInstalled("etcdutl", restore(theirs, fromUs))).isTrue();
+      assertThat(OptionalPrograms.isInstalled("etcdutl", restore(theirs, fromUs))).isTrue();
       theirs.start();
       try (LeaseClient client =
           LeaseClient.builder(theirs.endpoint()).user("root", "secret").build()) {

@@ -3,7 +3,7 @@ package io.leasehold.cli.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.cli.it.Tool.Result;
-import io.leasehold.cluster.Etcdctl;
+import io.leasehold.harness.Etcdctl;
 import io.leasehold.harness.OnEachServer;
 import java.util.ArrayList;
 import java.util.List;

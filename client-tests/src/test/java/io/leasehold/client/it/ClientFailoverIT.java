@@ -15,9 +15,9 @@ import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LeaseState;
 import io.leasehold.client.LossReason;
 import io.leasehold.client.Session;
-import io.leasehold.cluster.Programs;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.harness.Server;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,7 +76,7 @@ final class ClientFailoverIT extends WithClient {
   @Test
   @Tag("long")
   void aFrozenMemberCostsNoLease() {
-    Programs.assume(
+    OptionalPrograms.assume(
         server == Server.LEASEHOLD, "etcd's leader ends leases that others renewed while it stood");
     List<LeaseEvent> events = new CopyOnWriteArrayList<>();
     List<KeptLease> kept = new ArrayList<>();

@@ -6,11 +6,11 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.leasehold.cli.it.Tool;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Session;
-import io.leasehold.cluster.Programs;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.harness.Server;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -104,7 +104,7 @@ final class WhyIT {
   @Test
   @SuppressWarnings("try") // one of the holders ends before the others
   void theCauseOfEachLossIsNamedThroughTwoLeaderChanges() throws Exception {
-    Programs.assume(Epoll.isAvailable(), "only Linux can cut a connection for this test");
+    OptionalPrograms.assume(Epoll.isAvailable(), "only Linux can cut a connection for this test");
     try (LeaseClient client = LeaseClient.builder(cluster.endpoints()).name("heir-of-all").build();
         Session heir = client.openSession(Duration.ofSeconds(20));
         NetworkLink link = new NetworkLink(cluster.leader().clientPort());

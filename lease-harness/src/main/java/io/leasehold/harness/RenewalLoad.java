@@ -1,13 +1,9 @@
-package io.leasehold.cluster;
-
-import static org.assertj.core.api.Assertions.assertThat;
+package io.leasehold.harness;
 
 import io.grpc.stub.StreamObserver;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveResponse;
-import io.leasehold.harness.Conditions;
-import io.leasehold.harness.Reachable;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -223,7 +219,9 @@ public final class RenewalLoad implements AutoCloseable {
         more + " more renewals, or an end",
         Duration.ofMinutes(2),
         () -> answers() >= target || !ended().isEmpty());
-    assertThat(ended()).isEmpty();
+    if (!ended().isEmpty()) {
+      throw new AssertionError("renewed leases have ended: " + ended());
+    }
   }
 
   /** Forgets pauses and latencies so far. */
@@ -242,12 +240,12 @@ public final class RenewalLoad implements AutoCloseable {
   }
 
   /** Returns how long no renewal was acknowledged, pauses of less than half a second left out. */
-  synchronized double pausedSeconds() {
+  public synchronized double pausedSeconds() {
     return pausedNanos / 1e9;
   }
 
   /** Returns the longest time between two answers for one lease; the interval included. */
-  synchronized long longestLeaseGapMillis() {
+  public synchronized long longestLeaseGapMillis() {
     return TimeUnit.NANOSECONDS.toMillis(longestLeaseGapNanos);
   }
 

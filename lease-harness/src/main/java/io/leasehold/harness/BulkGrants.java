@@ -1,11 +1,10 @@
-package io.leasehold.cluster;
+package io.leasehold.harness;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.api.etcdserverpb.LeaseGrantResponse;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
-import io.leasehold.harness.Reachable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,17 +24,17 @@ import org.jspecify.annotations.Nullable;
  * Grants many leases with many requests in flight. Their IDs are chosen here, so that a grant with
  * an unknown outcome, such as one during a change of leaders, is safe to retry.
  */
-public final class Grants {
+public final class BulkGrants {
   private static final Duration MAX = Duration.ofMinutes(10);
   private static final Duration ATTEMPT_MAX = Duration.ofSeconds(30);
   private static final Duration UNSERVED_MAX = Duration.ofSeconds(60);
   private static final Executor AFTER_A_PAUSE =
       CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 
-  private Grants() {}
+  private BulkGrants() {}
 
   /** Returns the IDs of {@code count} leases granted through the members in turn. */
-  static List<Long> many(
+  public static List<Long> many(
       List<? extends Reachable> through, int count, long ttlSeconds, int inFlightMax) {
     return many(through, count, ttlSeconds, inFlightMax, id -> {});
   }
@@ -65,7 +64,7 @@ public final class Grants {
    * @param ttlSeconds evaluated for each grant as it is sent
    * @param granted called for each lease as soon as its grant is acknowledged, on any thread
    */
-  static List<Long> many(
+  public static List<Long> many(
       List<? extends Reachable> through,
       int count,
       LongSupplier ttlSeconds,
@@ -101,7 +100,7 @@ public final class Grants {
     return new ArrayList<>(ids);
   }
 
-  /** One lease, asked for until it is granted or has been refused. */
+  /** Retries one grant until it succeeds or is refused. */
   private static final class Grant implements StreamObserver<LeaseGrantResponse> {
     private final LeaseGrpc.LeaseStub stub;
     private final long id;
@@ -151,7 +150,7 @@ public final class Grants {
           status.getCode() == Status.Code.UNAVAILABLE
               || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
       if (asked && exists) {
-        // The attempt before, whose answer was lost.
+        // An earlier attempt succeeded, but its answer was lost.
         granted.accept(LeaseGrantResponse.newBuilder().setID(id).setTTL(askedTtlSeconds).build());
         done.run();
       } else if (mayServeLater && System.nanoTime() - giveUpNanos < 0) {

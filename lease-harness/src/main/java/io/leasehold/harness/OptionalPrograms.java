@@ -1,16 +1,15 @@
-package io.leasehold.cluster;
+package io.leasehold.harness;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.leasehold.harness.HostPrograms;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds optional programs on this machine. */
-public final class Programs {
-  private Programs() {}
+/** Skips tests that need a program which is not installed. */
+public final class OptionalPrograms {
+  private OptionalPrograms() {}
 
-  /** Returns whether a program ends well with the given arguments. */
+  /** Returns whether a program succeeds with the given arguments. */
   public static boolean isInstalled(String program, String... arguments) {
     List<String> command = new ArrayList<>(List.of(program));
     command.addAll(List.of(arguments));
