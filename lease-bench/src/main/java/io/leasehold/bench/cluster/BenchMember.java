@@ -142,7 +142,7 @@ public final class BenchMember implements AutoCloseable {
 
   /** Returns whether this is a Leasehold member, with Leasehold's metrics. */
   public boolean isLeasehold() {
-    return target == BenchTarget.LEASEHOLD;
+    return target == BenchTarget.LEASEHOLD || target == BenchTarget.FORMER;
   }
 
   /** Returns one of its metrics; throws when it is not ours. */

@@ -1,11 +1,15 @@
 package io.leasehold.bench.cluster;
 
+import io.leasehold.harness.Distribution;
 import io.leasehold.harness.Server;
+import java.nio.file.Files;
 import java.util.Locale;
 
 /** Selects the server program to benchmark. */
 public enum BenchTarget {
   LEASEHOLD(Server.LEASEHOLD, "leasehold_engine_snapshots_saved"),
+  /** The earlier release that {@code scripts/former-release} has built. */
+  FORMER(Server.FORMER, "leasehold_engine_snapshots_saved"),
   /** Debian's {@code etcd-server}. */
   ETCD(Server.ETCD, "etcd_debugging_snap_save_total_duration_seconds_count");
 
@@ -28,7 +32,10 @@ public enum BenchTarget {
 
   /** Throws when it is not installed. */
   void check() {
-    if (!Server.present().contains(server)) {
+    if (this == FORMER && !Files.isDirectory(Distribution.FORMER)) {
+      throw new BenchException("no earlier release is built; run scripts/former-release COMMIT");
+    }
+    if (this == ETCD && !Server.present().contains(server)) {
       throw new BenchException(label() + " is not installed (Debian package etcd-server)");
     }
   }

@@ -153,12 +153,23 @@ public final class BenchCommands {
     }
   }
 
-  @Command(description = "measure Leasehold and etcd in turn, and print how they compare")
-  int compare(@Mixin RunOptions options) throws InterruptedException {
+  @Command(description = "measure Leasehold and another server in turn, and compare them")
+  int compare(
+      @Mixin RunOptions options,
+      @Option(
+              names = "--against",
+              paramLabel = "etcd|former",
+              defaultValue = "etcd",
+              description =
+                  "former: the release that scripts/former-release has built; default etcd")
+          BenchTarget second)
+      throws InterruptedException {
     List<Scenario> scenarios = options.scenarios(Scenarios.simple());
     int rounds = requireNonNullElse(options.rounds, COMPARE_ROUNDS);
     BenchTarget first = BenchTarget.LEASEHOLD;
-    BenchTarget second = BenchTarget.ETCD;
+    if (second == first) {
+      throw new BenchException("--against: choose etcd or former");
+    }
     ResultComparison comparison = new ResultComparison(first.label(), second.label());
     int failures = 0;
     for (int round = 1; round <= rounds; round++) {

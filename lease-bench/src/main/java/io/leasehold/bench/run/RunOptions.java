@@ -21,7 +21,7 @@ final class RunOptions {
 
   @Option(
       names = "--target",
-      paramLabel = "leasehold|etcd",
+      paramLabel = "leasehold|former|etcd",
       description = "what run starts; default leasehold")
   BenchTarget target = BenchTarget.LEASEHOLD;
 

@@ -10,7 +10,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class BenchCommandsTest {
   @ParameterizedTest
-  @CsvSource({"list, 0, grant-256", "measure, 2, no command measure", "run --fast, 1, ''"})
+  @CsvSource({
+    "list, 0, grant-256",
+    "measure, 2, no command measure",
+    "run --fast, 1, ''",
+    "compare --against leasehold, 1, ''"
+  })
   void commandsPrintAndExit(String words, int exitCode, String text) {
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
     BenchCommands commands = new BenchCommands(new PrintStream(printed, true, UTF_8), false);
