@@ -1,7 +1,7 @@
 package io.leasehold.client;
 
 import io.leasehold.client.internal.ClientContext;
-import io.leasehold.client.internal.grpc.CallResults;
+import io.leasehold.client.internal.grpc.CallFutures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,7 @@ final class ClusterSessions {
    */
   Session of(String name) {
     ClientContext cluster = main.core().at(Bytes.of(name + "/"));
-    return cluster.equals(main.core()) ? main : CallResults.await(at(cluster));
+    return cluster.equals(main.core()) ? main : CallFutures.await(at(cluster));
   }
 
   /** Returns the ID of the session's lease in a cluster, which is granted if there is none. */

@@ -7,7 +7,7 @@ import io.leasehold.raft.Environment;
 import io.leasehold.raft.Replica;
 import io.leasehold.server.admin.MemberGauges;
 import io.leasehold.server.auth.Caller;
-import io.leasehold.server.backup.Backups;
+import io.leasehold.server.backup.BackupSender;
 import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.call.RequireLeader;
 import io.leasehold.server.call.ResponseHeaders;
@@ -85,7 +85,7 @@ final class ClientServices {
   private final WatchHub watchHub;
   private final SpaceQuota quota;
   private final HistoryGrowth historyGrowth = new HistoryGrowth();
-  private final Backups backups;
+  private final BackupSender backups;
   private final ClientProbers connections;
   private final LastRenewals lastRenewals;
   private final KeepAliveContext keepAlives;
@@ -147,7 +147,7 @@ final class ClientServices {
             router,
             threads.spaceQuota);
     this.backups =
-        new Backups(
+        new BackupSender(
             replica,
             router,
             environment.clock(),

@@ -22,7 +22,8 @@ public final class SilentMembers {
 
   private SilentMembers() {}
 
-  public static Verdict judge(List<MemberEnd> ends, History history, RunParameters parameters) {
+  public static Verdict judge(
+      List<UnexpectedExit> ends, History history, RunParameters parameters) {
     Findings findings = new Findings(PROPERTY);
     long stopped = 0;
     for (FaultWindow fault : history.faults()) {
@@ -45,7 +46,7 @@ public final class SilentMembers {
     return findings.verdict();
   }
 
-  private static boolean isDuring(FaultWindow fault, String member, MemberEnd end) {
+  private static boolean isDuring(FaultWindow fault, String member, UnexpectedExit end) {
     return end.member().equals(member)
         && end.atNanos() >= fault.fromNanos()
         && end.atNanos() <= fault.toNanos();

@@ -23,10 +23,10 @@ public final class UnexpectedEnds {
 
   private UnexpectedEnds() {}
 
-  public static Verdict judge(List<MemberEnd> ends, History history) {
+  public static Verdict judge(List<UnexpectedExit> ends, History history) {
     Findings findings = new Findings(PROPERTY);
     long excused = 0;
-    for (MemberEnd end : ends) {
+    for (UnexpectedExit end : ends) {
       if (history.faults().stream().anyMatch(fault -> excuses(fault, end))) {
         excused++;
       } else {
@@ -39,7 +39,7 @@ public final class UnexpectedEnds {
     return findings.verdict();
   }
 
-  private static boolean excuses(FaultWindow fault, MemberEnd end) {
+  private static boolean excuses(FaultWindow fault, UnexpectedExit end) {
     return EXCUSES.stream().anyMatch(fault.kind()::startsWith)
         && Arrays.asList(fault.target().split(",", -1)).contains(end.member())
         && fault.overlaps(end.atNanos() - AFTERMATH_NANOS, end.atNanos());

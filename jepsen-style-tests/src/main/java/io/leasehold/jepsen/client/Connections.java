@@ -13,9 +13,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a fault run's client connections: one per member, plus one for slowly read streams.
- * Connections never retry and fail fast while the member is down, so each request's outcome is
- * known exactly. Thread-safe.
+ * Keeps two client connections to each member in a fault run: one for calls, and one for slowly
+ * read streams. Connections never retry and fail fast while the member is down, so each request's
+ * outcome is known exactly. Thread-safe.
  */
 public final class Connections implements AutoCloseable {
   private static final int ANSWER_BYTES_MAX = 1 << 28;

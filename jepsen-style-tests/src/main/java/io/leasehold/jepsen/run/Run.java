@@ -1,11 +1,11 @@
 package io.leasehold.jepsen.run;
 
 import io.leasehold.jepsen.check.Judge;
-import io.leasehold.jepsen.check.MemberEnd;
 import io.leasehold.jepsen.check.MemberLogs;
 import io.leasehold.jepsen.check.RunParameters;
 import io.leasehold.jepsen.check.SilentMembers;
 import io.leasehold.jepsen.check.UnexpectedEnds;
+import io.leasehold.jepsen.check.UnexpectedExit;
 import io.leasehold.jepsen.check.Verdict;
 import io.leasehold.jepsen.check.Verdicts;
 import io.leasehold.jepsen.client.Connections;
@@ -100,7 +100,7 @@ final class Run {
    * @param complaints fault injection errors
    * @param ends unexpected member exits
    */
-  private record RunNotes(List<String> complaints, List<MemberEnd> ends) {}
+  private record RunNotes(List<String> complaints, List<UnexpectedExit> ends) {}
 
   RunResult execute() throws IOException {
     Files.createDirectories(directory);
@@ -191,9 +191,9 @@ final class Run {
   @SuppressWarnings("try") // the stall detector only has to run
   private RunNotes record(FaultCluster cluster, Duration start) throws IOException {
     RunClock clock = new RunClock();
-    List<MemberEnd> ends = new CopyOnWriteArrayList<>();
+    List<UnexpectedExit> ends = new CopyOnWriteArrayList<>();
     cluster.onUnexpectedEnd(
-        (member, exitCode) -> ends.add(new MemberEnd(member, exitCode, clock.nowNanos())));
+        (member, exitCode) -> ends.add(new UnexpectedExit(member, exitCode, clock.nowNanos())));
     boolean isOurs = plan.order().target() == ServerProgram.LEASEHOLD;
     MemberReading reading =
         isOurs ? MemberReading.ofLeasehold(cluster, clock) : MemberReading.plain(cluster, clock);

@@ -23,9 +23,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Starts and stops a workload's clients, and records their operations in the history. Starts and
- * stops clients and lease keepers, and tracks what must outlive the run. Thread-safe, except that a
- * single thread starts and closes it.
+ * Starts and stops a workload's clients, and records their operations in the history. Also runs
+ * lease keepers, and tracks the leases that must outlive the run. Thread-safe, except that a single
+ * thread starts and closes it.
  */
 public final class WorkloadContext implements AutoCloseable {
   /** The TTL of unrenewed leases that must still exist at the end. */

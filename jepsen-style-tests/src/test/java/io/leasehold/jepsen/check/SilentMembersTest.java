@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the L5 checker with members that have ten seconds to recover after a fault. */
 class SilentMembersTest {
-  private static Verdict judge(List<MemberEnd> ends, Entry... entries) {
+  private static Verdict judge(List<UnexpectedExit> ends, Entry... entries) {
     return SilentMembers.judge(ends, History.of(entries), RunParameters.defaults());
   }
 
@@ -25,8 +25,8 @@ class SilentMembersTest {
     return new MemberState(member, nanos(atMillis), 1, false, index, index, -1, "");
   }
 
-  private static MemberEnd end(String member, long atMillis) {
-    return new MemberEnd(member, 1, nanos(atMillis));
+  private static UnexpectedExit end(String member, long atMillis) {
+    return new UnexpectedExit(member, 1, nanos(atMillis));
   }
 
   @Test

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class UnexpectedEndsTest {
   private static Ruling judge(long endSeconds, FaultWindow... faults) {
-    MemberEnd end = new MemberEnd("n2", 1, TimeUnit.SECONDS.toNanos(endSeconds));
+    UnexpectedExit end = new UnexpectedExit("n2", 1, TimeUnit.SECONDS.toNanos(endSeconds));
     return UnexpectedEnds.judge(List.of(end), new History(List.of(faults))).ruling();
   }
 

@@ -10,7 +10,7 @@ import io.leasehold.client.Operation.Read;
 import io.leasehold.client.OperationResult.Found;
 import io.leasehold.client.Txn;
 import io.leasehold.client.TxnResult;
-import io.leasehold.client.internal.grpc.CallResults;
+import io.leasehold.client.internal.grpc.CallFutures;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +74,7 @@ final class MultiClusterKeys implements KeyValue {
   /** Sends a request once its arguments are resolved. */
   private <P, A> CompletableFuture<A> then(
       CompletableFuture<P> prepared, Function<P, CompletableFuture<A>> request) {
-    return CallResults.on(clusters.main().callbacks(), prepared.thenCompose(request));
+    return CallFutures.on(clusters.main().callbacks(), prepared.thenCompose(request));
   }
 
   @Override
@@ -106,7 +106,7 @@ final class MultiClusterKeys implements KeyValue {
   @Override
   public long put(Bytes key, Bytes value, long leaseId) {
     ClientCore cluster = clusters.of(key);
-    return cluster.keys().put(key, value, CallResults.await(leaseAt(cluster, leaseId)));
+    return cluster.keys().put(key, value, CallFutures.await(leaseAt(cluster, leaseId)));
   }
 
   @Override
@@ -128,6 +128,6 @@ final class MultiClusterKeys implements KeyValue {
   @Override
   public TxnResult commit(Txn txn) {
     ClientCore cluster = clusters.of(txn);
-    return cluster.keys().commit(CallResults.await(leasedAt(cluster, txn)));
+    return cluster.keys().commit(CallFutures.await(leasedAt(cluster, txn)));
   }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds users, roles, limits and whether permissions are checked, as of one position in the log.
  *
- * <p>Immutable: {@link AuthChanges} derives new states from it. Any thread.
+ * <p>Immutable: {@link AuthChangeApplier} derives new states from it. Any thread.
  */
 public final class AuthState {
   /** The state of a cluster before any change. */

@@ -2,7 +2,7 @@ package io.leasehold.core.state;
 
 import io.leasehold.core.auth.AccessRules;
 import io.leasehold.core.auth.AuthChange;
-import io.leasehold.core.auth.AuthChanges;
+import io.leasehold.core.auth.AuthChangeApplier;
 import io.leasehold.core.auth.AuthMode;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.auth.DenialReason;
@@ -89,7 +89,7 @@ final class AccessControl implements AccessRules.Leases {
   }
 
   Outcome change(AuthChange change) {
-    AuthChanges.Applied applied = AuthChanges.apply(auth, change);
+    AuthChangeApplier.Applied applied = AuthChangeApplier.apply(auth, change);
     if (applied.state() != auth) {
       store.putAuth(auth, applied.state());
       auth = applied.state();

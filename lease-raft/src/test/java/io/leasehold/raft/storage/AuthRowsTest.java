@@ -3,7 +3,7 @@ package io.leasehold.raft.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.auth.AuthChange;
-import io.leasehold.core.auth.AuthChanges;
+import io.leasehold.core.auth.AuthChangeApplier;
 import io.leasehold.core.auth.AuthMode;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.auth.Limit;
@@ -51,7 +51,7 @@ final class AuthRowsTest {
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("state"))) {
       assertThat(store.auth()).isSameAs(AuthState.INITIAL);
       for (AuthChange change : changes) {
-        AuthState next = AuthChanges.apply(state, change).state();
+        AuthState next = AuthChangeApplier.apply(state, change).state();
         store.putAuth(state, next);
         state = next;
       }

@@ -31,7 +31,7 @@ import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.core.state.StateStoreException;
 import io.leasehold.raft.Replica;
 import io.leasehold.server.auth.Caller;
-import io.leasehold.server.backup.Backups;
+import io.leasehold.server.backup.BackupSender;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.call.UnaryAnswer;
@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serves etcd's Maintenance service, but refuses downgrades. Runs on event loops; slow work runs on
- * the threads of {@link KeyReads} and {@link Backups}, and on the executor.
+ * the threads of {@link KeyReads} and {@link BackupSender}, and on the executor.
  */
 public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
   /** The engine's statistic for live data on disk, excluding deleted data. */
@@ -69,7 +69,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
   private final SpaceQuota quota;
   private final MoveLeaderHandler transfers;
   private final Executor defragmentations;
-  private final Backups backups;
+  private final BackupSender backups;
   private final ResponseHeaders headers;
   private final ToLongFunction<String> memberIds;
   private final BooleanSupplier isLearner;
@@ -86,7 +86,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
       SpaceQuota quota,
       MoveLeaderHandler transfers,
       Executor defragmentations,
-      Backups backups,
+      BackupSender backups,
       ResponseHeaders headers,
       ToLongFunction<String> memberIds,
       BooleanSupplier isLearner) {

@@ -35,7 +35,7 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
   private final Executor answerExecutor;
   private final Executor listExecutor;
   private final ForwardObserver observer;
-  private final ForwardedCommands commands = new ForwardedCommands();
+  private final CommandDeduplicator commands = new CommandDeduplicator();
 
   /**
    * @param leaseClock measures lease lifetimes

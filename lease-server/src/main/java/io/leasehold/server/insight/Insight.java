@@ -61,7 +61,7 @@ public final class Insight {
   private final DiagnosticsCollector examiner;
   private final RecentEventBuffer journal;
   private final EventStreams streams;
-  private final Overview overview;
+  private final OverviewCollector overview;
   private final EndedLeaseCounter recentEnds;
   private final Consumer<EntryEvents> counter;
 
@@ -102,7 +102,7 @@ public final class Insight {
     this.examiner = new DiagnosticsCollector(name, facts, peers, thread);
     this.journal = new RecentEventBuffer(replica.status().appliedIndex());
     this.streams = new EventStreams(new EventFeed(replica, journal), soonest);
-    this.overview = new Overview(name, facts, peers, access);
+    this.overview = new OverviewCollector(name, facts, peers, access);
     this.recentEnds = new EndedLeaseCounter(facts.wallClock());
   }
 

@@ -12,7 +12,7 @@ import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.leasehold.core.auth.AuthChange;
-import io.leasehold.core.auth.AuthChanges;
+import io.leasehold.core.auth.AuthChangeApplier;
 import io.leasehold.core.auth.AuthMode;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.key.ByteArray;
@@ -43,7 +43,7 @@ final class TokensTest {
           new AuthChange.GrantRole("root", "root"),
           new AuthChange.Enable(AuthMode.ON, ByteArray.utf8(secret))
         }) {
-      state = AuthChanges.apply(state, change).state();
+      state = AuthChangeApplier.apply(state, change).state();
     }
     return state;
   }

@@ -163,7 +163,7 @@ final class CommandsAppliedOnceTest {
   private final class Member {
     private final PendingCommands pending;
     private final RequestRouter router;
-    private final ForwardedCommands forwarded = new ForwardedCommands();
+    private final CommandDeduplicator forwarded = new CommandDeduplicator();
     private final LocalLeader toOthers;
 
     Member(String name) {

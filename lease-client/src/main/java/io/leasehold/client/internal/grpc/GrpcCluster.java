@@ -137,41 +137,41 @@ public final class GrpcCluster implements Cluster {
 
   @Override
   public CompletableFuture<List<ClusterMember>> membersAsync() {
-    return CallResults.on(callbacks, listed());
+    return CallFutures.on(callbacks, listed());
   }
 
   @Override
   public List<ClusterMember> members() {
-    return CallResults.await(listed());
+    return CallFutures.await(listed());
   }
 
   @Override
   public CompletableFuture<Optional<ClusterMember>> leaderAsync() {
-    return CallResults.on(callbacks, found());
+    return CallFutures.on(callbacks, found());
   }
 
   @Override
   public Optional<ClusterMember> leader() {
-    return CallResults.await(found());
+    return CallFutures.await(found());
   }
 
   @Override
   public CompletableFuture<List<EndpointReport>> reportsAsync() {
-    return CallResults.on(callbacks, reported());
+    return CallFutures.on(callbacks, reported());
   }
 
   @Override
   public List<EndpointReport> reports() {
-    return CallResults.await(reported());
+    return CallFutures.await(reported());
   }
 
   @Override
   public CompletableFuture<List<ClusterAlarm>> alarmsAsync() {
-    return CallResults.on(callbacks, raised());
+    return CallFutures.on(callbacks, raised());
   }
 
   @Override
   public List<ClusterAlarm> alarms() {
-    return CallResults.await(raised());
+    return CallFutures.await(raised());
   }
 }

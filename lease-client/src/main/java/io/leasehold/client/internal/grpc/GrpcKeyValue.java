@@ -62,51 +62,51 @@ public final class GrpcKeyValue implements DirectKeys {
 
   @Override
   public CompletableFuture<Optional<KeyEntry>> getAsync(Bytes key) {
-    return CallResults.on(callbacks, entry(key));
+    return CallFutures.on(callbacks, entry(key));
   }
 
   @Override
   public Optional<KeyEntry> get(Bytes key) {
-    return CallResults.await(entry(key));
+    return CallFutures.await(entry(key));
   }
 
   @Override
   public CompletableFuture<Found> readAsync(Read read) {
-    return CallResults.on(callbacks, found(read));
+    return CallFutures.on(callbacks, found(read));
   }
 
   @Override
   public Found read(Read read) {
-    return CallResults.await(found(read));
+    return CallFutures.await(found(read));
   }
 
   @Override
   public CompletableFuture<Long> putAsync(Bytes key, Bytes value, long leaseId) {
-    return CallResults.on(callbacks, written(key, value, leaseId));
+    return CallFutures.on(callbacks, written(key, value, leaseId));
   }
 
   @Override
   public long put(Bytes key, Bytes value, long leaseId) {
-    return CallResults.await(written(key, value, leaseId));
+    return CallFutures.await(written(key, value, leaseId));
   }
 
   @Override
   public CompletableFuture<Long> deleteAsync(KeyRange range) {
-    return CallResults.on(callbacks, deleted(range));
+    return CallFutures.on(callbacks, deleted(range));
   }
 
   @Override
   public long delete(KeyRange range) {
-    return CallResults.await(deleted(range));
+    return CallFutures.await(deleted(range));
   }
 
   @Override
   public CompletableFuture<TxnResult> commitAsync(Txn txn) {
-    return CallResults.on(callbacks, committed(txn));
+    return CallFutures.on(callbacks, committed(txn));
   }
 
   @Override
   public TxnResult commit(Txn txn) {
-    return CallResults.await(committed(txn));
+    return CallFutures.await(committed(txn));
   }
 }

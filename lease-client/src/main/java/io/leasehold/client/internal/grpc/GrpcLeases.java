@@ -81,22 +81,22 @@ public final class GrpcLeases implements DirectLeases {
 
   @Override
   public CompletableFuture<GrantedLease> grantAsync(Duration ttl) {
-    return CallResults.on(callbacks, granted(ttl, 0, Repeat.SAFE));
+    return CallFutures.on(callbacks, granted(ttl, 0, Repeat.SAFE));
   }
 
   @Override
   public GrantedLease grant(Duration ttl) {
-    return CallResults.await(granted(ttl, 0, Repeat.SAFE));
+    return CallFutures.await(granted(ttl, 0, Repeat.SAFE));
   }
 
   @Override
   public CompletableFuture<GrantedLease> grantAsync(Duration ttl, long id) {
-    return CallResults.on(callbacks, granted(ttl, requireId(id), Repeat.NEVER));
+    return CallFutures.on(callbacks, granted(ttl, requireId(id), Repeat.NEVER));
   }
 
   @Override
   public GrantedLease grant(Duration ttl, long id) {
-    return CallResults.await(granted(ttl, requireId(id), Repeat.NEVER));
+    return CallFutures.await(granted(ttl, requireId(id), Repeat.NEVER));
   }
 
   @Override
@@ -113,12 +113,12 @@ public final class GrpcLeases implements DirectLeases {
 
   @Override
   public CompletableFuture<Void> revokeAsync(long id) {
-    return CallResults.on(callbacks, revoked(id));
+    return CallFutures.on(callbacks, revoked(id));
   }
 
   @Override
   public void revoke(long id) {
-    Void unused = CallResults.await(revoked(id));
+    Void unused = CallFutures.await(revoked(id));
   }
 
   private CompletableFuture<Optional<io.leasehold.client.LeaseStatus>> status(
@@ -146,12 +146,12 @@ public final class GrpcLeases implements DirectLeases {
   @Override
   public CompletableFuture<Optional<io.leasehold.client.LeaseStatus>> timeToLiveAsync(
       long id, boolean withKeys) {
-    return CallResults.on(callbacks, status(id, withKeys));
+    return CallFutures.on(callbacks, status(id, withKeys));
   }
 
   @Override
   public Optional<io.leasehold.client.LeaseStatus> timeToLive(long id, boolean withKeys) {
-    return CallResults.await(status(id, withKeys));
+    return CallFutures.await(status(id, withKeys));
   }
 
   private CompletableFuture<List<Long>> listed() {
@@ -163,12 +163,12 @@ public final class GrpcLeases implements DirectLeases {
 
   @Override
   public CompletableFuture<List<Long>> listAsync() {
-    return CallResults.on(callbacks, listed());
+    return CallFutures.on(callbacks, listed());
   }
 
   @Override
   public List<Long> list() {
-    return CallResults.await(listed());
+    return CallFutures.await(listed());
   }
 
   private CompletableFuture<GrantedLease> renewed(long id) {
@@ -187,12 +187,12 @@ public final class GrpcLeases implements DirectLeases {
 
   @Override
   public CompletableFuture<GrantedLease> keepAliveOnceAsync(long id) {
-    return CallResults.on(callbacks, renewed(id));
+    return CallFutures.on(callbacks, renewed(id));
   }
 
   @Override
   public GrantedLease keepAliveOnce(long id) {
-    return CallResults.await(renewed(id));
+    return CallFutures.await(renewed(id));
   }
 
   @Override

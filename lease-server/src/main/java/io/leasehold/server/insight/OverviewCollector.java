@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Collects the status of all members into the cluster overview that the console shows. Any thread.
  */
-final class Overview {
+final class OverviewCollector {
   private final String ownName;
   private final MemberDiagnostics own;
   private final PeerFanOut peers;
   private final AccessChecker access;
 
-  Overview(String ownName, MemberDiagnostics own, PeerFanOut peers, AccessChecker access) {
+  OverviewCollector(String ownName, MemberDiagnostics own, PeerFanOut peers, AccessChecker access) {
     this.ownName = ownName;
     this.own = own;
     this.peers = peers;

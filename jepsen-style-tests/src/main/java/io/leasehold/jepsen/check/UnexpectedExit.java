@@ -1,4 +1,4 @@
 package io.leasehold.jepsen.check;
 
 /** Records an unexpected exit of a member process. */
-public record MemberEnd(String member, int exitCode, long atNanos) {}
+public record UnexpectedExit(String member, int exitCode, long atNanos) {}

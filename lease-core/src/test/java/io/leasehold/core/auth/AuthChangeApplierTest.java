@@ -6,7 +6,7 @@ import io.leasehold.core.key.ByteArray;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-final class AuthChangesTest {
+final class AuthChangeApplierTest {
   private static final ByteArray SECRET = ByteArray.utf8("secret");
 
   private AuthState state;
@@ -18,7 +18,7 @@ final class AuthChangesTest {
 
   private AuthResult apply(AuthChange change) {
     AuthState before = state;
-    AuthChanges.Applied applied = AuthChanges.apply(before, change);
+    AuthChangeApplier.Applied applied = AuthChangeApplier.apply(before, change);
     state = applied.state();
     if (applied.result() != AuthResult.DONE) {
       assertThat(state).isSameAs(before);

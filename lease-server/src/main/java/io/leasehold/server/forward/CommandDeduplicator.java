@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Any thread; the lock is never held during outside calls.
  */
-final class ForwardedCommands {
-  private static final Logger LOG = LoggerFactory.getLogger(ForwardedCommands.class);
+final class CommandDeduplicator {
+  private static final Logger LOG = LoggerFactory.getLogger(CommandDeduplicator.class);
 
   /**
    * Maximum sender processes tracked; the most recent are kept. Each member has one; the others

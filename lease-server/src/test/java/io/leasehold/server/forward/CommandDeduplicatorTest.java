@@ -19,10 +19,10 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a leader deduplicates forwarded commands. */
-final class ForwardedCommandsTest {
+final class CommandDeduplicatorTest {
   private static final long TERM = 3;
 
-  private final ForwardedCommands commands = new ForwardedCommands();
+  private final CommandDeduplicator commands = new CommandDeduplicator();
   private final List<Long> appended = new ArrayList<>();
   private final Stream first = new Stream();
   private final Stream second = new Stream();

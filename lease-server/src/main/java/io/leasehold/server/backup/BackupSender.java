@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * Serves etcd's Snapshot call: streams a backup of this member's state to a client, while other
  * requests continue. Owns its threads, one for each backup in progress. Any thread may call.
  */
-public final class Backups implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
+public final class BackupSender implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupSender.class);
 
   /** Maximum concurrent backups, since each copies the state to disk first. */
   private static final int AT_ONCE_MAX = 2;
@@ -38,7 +38,7 @@ public final class Backups implements AutoCloseable {
   private final WallClock wallClock;
   private final ExecutorService threads;
 
-  public Backups(
+  public BackupSender(
       Replica replica,
       RequestRouter router,
       NanoClock clock,

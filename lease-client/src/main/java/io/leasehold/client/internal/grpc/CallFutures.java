@@ -6,9 +6,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 
-/** Delivers call results to callers, by blocking or on an executor. */
-public final class CallResults {
-  private CallResults() {}
+/**
+ * Waits for an RPC's future in the blocking API, or completes it on an executor, where callbacks
+ * may block.
+ */
+public final class CallFutures {
+  private CallFutures() {}
 
   /** Waits for a call, which enforces its own timeout. */
   public static <A> A await(CompletableFuture<A> future) {

@@ -10,8 +10,8 @@ import java.util.TreeSet;
  * Applies changes of users, roles and limits to an {@link AuthState}, by etcd's rules.
  * Deterministic: the same on every member.
  */
-public final class AuthChanges {
-  private AuthChanges() {}
+public final class AuthChangeApplier {
+  private AuthChangeApplier() {}
 
   /** Holds the result of a change: the new state, and the response for the client. */
   public record Applied(AuthState state, AuthResult result) {}
