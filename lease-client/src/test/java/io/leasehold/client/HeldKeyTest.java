@@ -119,7 +119,7 @@ final class HeldKeyTest {
     DistributedLock next = session().lock("l");
     BackgroundCall<Boolean> waiting = BackgroundCall.run(next::lockInterruptibly);
     LockHolder holder = LockHolders.find(cluster, "l").orElseThrow();
-    assertThat(holder.name()).isEqualTo("made up");
+    assertThat(holder.name()).isEqualTo("simulated");
     assertThat(holder.since()).isPresent();
     assertThat(holder.fencingToken()).isEqualTo(lock.fencingToken());
     assertThat(holder.leaseId()).isEqualTo(session.leaseId());

@@ -1,14 +1,9 @@
 package io.leasehold.client;
 
-import io.leasehold.client.Operation.Delete;
 import io.leasehold.client.Operation.Order;
-import io.leasehold.client.Operation.Put;
 import io.leasehold.client.Operation.Read;
-import io.leasehold.client.OperationResult.Deleted;
 import io.leasehold.client.OperationResult.Found;
-import io.leasehold.client.OperationResult.Written;
 import io.leasehold.client.internal.ClientContext;
-import io.leasehold.client.internal.EventQueue;
 import io.leasehold.client.internal.OpenSessions;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
 import io.leasehold.client.internal.keepalive.KeepAliveEngine;
@@ -26,10 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -47,7 +40,7 @@ import java.util.function.Supplier;
  * timers and all leases advance when a test advances time. Uses the production keepalive engine.
  */
 final class SimulatedCluster implements ClientContext, AutoCloseable {
-  /** The kinds of requests in which something can be made to happen. */
+  /** The kinds of requests into which faults can be injected. */
   enum Kind {
     GRANT,
     REVOKE,
@@ -72,60 +65,27 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
     }
   }
 
-  private final class Follower implements Watcher {
-    final KeyRange range;
-    final EventQueue<WatchEvent> events;
-    long next;
-    boolean isClosed;
-
-    Follower(KeyRange range, long next, WatchListener listener, Executor executor) {
-      this.range = range;
-      this.next = next;
-      this.events = new EventQueue<>(executor, listener::on);
-    }
-
-    void tell(WatchEvent event) {
-      owner().execute(() -> events.tell(event));
-    }
-
-    @Override
-    public void close() {
-      synchronized (SimulatedCluster.this) {
-        if (isClosed) {
-          return;
-        }
-        isClosed = true;
-        followers.remove(this);
-      }
-      tell(new WatchEvent.Ended("closed"));
-    }
-  }
-
   private final ExecutorService ownerThread = Executors.newSingleThreadExecutor(daemon("owner"));
   private final ExecutorService callbackThread =
       Executors.newSingleThreadExecutor(daemon("callback"));
-  private final AtomicLong handedOver = new AtomicLong();
+  private final AtomicLong submitted = new AtomicLong();
   private final PriorityQueue<Task> tasks =
       new PriorityQueue<>(
           Comparator.comparingLong((Task task) -> task.atNanos).thenComparingLong(Task::order));
   private volatile long nowNanos = 1_000_000;
   private long order;
 
-  private final TreeMap<Bytes, KeyEntry> entries = new TreeMap<>();
-  private final List<KeyChange> history = new ArrayList<>();
+  private final SimulatedKeySpace keySpace = new SimulatedKeySpace();
+  private final SimulatedWatches watches = new SimulatedWatches(this, keySpace);
   private final Map<Long, ServerLease> serverLeases = new HashMap<>();
-  private final List<Follower> followers = new CopyOnWriteArrayList<>();
   private final Map<Kind, List<Runnable>> before = new EnumMap<>(Kind.class);
   private final Map<Kind, List<Runnable>> after = new EnumMap<>(Kind.class);
   private final Map<Kind, Integer> lostAnswers = new EnumMap<>(Kind.class);
   private final Map<Kind, Integer> refusals = new EnumMap<>(Kind.class);
   private final Map<Kind, Integer> asked = new EnumMap<>(Kind.class);
-  private final List<Runnable> unheard = new ArrayList<>();
-  private long revision = 1;
-  private long compactedAt;
+  private final List<Runnable> unanswered = new ArrayList<>();
   private long lastLease = 0x100;
   private boolean isSilent;
-  private boolean areWatchesStuck;
   private final OpenSessions sessions = new OpenSessions();
   private final Map<String, ClientContext> others = new ConcurrentHashMap<>();
   private volatile Executor leaseEvents = callbacks();
@@ -135,7 +95,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
   private final DeadlineRule rule = new DeadlineRule(0.01);
   private final KeptLeases kept;
   private final KeepAliveEngine engine;
-  private final MadeUpOwner owner = new MadeUpOwner();
+  private final SimulatedOwner owner = new SimulatedOwner();
 
   SimulatedCluster() {
     kept =
@@ -158,7 +118,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
 
   private static java.util.concurrent.ThreadFactory daemon(String name) {
     return task -> {
-      Thread thread = new Thread(task, "made-up-" + name);
+      Thread thread = new Thread(task, "simulated-" + name);
       thread.setDaemon(true);
       return thread;
     };
@@ -192,9 +152,9 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
     tasks.add(new Task(nanos, order++, run));
   }
 
-  // What tests do to it.
+  // Controls for tests.
 
-  /** Lets everything happen that is due within a time, and waits for it. */
+  /** Advances virtual time, and runs all tasks that become due. */
   void pass(Duration time) {
     long end = nowNanos + time.toNanos();
     settle();
@@ -216,7 +176,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
     settle();
   }
 
-  /** Stops the process for a time: nothing of it runs, and afterwards everything at once. */
+  /** Simulates a pause of the client: time advances and leases expire, but no task runs. */
   void pause(Duration time) {
     synchronized (this) {
       nowNanos += time.toNanos();
@@ -230,15 +190,15 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
   void settle() {
     long count;
     do {
-      count = handedOver.get();
+      count = submitted.get();
       for (ExecutorService one : List.of(ownerThread, callbackThread)) {
         try {
           Object unused = one.submit(() -> true).get(REAL_WAIT_MAX.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException | ExecutionException | TimeoutException e) {
-          throw new AssertionError("a thread of the client does not rest", e);
+          throw new AssertionError("a thread of the client does not become idle", e);
         }
       }
-    } while (count != handedOver.get());
+    } while (count != submitted.get());
   }
 
   /** Waits, in real time, for what other threads do. */
@@ -258,12 +218,12 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
     }
   }
 
-  /** Runs something before the next request of a kind is judged. */
+  /** Runs an action before the next request of a kind takes effect. */
   synchronized void before(Kind kind, Runnable action) {
     before.computeIfAbsent(kind, any -> new ArrayList<>()).add(action);
   }
 
-  /** Runs something when the next request of a kind has taken effect, before it is answered. */
+  /** Runs an action when the next request of a kind has taken effect, before it is answered. */
   synchronized void after(Kind kind, Runnable action) {
     after.computeIfAbsent(kind, any -> new ArrayList<>()).add(action);
   }
@@ -288,13 +248,13 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
     isSilent = true;
   }
 
-  /** Answers again, also what was asked meanwhile and not given up. */
+  /** Answers again, including the pending requests that have not timed out. */
   void speak() {
     List<Runnable> late;
     synchronized (this) {
       isSilent = false;
-      late = List.copyOf(unheard);
-      unheard.clear();
+      late = List.copyOf(unanswered);
+      unanswered.clear();
     }
     late.forEach(Runnable::run);
   }
@@ -304,7 +264,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
   }
 
   synchronized Optional<KeyEntry> entry(String key) {
-    return Optional.ofNullable(entries.get(Bytes.of(key)));
+    return keySpace.entry(Bytes.of(key));
   }
 
   /** The keys under a prefix, the oldest first. */
@@ -318,11 +278,11 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
 
   /** Whether a watched key or prefix begins with the given text. */
   synchronized boolean isWatched(Bytes from) {
-    return followers.stream().anyMatch(one -> one.range.from().equals(from));
+    return watches.isWatched(from);
   }
 
   synchronized int watchCount() {
-    return followers.size();
+    return watches.count();
   }
 
   /** Ends a lease, as another client would. */
@@ -336,33 +296,29 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
 
   /** Puts a key, as another client would. */
   synchronized void put(String key, String value) {
-    revision++;
-    write(new Put(Bytes.of(key), Bytes.of(value), 0));
-    publish();
+    keySpace.put(Bytes.of(key), Bytes.of(value));
+    watches.publish();
   }
 
   /** Deletes a key, as another client would. */
   synchronized void delete(String key) {
-    revision++;
-    long unused = remove(KeyRange.of(Bytes.of(key)));
-    publish();
+    keySpace.delete(Bytes.of(key));
+    watches.publish();
   }
 
   /** Suspends the delivery of watch events. */
   synchronized void holdWatches() {
-    areWatchesStuck = true;
+    watches.suspend();
   }
 
   /** Compacts all history away. */
   synchronized void compact() {
-    compactedAt = revision;
-    history.removeIf(change -> change.entry().modRevision() < compactedAt);
+    keySpace.compact();
   }
 
   /** Delivers the missed watch events that are still in the history. */
   synchronized void releaseWatches() {
-    areWatchesStuck = false;
-    publish();
+    watches.resume();
   }
 
   /** Does the first step of closing the client: from then on leases can be revoked alone. */
@@ -375,7 +331,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
   void closeClient() {
     beginToCloseClient();
     isClientClosed = true;
-    followers.forEach(Follower::close);
+    watches.closeAll();
     owner().execute(engine::close);
     settle();
     owner.isClosed = true;
@@ -387,16 +343,16 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
     callbackThread.shutdownNow();
   }
 
-  // What the client sees of it.
+  // The client's view.
 
   /** The owner's thread, with timers of virtual time. */
-  private final class MadeUpOwner implements Owner {
+  private final class SimulatedOwner implements Owner {
     volatile boolean isClosed;
 
     @Override
     public void execute(Runnable task) {
       if (!isClosed) {
-        long unused = handedOver.incrementAndGet();
+        long unused = submitted.incrementAndGet();
         ownerThread.execute(task);
       }
     }
@@ -430,7 +386,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
   @Override
   public Executor callbacks() {
     return task -> {
-      long unused = handedOver.incrementAndGet();
+      long unused = submitted.incrementAndGet();
       callbackThread.execute(task);
     };
   }
@@ -442,7 +398,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
 
   @Override
   public String name() {
-    return "made up";
+    return "simulated";
   }
 
   @Override
@@ -460,7 +416,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
     return isClientClosing;
   }
 
-  /** Has another cluster have the keys that begin with a prefix. */
+  /** Routes the keys under a prefix to another cluster. */
   void split(String prefix, ClientContext other) {
     others.put(prefix, other);
   }
@@ -488,8 +444,8 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
     return kept;
   }
 
-  /** Makes a request: what it does happens at once, unless something is in its way. */
-  private <A> CompletableFuture<A> ask(Kind kind, Supplier<A> effect) {
+  /** Executes a request at once, unless a fault is injected into it. */
+  <A> CompletableFuture<A> ask(Kind kind, Supplier<A> effect) {
     runNext(before, kind);
     CompletableFuture<A> result = new CompletableFuture<>();
     boolean isLost;
@@ -502,7 +458,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
         return result;
       }
       if (isSilent) {
-        unheard.add(() -> answer(result, effect, false));
+        unanswered.add(() -> answer(result, effect, false));
         at(nowNanos + REQUEST_TIMEOUT.toNanos(), () -> fail(kind, result));
         return result;
       }
@@ -543,7 +499,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
     try {
       synchronized (this) {
         answer = effect.get();
-        publish();
+        watches.publish();
         notifyAll();
       }
     } catch (LeaseholdException e) {
@@ -564,7 +520,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
                 : new OutcomeUnknownException("silent", null));
   }
 
-  private static <A> A await(CompletableFuture<A> future) {
+  static <A> A await(CompletableFuture<A> future) {
     try {
       return future.get();
     } catch (InterruptedException e) {
@@ -578,7 +534,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
     }
   }
 
-  private <A> CompletableFuture<A> later(CompletableFuture<A> future) {
+  <A> CompletableFuture<A> later(CompletableFuture<A> future) {
     CompletableFuture<A> handed = new CompletableFuture<>();
     var unused =
         future.whenCompleteAsync(
@@ -592,7 +548,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
 
   // Leases.
 
-  private GrantedLease grantNow(Duration ttl) {
+  GrantedLease grantNow(Duration ttl) {
     long id = ++lastLease;
     ServerLease lease = new ServerLease(ttl.toSeconds());
     lease.heldUntilNanos = nowNanos + ttl.toNanos();
@@ -608,7 +564,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
     }
   }
 
-  private long revokeNow(long id) {
+  long revokeNow(long id) {
     if (serverLeases.remove(id) == null) {
       throw new LeaseNotFoundException("no such lease", null);
     }
@@ -618,13 +574,8 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
   }
 
   private synchronized void dropKeysOf(long id) {
-    List<Bytes> keys =
-        entries.values().stream().filter(one -> one.leaseId() == id).map(KeyEntry::key).toList();
-    if (!keys.isEmpty()) {
-      revision++;
-      keys.forEach(key -> remove(KeyRange.of(key)));
-      publish();
-    }
+    keySpace.deleteKeysOf(id);
+    watches.publish();
   }
 
   /** The stream of renewals: each is answered at once. */
@@ -680,320 +631,26 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
 
   @Override
   public DirectLeases leases() {
-    return new MadeUpLeases();
+    return new SimulatedLeases(this);
   }
 
-  private final class MadeUpLeases implements DirectLeases {
-    @Override
-    public CompletableFuture<GrantedLease> granted(Duration ttl) {
-      return ask(Kind.GRANT, () -> grantNow(ttl));
-    }
+  // Keys and watches.
 
-    @Override
-    public CompletableFuture<Void> revoked(long id) {
-      return ask(Kind.REVOKE, () -> revokeNow(id)).thenAccept(ended -> {});
-    }
-
-    @Override
-    public CompletableFuture<GrantedLease> grantAsync(Duration ttl) {
-      return later(granted(ttl));
-    }
-
-    @Override
-    public GrantedLease grant(Duration ttl) {
-      return await(granted(ttl));
-    }
-
-    @Override
-    public CompletableFuture<GrantedLease> grantAsync(Duration ttl, long id) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public GrantedLease grant(Duration ttl, long id) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletableFuture<Void> revokeAsync(long id) {
-      return later(revoked(id));
-    }
-
-    @Override
-    public void revoke(long id) {
-      Void unused = await(revoked(id));
-    }
-
-    @Override
-    public CompletableFuture<Optional<LeaseStatus>> timeToLiveAsync(long id, boolean withKeys) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Optional<LeaseStatus> timeToLive(long id, boolean withKeys) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletableFuture<List<Long>> listAsync() {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public List<Long> list() {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletableFuture<GrantedLease> keepAliveOnceAsync(long id) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public GrantedLease keepAliveOnce(long id) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public KeptLease keepAlive(GrantedLease lease, LeaseListener listener) {
-      return kept.keep(lease, listener);
-    }
-
-    @Override
-    public KeptLease keepAlive(long id, LeaseListener listener) {
-      return kept.keep(id, listener);
-    }
+  synchronized Found select(Read read) {
+    return keySpace.select(read);
   }
 
-  // Keys.
-
-  private static boolean isIn(Bytes key, KeyRange range) {
-    if (range.end().size() == 0) {
-      return key.equals(range.from());
-    }
-    boolean hasEnd = !range.end().equals(Bytes.copyOf(new byte[1]));
-    return key.compareTo(range.from()) >= 0 && (!hasEnd || key.compareTo(range.end()) < 0);
-  }
-
-  private synchronized Found select(Read read) {
-    Comparator<KeyEntry> sorting =
-        switch (read.order()) {
-          case KEY -> Comparator.comparing(KeyEntry::key);
-          case OLDEST_FIRST -> Comparator.comparingLong(KeyEntry::createRevision);
-          case NEWEST_FIRST -> Comparator.comparingLong(KeyEntry::createRevision).reversed();
-        };
-    List<KeyEntry> all =
-        entries.values().stream()
-            .filter(one -> isIn(one.key(), read.range()))
-            .filter(one -> read.createdBefore() == 0 || one.createRevision() < read.createdBefore())
-            .sorted(sorting)
-            .toList();
-    long most = read.limit() == 0 ? all.size() : read.limit();
-    return new Found(all.stream().limit(most).toList(), all.size(), revision);
-  }
-
-  private void write(Put put) {
-    KeyEntry old = entries.get(put.key());
-    KeyEntry entry =
-        new KeyEntry(
-            put.key(),
-            put.value(),
-            old == null ? revision : old.createRevision(),
-            revision,
-            old == null ? 1 : old.version() + 1,
-            put.leaseId());
-    entries.put(put.key(), entry);
-    history.add(new KeyChange(KeyChange.Kind.PUT, entry));
-  }
-
-  private long remove(KeyRange range) {
-    List<Bytes> keys = entries.keySet().stream().filter(key -> isIn(key, range)).toList();
-    for (Bytes key : keys) {
-      entries.remove(key);
-      history.add(
-          new KeyChange(
-              KeyChange.Kind.DELETE, new KeyEntry(key, Bytes.empty(), 0, revision, 0, 0)));
-    }
-    return keys.size();
-  }
-
-  private boolean holds(Condition condition) {
-    KeyEntry entry = entries.get(condition.key());
-    if (condition.target() == Condition.Target.VALUE) {
-      return entry != null && entry.value().equals(condition.value());
-    }
-    long number =
-        entry == null
-            ? 0
-            : switch (condition.target()) {
-              case CREATE_REVISION -> entry.createRevision();
-              case MOD_REVISION -> entry.modRevision();
-              case VERSION -> entry.version();
-              case LEASE -> entry.leaseId();
-              case VALUE -> throw new AssertionError();
-            };
-    int order = Long.compare(number, condition.number());
-    return switch (condition.relation()) {
-      case EQUAL -> order == 0;
-      case NOT_EQUAL -> order != 0;
-      case GREATER -> order > 0;
-      case LESS -> order < 0;
-    };
-  }
-
-  private TxnResult commitNow(Txn txn) {
-    boolean succeeded = txn.conditions().stream().allMatch(this::holds);
-    List<Operation> operations = succeeded ? txn.then() : txn.otherwise();
-    for (Operation one : operations) {
-      if (one instanceof Put put
-          && put.leaseId() != 0
-          && !serverLeases.containsKey(put.leaseId())) {
-        throw new LeaseNotFoundException("no such lease", null);
-      }
-    }
-    boolean changes =
-        operations.stream()
-            .anyMatch(
-                one ->
-                    one instanceof Put
-                        || (one instanceof Delete delete
-                            && entries.keySet().stream()
-                                .anyMatch(key -> isIn(key, delete.range()))));
-    if (changes) {
-      revision++;
-    }
-    List<OperationResult> results = new ArrayList<>();
-    for (Operation one : operations) {
-      if (one instanceof Put put) {
-        write(put);
-        results.add(new Written());
-      } else if (one instanceof Delete delete) {
-        results.add(new Deleted(remove(delete.range())));
-      } else if (one instanceof Read read) {
-        results.add(select(read));
-      }
-    }
-    return new TxnResult(succeeded, revision, results);
+  synchronized TxnResult commitNow(Txn txn) {
+    return keySpace.commit(txn, serverLeases::containsKey);
   }
 
   @Override
   public DirectKeys keys() {
-    return new MadeUpKeys();
-  }
-
-  private final class MadeUpKeys implements DirectKeys {
-    @Override
-    public CompletableFuture<TxnResult> committed(Txn txn) {
-      return ask(Kind.COMMIT, () -> commitNow(txn));
-    }
-
-    @Override
-    public CompletableFuture<Found> found(Read read) {
-      return ask(Kind.READ, () -> select(read));
-    }
-
-    @Override
-    public CompletableFuture<Optional<KeyEntry>> getAsync(Bytes key) {
-      return later(
-          found(Read.of(KeyRange.of(key))).thenApply(all -> all.entries().stream().findFirst()));
-    }
-
-    @Override
-    public Optional<KeyEntry> get(Bytes key) {
-      return read(Read.of(KeyRange.of(key))).entries().stream().findFirst();
-    }
-
-    @Override
-    public CompletableFuture<Found> readAsync(Read read) {
-      return later(found(read));
-    }
-
-    @Override
-    public Found read(Read read) {
-      return await(found(read));
-    }
-
-    @Override
-    public CompletableFuture<Long> putAsync(Bytes key, Bytes value, long leaseId) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public long put(Bytes key, Bytes value, long leaseId) {
-      return commit(Txn.when().then(new Put(key, value, leaseId))).revision();
-    }
-
-    @Override
-    public CompletableFuture<Long> deleteAsync(KeyRange range) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public long delete(KeyRange range) {
-      return commit(Txn.when().then(new Delete(range))).revision();
-    }
-
-    @Override
-    public CompletableFuture<TxnResult> commitAsync(Txn txn) {
-      return later(committed(txn));
-    }
-
-    @Override
-    public TxnResult commit(Txn txn) {
-      return await(committed(txn));
-    }
-  }
-
-  // Watches.
-
-  /** Delivers pending events to each watch. */
-  private synchronized void publish() {
-    if (areWatchesStuck) {
-      return;
-    }
-    followers.forEach(this::publishTo);
-  }
-
-  private void publishTo(Follower follower) {
-    if (follower.next < compactedAt) {
-      follower.tell(new WatchEvent.Compacted(follower.next, compactedAt));
-      follower.next = compactedAt;
-    }
-    Map<Long, List<KeyChange>> news = new TreeMap<>();
-    for (KeyChange change : history) {
-      long at = change.entry().modRevision();
-      if (at >= follower.next && isIn(change.entry().key(), follower.range)) {
-        news.computeIfAbsent(at, any -> new ArrayList<>()).add(change);
-      }
-    }
-    follower.next = revision + 1;
-    news.values().forEach(changes -> follower.tell(new WatchEvent.Changed(changes)));
+    return new SimulatedKeys(this);
   }
 
   @Override
   public DirectWatch watches() {
-    return new MadeUpWatch();
-  }
-
-  private final class MadeUpWatch implements DirectWatch {
-    @Override
-    public Watcher watch(KeyRange range, long fromRevision, WatchListener listener) {
-      return watch(range, fromRevision, listener, callbacks());
-    }
-
-    @Override
-    public Watcher watch(
-        KeyRange range, long fromRevision, WatchListener listener, Executor executor) {
-      synchronized (SimulatedCluster.this) {
-        long from = fromRevision == 0 ? revision + 1 : fromRevision;
-        Follower follower = new Follower(range, from, listener, executor);
-        followers.add(follower);
-        if (!areWatchesStuck) {
-          publishTo(follower);
-        }
-        SimulatedCluster.this.notifyAll();
-        return follower;
-      }
-    }
+    return watches;
   }
 }
