@@ -15,7 +15,7 @@ import java.util.List;
  *     has none
  * @param diskMebibytes size of the disk that each member gets for itself; 0 for a directory
  * @param hooks fault injection hooks for clocks, syncs and packets
- * @param isClosed whether members use mutual TLS and check permissions
+ * @param hasTls whether members use mutual TLS and check permissions
  */
 @RecordBuilder
 public record ClusterPlan(
@@ -27,7 +27,7 @@ public record ClusterPlan(
     List<Path> classesFirst,
     int diskMebibytes,
     FaultHooks hooks,
-    boolean isClosed)
+    boolean hasTls)
     implements ClusterPlanBuilder.With {
   private static final int SIZE_MAX = 9;
 

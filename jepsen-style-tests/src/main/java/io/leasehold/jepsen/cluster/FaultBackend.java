@@ -62,7 +62,7 @@ public enum FaultBackend {
     @Nullable String reasonUnlike(ClusterPlan plan) {
       if (plan.target() != ServerProgram.LEASEHOLD) {
         return "there is no image of " + plan.target();
-      } else if (plan.isClosed()) {
+      } else if (plan.hasTls()) {
         return "the members of the compose file speak plain text; leave --tls out";
       } else if (!plan.classesFirst().isEmpty()) {
         return "members in containers run as their image has them";

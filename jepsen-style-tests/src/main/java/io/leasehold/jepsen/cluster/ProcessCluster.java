@@ -59,13 +59,13 @@ final class ProcessCluster extends ManagedCluster<ServerProcess> {
     for (int i = 0; i < plan.size() + plan.spares(); i++) {
       places.put(name(i), network.places(i));
       if (i < plan.size()) {
-        peers.add(name(i) + "=" + network.places(i).peer().url(plan.isClosed()));
+        peers.add(name(i) + "=" + network.places(i).peer().url(plan.hasTls()));
       }
       hosts.add(network.places(i).client().host());
       hosts.add(network.places(i).peer().host());
     }
     TlsFixtures closed =
-        plan.isClosed() ? new TlsFixtures(plan.home().resolve("tls"), List.copyOf(hosts)) : null;
+        plan.hasTls() ? new TlsFixtures(plan.home().resolve("tls"), List.copyOf(hosts)) : null;
     access = closed;
     SslContext tls = closed == null ? null : closed.clientOf(FirstUsers.ROOT);
     // Another cluster that once had these addresses must not be mistaken for this one.
@@ -87,10 +87,10 @@ final class ProcessCluster extends ManagedCluster<ServerProcess> {
       command.addAll(plan.hooks().commandPrefix(i, shims.get(name)));
       command.addAll(program);
       command.addAll(List.of("--name", name, "--data-dir", dataDirectory(name).toString()));
-      command.addAll(List.of("--listen-client-urls", at.client().url(plan.isClosed())));
-      command.addAll(List.of("--advertise-client-urls", at.client().url(plan.isClosed())));
-      command.addAll(List.of("--listen-peer-urls", at.peer().url(plan.isClosed())));
-      command.addAll(List.of("--initial-advertise-peer-urls", at.peer().url(plan.isClosed())));
+      command.addAll(List.of("--listen-client-urls", at.client().url(plan.hasTls())));
+      command.addAll(List.of("--advertise-client-urls", at.client().url(plan.hasTls())));
+      command.addAll(List.of("--listen-peer-urls", at.peer().url(plan.hasTls())));
+      command.addAll(List.of("--initial-advertise-peer-urls", at.peer().url(plan.hasTls())));
       command.addAll(List.of("--listen-metrics-urls", at.metrics().url()));
       String own = isSpare ? "," + name + "=" + at.peer().url() : "";
       command.addAll(List.of("--initial-cluster", String.join(",", peers) + own));
@@ -104,7 +104,7 @@ final class ProcessCluster extends ManagedCluster<ServerProcess> {
       Map<String, String> environment = Map.of(RunTag.VARIABLE, RunTag.current());
       all.put(name, new ServerProcess(name, command, environment, log(name)));
       channels.put(name, new ControlChannel(at.client(), tls));
-      peerUrls.put(name, at.peer().url(plan.isClosed()));
+      peerUrls.put(name, at.peer().url(plan.hasTls()));
     }
   }
 

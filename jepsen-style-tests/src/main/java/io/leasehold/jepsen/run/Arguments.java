@@ -57,7 +57,7 @@ final class Arguments {
   @Option(
       names = "--tls",
       description = "members and clients speak mutual TLS, and rights are checked")
-  boolean isClosed;
+  boolean hasTls;
 
   @Option(names = "--out", paramLabel = "DIRECTORY", description = "where runs are stored")
   @Nullable Path out;
@@ -81,18 +81,18 @@ final class Arguments {
     return out == null ? Repository.root().resolve(RUNS) : out.toAbsolutePath();
   }
 
-  RunSpec order() {
-    return order(faults == null ? "leader-kill" : faults, SECONDS);
+  RunSpec spec() {
+    return spec(faults == null ? "leader-kill" : faults, SECONDS);
   }
 
   /** As above, for a series of several workloads and fault groups. */
-  RunSpec order(String group, int secondsOtherwise) {
-    return order(group, secondsOtherwise, RunSpec.SNAPSHOT_COUNT);
+  RunSpec spec(String group, int secondsOtherwise) {
+    return spec(group, secondsOtherwise, RunSpec.SNAPSHOT_COUNT);
   }
 
   /** As above, for a series that tests snapshots. */
-  RunSpec order(String group, int secondsOtherwise, int snapshotCountOtherwise) {
-    RunSpec order =
+  RunSpec spec(String group, int secondsOtherwise, int snapshotCountOtherwise) {
+    RunSpec spec =
         new RunSpec(
             workload == null ? "lease-renew" : workload,
             group,
@@ -103,6 +103,6 @@ final class Arguments {
             target,
             checkpointSeconds,
             snapshotCount == null ? snapshotCountOtherwise : snapshotCount);
-    return order.withTls(isClosed);
+    return spec.withTls(hasTls);
   }
 }

@@ -33,7 +33,7 @@ final class BugHunt {
   }
 
   /** The scenario in which a bug must be caught. */
-  static RunSpec order(Bug bug) {
+  static RunSpec spec(Bug bug) {
     return new RunSpec(
         bug.workload(),
         bug.faults(),
@@ -47,27 +47,27 @@ final class BugHunt {
   }
 
   /** Runs members with the bug. Keeps the run's files only if the bug was not caught. */
-  void hunt(Bug bug, RunSpec order, Path directory) throws IOException {
-    RunPlan plan = RunPlan.of(order);
-    String reason = order.backend().reasonMissing(plan.cluster(directory));
+  void hunt(Bug bug, RunSpec spec, Path directory) throws IOException {
+    RunPlan plan = RunPlan.of(spec);
+    String reason = spec.backend().reasonMissing(plan.cluster(directory));
     if (reason != null) {
       skipped++;
-      note(bug, order, "skipped: " + reason, "");
+      note(bug, spec, "skipped: " + reason, "");
       return;
     }
     out.println(bug.name() + ": " + bug.what());
     try {
       Path classes = BuggyClasses.compile(bug, directory.resolve("bug"));
       RunResult result =
-          new Run(plan, directory, out, report, List.of(classes), command(bug, order)).execute();
-      judge(bug, order, result);
+          new Run(plan, directory, out, report, List.of(classes), command(bug, spec)).execute();
+      judge(bug, spec, result);
     } catch (HarnessException | StaleBugException e) {
       out.println(e.getMessage());
-      note(bug, order, "not caught: no verdict", "");
+      note(bug, spec, "not caught: no verdict", "");
     }
   }
 
-  void judge(Bug bug, RunSpec order, RunResult result) throws IOException {
+  void judge(Bug bug, RunSpec spec, RunResult result) throws IOException {
     List<Verdict> violated =
         result.verdicts().each().stream()
             .filter(verdict -> verdict.ruling() == Ruling.VIOLATED)
@@ -79,7 +79,7 @@ final class BugHunt {
             .findFirst();
     if (first.isEmpty()) {
       result.print(out);
-      note(bug, order, "not caught", "");
+      note(bug, spec, "not caught", "");
       return;
     }
     caught++;
@@ -88,7 +88,7 @@ final class BugHunt {
         .filter(verdict -> !verdict.equals(first.get()))
         .forEach(verdict -> by.append(", ").append(verdict.property()));
     out.println("  " + first.get().reason());
-    note(bug, order, by.toString(), String.format(Locale.ROOT, "%.1f", provenSeconds(first.get())));
+    note(bug, spec, by.toString(), String.format(Locale.ROOT, "%.1f", provenSeconds(first.get())));
     Run.delete(result.directory());
   }
 
@@ -96,17 +96,17 @@ final class BugHunt {
     return verdict.figure(Verdict.FIRST_VIOLATION);
   }
 
-  private void note(Bug bug, RunSpec order, String by, String seconds) {
+  private void note(Bug bug, RunSpec spec, String by, String seconds) {
     rows.add(
         String.format(
             Locale.ROOT,
             "| `%s` | %s | %s, %s, %d s | %d | %s | %s |",
             bug.name(),
             bug.breaks(),
-            order.workload(),
-            order.faults(),
-            order.seconds(),
-            order.seed(),
+            spec.workload(),
+            spec.faults(),
+            spec.seconds(),
+            spec.seed(),
             by,
             seconds));
     out.println(
@@ -114,9 +114,9 @@ final class BugHunt {
             .formatted(bug.name(), by, seconds.isEmpty() ? "" : " after " + seconds + " s"));
   }
 
-  private static String command(Bug bug, RunSpec order) {
+  private static String command(Bug bug, RunSpec spec) {
     return "./jepsen-style-tests/jepsen bugs --bug %s --seconds %d --seed %d"
-        .formatted(bug.name(), order.seconds(), order.seed());
+        .formatted(bug.name(), spec.seconds(), spec.seed());
   }
 
   /** Whether at least one bug could run on this machine and all that could were caught. */

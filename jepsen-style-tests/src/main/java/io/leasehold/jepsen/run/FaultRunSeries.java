@@ -67,8 +67,8 @@ final class FaultRunSeries {
   }
 
   /** A run that did not come to a verdict. */
-  void addUnfinished(RunSpec order) throws IOException {
-    add(RunSummary.unfinished(order));
+  void addUnfinished(RunSpec spec) throws IOException {
+    add(RunSummary.unfinished(spec));
   }
 
   void add(RunSummary run) throws IOException {
@@ -85,9 +85,9 @@ final class FaultRunSeries {
   }
 
   /** Returns whether a run of this kind was OK, whatever its seed. */
-  boolean hasOk(RunSpec order) {
+  boolean hasOk(RunSpec spec) {
     return runs.stream()
-        .anyMatch(run -> run.isOk() && run.order().withSeed(order.seed()).equals(order));
+        .anyMatch(run -> run.isOk() && run.spec().withSeed(spec.seed()).equals(spec));
   }
 
   boolean isEmpty() {
@@ -107,11 +107,11 @@ final class FaultRunSeries {
             |---|---|---:|---|---:|---:|---:|---:|---:|
             """);
     for (RunSummary run : runs) {
-      RunSpec order = run.order();
+      RunSpec spec = run.spec();
       table.append(
           counts(
               "%s | %s | %s | %s"
-                  .formatted(order.workload(), order.faults(), order.seed(), run.verdict()),
+                  .formatted(spec.workload(), spec.faults(), spec.seed(), run.verdict()),
               List.of(run)));
     }
     return table
@@ -133,9 +133,9 @@ final class FaultRunSeries {
 
   /** Returns two Markdown tables: results by workload and by fault group. */
   String summary() {
-    return grouped("workload", run -> run.order().workload())
+    return grouped("workload", run -> run.spec().workload())
         + "\n"
-        + grouped("faults", run -> run.order().faults());
+        + grouped("faults", run -> run.spec().faults());
   }
 
   private String grouped(String by, Function<RunSummary, String> group) {
@@ -180,7 +180,7 @@ final class FaultRunSeries {
             |---|---:|---:|---:|---:|---:|---:|
             """);
     for (RunSummary run : runs) {
-      table.append(renewals(run.order().faults(), Long.toString(run.order().seed()), List.of(run)));
+      table.append(renewals(run.spec().faults(), Long.toString(run.spec().seed()), List.of(run)));
     }
     return table.append(renewals("**all**", "", runs)).toString();
   }
@@ -212,9 +212,9 @@ final class FaultRunSeries {
     for (RunSummary run : runs) {
       table.append(
           losses(
-              run.order().faults(),
-              run.order().workload(),
-              Long.toString(run.order().seed()),
+              run.spec().faults(),
+              run.spec().workload(),
+              Long.toString(run.spec().seed()),
               List.of(run)));
     }
     return table.append(losses("**all**", "", "", runs)).toString();
@@ -246,19 +246,19 @@ final class FaultRunSeries {
             """);
     List<RunSummary> sorted = new ArrayList<>(runs);
     sorted.sort(
-        Comparator.comparing((RunSummary run) -> run.order().workload())
-            .thenComparing(run -> run.order().faults())
-            .thenComparingLong(run -> run.order().seed())
-            .thenComparing(run -> run.order().target()));
+        Comparator.comparing((RunSummary run) -> run.spec().workload())
+            .thenComparing(run -> run.spec().faults())
+            .thenComparingLong(run -> run.spec().seed())
+            .thenComparing(run -> run.spec().target()));
     for (RunSummary run : sorted) {
       table.append(
           String.format(
               Locale.ROOT,
               "| %s | %s | %d | %s | %.0f | %,.0f | %,.0f | %,.0f | %,.0f | %.1f | %.1f | %s |%n",
-              run.order().workload(),
-              run.order().faults(),
-              run.order().seed(),
-              run.order().target().name().toLowerCase(Locale.ROOT),
+              run.spec().workload(),
+              run.spec().faults(),
+              run.spec().seed(),
+              run.spec().target().name().toLowerCase(Locale.ROOT),
               run.figure(RunSummary.LEADER_CHANGES),
               run.figure(RunSummary.LEASES),
               run.figure(RunSummary.EARLY),

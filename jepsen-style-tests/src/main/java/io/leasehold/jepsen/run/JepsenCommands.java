@@ -125,12 +125,12 @@ public final class JepsenCommands {
 
   @Command(description = "one run")
   int run(@Mixin Arguments arguments) throws IOException {
-    return run(RunPlan.of(arguments.order()), arguments.runs());
+    return run(RunPlan.of(arguments.spec()), arguments.runs());
   }
 
   private int run(RunPlan plan, Path runs) throws IOException {
     RunResult result =
-        new Run(plan, SeriesRunner.directory(runs, plan.order()), out, report).execute();
+        new Run(plan, SeriesRunner.directory(runs, plan.spec()), out, report).execute();
     result.print(out);
     if (result.isOk()) {
       Run.deleteMembersData(result.directory());
@@ -155,7 +155,7 @@ public final class JepsenCommands {
 
   @Command(description = "all combinations of workloads and faults, then tables")
   int matrix(@Mixin Arguments arguments) throws IOException {
-    RunSpec common = arguments.order(MATRIX_FAULTS.get(0), MATRIX_SECONDS);
+    RunSpec common = arguments.spec(MATRIX_FAULTS.get(0), MATRIX_SECONDS);
     FaultRunSeries series =
         runner.grid("matrix", arguments, Workloads.shortOnes(), MATRIX_FAULTS, common);
     return conclude(series, series.table() + "\n" + series.summary());
@@ -163,7 +163,7 @@ public final class JepsenCommands {
 
   @Command(description = "the power of all members fails, or a bit of one's log flips")
   int losses(@Mixin Arguments arguments) throws IOException {
-    RunSpec common = arguments.order(LOSSES_FAULTS.get(0), LOSSES_SECONDS, LOSSES_SNAPSHOT_COUNT);
+    RunSpec common = arguments.spec(LOSSES_FAULTS.get(0), LOSSES_SECONDS, LOSSES_SNAPSHOT_COUNT);
     FaultRunSeries series =
         runner.grid("losses", arguments, LOSSES_WORKLOADS, LOSSES_FAULTS, common);
     return conclude(series, series.lossesTable());
@@ -172,7 +172,7 @@ public final class JepsenCommands {
   @Command(description = "a thousand steady leases, while each thing happens that one can suffer")
   int renewals(@Mixin Arguments arguments) throws IOException {
     List<String> kinds = Arguments.names(arguments.faults, RENEWALS_FAULTS);
-    RunSpec common = arguments.order(kinds.get(0), RENEWALS_SECONDS);
+    RunSpec common = arguments.spec(kinds.get(0), RENEWALS_SECONDS);
     FaultRunSeries series = runner.begin("renewals", arguments);
     for (String faults : kinds) {
       runner.run(
@@ -190,19 +190,19 @@ public final class JepsenCommands {
   @Command(description = "the same on Leasehold and on etcd, side by side")
   int compare(@Mixin Arguments arguments) throws IOException {
     List<String> groups = Arguments.names(arguments.faults, COMPARED_FAULTS);
-    RunSpec common = arguments.order(groups.get(0), COMPARED_SECONDS);
+    RunSpec common = arguments.spec(groups.get(0), COMPARED_SECONDS);
     FaultRunSeries series = runner.begin("compare", arguments);
     for (String workload : Arguments.names(arguments.workload, COMPARED_WORKLOADS)) {
       for (String faults : groups) {
-        RunSpec order = common.withWorkload(workload).withFaults(faults);
-        runner.run(order.withTarget(ServerProgram.LEASEHOLD), series, arguments.runs(), true);
-        runner.run(order.withTarget(ServerProgram.ETCD), series, arguments.runs(), false);
+        RunSpec spec = common.withWorkload(workload).withFaults(faults);
+        runner.run(spec.withTarget(ServerProgram.LEASEHOLD), series, arguments.runs(), true);
+        runner.run(spec.withTarget(ServerProgram.ETCD), series, arguments.runs(), false);
       }
     }
     out.println("\n" + series.comparison());
     return exitCode(
         series.runs().stream()
-            .allMatch(run -> run.order().target() == ServerProgram.ETCD || run.isOk()));
+            .allMatch(run -> run.spec().target() == ServerProgram.ETCD || run.isOk()));
   }
 
   @Command(description = "the tables of series that were written down")
@@ -245,11 +245,11 @@ public final class JepsenCommands {
     long endNanos = System.nanoTime() + (long) (hours * Duration.ofHours(1).toNanos());
     long seed = arguments.seed();
     Random random = new Random(seed);
-    RunSpec common = arguments.order("none", SOAK_SECONDS);
+    RunSpec common = arguments.spec("none", SOAK_SECONDS);
     FaultRunSeries series = runner.begin("soak", arguments);
     out.println("soak, seed " + seed);
     while (System.nanoTime() - endNanos < 0 && (keepsGoing || series.isOk() || series.isEmpty())) {
-      RunSpec order =
+      RunSpec spec =
           new RunSpec(
                   any(Workloads.shortOnes(), random),
                   "none",
@@ -260,9 +260,9 @@ public final class JepsenCommands {
                   common.target(),
                   CHECKPOINT_SECONDS[random.nextInt(CHECKPOINT_SECONDS.length)],
                   SNAPSHOT_COUNTS[random.nextInt(SNAPSHOT_COUNTS.length)])
-              .withTls(common.isClosed())
+              .withTls(common.hasTls())
               .withFaults(any(SOAK_FAULTS, random));
-      runner.run(order, series, arguments.runs(), true);
+      runner.run(spec, series, arguments.runs(), true);
       out.println("so far: " + series.total());
     }
     return conclude(series, series.table() + "\n" + series.summary());
@@ -283,8 +283,8 @@ public final class JepsenCommands {
     }
     BugHunt hunt = new BugHunt(out, report);
     for (Bug bug : name.isEmpty() ? BugBank.all() : List.of(BugBank.of(name))) {
-      RunSpec order = changed(BugHunt.order(bug), arguments);
-      hunt.hunt(bug, order, SeriesRunner.directory(arguments.runs(), order));
+      RunSpec spec = changed(BugHunt.spec(bug), arguments);
+      hunt.hunt(bug, spec, SeriesRunner.directory(arguments.runs(), spec));
     }
     out.println("\n" + hunt.table());
     out.println(hunt.total());
@@ -292,19 +292,19 @@ public final class JepsenCommands {
   }
 
   private int withoutBugs(Arguments arguments) throws IOException {
-    Set<RunSpec> orders = new LinkedHashSet<>();
+    Set<RunSpec> specs = new LinkedHashSet<>();
     for (Bug bug : BugBank.all()) {
-      orders.add(changed(BugHunt.order(bug), arguments));
+      specs.add(changed(BugHunt.spec(bug), arguments));
     }
     FaultRunSeries series = runner.begin("bugs-none", arguments);
-    for (RunSpec order : orders) {
-      runner.run(order, series, arguments.runs(), true);
+    for (RunSpec spec : specs) {
+      runner.run(spec, series, arguments.runs(), true);
     }
     return conclude(series, series.table());
   }
 
-  private static RunSpec changed(RunSpec order, Arguments arguments) {
-    RunSpec longEnough = arguments.seconds == null ? order : order.withSeconds(arguments.seconds);
+  private static RunSpec changed(RunSpec spec, Arguments arguments) {
+    RunSpec longEnough = arguments.seconds == null ? spec : spec.withSeconds(arguments.seconds);
     return arguments.seed == null ? longEnough : longEnough.withSeed(arguments.seed);
   }
 

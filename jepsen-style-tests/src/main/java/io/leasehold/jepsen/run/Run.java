@@ -65,7 +65,7 @@ final class Run {
   private final String command;
 
   Run(RunPlan plan, Path directory, PrintStream out, RunReport report) {
-    this(plan, directory, out, report, List.of(), plan.order().command());
+    this(plan, directory, out, report, List.of(), plan.spec().command());
   }
 
   /**
@@ -109,18 +109,18 @@ final class Run {
     out.printf(
         Locale.ROOT,
         "%s, faults %s, %d s, seed %d, %d members (%s, %s%s)%n",
-        plan.order().workload(),
-        plan.order().faults(),
-        plan.order().seconds(),
-        plan.order().seed(),
-        plan.order().size(),
-        plan.order().target(),
-        plan.order().backend(),
-        plan.order().isClosed() ? ", closed" : "");
+        plan.spec().workload(),
+        plan.spec().faults(),
+        plan.spec().seconds(),
+        plan.spec().seed(),
+        plan.spec().size(),
+        plan.spec().target(),
+        plan.spec().backend(),
+        plan.spec().hasTls() ? ", TLS" : "");
     plan.leftOut().forEach(reason -> out.println("  left out: " + reason));
     RunNotes aside;
     ClusterPlan members = plan.cluster(directory.resolve(CLUSTER)).withClassesFirst(classesFirst);
-    try (FaultCluster cluster = plan.order().backend().open(members)) {
+    try (FaultCluster cluster = plan.spec().backend().open(members)) {
       RunClock starting = new RunClock();
       cluster.start();
       aside = record(cluster, Duration.ofNanos(starting.nowNanos()));
@@ -155,7 +155,7 @@ final class Run {
     Verdicts verdicts =
         RunResult.expecting(
             RunResult.withoutTimingIfStalled(
-                RunResult.withoutUnobservable(found, plan.order().target()),
+                RunResult.withoutUnobservable(found, plan.spec().target()),
                 plan.parameters().stalledShareMax()),
             plan.workload().mustBeViolated(),
             aside.complaints());
@@ -194,7 +194,7 @@ final class Run {
     List<UnexpectedExit> ends = new CopyOnWriteArrayList<>();
     cluster.onUnexpectedEnd(
         (member, exitCode) -> ends.add(new UnexpectedExit(member, exitCode, clock.nowNanos())));
-    boolean isOurs = plan.order().target() == ServerProgram.LEASEHOLD;
+    boolean isOurs = plan.spec().target() == ServerProgram.LEASEHOLD;
     MemberReading reading =
         isOurs ? MemberReading.ofLeasehold(cluster, clock) : MemberReading.plain(cluster, clock);
     try (Recorder recorder = new Recorder(directory.resolve(HISTORY));
@@ -202,7 +202,7 @@ final class Run {
         Connections connections = new Connections(cluster);
         MemberPoll poll = new MemberPoll(cluster, reading, POLL_INTERVAL, recorder);
         WorkloadContext context =
-            new WorkloadContext(connections, clock, plan.order().seed(), isOurs, recorder);
+            new WorkloadContext(connections, clock, plan.spec().seed(), isOurs, recorder);
         CanonicalWatches watches = new CanonicalWatches(context)) {
       context.record(new Counter(Counter.START_MILLIS, "", start.toMillis()));
       FinalPhase ending = new FinalPhase(cluster, context, reading, clock);
@@ -229,7 +229,7 @@ final class Run {
         new RunProgress(out, () -> progressLine(clock, recorder, poll, breaking.current()))) {
       LastingLeases.begin(context);
       workload.begin(context);
-      long endNanos = clock.nowNanos() + Duration.ofSeconds(plan.order().seconds()).toNanos();
+      long endNanos = clock.nowNanos() + Duration.ofSeconds(plan.spec().seconds()).toNanos();
       List<String> complaints =
           breaking.until(
               endNanos,
@@ -249,7 +249,7 @@ final class Run {
     return "%3d of %d s: %s; leader %s, %d changes%s"
         .formatted(
             Duration.ofNanos(clock.nowNanos()).toSeconds(),
-            plan.order().seconds(),
+            plan.spec().seconds(),
             recorder.counts(),
             poll.leader(),
             poll.leaderChanges(),

@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
  * @param parameters by which the run is judged
  */
 record RunPlan(
-    RunSpec order,
+    @JsonProperty("order") RunSpec spec,
     List<String> flags,
     int diskMebibytes,
     Schedule schedule,
@@ -72,47 +72,47 @@ record RunPlan(
    *
    * @throws IllegalArgumentException if they contain an unknown name
    */
-  static RunPlan of(RunSpec order) {
+  static RunPlan of(RunSpec spec) {
     List<String> leftOut = new ArrayList<>();
-    FaultGroup faults = asFarAsOffered(order, leftOut);
-    if (order.target() == ServerProgram.ETCD) {
+    FaultGroup faults = asFarAsOffered(spec, leftOut);
+    if (spec.target() == ServerProgram.ETCD) {
       faults = faults.ofAnyProgram();
     }
     for (Capability capability :
         List.of(Capability.WALL_CLOCKS, Capability.SYNCS, Capability.DELAYS)) {
       faults = asFarAsPossible(faults, capability, leftOut);
     }
-    if (faults.kinds().isEmpty() && !FaultGroup.of(order.faults()).kinds().isEmpty()) {
+    if (faults.kinds().isEmpty() && !FaultGroup.of(spec.faults()).kinds().isEmpty()) {
       throw new IllegalArgumentException(
           "faults "
-              + order.faults()
+              + spec.faults()
               + ": not possible with "
-              + lower(order.backend())
+              + lower(spec.backend())
               + " and "
-              + lower(order.target()));
+              + lower(spec.target()));
     }
-    Workload workload = Workloads.of(order.workload());
+    Workload workload = Workloads.of(spec.workload());
     Schedule schedule =
         Schedule.random(
-            order.seed(),
+            spec.seed(),
             faults.kinds(),
-            Duration.ofSeconds(order.seconds()),
+            Duration.ofSeconds(spec.seconds()),
             new Schedule.Lengths(QUIET_LEAST, QUIET_MOST),
             new Schedule.Lengths(LENGTH_LEAST, LENGTH_MOST));
     return new RunPlan(
-        order,
-        flags(order),
+        spec,
+        flags(spec),
         faults.needsDisks() ? DISK_MEBIBYTES : 0,
         schedule,
         hooks(faults, leftOut),
         leftOut,
-        parameters(order, faults, schedule, workload));
+        parameters(spec, faults, schedule, workload));
   }
 
   /** Faults requested by name must be supported; for a group, the supported subset suffices. */
-  private static FaultGroup asFarAsOffered(RunSpec order, List<String> leftOut) {
-    FaultGroup asked = FaultGroup.of(order.faults());
-    FaultGroup rest = asked.without(order.backend().ruledOut());
+  private static FaultGroup asFarAsOffered(RunSpec spec, List<String> leftOut) {
+    FaultGroup asked = FaultGroup.of(spec.faults());
+    FaultGroup rest = asked.without(spec.backend().ruledOut());
     List<FaultKind> impossible =
         asked.kinds().stream().filter(kind -> !rest.kinds().contains(kind)).toList();
     if (impossible.isEmpty()) {
@@ -121,7 +121,7 @@ record RunPlan(
     String reason =
         String.join(", ", impossible.stream().map(FaultKind::name).toList())
             + ": not possible with "
-            + lower(order.backend());
+            + lower(spec.backend());
     if (!asked.isNamed()) {
       throw new IllegalArgumentException("faults " + reason);
     }
@@ -171,11 +171,11 @@ record RunPlan(
     return faults.hasClockRates() ? CLOCK_RATES : List.of();
   }
 
-  private static List<String> flags(RunSpec order) {
+  private static List<String> flags(RunSpec spec) {
     List<String> flags = new ArrayList<>();
-    flags.addAll(List.of("--snapshot-count", Integer.toString(order.snapshotCount())));
-    if (order.target() == ServerProgram.LEASEHOLD) {
-      flags.addAll(List.of("--lease-checkpoint-interval", order.checkpointSeconds() + "s"));
+    flags.addAll(List.of("--snapshot-count", Integer.toString(spec.snapshotCount())));
+    if (spec.target() == ServerProgram.LEASEHOLD) {
+      flags.addAll(List.of("--lease-checkpoint-interval", spec.checkpointSeconds() + "s"));
     }
     return flags;
   }
@@ -187,7 +187,7 @@ record RunPlan(
   }
 
   private static RunParameters parameters(
-      RunSpec order, FaultGroup faults, Schedule schedule, Workload workload) {
+      RunSpec spec, FaultGroup faults, Schedule schedule, Workload workload) {
     double rho = new FaultHooks(false, false, false, rates(faults)).rho();
     Map<String, Long> lateness = new HashMap<>();
     Set<String> ofAll = new HashSet<>();
@@ -197,16 +197,16 @@ record RunPlan(
           switch (kind) {
             // Several leaders go down, and one may do so twice.
             case ROLLING_RESTART, LEADER_TRANSFERS, GROW_AND_SHRINK, REPLACE_ONE, REPLACE_LEADER ->
-                3 * (2 * ELECTION_SECONDS + order.checkpointSeconds());
+                3 * (2 * ELECTION_SECONDS + spec.checkpointSeconds());
             // Nothing is timed by a wall clock.
             case CLOCK_JUMP_ONE, CLOCK_JUMP_LEADER, CLOCK_JUMP_ALL -> 0;
             default ->
                 kind.reach() == FaultKind.Reach.ALL && kind.startsMembers()
-                    ? START_SECONDS_MAX + order.checkpointSeconds()
-                    : 3 * (2 * ELECTION_SECONDS) + order.checkpointSeconds();
+                    ? START_SECONDS_MAX + spec.checkpointSeconds()
+                    : 3 * (2 * ELECTION_SECONDS) + spec.checkpointSeconds();
           };
       lateness.put(kind.name(), TimeUnit.SECONDS.toNanos(seconds));
-      if (leavesNoMajority(kind, order.size())) {
+      if (leavesNoMajority(kind, spec.size())) {
         ofAll.add(kind.name());
       }
     }
@@ -215,24 +215,24 @@ record RunPlan(
         .withLatenessNanosMaxByFault(lateness)
         .withQuorumLossFaults(ofAll)
         .withLeaderChangeNanosMax(
-            (long) ((order.checkpointSeconds() + ELECTION_SECONDS) * 1e9 / (1 - rho)))
+            (long) ((spec.checkpointSeconds() + ELECTION_SECONDS) * 1e9 / (1 - rho)))
         .withMinorityFaultsOnly(faults.isOfAMinority())
         .withRecoveryNanosMax(
             TimeUnit.SECONDS.toNanos(
                 faults.startsMembers() ? START_SECONDS_MAX : RECONNECT_SECONDS_MAX))
         .withBelief(workload.belief())
-        .withMinimums(minimums(order, faults, schedule, workload));
+        .withMinimums(minimums(spec, faults, schedule, workload));
   }
 
   /** Half of what the workload calls for: faults stop clients, and the final phase is quiet. */
   private static Map<String, Double> minimums(
-      RunSpec order, FaultGroup faults, Schedule schedule, Workload workload) {
+      RunSpec spec, FaultGroup faults, Schedule schedule, Workload workload) {
     Map<String, Double> minimums = new HashMap<>();
     workload
         .minimumsPerSecond()
-        .forEach((name, least) -> minimums.put(name, least * order.seconds() / 2));
+        .forEach((name, least) -> minimums.put(name, least * spec.seconds() / 2));
     if (!faults.kinds().isEmpty()) {
-      int least = Math.max(1, order.seconds() / SECONDS_PER_FAULT_MOST);
+      int least = Math.max(1, spec.seconds() / SECONDS_PER_FAULT_MOST);
       minimums.put("faults", (double) least);
       // The first faults cannot have been skipped for lack of time.
       schedule.steps().stream()
@@ -247,7 +247,7 @@ record RunPlan(
 
   /** Whether this run's faults stop processes, so that it waits for restarts. */
   boolean startsMembers() {
-    return FaultGroup.of(order.faults()).startsMembers();
+    return FaultGroup.of(spec.faults()).startsMembers();
   }
 
   private boolean needsSpares() {
@@ -256,15 +256,15 @@ record RunPlan(
   }
 
   ClusterPlan cluster(Path home) {
-    return ClusterPlan.of(home, order.target(), flags.toArray(new String[0]))
-        .withSize(order.size())
-        .withIsClosed(order.isClosed())
+    return ClusterPlan.of(home, spec.target(), flags.toArray(new String[0]))
+        .withSize(spec.size())
+        .withHasTls(spec.hasTls())
         .withSpares(needsSpares() ? SPARES : 0)
         .withHooks(hooks)
         .withDiskMebibytes(diskMebibytes);
   }
 
   Workload workload() {
-    return Workloads.of(order.workload());
+    return Workloads.of(spec.workload());
   }
 }

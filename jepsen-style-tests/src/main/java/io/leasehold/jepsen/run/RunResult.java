@@ -114,7 +114,7 @@ record RunResult(RunPlan plan, Path directory, Verdicts verdicts) {
         100 * counter("stalled share"));
     out.println("  stored in " + directory);
     out.println("  report:   " + directory.resolve(Report.REPORT));
-    out.println("  again:    " + plan.order().command());
+    out.println("  again:    " + plan.spec().command());
   }
 
   private static void print(Violation violation, PrintStream out) {

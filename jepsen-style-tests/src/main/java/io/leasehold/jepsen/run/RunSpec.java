@@ -36,7 +36,7 @@ record RunSpec(
     if (seconds < SECONDS_MIN) {
       throw new IllegalArgumentException("seconds " + seconds + ": choose at least " + SECONDS_MIN);
     }
-    // Stored orders omit the field without TLS, and must equal new ones.
+    // Stored specs omit the field without TLS, and must equal new ones.
     tls = Boolean.TRUE.equals(tls) ? tls : null;
   }
 
@@ -64,7 +64,7 @@ record RunSpec(
         null);
   }
 
-  boolean isClosed() {
+  boolean hasTls() {
     return Boolean.TRUE.equals(tls);
   }
 
@@ -100,6 +100,6 @@ record RunSpec(
                 target.name().toLowerCase(Locale.ROOT),
                 checkpointSeconds,
                 snapshotCount)
-        + (isClosed() ? " --tls" : "");
+        + (hasTls() ? " --tls" : "");
   }
 }

@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.run;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.leasehold.jepsen.check.Ruling;
 import io.leasehold.jepsen.check.Verdict;
 import java.util.Collections;
@@ -15,7 +16,10 @@ import java.util.TreeMap;
  * @param figures what happened and what was measured, by the names below; missing figures are 0
  */
 record RunSummary(
-    RunSpec order, String verdict, List<String> violated, Map<String, Double> figures) {
+    @JsonProperty("order") RunSpec spec,
+    String verdict,
+    List<String> violated,
+    Map<String, Double> figures) {
   static final String UNFINISHED = "unfinished";
   static final String OPS = "ops";
   static final String LEASES = "leases";
@@ -106,7 +110,7 @@ record RunSummary(
       }
     }
     return new RunSummary(
-        result.plan().order(),
+        result.plan().spec(),
         result.ruling().name(),
         result.verdicts().each().stream()
             .filter(verdict -> verdict.ruling() == Ruling.VIOLATED)
@@ -116,8 +120,8 @@ record RunSummary(
   }
 
   /** A run that did not come to a verdict. */
-  static RunSummary unfinished(RunSpec order) {
-    return new RunSummary(order, UNFINISHED, List.of(), Map.of());
+  static RunSummary unfinished(RunSpec spec) {
+    return new RunSummary(spec, UNFINISHED, List.of(), Map.of());
   }
 
   private static void copy(Verdict verdict, String name, Map<String, Double> figures) {

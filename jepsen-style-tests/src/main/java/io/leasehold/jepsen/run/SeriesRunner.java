@@ -51,13 +51,13 @@ final class SeriesRunner {
     FaultRunSeries series = begin(name, arguments);
     for (String workload : Arguments.names(arguments.workload, workloadsOtherwise)) {
       for (String faults : groups) {
-        RunSpec order =
+        RunSpec spec =
             common
                 .withWorkload(workload)
                 .withFaults(faults)
                 .withSeed(common.seed() + series.runs().size());
-        if (!series.hasOk(order)) {
-          run(order, series, arguments.runs(), true);
+        if (!series.hasOk(spec)) {
+          run(spec, series, arguments.runs(), true);
         }
       }
     }
@@ -69,14 +69,14 @@ final class SeriesRunner {
    *
    * @param keepsFailures whether runs that are not OK are kept in full
    */
-  void run(RunSpec order, FaultRunSeries series, Path runs, boolean keepsFailures)
+  void run(RunSpec spec, FaultRunSeries series, Path runs, boolean keepsFailures)
       throws IOException {
-    Path directory = directory(runs, order);
+    Path directory = directory(runs, spec);
     try {
-      RunPlan plan = RunPlan.of(order);
-      String reason = order.backend().reasonMissing(plan.cluster(directory));
+      RunPlan plan = RunPlan.of(spec);
+      String reason = spec.backend().reasonMissing(plan.cluster(directory));
       if (reason != null) {
-        out.println(order.workload() + ", " + order.faults() + ": skipped: " + reason);
+        out.println(spec.workload() + ", " + spec.faults() + ": skipped: " + reason);
         return;
       }
       // Pages are made only of what stays.
@@ -95,15 +95,15 @@ final class SeriesRunner {
       }
     } catch (HarnessException e) {
       out.println("did not come to a verdict: " + e.getMessage());
-      series.addUnfinished(order);
+      series.addUnfinished(spec);
     }
   }
 
   /** Returns where a run is stored. */
-  static Path directory(Path runs, RunSpec order) {
+  static Path directory(Path runs, RunSpec spec) {
     String stamp = STAMP.format(LocalDateTime.now(ZoneId.systemDefault()));
-    String faults = order.faults().toLowerCase(Locale.ROOT).replace(',', '+');
+    String faults = spec.faults().toLowerCase(Locale.ROOT).replace(',', '+');
     return runs.resolve(
-        String.join("-", stamp, order.workload(), faults, Long.toString(order.seed())));
+        String.join("-", stamp, spec.workload(), faults, Long.toString(spec.seed())));
   }
 }

@@ -47,7 +47,7 @@ final class BugBankIT {
     Bug bug = BugBank.of(name);
     BugHunt hunt = new BugHunt(System.out, Report::write);
 
-    hunt.hunt(bug, BugHunt.order(bug), home.resolve("run"));
+    hunt.hunt(bug, BugHunt.spec(bug), home.resolve("run"));
 
     assertThat(hunt.isOk()).as(hunt.table()).isTrue();
   }

@@ -35,12 +35,12 @@ class BugHuntTest {
   }
 
   private void judge(Verdict... verdicts) throws IOException {
-    RunSpec order = BugHunt.order(bug);
+    RunSpec spec = BugHunt.spec(bug);
     hunt.judge(
         bug,
-        order,
+        spec,
         new RunResult(
-            RunPlan.of(order), directory, new Verdicts(List.of(verdicts), Map.of(), List.of())));
+            RunPlan.of(spec), directory, new Verdicts(List.of(verdicts), Map.of(), List.of())));
   }
 
   private static Verdict violated(String property, double seconds) {
@@ -77,7 +77,7 @@ class BugHuntTest {
   @Test
   void everyBugHasAScenarioThatCanBePlanned() throws IOException {
     for (Bug each : BugBank.all()) {
-      assertThat(RunPlan.of(BugHunt.order(each)).order().workload()).isEqualTo(each.workload());
+      assertThat(RunPlan.of(BugHunt.spec(each)).spec().workload()).isEqualTo(each.workload());
     }
   }
 }

@@ -82,7 +82,7 @@ final class RunIT {
   @Tag("long")
   void leasesOfAClosedClusterOutliveItsLeaders() throws IOException {
     RunResult result =
-        execute(order("lease-renew", "leader-kill", FaultBackend.PROCESS).withTls(true));
+        execute(spec("lease-renew", "leader-kill", FaultBackend.PROCESS).withTls(true));
     assertNothingUnsafe(result);
     assertThat(result.verdicts().of("P1").ruling()).isEqualTo(Ruling.OK);
     assertThat(result.counter("leader changes")).isPositive();
@@ -94,10 +94,10 @@ final class RunIT {
 
   private RunResult execute(String workload, String faults, FaultBackend backend)
       throws IOException {
-    return execute(order(workload, faults, backend));
+    return execute(spec(workload, faults, backend));
   }
 
-  private static RunSpec order(String workload, String faults, FaultBackend backend) {
+  private static RunSpec spec(String workload, String faults, FaultBackend backend) {
     return new RunSpec(
         workload,
         faults,
@@ -110,10 +110,10 @@ final class RunIT {
         RunSpec.SNAPSHOT_COUNT);
   }
 
-  private RunResult execute(RunSpec order) throws IOException {
-    RunPlan plan = RunPlan.of(order);
-    Path directory = home.resolve(order.workload() + "-" + order.faults());
-    Skips.unless(order.backend(), plan.cluster(directory));
+  private RunResult execute(RunSpec spec) throws IOException {
+    RunPlan plan = RunPlan.of(spec);
+    Path directory = home.resolve(spec.workload() + "-" + spec.faults());
+    Skips.unless(spec.backend(), plan.cluster(directory));
     Files.createDirectories(directory);
     RunResult result = new Run(plan, directory, System.out, Report::write).execute();
     result.print(System.out);

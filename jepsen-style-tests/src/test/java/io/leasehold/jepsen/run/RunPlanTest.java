@@ -27,14 +27,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
 class RunPlanTest {
-  private static final RunSpec ORDER =
+  private static final RunSpec SPEC =
       new RunSpec(
           "lease-renew", "kill", 60, 7, 3, FaultBackend.PROCESS, ServerProgram.LEASEHOLD, 5, 2000);
 
   @Test
   void aPlanIsStoredAndReadAgain() throws IOException {
-    for (boolean isClosed : new boolean[] {false, true}) {
-      RunPlan plan = RunPlan.of(ORDER.withFaults("mixed").withTls(isClosed));
+    for (boolean hasTls : new boolean[] {false, true}) {
+      RunPlan plan = RunPlan.of(SPEC.withFaults("mixed").withTls(hasTls));
 
       assertThat(Json.read(Json.writeIndented(plan), RunPlan.class)).isEqualTo(plan);
     }
@@ -42,19 +42,19 @@ class RunPlanTest {
 
   @Test
   void theSameSeedMeansTheSameFaults() {
-    assertThat(RunPlan.of(ORDER)).isEqualTo(RunPlan.of(ORDER));
-    assertThat(RunPlan.of(ORDER.withSeed(8)).schedule()).isNotEqualTo(RunPlan.of(ORDER).schedule());
+    assertThat(RunPlan.of(SPEC)).isEqualTo(RunPlan.of(SPEC));
+    assertThat(RunPlan.of(SPEC.withSeed(8)).schedule()).isNotEqualTo(RunPlan.of(SPEC).schedule());
   }
 
   @Test
   void faultsFillTheTimeThatIsAskedFor() {
-    assertThat(RunPlan.of(ORDER).schedule().length()).isGreaterThan(Duration.ofSeconds(60));
-    assertThat(RunPlan.of(ORDER.withFaults("none")).schedule().steps()).isEmpty();
+    assertThat(RunPlan.of(SPEC).schedule().length()).isGreaterThan(Duration.ofSeconds(60));
+    assertThat(RunPlan.of(SPEC.withFaults("none")).schedule().steps()).isEmpty();
   }
 
   @Test
   void cutsAreLeftOutWhereNothingCanBeCut() {
-    RunSpec mixed = ORDER.with().faults("mixed").seconds(600).build();
+    RunSpec mixed = SPEC.with().faults("mixed").seconds(600).build();
 
     assertThat(RunPlan.of(mixed).schedule().steps())
         .isNotEmpty()
@@ -62,7 +62,7 @@ class RunPlanTest {
     assertThat(RunPlan.of(mixed.withFaults("mixed")).schedule().steps())
         .anyMatch(step -> step.kind().name().startsWith("PARTITION"));
     RunSpec partition =
-        ORDER.with().workload("set").faults("partition").target(ServerProgram.ETCD).build();
+        SPEC.with().workload("set").faults("partition").target(ServerProgram.ETCD).build();
     assertThatThrownBy(() -> RunPlan.of(partition)).hasMessageContaining("not possible");
   }
 
@@ -117,28 +117,28 @@ class RunPlanTest {
   void aSeriesOfRunsInContainersStaysThere() {
     assertThat(inContainers("kill").withFaults("partition").backend())
         .isEqualTo(FaultBackend.CONTAINERS);
-    assertThat(arguments("--backend", "containers").order().backend())
+    assertThat(arguments("--backend", "containers").spec().backend())
         .isEqualTo(FaultBackend.CONTAINERS);
   }
 
   @Test
   void missingRequiredEventsMakeTheRunInvalid() {
-    assertThat(RunPlan.of(ORDER.withFaults("leader-kill")).parameters().minimums())
+    assertThat(RunPlan.of(SPEC.withFaults("leader-kill")).parameters().minimums())
         .containsEntry("faults", 2.0)
         .containsEntry("leader changes", 2.0)
         .containsEntry("ops ok", 900.0)
         .containsEntry("fault KILL_LEADER", 1.0)
         .containsKey("renewals acknowledged");
-    assertThat(RunPlan.of(ORDER.withFaults("none")).parameters().minimums())
+    assertThat(RunPlan.of(SPEC.withFaults("none")).parameters().minimums())
         .doesNotContainKey("faults");
   }
 
   @Test
   void renewalsAreOnlyPromisedWhileAMajorityIsWhole() {
-    assertThat(RunPlan.of(ORDER).parameters().minorityFaultsOnly()).isTrue();
-    assertThat(RunPlan.of(ORDER.withFaults("restart-all")).parameters().minorityFaultsOnly())
+    assertThat(RunPlan.of(SPEC).parameters().minorityFaultsOnly()).isTrue();
+    assertThat(RunPlan.of(SPEC.withFaults("restart-all")).parameters().minorityFaultsOnly())
         .isFalse();
-    assertThat(RunPlan.of(ORDER.withFaults("restart-all")).parameters().quorumLossFaults())
+    assertThat(RunPlan.of(SPEC.withFaults("restart-all")).parameters().quorumLossFaults())
         .containsExactlyInAnyOrder("KILL_ALL", "STOP_ALL");
   }
 
@@ -159,45 +159,44 @@ class RunPlanTest {
     assertThat(recoverySeconds("kill")).isEqualTo(15);
     assertThat(recoverySeconds("mixed")).isEqualTo(15);
     assertThat(recoverySeconds("partition")).isEqualTo(10);
-    assertThat(RunPlan.of(ORDER.withFaults("pause")).startsMembers()).isFalse();
-    assertThat(RunPlan.of(ORDER.withFaults("failing-disk")).startsMembers()).isTrue();
+    assertThat(RunPlan.of(SPEC.withFaults("pause")).startsMembers()).isFalse();
+    assertThat(RunPlan.of(SPEC.withFaults("failing-disk")).startsMembers()).isTrue();
   }
 
   private static long recoverySeconds(String faults) {
     return TimeUnit.NANOSECONDS.toSeconds(
-        RunPlan.of(ORDER.withFaults(faults)).parameters().recoveryNanosMax());
+        RunPlan.of(SPEC.withFaults(faults)).parameters().recoveryNanosMax());
   }
 
   @Test
   void clocksOfOtherRatesAreAllowedForAndTrueOnesAreNot() {
-    RunPlan rates = RunPlan.of(ORDER.withFaults("clock-rate"));
+    RunPlan rates = RunPlan.of(SPEC.withFaults("clock-rate"));
 
     assertThat(rates.hooks().clockRates()).containsExactly(1.05, 0.95, 1.0);
     assertThat(rates.parameters().rho()).isCloseTo(0.05, within(1e-9));
-    assertThat(RunPlan.of(ORDER.withFaults("clock")).parameters().rho()).isZero();
-    assertThat(RunPlan.of(ORDER).hooks()).isEqualTo(FaultHooks.NONE);
+    assertThat(RunPlan.of(SPEC.withFaults("clock")).parameters().rho()).isZero();
+    assertThat(RunPlan.of(SPEC).hooks()).isEqualTo(FaultHooks.NONE);
   }
 
   @Test
   void aWallClockThatJumpsIsNoExcuseForLateness() {
-    assertThat(
-            RunPlan.of(ORDER.withFaults("clock")).parameters().latenessNanosMaxByFault().values())
+    assertThat(RunPlan.of(SPEC.withFaults("clock")).parameters().latenessNanosMaxByFault().values())
         .containsOnly(0L);
   }
 
   @Test
   void thePlanIncludesTheHooksThatItsFaultsNeed() {
-    assertThat(RunPlan.of(ORDER.withFaults("slow-disk")).hooks().shim()).isTrue();
-    assertThat(RunPlan.of(ORDER.withFaults("lossy-links-all")).hooks()).isEqualTo(FaultHooks.NONE);
-    assertThat(RunPlan.of(ORDER.withFaults("late-links-all")).hooks().wires()).isTrue();
-    assertThat(ORDER.withFaults("slow-network").backend()).isEqualTo(FaultBackend.NETNS);
+    assertThat(RunPlan.of(SPEC.withFaults("slow-disk")).hooks().shim()).isTrue();
+    assertThat(RunPlan.of(SPEC.withFaults("lossy-links-all")).hooks()).isEqualTo(FaultHooks.NONE);
+    assertThat(RunPlan.of(SPEC.withFaults("late-links-all")).hooks().wires()).isTrue();
+    assertThat(SPEC.withFaults("slow-network").backend()).isEqualTo(FaultBackend.NETNS);
   }
 
   @Test
   void lockNaiveIsJudgedByWhatItsClientsBelieve() {
-    assertThat(RunPlan.of(ORDER.withWorkload("lock-naive")).parameters().belief())
+    assertThat(RunPlan.of(SPEC.withWorkload("lock-naive")).parameters().belief())
         .isEqualTo(Belief.UNTIL_RELEASE);
-    assertThat(RunPlan.of(ORDER.withWorkload("lock-fenced")).parameters().belief())
+    assertThat(RunPlan.of(SPEC.withWorkload("lock-fenced")).parameters().belief())
         .isEqualTo(Belief.UNTIL_DEADLINE);
   }
 
@@ -208,7 +207,7 @@ class RunPlanTest {
   @ParameterizedTest
   @MethodSource("workloads")
   void everyWorkloadCanBePlannedAndWantsSomethingToHappen(String workload) {
-    assertThat(RunPlan.of(ORDER.withWorkload(workload)).parameters().minimums())
+    assertThat(RunPlan.of(SPEC.withWorkload(workload)).parameters().minimums())
         .containsKey("ops ok");
   }
 
@@ -219,7 +218,7 @@ class RunPlanTest {
   @ParameterizedTest
   @MethodSource("groups")
   void everyGroupOfFaultsCanBePlanned(String group) {
-    assertThat(RunPlan.of(ORDER.withFaults(group)).order().faults()).isEqualTo(group);
+    assertThat(RunPlan.of(SPEC.withFaults(group)).spec().faults()).isEqualTo(group);
   }
 
   @Test
@@ -227,20 +226,20 @@ class RunPlanTest {
     assertThat(FaultGroup.of("kill-leader,PAUSE_ONE").kinds())
         .containsExactly(FaultKind.KILL_LEADER, FaultKind.PAUSE_ONE);
     assertThatThrownBy(() -> FaultGroup.of("earthquake")).hasMessageContaining("leader-kill");
-    assertThatThrownBy(() -> RunPlan.of(ORDER.withWorkload("juggling")))
+    assertThatThrownBy(() -> RunPlan.of(SPEC.withWorkload("juggling")))
         .hasMessageContaining("lease-renew");
   }
 
   @Test
   void theCommandSaysTheWholeOrderAgain() {
-    List<String> words = List.of(ORDER.command().split(" ", -1));
+    List<String> words = List.of(SPEC.command().split(" ", -1));
 
     assertThat(words.subList(0, 2)).containsExactly("./jepsen-style-tests/jepsen", "run");
-    List<String> closed = new ArrayList<>(words.subList(2, words.size()));
-    assertThat(arguments(closed.toArray(String[]::new)).order()).isEqualTo(ORDER);
-    closed.add("--tls");
-    assertThat(arguments(closed.toArray(String[]::new)).order()).isEqualTo(ORDER.withTls(true));
-    assertThat(ORDER.withTls(true).command()).endsWith(" --tls");
+    List<String> withTls = new ArrayList<>(words.subList(2, words.size()));
+    assertThat(arguments(withTls.toArray(String[]::new)).spec()).isEqualTo(SPEC);
+    withTls.add("--tls");
+    assertThat(arguments(withTls.toArray(String[]::new)).spec()).isEqualTo(SPEC.withTls(true));
+    assertThat(SPEC.withTls(true).command()).endsWith(" --tls");
   }
 
   @Test
@@ -248,8 +247,8 @@ class RunPlanTest {
     Arguments arguments = arguments("--faults", "kill,partition", "--workload", "set,watch");
 
     assertThat(Arguments.names(arguments.faults, List.of())).containsExactly("kill", "partition");
-    assertThat(arguments.order("kill", 40).seconds()).isEqualTo(40);
-    assertThat(arguments.order("partition", 40).backend()).isEqualTo(FaultBackend.NETNS);
+    assertThat(arguments.spec("kill", 40).seconds()).isEqualTo(40);
+    assertThat(arguments.spec("partition", 40).backend()).isEqualTo(FaultBackend.NETNS);
   }
 
   @Test

@@ -31,8 +31,8 @@ class RunResultTest {
 
   private static RunResult result(
       Verdicts verdicts, String workload, String faults, ServerProgram target) {
-    RunSpec order = new RunSpec(workload, faults, 60, 7, 3, FaultBackend.PROCESS, target, 5, 2000);
-    return new RunResult(RunPlan.of(order), Path.of("somewhere"), verdicts);
+    RunSpec spec = new RunSpec(workload, faults, 60, 7, 3, FaultBackend.PROCESS, target, 5, 2000);
+    return new RunResult(RunPlan.of(spec), Path.of("somewhere"), verdicts);
   }
 
   @Test
@@ -109,7 +109,7 @@ class RunResultTest {
   void aRunWithoutAVerdictIsNotOk() throws IOException {
     FaultRunSeries series = new FaultRunSeries();
     series.add(result(verdicts(Ruling.OK)));
-    series.addUnfinished(result(verdicts(Ruling.OK)).plan().order());
+    series.addUnfinished(result(verdicts(Ruling.OK)).plan().spec());
 
     assertThat(series.isOk()).isFalse();
     assertThat(series.total()).contains("1 unfinished");
@@ -135,7 +135,7 @@ class RunResultTest {
     brokenOff.add(result(verdicts(Ruling.VIOLATED), "set", "pause", ServerProgram.LEASEHOLD));
 
     FaultRunSeries series = FaultRunSeries.goingOn(log);
-    RunSpec kill = brokenOff.runs().get(0).order();
+    RunSpec kill = brokenOff.runs().get(0).spec();
     assertThat(series.hasOk(kill)).isTrue();
     assertThat(series.hasOk(kill.withSeed(8))).isTrue();
     assertThat(series.hasOk(kill.withFaults("pause"))).isFalse();
