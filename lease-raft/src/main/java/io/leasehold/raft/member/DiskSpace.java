@@ -3,6 +3,7 @@ package io.leasehold.raft.member;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -77,12 +78,19 @@ public final class DiskSpace {
     return new Disk() {
       @Override
       public long usableBytes() throws IOException {
-        return Files.getFileStore(existing()).getUsableSpace();
+        long usable = existing().toFile().getUsableSpace();
+        return usable > 0 ? usable : store().getUsableSpace();
       }
 
       @Override
       public long totalBytes() throws IOException {
-        return Files.getFileStore(existing()).getTotalSpace();
+        long total = existing().toFile().getTotalSpace();
+        return total > 0 ? total : store().getTotalSpace();
+      }
+
+      // Parses the mount table, which is slow; but File returns 0 for an error, and this throws.
+      private FileStore store() throws IOException {
+        return Files.getFileStore(existing());
       }
 
       // Folders are created later, on the disk of their parent.

@@ -43,7 +43,7 @@ public final class LastRenewals {
   private final List<Ended> ended = new ArrayList<>();
 
   private int nextEnded;
-  private final List<Ended> untold = new ArrayList<>();
+  private final List<Ended> unshared = new ArrayList<>();
 
   /** Other members' reports, oldest first. */
   private final Map<Long, LastRenewal> told = new LinkedHashMap<>();
@@ -114,10 +114,20 @@ public final class LastRenewals {
     }
   }
 
+  /** Returns whether any of the leases was renewed through this member. Any thread. */
+  public static boolean wasAnyRenewed(EndedLeases ends) {
+    for (Lease lease : ends.leases()) {
+      if (lease.renewer() != null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private void remember(Ended lease, boolean isToBeShared) {
     synchronized (ended) {
-      if (isToBeShared && untold.size() < UNSHARED_MAX) {
-        untold.add(lease);
+      if (isToBeShared && unshared.size() < UNSHARED_MAX) {
+        unshared.add(lease);
       }
       if (ended.size() < ENDED_MAX) {
         ended.add(lease);
@@ -131,7 +141,7 @@ public final class LastRenewals {
   /** Returns whether {@link #takeExpired} has something to return, now or soon. */
   public boolean hasExpired() {
     synchronized (ended) {
-      return !untold.isEmpty();
+      return !unshared.isEmpty();
     }
   }
 
@@ -142,7 +152,7 @@ public final class LastRenewals {
   public List<LastRenewal> takeExpired() {
     List<LastRenewal> expired = new ArrayList<>();
     synchronized (ended) {
-      for (Iterator<Ended> all = untold.iterator(); all.hasNext(); ) {
+      for (Iterator<Ended> all = unshared.iterator(); all.hasNext(); ) {
         Ended lease = all.next();
         if (lease.probe() == null || lease.probe().isDone()) {
           expired.add(lease.renewal());

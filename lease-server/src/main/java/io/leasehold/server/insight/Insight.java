@@ -117,7 +117,7 @@ public final class Insight {
     journal.add(events);
     recentEnds.add(events);
     counter.accept(events);
-    if (!events.ended().isEmpty()) {
+    if (events.ended().stream().anyMatch(LastRenewals::wasAnyRenewed)) {
       try {
         thread.execute(
             () -> {
@@ -125,7 +125,7 @@ public final class Insight {
               sharing.expired();
             });
       } catch (RejectedExecutionException e) {
-        LOG.debug("the member stops, and remembers no more", e);
+        LOG.debug("the member is stopping; last renewals are no longer recorded", e);
       }
     }
   }

@@ -47,7 +47,7 @@ final class LastRenewalBroadcaster {
       var unused = thread.schedule(this::share, DELAY_MILLIS, TimeUnit.MILLISECONDS);
       isScheduled = true;
     } catch (RejectedExecutionException e) {
-      LOG.debug("the member stops, and tells nothing more", e);
+      LOG.debug("the member is stopping; last renewals are no longer shared", e);
     }
   }
 
