@@ -59,7 +59,7 @@ final class RunOptionsTest {
         "--seconds | Missing required parameter for option '--seconds'",
         "--seconds 0 | --seconds 0: not a number from 1 to 100000",
         "--leases many | 'many' is not an int",
-        "--target consul | expected one of [LEASEHOLD, ETCD]",
+        "--target consul | expected one of [LEASEHOLD, FORMER, ETCD]",
         "--through learner | expected one of [LEADER, FOLLOWER, ALL]",
         "--fast 1 | Unknown option: '--fast'",
         "--tls --endpoints a:1 | --tls and --users go with members of our own: leave --endpoints out",
