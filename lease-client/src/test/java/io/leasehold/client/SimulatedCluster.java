@@ -520,20 +520,6 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
                 : new OutcomeUnknownException("silent", null));
   }
 
-  static <A> A await(CompletableFuture<A> future) {
-    try {
-      return future.get();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CallInterruptedException(e);
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof LeaseholdException failure) {
-        throw failure;
-      }
-      throw new AssertionError(e);
-    }
-  }
-
   <A> CompletableFuture<A> later(CompletableFuture<A> future) {
     CompletableFuture<A> handed = new CompletableFuture<>();
     var unused =

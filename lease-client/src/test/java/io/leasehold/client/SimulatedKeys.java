@@ -5,6 +5,7 @@ import io.leasehold.client.Operation.Put;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.OperationResult.Found;
 import io.leasehold.client.internal.ClientContext.DirectKeys;
+import io.leasehold.client.internal.grpc.CallFutures;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -44,7 +45,7 @@ final class SimulatedKeys implements DirectKeys {
 
   @Override
   public Found read(Read read) {
-    return SimulatedCluster.await(found(read));
+    return CallFutures.await(found(read));
   }
 
   @Override
@@ -74,6 +75,6 @@ final class SimulatedKeys implements DirectKeys {
 
   @Override
   public TxnResult commit(Txn txn) {
-    return SimulatedCluster.await(committed(txn));
+    return CallFutures.await(committed(txn));
   }
 }

@@ -1,6 +1,7 @@
 package io.leasehold.client;
 
 import io.leasehold.client.internal.ClientContext.DirectLeases;
+import io.leasehold.client.internal.grpc.CallFutures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +34,7 @@ final class SimulatedLeases implements DirectLeases {
 
   @Override
   public GrantedLease grant(Duration ttl) {
-    return SimulatedCluster.await(granted(ttl));
+    return CallFutures.await(granted(ttl));
   }
 
   @Override
@@ -53,7 +54,7 @@ final class SimulatedLeases implements DirectLeases {
 
   @Override
   public void revoke(long id) {
-    Void unused = SimulatedCluster.await(revoked(id));
+    Void unused = CallFutures.await(revoked(id));
   }
 
   @Override
