@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -83,13 +84,20 @@ final class WhyIT {
     return response.body();
   }
 
+  /** Members learn a holder's connection from its renewals, not from its grant. */
+  private void awaitFirstRenewals() {
+    CAUSES.keySet().forEach(lock -> awaitExplanation(lock, ", and renewed it last at"));
+  }
+
   private void awaitCauses() {
-    CAUSES.forEach(
-        (lock, cause) ->
-            Conditions.await(
-                "the cause of " + lock,
-                SOON,
-                () -> why(lock).contains("most likely because " + cause.words())));
+    CAUSES.forEach((lock, cause) -> awaitExplanation(lock, "most likely because " + cause.words()));
+  }
+
+  private void awaitExplanation(String lock, String words) {
+    Awaitility.await()
+        .pollInSameThread()
+        .atMost(SOON)
+        .untilAsserted(() -> assertThat(why(lock)).contains(words));
   }
 
   /** Kills the leader, waits for the next one, and starts the killed member again. */
@@ -111,7 +119,7 @@ final class WhyIT {
         ChildProcess cutOff = holder("cut-off", link.endpoint());
         ChildProcess frozen = holder("frozen", cluster.endpoints());
         ChildProcess killed = holder("killed", cluster.endpoints())) {
-      assertThat(why("killed")).contains("holds it since");
+      awaitFirstRenewals();
       link.cut();
       frozen.signal("STOP");
       killed.close();

@@ -82,6 +82,15 @@ final class HoldExplanationTest {
   }
 
   @Test
+  void noCauseIsNamedForAHolderThatNeverRenewed() {
+    ClusterLastRenewals none = new ClusterLastRenewals(Map.of(), List.of());
+    assertThat(text(List.of(), ended(EndCause.EXPIRED, ""), none))
+        .isEqualTo(
+            "web-3 did not renew its lease, which ended at 02:14:17; no member that answers"
+                + " remembers a renewal. Nobody holds it now.");
+  }
+
+  @Test
   void releaseByHolderIsDistinguishedFromRemovalByAnotherClient() {
     ClusterLastRenewals seen = seen(ConnectionRecord.CONNECTION_ANSWERS);
     assertThat(text(List.of(), ended(EndCause.DELETED, "10.0.0.3:4711"), seen))
