@@ -21,6 +21,17 @@
     <commons-lang3.version>3.19.0</commons-lang3.version>
   </properties>
 
+  <dependencyManagement>
+    <dependencies>
+      <!-- Spring Boot's older release refuses engines before Docker 25, such as Debian 12's. -->
+      <dependency>
+        <groupId>org.testcontainers</groupId>
+        <artifactId>testcontainers</artifactId>
+        <version>${testcontainers.version}</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <!-- Its auto-configuration has a module of its own in this line. -->
     <dependency>
