@@ -102,7 +102,8 @@ final class BackupStateCopy implements StateCopy {
               dir, new Summary(clusterId, numbers.revision(), numbers.hash(), clusterVersion));
       try {
         copy.takeRecords(stored);
-        copy.takeChanges(new SnapshotKeys(snapshot, null, new PageCounts()));
+        copy.takeChanges(
+            new SnapshotKeys(snapshot, null, new PageCounts(), new KeyMetadataCache()));
         copy.write();
         return copy;
       } catch (RuntimeException e) {

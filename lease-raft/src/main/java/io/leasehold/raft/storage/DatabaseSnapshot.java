@@ -14,7 +14,16 @@ import org.rocksdb.Snapshot;
  * a reader still holds it.
  */
 final class DatabaseSnapshot implements DatabaseView, AutoCloseable {
+  /**
+   * Identifies the contents of the database: snapshots of equal versions have the same rows.
+   *
+   * @param generation see {@link Database#generation}
+   * @param sequence RocksDB's number of the last write
+   */
+  record Version(int generation, long sequence) {}
+
   private final Database database;
+  private final Version version;
   private final Snapshot snapshot;
 
   /** Null when this is closed. Set within the database's lock. */
@@ -23,7 +32,12 @@ final class DatabaseSnapshot implements DatabaseView, AutoCloseable {
   DatabaseSnapshot(Database database, RocksDB db) {
     this.database = database;
     this.snapshot = db.getSnapshot();
+    this.version = new Version(database.generation(), snapshot.getSequenceNumber());
     this.readOptions = new ReadOptions().setSnapshot(snapshot);
+  }
+
+  Version version() {
+    return version;
   }
 
   @Override

@@ -52,6 +52,7 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
   private final Database database;
   private final KeyCounter counter;
   private final PageCounts pages = new PageCounts();
+  private final KeyMetadataCache metadata = new KeyMetadataCache();
   private final RevokedKeyCleaner cleaner;
   private final ReadAhead readAhead;
   private final RocksKeyStore keys;
@@ -146,7 +147,7 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
   /** Returns the committed keys as of now, to be closed by the caller. Any thread. */
   public KeyReadTransaction openKeys() {
     Counted counted = counter.latest(); // before the snapshot, which then has its revision
-    return new SnapshotKeys(database.snapshot(), counted, pages);
+    return new SnapshotKeys(database.snapshot(), counted, pages, metadata);
   }
 
   /** Estimates the number of keys in a range; may return 0 if there are few. Any thread. */

@@ -10,6 +10,7 @@ import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.raft.storage.KeyCodec.Numbers;
 import io.leasehold.raft.storage.KeyCounter.Counted;
+import io.leasehold.raft.storage.KeyMetadataCache.KeyMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,14 +28,18 @@ final class SnapshotKeys implements KeyReadTransaction {
   /**
    * @param counted the latest key counts from before the snapshot; null when nothing was counted
    */
-  SnapshotKeys(DatabaseSnapshot snapshot, @Nullable Counted counted, PageCounts pages) {
+  SnapshotKeys(
+      DatabaseSnapshot snapshot,
+      @Nullable Counted counted,
+      PageCounts pages,
+      KeyMetadataCache cache) {
     this.snapshot = snapshot;
     this.stored = new StoredKeys(snapshot);
     try {
-      this.numbers = stored.numbers();
-      DeletedRanges deleted = stored.deletedRanges(numbers.ended());
-      this.ranges = deleted;
-      this.live = new LiveKeys(new UnfilteredRows(), numbers::ended, () -> deleted);
+      KeyMetadata metadata = cache.of(snapshot);
+      this.numbers = metadata.numbers();
+      this.ranges = metadata.ranges();
+      this.live = new LiveKeys(new UnfilteredRows(), numbers::ended, metadata::ranges);
       this.counter = new RangeCounter(live, counted, pages);
     } catch (RuntimeException e) {
       snapshot.close();

@@ -1,0 +1,27 @@
+package io.leasehold.raft.storage;
+
+import io.leasehold.raft.storage.KeyCodec.Numbers;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches the metadata that every read of keys starts with, such as the revision, until the next
+ * write to the database. This saves a read of one key a third of its look-ups. Any thread.
+ */
+final class KeyMetadataCache {
+  /** The key space's metadata in one version of the database. */
+  record KeyMetadata(DatabaseSnapshot.Version version, Numbers numbers, DeletedRanges ranges) {}
+
+  private volatile @Nullable KeyMetadata latest;
+
+  /** Returns the metadata in a snapshot. */
+  KeyMetadata of(DatabaseSnapshot snapshot) {
+    KeyMetadata known = latest;
+    if (known == null || !known.version().equals(snapshot.version())) {
+      StoredKeys stored = new StoredKeys(snapshot);
+      Numbers numbers = stored.numbers();
+      known = new KeyMetadata(snapshot.version(), numbers, stored.deletedRanges(numbers.ended()));
+      latest = known;
+    }
+    return known;
+  }
+}
