@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -94,10 +95,17 @@ final class WhyIT {
   }
 
   private void awaitExplanation(String lock, String words) {
+    eventually(() -> assertThat(why(lock)).contains(words));
+  }
+
+  /** Retries an assertion: an answer leaves out members that take more than a second. */
+  private static void eventually(ThrowingRunnable assertion) {
     Awaitility.await()
+        .dontCatchUncaughtExceptions()
+        .ignoreExceptions()
         .pollInSameThread()
         .atMost(SOON)
-        .untilAsserted(() -> assertThat(why(lock)).contains(words));
+        .untilAsserted(assertion);
   }
 
   /** Kills the leader, waits for the next one, and starts the killed member again. */
@@ -136,9 +144,12 @@ final class WhyIT {
       for (Map.Entry<String, Cause> expected : CAUSES.entrySet()) {
         assertThat(why(expected.getKey())).contains("heir-of-all");
         for (MemberProcess member : cluster.members()) {
-          assertThat(console(member, expected.getKey()))
-              .contains("most likely because " + expected.getValue().words())
-              .containsPattern("\"connection\":\\s*\"" + expected.getValue().connection() + "\"");
+          eventually(
+              () ->
+                  assertThat(console(member, expected.getKey()))
+                      .contains("most likely because " + expected.getValue().words())
+                      .containsPattern(
+                          "\"connection\":\\s*\"" + expected.getValue().connection() + "\""));
         }
       }
       assertThat(cutOff.lines()).anyMatch(line -> line.startsWith("lost"));
