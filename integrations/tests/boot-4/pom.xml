@@ -23,7 +23,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- Spring Boot's older release refuses engines before Docker 25, such as Debian 12's. -->
+      <!-- The version that Spring Boot manages rejects engines before Docker 25, such as Debian 12's. -->
       <dependency>
         <groupId>org.testcontainers</groupId>
         <artifactId>testcontainers</artifactId>

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class EndedLeases {
   /**
    * The maximum number of leases awaiting cleanup. Each adds 16 bytes to every commit and to the
-   * start of every read, a few microseconds in total. Beyond this, keys are deleted immediately,
+   * first read after it, a few microseconds in total. Beyond this, keys are deleted immediately,
    * which produces the same final rows.
    */
   static final int PENDING_MAX = 512;

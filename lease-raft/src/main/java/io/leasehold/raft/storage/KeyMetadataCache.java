@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Caches the metadata that every read of keys starts with, such as the revision, until the next
- * write to the database. This saves a read of one key a third of its look-ups. Any thread.
+ * write to the database. Any thread.
  */
 final class KeyMetadataCache {
   /** The key space's metadata in one version of the database. */
