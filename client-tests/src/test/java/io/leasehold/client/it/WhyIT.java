@@ -127,6 +127,7 @@ final class WhyIT {
         ChildProcess cutOff = holder("cut-off", link.endpoint());
         ChildProcess frozen = holder("frozen", cluster.endpoints());
         ChildProcess killed = holder("killed", cluster.endpoints())) {
+      assertThat(why("killed")).contains("holds it since");
       awaitFirstRenewals();
       link.cut();
       frozen.signal("STOP");

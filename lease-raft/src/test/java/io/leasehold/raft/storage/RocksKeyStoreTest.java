@@ -423,6 +423,27 @@ class RocksKeyStoreTest {
   }
 
   @Test
+  void readsSeeAReplacementThatHasAsManyWritesAsTheStateBefore(@TempDir Path elsewhere) {
+    Path snapshot = elsewhere.resolve("snapshot");
+    try (RocksStateStore other = RocksStateStore.open(elsewhere.resolve("other"))) {
+      other.keys().skipTo(20);
+      other.commit(1, 1);
+      other.checkpoint(snapshot);
+    }
+    try (RocksStateStore store = RocksStateStore.open(dir())) {
+      store.keys().putKeysHash(77);
+      store.commit(1, 1);
+      try (KeyReadTransaction before = store.openKeys()) {
+        assertThat(before.revision()).isEqualTo(1);
+      }
+      store.replaceWith(snapshot);
+      try (KeyReadTransaction after = store.openKeys()) {
+        assertThat(after.revision()).isEqualTo(20);
+      }
+    }
+  }
+
+  @Test
   void closingTheStoreEndsItsReadings() {
     RocksStateStore store = RocksStateStore.open(dir());
     put(store, 2, key(1));
@@ -629,26 +650,5 @@ class RocksKeyStoreTest {
           });
     }
     return revisions;
-  }
-
-  @Test
-  void readsSeeAReplacementThatHasAsManyWritesAsTheStateBefore(@TempDir Path elsewhere) {
-    Path snapshot = elsewhere.resolve("snapshot");
-    try (RocksStateStore other = RocksStateStore.open(elsewhere.resolve("other"))) {
-      other.keys().skipTo(20);
-      other.commit(1, 1);
-      other.checkpoint(snapshot);
-    }
-    try (RocksStateStore store = RocksStateStore.open(dir())) {
-      store.keys().putKeysHash(77);
-      store.commit(1, 1);
-      try (KeyReadTransaction before = store.openKeys()) {
-        assertThat(before.revision()).isEqualTo(1);
-      }
-      store.replaceWith(snapshot);
-      try (KeyReadTransaction after = store.openKeys()) {
-        assertThat(after.revision()).isEqualTo(20);
-      }
-    }
   }
 }
