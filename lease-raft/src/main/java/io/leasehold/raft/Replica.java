@@ -10,6 +10,7 @@ import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.lessor.Lessor;
 import io.leasehold.core.log.CommandLog;
 import io.leasehold.core.state.AlarmRecord;
+import io.leasehold.core.state.History;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.raft.state.StateCopy;
 import java.time.Duration;
@@ -140,6 +141,11 @@ public interface Replica extends CommandLog, AutoCloseable {
    * io.leasehold.core.command.ClusterVersion}.
    */
   int clusterVersion();
+
+  /** Returns the history that this member belongs to. Once it is bound, it never changes. */
+  default History history() {
+    return History.NONE;
+  }
 
   /** Returns the names of members that may vote now, in order, as far as this member knows. */
   List<String> voters();
