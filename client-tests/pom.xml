@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.leasehold</groupId>
     <artifactId>leasehold</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>client-tests</artifactId>
   <description>The Java client and leasectl against real members, ours and etcd's; the jar that users get, beside another gRPC</description>

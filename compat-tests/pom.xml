@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.leasehold</groupId>
     <artifactId>leasehold</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>compat-tests</artifactId>
   <description>jetcd against real members, and beside our own client; a module of its own because of what jetcd brings along</description>

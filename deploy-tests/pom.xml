@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.leasehold</groupId>
     <artifactId>leasehold</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>deploy-tests</artifactId>
   <description>What is in deploy/: manifests, dashboard and alerts, and the compose cluster in containers</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.leasehold</groupId>
     <artifactId>leasehold</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>lease-bolt</artifactId>
   <name>Leasehold bbolt files</name>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.leasehold</groupId>
     <artifactId>leasehold</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>lease-harness</artifactId>
   <description>Starts members as processes for cluster tests, benchmarks and fault runs</description>

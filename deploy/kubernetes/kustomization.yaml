@@ -15,7 +15,7 @@
 # Clients in other namespaces connect to leasehold.NAMESPACE.svc, so add that name to the member certificate too. See
 # docs/security.md for details.
 #
-# To use another image: kustomize edit set image leasehold=registry.example/leasehold:0.2.0
+# To use another image: kustomize edit set image leasehold=registry.example/leasehold:0.3.0
 resources:
   - leasehold.yaml
   - users.yaml
