@@ -116,9 +116,18 @@ final class PeerAddressBook implements PeerRoutes {
     }
   }
 
-  /** Records the address that a member announced in a call. */
-  synchronized void announced(String name, String url) {
-    Entry entry = entryOf(name);
+  /**
+   * Records the address that a member announced in a call. The roster may not list it yet: a member
+   * that was away must reach a leader that was added meanwhile, to copy its snapshot.
+   */
+  synchronized void announced(PeerAddress raftAddress, String url) {
+    String name = roster.nameOf(raftAddress);
+    Entry entry = entry(raftAddress);
+    PeerAddress address = entry == null ? parse(name, url) : null;
+    if (address != null) {
+      entry = new Entry(raftAddress, address);
+      entries.put(raftAddress, entry);
+    }
     if (entry != null && !url.equals(entry.announcedUrl)) {
       entry.announcedUrl = url;
       learn(entry, name, url);

@@ -183,15 +183,13 @@ public final class RaftMember implements AutoCloseable {
       LeaderLease lease =
           new LeaderLease(
               clock, terms::term, config.usesLeaderLease(), new VoteWindow(electionNanos));
-      RaftLinkService links = new RaftLinkService(stickiness, workers, config.listenPeer().port());
+      RaftLinkService links = new RaftLinkService(stickiness, workers);
       JraftReplica replica =
           new JraftReplica(
               config,
               roster,
               directory,
-              clock,
-              environment.leaseClock(),
-              environment.wallClock(),
+              environment,
               timer,
               workers,
               terms,
@@ -381,8 +379,9 @@ public final class RaftMember implements AutoCloseable {
             caller -> {
               String why = objection(roster, replica, links, caller);
               String peerUrl = caller.peerUrl();
-              if (why == null && peerUrl != null) {
-                addresses.announced(caller.name(), peerUrl);
+              PeerAddress peer = roster.raftAddressOf(caller.name(), caller.addedId());
+              if (why == null && peerUrl != null && peer != null) {
+                addresses.announced(peer, peerUrl);
               }
               return why;
             });

@@ -24,16 +24,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class MemberChangesTest {
   @TempDir Path root;
 
-  private static void awaitStopped(LocalCluster cluster, String name) {
-    await(name + " stops since it was removed")
-        .until(
-            () ->
-                cluster.fatalLines().stream()
-                    .anyMatch(
-                        line -> line.startsWith(name + ": ") && line.contains("was removed")));
-    cluster.stop(name);
-  }
-
   @Test
   void threeMembersBecomeFiveAndThreeAgain() {
     try (LocalCluster cluster = LocalCluster.started(root, 3, 20)) {
@@ -59,11 +49,11 @@ class MemberChangesTest {
       String leader = cluster.awaitLeader();
       assertThat(cluster.change(new MemberChange.Remove(cluster.memberId(leader))).answer())
           .isEqualTo(Answer.DONE);
-      awaitStopped(cluster, leader);
+      cluster.awaitFatalLine(leader, "was removed");
       String other = cluster.follower();
       assertThat(cluster.change(new MemberChange.Remove(cluster.memberId(other))).answer())
           .isEqualTo(Answer.DONE);
-      awaitStopped(cluster, other);
+      cluster.awaitFatalLine(other, "was removed");
       assertThat(cluster.member(cluster.awaitLeader()).members().list()).hasSize(3);
       cluster.grant(101);
 
@@ -90,7 +80,7 @@ class MemberChangesTest {
         String former = "n" + i;
         cluster.grant(i);
         cluster.join("n" + (3 + i), false, former);
-        awaitStopped(cluster, former);
+        cluster.awaitFatalLine(former, "was removed");
       }
       cluster.awaitVoters("n4", "n5", "n6");
       cluster.awaitSameState();

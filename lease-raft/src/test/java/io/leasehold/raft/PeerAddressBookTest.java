@@ -57,7 +57,7 @@ class PeerAddressBookTest {
   void theNewestAddressComesFirstAndTheOthersWhenItFails() {
     record(RECORDED);
     assertThat(book.toward(RAFT)).isEqualTo(RECORDED);
-    book.announced("n1", ANNOUNCED.url());
+    book.announced(RAFT, ANNOUNCED.url());
     assertThat(book.toward(RAFT)).isEqualTo(ANNOUNCED);
     book.notReached(RAFT, ANNOUNCED);
     assertThat(book.toward(RAFT)).isEqualTo(RECORDED);
@@ -72,16 +72,16 @@ class PeerAddressBookTest {
 
   @Test
   void repeatedAddressChangesNothing() {
-    book.announced("n1", ANNOUNCED.url());
+    book.announced(RAFT, ANNOUNCED.url());
     book.notReached(RAFT, ANNOUNCED);
-    book.announced("n1", ANNOUNCED.url());
+    book.announced(RAFT, ANNOUNCED.url());
     assertThat(book.toward(RAFT)).isEqualTo(CONFIGURED);
   }
 
   @Test
   void theConfiguredAddressIsKeptHoweverOftenAMemberMoves() {
     for (int port = 100; port < 120; port++) {
-      book.announced("n1", "http://moving:" + port);
+      book.announced(RAFT, "http://moving:" + port);
     }
     for (int tries = 0; tries < 10 && !book.toward(RAFT).equals(CONFIGURED); tries++) {
       book.notReached(RAFT, book.toward(RAFT));
@@ -111,8 +111,8 @@ class PeerAddressBookTest {
     assertThat(book.peerUrls()).isEmpty();
     record(RECORDED);
     assertThat(book.peerUrls()).containsExactly(Map.entry("n1", RECORDED.url()));
-    book.announced("n1", ANNOUNCED.url());
-    book.announced("n1", "nonsense");
+    book.announced(RAFT, ANNOUNCED.url());
+    book.announced(RAFT, "nonsense");
     assertThat(book.peerUrls()).containsExactly(Map.entry("n1", ANNOUNCED.url()));
   }
 
@@ -147,9 +147,8 @@ class PeerAddressBookTest {
 
   @Test
   void invalidAddressIsIgnored() {
-    book.announced("n1", "http://no-port");
-    book.announced("n1", "nonsense");
-    book.announced("stranger", ANNOUNCED.url());
+    book.announced(RAFT, "http://no-port");
+    book.announced(RAFT, "nonsense");
     book.reported("n1", "nonsense");
     book.reported("stranger", ANNOUNCED.url());
     assertThat(book.toward(RAFT)).isEqualTo(CONFIGURED);

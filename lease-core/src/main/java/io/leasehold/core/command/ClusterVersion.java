@@ -33,8 +33,14 @@ public final class ClusterVersion {
    */
   public static final int EVENTS = 3;
 
+  /**
+   * Log schema 7, in which the history gets its ID; the row of the state and the line of the
+   * identity file that record it.
+   */
+  public static final int HISTORIES = 4;
+
   /** The highest version that this release understands. */
-  public static final int NEWEST = EVENTS;
+  public static final int NEWEST = HISTORIES;
 
   private ClusterVersion() {}
 

@@ -179,6 +179,19 @@ public sealed interface Command {
   record CompleteRestore(long revision) implements Command {}
 
   /**
+   * Gives the history its ID, unless it has one. Needs {@link ClusterVersion#HISTORIES}.
+   *
+   * @param id a random number other than 0
+   */
+  record BindHistory(long id) implements Command {
+    public BindHistory {
+      if (id == 0) {
+        throw new IllegalArgumentException("history ID 0 means no history");
+      }
+    }
+  }
+
+  /**
    * Raises the version of the formats that all members share; a version that is not higher than the
    * current one changes nothing.
    *

@@ -35,6 +35,7 @@ public final class CommandPermissions {
     } else if (command instanceof Command.Checkpoint
         || command instanceof Command.RegisterMember
         || command instanceof Command.SetClusterVersion
+        || command instanceof Command.BindHistory
         || command instanceof Command.CompleteRestore) {
       return List.of();
     }

@@ -58,6 +58,7 @@ public final class LeaseStateMachine {
 
   private int clusterVersion = ClusterVersion.NONE;
   private @Nullable RestoreMarker restoration;
+  private History history = History.NONE;
 
   /**
    * Hash of everything but the keys: the sum over all records, so that it can be updated
@@ -110,7 +111,8 @@ public final class LeaseStateMachine {
     clusterVersion = store.clusterVersion();
     restoration = store.restoration();
     hash = RecordHash.ofTime(leases.timeMillis()) + RecordHash.ofClusterVersion(clusterVersion);
-    hash += RecordHash.of(restoration);
+    history = store.history();
+    hash += RecordHash.of(restoration) + RecordHash.of(history);
     access.reload();
     limitKeys();
     hash += access.hash();
@@ -225,6 +227,8 @@ public final class LeaseStateMachine {
       return setClusterVersion(entryTerm, set);
     } else if (command instanceof Command.CompleteRestore complete) {
       return completeRestore(complete);
+    } else if (command instanceof Command.BindHistory bind) {
+      return bindHistory(bind);
     }
     throw new IllegalStateException("no rule for " + command);
   }
@@ -279,6 +283,11 @@ public final class LeaseStateMachine {
    */
   public @Nullable RestoreMarker restoration() {
     return restoration;
+  }
+
+  /** Returns the history that the log belongs to. */
+  public History history() {
+    return history;
   }
 
   /** Returns the users, roles and limits. */
@@ -484,6 +493,16 @@ public final class LeaseStateMachine {
       store.endRestoration();
     }
     return new Outcome.RestoreCompleted(revision());
+  }
+
+  private Outcome bindHistory(Command.BindHistory bind) {
+    if (!history.isBound()) {
+      hash -= RecordHash.of(history);
+      history = new History(bind.id(), history.predecessors());
+      hash += RecordHash.of(history);
+      store.putHistory(history);
+    }
+    return new Outcome.HistoryBound(history.id());
   }
 
   private boolean raise(AlarmRecord alarm) {

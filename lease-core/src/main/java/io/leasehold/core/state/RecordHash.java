@@ -93,6 +93,15 @@ final class RecordHash {
         : spread(spread(restoration.savedMillis()) ^ restoration.bump() ^ 0x72657374L);
   }
 
+  /** {@link History#NONE} adds nothing, to match members that predate histories. */
+  static long of(History history) {
+    long hash = history.id();
+    for (long predecessor : history.predecessors()) {
+      hash = spread(hash) ^ predecessor;
+    }
+    return history.equals(History.NONE) ? 0 : spread(hash ^ 0x68697374L);
+  }
+
   /** The initial auth state adds nothing, to match members that predate users. */
   static long of(AuthState auth) {
     if (auth.revision() == AuthState.INITIAL.revision() && auth.mode() == AuthMode.OFF) {

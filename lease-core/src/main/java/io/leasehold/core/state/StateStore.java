@@ -92,6 +92,14 @@ public interface StateStore {
   /** Deletes the restore marker, since the restore is complete. */
   default void endRestoration() {}
 
+  /** Writes the ID and the predecessors of the history. */
+  default void putHistory(History history) {}
+
+  /** Returns the history; {@link History#NONE} when it was never written. */
+  default History history() {
+    return History.NONE;
+  }
+
   /**
    * Writes the changed users, roles and limits.
    *

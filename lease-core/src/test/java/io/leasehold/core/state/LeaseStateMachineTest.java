@@ -419,4 +419,19 @@ class LeaseStateMachineTest {
   private static Command.Revoke requested(long... ids) {
     return new Command.Revoke(LeaseIds.of(ids), RevokeCause.REQUESTED, Command.NOT_FENCED);
   }
+
+  @Test
+  void historyKeepsItsFirstIdAndItsPredecessors() {
+    store.putHistory(new History(0, List.of(5L)));
+    machine.reload();
+    long unbound = machine.stateHash();
+
+    assertThat(machine.apply(1, new Command.BindHistory(7))).isEqualTo(new Outcome.HistoryBound(7));
+    assertThat(machine.apply(2, new Command.BindHistory(8))).isEqualTo(new Outcome.HistoryBound(7));
+
+    long bound = machine.stateHash();
+    machine.reload();
+    assertThat(machine.history()).isEqualTo(new History(7, List.of(5L)));
+    assertThat(machine.stateHash()).isEqualTo(bound).isNotEqualTo(unbound);
+  }
 }

@@ -20,6 +20,7 @@ public final class MemoryStore implements StateStore {
   private long leaseTimeMillis;
   private int clusterVersion;
   private @Nullable RestoreMarker restoration;
+  private History history = History.NONE;
   private AuthState auth = AuthState.INITIAL;
   private final TreeMap<String, MemberRecord> members = new TreeMap<>();
   private final TreeMap<Long, Membership> memberships = new TreeMap<>();
@@ -90,6 +91,16 @@ public final class MemoryStore implements StateStore {
   @Override
   public int clusterVersion() {
     return clusterVersion;
+  }
+
+  @Override
+  public void putHistory(History newHistory) {
+    history = newHistory;
+  }
+
+  @Override
+  public History history() {
+    return history;
   }
 
   /** Makes this the state of a backup. */
@@ -170,6 +181,7 @@ public final class MemoryStore implements StateStore {
     copy.leaseTimeMillis = leaseTimeMillis;
     copy.clusterVersion = clusterVersion;
     copy.restoration = restoration;
+    copy.history = history;
     copy.auth = auth;
     copy.members.putAll(members);
     copy.memberships.putAll(memberships);

@@ -14,6 +14,7 @@ import io.leasehold.core.command.RemainingTimes;
 import io.leasehold.core.command.RequestId;
 import io.leasehold.core.command.RevokeCause;
 import io.leasehold.raft.proto.v1.AlarmKindRecord;
+import io.leasehold.raft.proto.v1.BindHistoryRecord;
 import io.leasehold.raft.proto.v1.CheckpointRecord;
 import io.leasehold.raft.proto.v1.ClientRecord;
 import io.leasehold.raft.proto.v1.CommandRecord;
@@ -40,7 +41,10 @@ import java.util.TreeMap;
  */
 public final class EntryCodec {
   /** The highest schema that is read. */
-  static final int SCHEMA = 6;
+  static final int SCHEMA = 7;
+
+  /** The schema of entries with a timestamp, a holder or the name of a leader. */
+  private static final int SCHEMA_OF_EVENTS = 6;
 
   /** The schema of membership changes that carry no holder and no timestamp. */
   private static final int SCHEMA_OF_MEMBER_CHANGES = 5;
@@ -92,8 +96,8 @@ public final class EntryCodec {
    * can read it.
    */
   private static int schema(long timeMillis, List<LoggedCommand> commands) {
-    int schema = timeMillis == 0 ? SCHEMA_OF_ALL : SCHEMA;
-    for (int i = 0; i < commands.size() && schema < SCHEMA; i++) {
+    int schema = timeMillis == 0 ? SCHEMA_OF_ALL : SCHEMA_OF_EVENTS;
+    for (int i = 0; i < commands.size(); i++) {
       schema = Math.max(schema, schema(commands.get(i).command()));
     }
     return schema;
@@ -102,6 +106,8 @@ public final class EntryCodec {
   private static int schema(Command command) {
     if ((command instanceof Command.Grant grant && !grant.description().isEmpty())
         || (command instanceof Command.SetClusterVersion set && !set.leader().isEmpty())) {
+      return SCHEMA_OF_EVENTS;
+    } else if (command instanceof Command.BindHistory) {
       return SCHEMA;
     }
     return command instanceof Command.ChangeMembers
@@ -236,6 +242,8 @@ public final class EntryCodec {
     } else if (command instanceof Command.CompleteRestore complete) {
       record.setCompleteRestore(
           CompleteRestoreRecord.newBuilder().setRevision(complete.revision()));
+    } else if (command instanceof Command.BindHistory bind) {
+      record.setBindHistory(BindHistoryRecord.newBuilder().setId(bind.id()));
     } else {
       throw new IllegalStateException("no record for " + command);
     }
@@ -289,6 +297,10 @@ public final class EntryCodec {
       case SET_ALARM -> setAlarm(record.getSetAlarm());
       case CHANGE_AUTH -> new Command.ChangeAuth(AuthCodec.change(record.getChangeAuth()));
       case SET_CLUSTER_VERSION -> setClusterVersion(record.getSetClusterVersion());
+      case BIND_HISTORY -> {
+        requireKnownFields(record.getBindHistory());
+        yield new Command.BindHistory(record.getBindHistory().getId());
+      }
       case COMPLETE_RESTORE -> {
         requireKnownFields(record.getCompleteRestore());
         yield new Command.CompleteRestore(record.getCompleteRestore().getRevision());

@@ -5,18 +5,20 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.lessor.Lessor;
 import io.leasehold.core.log.CommandLog;
 import io.leasehold.core.member.Membership;
+import io.leasehold.core.time.RandomSource;
+import io.leasehold.raft.jraft.LeaseStateMachineAdapter.Applied;
 import io.leasehold.raft.jraft.rpc.Replicators;
 import io.leasehold.raft.member.Roster;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Raises the cluster version to this release's version once every member supports it. Until then
- * any member can be downgraded to the previous release.
+ * any member can be downgraded to the previous release. Then it gives the history its ID.
  *
  * <p>Runs only on the leader. A disconnected member counts as not supporting the version. A timer
  * checks; the executor proposes.
@@ -27,7 +29,8 @@ final class ClusterVersionRaiser {
   private static final long CHECK_MILLIS = 1_000;
 
   private final Roster roster;
-  private final IntSupplier clusterVersion;
+  private final Supplier<Applied> applied;
+  private final RandomSource random;
   private final LeadershipTracker leadership;
   private final CommandLog log;
   private final PeriodicCheck check;
@@ -35,12 +38,14 @@ final class ClusterVersionRaiser {
 
   ClusterVersionRaiser(
       Roster roster,
-      IntSupplier clusterVersion,
+      Supplier<Applied> applied,
+      RandomSource random,
       LeadershipTracker leadership,
       CommandLog log,
       Executor workers) {
     this.roster = roster;
-    this.clusterVersion = clusterVersion;
+    this.applied = applied;
+    this.random = random;
     this.leadership = leadership;
     this.log = log;
     this.check = new PeriodicCheck(workers, this::isDue, this::check);
@@ -59,16 +64,34 @@ final class ClusterVersionRaiser {
     check.stop();
   }
 
-  private boolean isDue() {
-    return clusterVersion.getAsInt() < ClusterVersion.NEWEST && leadership.lessor() != null;
+  /** Returns the next command that a leader applies before it serves; null if there is none. */
+  @Nullable Command firstCommand() {
+    Applied state = applied.get();
+    if (state.clusterVersion() == ClusterVersion.NONE && state.members().isEmpty()) {
+      // A cluster formed by this release has no earlier release to downgrade to.
+      return new Command.SetClusterVersion(ClusterVersion.NEWEST);
+    }
+    return state.clusterVersion() >= ClusterVersion.HISTORIES && !state.history().isBound()
+        ? new Command.BindHistory(random.nextLong() | 1)
+        : null;
   }
 
-  void check() {
+  private boolean isDue() {
+    Applied state = applied.get();
+    return (state.clusterVersion() < ClusterVersion.NEWEST || !state.history().isBound())
+        && leadership.lessor() != null;
+  }
+
+  private void check() {
     Lessor led = leadership.lessor();
     Replicators by = replicators;
-    if (led != null
-        && by != null
-        && clusterVersion.getAsInt() < ClusterVersion.NEWEST
+    if (led == null || by == null) {
+      return;
+    }
+    Command first = firstCommand();
+    if (first != null) {
+      log.propose(first, led.term(), result -> {});
+    } else if (applied.get().clusterVersion() < ClusterVersion.NEWEST
         && roster.present().stream().allMatch(member -> understandsNewest(member, by))) {
       LOG.info("all members understand cluster version {}", ClusterVersion.NEWEST);
       log.propose(new Command.SetClusterVersion(ClusterVersion.NEWEST), led.term(), result -> {});

@@ -71,11 +71,12 @@ final class CommitIndexNotifier implements AppendListener {
     replicators = by;
   }
 
-  /** Sets the other voters. */
+  /** Sets the other voters and the learners; those that stay keep their progress. */
   void followersAre(Collection<PeerId> peers) {
+    Map<Endpoint, Follower> former = followers;
     followers =
         peers.stream()
-            .map(Follower::new)
+            .map(peer -> former.getOrDefault(peer.getEndpoint(), new Follower(peer)))
             .collect(
                 Collectors.toUnmodifiableMap(
                     follower -> follower.peer.getEndpoint(), Function.identity()));

@@ -5,10 +5,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
-import io.leasehold.raft.PeerAddress;
 import io.leasehold.raft.member.VoterChanges;
-import java.util.Collection;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -17,29 +14,31 @@ import org.jspecify.annotations.Nullable;
 /**
  * Changes Raft's configuration while this member leads, one change at a time.
  *
- * <p>A voter change uses joint consensus. From before it starts until it is applied, this member
- * proves its leadership by majorities of both configurations. Callers may have to wait for JRaft's
- * locks; callbacks run on JRaft's threads.
+ * <p>A voter change uses joint consensus. Callers may have to wait for JRaft's locks; callbacks run
+ * on JRaft's threads.
  */
 final class ConfigurationChanges implements VoterChanges {
   private final Supplier<@Nullable Node> node;
   private final Voters voters;
-  private final Runnable votersChanged;
+
   private final AtomicBoolean isBusy = new AtomicBoolean();
 
   /**
    * @param node supplies no node while this member is not participating in Raft
-   * @param votersChanged publishes the current voters
    */
-  ConfigurationChanges(Supplier<@Nullable Node> node, Voters voters, Runnable votersChanged) {
+  ConfigurationChanges(Supplier<@Nullable Node> node, Voters voters) {
     this.node = node;
     this.voters = voters;
-    this.votersChanged = votersChanged;
   }
 
   /** Returns whether a change started by this member is in progress. */
   boolean isBusy() {
     return isBusy.get();
+  }
+
+  @Override
+  public boolean isChanging() {
+    return isBusy() || voters.isChanging();
   }
 
   @Override
@@ -52,13 +51,6 @@ final class ConfigurationChanges implements VoterChanges {
   public void addVoter(String name, Consumer<@Nullable String> done) {
     PeerId peer = voters.peerOf(name);
     change(configuration -> configuration.contains(peer) || configuration.addPeer(peer), done);
-  }
-
-  /**
-   * Checks whether a change that a former leader began is complete. JRaft completes it by itself.
-   */
-  void finish(Consumer<@Nullable String> done) {
-    change(configuration -> true, done);
   }
 
   /**
@@ -87,8 +79,7 @@ final class ConfigurationChanges implements VoterChanges {
       return;
     }
     boolean unused = edit.apply(next);
-    voters.changeTo(addresses(next.getPeers()));
-    votersChanged.run();
+
     try {
       current.changePeers(next, status -> ended(status, done));
     } catch (IllegalArgumentException e) {
@@ -98,22 +89,8 @@ final class ConfigurationChanges implements VoterChanges {
   }
 
   private void ended(Status status, Consumer<@Nullable String> done) {
-    if (status.isOk() || hasChangedNothing(status)) {
-      voters.settled();
-      votersChanged.run();
-    }
     isBusy.set(false);
     done.accept(status.isOk() ? null : String.valueOf(status.getErrorMsg()));
-  }
-
-  /** After any other failure, the next leader may or may not complete the change. */
-  private static boolean hasChangedNothing(Status status) {
-    return status.getCode() == RaftError.ECATCHUP.getNumber()
-        || status.getCode() == RaftError.EINVAL.getNumber();
-  }
-
-  private static List<PeerAddress> addresses(Collection<PeerId> peers) {
-    return peers.stream().map(peer -> new PeerAddress(peer.getIp(), peer.getPort())).toList();
   }
 
   /** Edits a configuration; returns whether it has changed. */

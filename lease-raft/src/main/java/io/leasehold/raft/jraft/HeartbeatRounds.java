@@ -56,7 +56,7 @@ final class HeartbeatRounds {
    */
   private final Set<PeerId> sending = ConcurrentHashMap.newKeySet();
 
-  private volatile List<Electorate> electorates = List.of(new Electorate(List.of(), false));
+  private volatile Supplier<List<Electorate>> electorates = List::of;
   private volatile @Nullable Replicators replicators;
 
   /**
@@ -82,18 +82,13 @@ final class HeartbeatRounds {
     replicators = by;
   }
 
-  /** Sets the voters when no configuration change is in progress. */
-  void votersAre(List<PeerId> others, boolean isOwnIncluded) {
-    votersAre(List.of(new Electorate(others, isOwnIncluded)));
-  }
-
   /**
-   * Sets the voters.
+   * Sets the source of the voters, which each round reads anew.
    *
-   * @param needed the voter sets; a majority of each must respond
+   * @param needed the voter sets; a majority of each must respond. Without any, nothing is proved
    */
-  void votersAre(List<Electorate> needed) {
-    electorates = List.copyOf(needed);
+  void votersAre(Supplier<List<Electorate>> needed) {
+    electorates = needed;
   }
 
   /**
@@ -107,11 +102,11 @@ final class HeartbeatRounds {
   private void run(Consumer<Round> done) {
     Round round = beginning.get();
     Replicators by = replicators;
-    if (round.term() == UNPROVEN || by == null) {
+    List<Electorate> asked = electorates.get();
+    if (round.term() == UNPROVEN || by == null || asked.isEmpty()) {
       done.accept(FAILED);
       return;
     }
-    List<Electorate> asked = electorates;
     Set<PeerId> others = new LinkedHashSet<>();
     asked.forEach(electorate -> others.addAll(electorate.others()));
     ScheduledFuture<?> overdue =

@@ -19,11 +19,13 @@ import io.leasehold.core.lessor.LessorConfig;
 import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.AlarmRecord;
+import io.leasehold.core.state.History;
 import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.EntryListener;
+import io.leasehold.raft.Environment;
 import io.leasehold.raft.FatalErrorHandler;
 import io.leasehold.raft.PeerAddress;
 import io.leasehold.raft.RaftMemberConfig;
@@ -81,6 +83,7 @@ public final class JraftReplica implements Replica {
   private final LeaseStateMachine machine;
   private final RaftMembership membership;
   private final Voters voters;
+  private final ClusterVersionRaiser versionRaiser;
   private final Snapshots snapshots;
   private final SnapshotTrigger snapshotTrigger;
   private final LeaseStateMachineAdapter stateMachine;
@@ -105,17 +108,12 @@ public final class JraftReplica implements Replica {
    * participates in Raft.
    *
    * @param roster knows the members, this one among them
-   * @param clock times failure detection between members
-   * @param leaseClock times leases
-   * @param wallClock provides event timestamps and the age of a backup
    */
   public JraftReplica(
       RaftMemberConfig config,
       Roster roster,
       DataDirectory directory,
-      NanoClock clock,
-      NanoClock leaseClock,
-      WallClock wallClock,
+      Environment environment,
       ScheduledExecutorService timer,
       Executor workers,
       TermTracker terms,
@@ -126,7 +124,8 @@ public final class JraftReplica implements Replica {
     this.config = config;
     this.roster = roster;
     this.directory = directory;
-    this.wallClock = wallClock;
+    this.wallClock = environment.wallClock();
+    NanoClock clock = environment.clock();
     this.timer = timer;
     StorageFault fault = new StorageFault(directory.raftMeta());
     this.node = new RaftNode(config, directory, terms, fault, workers, clock);
@@ -148,13 +147,16 @@ public final class JraftReplica implements Replica {
             this::memberships,
             this::clusterVersion,
             this::appliedIndex,
-            node::get,
+            node,
             leadership,
             commitNotices,
             this,
             this::transferLeadership,
             workers);
     this.voters = membership.voters();
+    this.versionRaiser =
+        new ClusterVersionRaiser(
+            roster, this::applied, environment.random(), leadership, this, workers);
     this.space = directory.space();
     this.spaceGuard =
         new DiskSpaceGuard(space, voters::others, () -> leadership().isLeader(), workers);
@@ -185,7 +187,7 @@ public final class JraftReplica implements Replica {
             this::firstCommand,
             this::clusterVersion,
             leadership,
-            leaseClock,
+            environment.leaseClock(),
             timer,
             observer,
             fatal);
@@ -199,7 +201,7 @@ public final class JraftReplica implements Replica {
             timer,
             leadership::leadership,
             voters::names);
-    membership.passOnVoters();
+
     this.store =
         RocksStateStore.open(
             directory.state(), () -> directory.clusterVersion() >= ClusterVersion.REQUEST_IDS);
@@ -224,7 +226,7 @@ public final class JraftReplica implements Replica {
                 membership,
                 commitNotices,
                 snapshotTrigger,
-                this::clusterVersion),
+                this::applied),
             observer,
             fatal,
             fault);
@@ -234,6 +236,10 @@ public final class JraftReplica implements Replica {
   /** Returns the timestamp for a new entry; 0 while members of an earlier release may read it. */
   private long entryMillis() {
     return clusterVersion() >= ClusterVersion.EVENTS ? wallClock.millis() : 0;
+  }
+
+  private LeaseStateMachineAdapter.Applied applied() {
+    return stateMachine.applied();
   }
 
   private PeerId ownPeer() {
@@ -269,6 +275,7 @@ public final class JraftReplica implements Replica {
     readBarrier.start(((NodeImpl) started).getRpcService());
     appender.start(started);
     membership.start(timer);
+    versionRaiser.start(timer);
   }
 
   // ---------------------------------------------------------------- state and leadership
@@ -321,10 +328,7 @@ public final class JraftReplica implements Replica {
       return new Command.CompleteRestore(
           restoration.revisionAfter(machine.revision(), wallClock.millis()));
     }
-    boolean isNewCluster =
-        machine.clusterVersion() == ClusterVersion.NONE && machine.members().isEmpty();
-    // A cluster formed by this release has no earlier release to downgrade to.
-    return isNewCluster ? new Command.SetClusterVersion(ClusterVersion.NEWEST) : null;
+    return versionRaiser.firstCommand();
   }
 
   @Override
@@ -388,7 +392,7 @@ public final class JraftReplica implements Replica {
 
   @Override
   public List<MemberRecord> members() {
-    return stateMachine.applied().members();
+    return applied().members();
   }
 
   /**
@@ -396,12 +400,12 @@ public final class JraftReplica implements Replica {
    * until the founding members are recorded.
    */
   public List<Membership> memberships() {
-    return stateMachine.applied().memberships();
+    return applied().memberships();
   }
 
   @Override
   public List<AlarmRecord> alarms() {
-    return stateMachine.applied().alarms();
+    return applied().alarms();
   }
 
   @Override
@@ -411,7 +415,14 @@ public final class JraftReplica implements Replica {
 
   @Override
   public int clusterVersion() {
-    return stateMachine.applied().clusterVersion();
+    return applied().clusterVersion();
+  }
+
+  @Override
+  public History history() {
+    History history = applied().history();
+    // After a crash, the state may lack the entry that the directory has seen applied.
+    return history.isBound() ? history : new History(directory.history(), history.predecessors());
   }
 
   @Override
@@ -448,17 +459,17 @@ public final class JraftReplica implements Replica {
 
   @Override
   public long stateHash() {
-    return stateMachine.applied().stateHash();
+    return applied().stateHash();
   }
 
   @Override
   public long revision() {
-    return stateMachine.applied().revision();
+    return applied().revision();
   }
 
   /** Returns the index up to which this member has applied the log. Takes no lock. */
   public long appliedIndex() {
-    return stateMachine.applied().index();
+    return applied().index();
   }
 
   /**
@@ -481,11 +492,11 @@ public final class JraftReplica implements Replica {
 
   @Override
   public Status status() {
-    LeaseStateMachineAdapter.Applied applied = stateMachine.applied();
+    LeaseStateMachineAdapter.Applied applied = applied();
     return new Status(
         Math.max(leadership().term(), applied.term()),
-        node.index(Node::getLastLogIndex, heldLogIndex()),
-        node.index(Node::getLastCommittedIndex, applied.index()),
+        Math.max(node.index(NodeInternals::lastIndex), applied.index()),
+        Math.max(node.index(NodeInternals::committedIndex), applied.index()),
         applied.index(),
         snapshotTrigger.index(),
         applied.stateHash(),
@@ -495,7 +506,7 @@ public final class JraftReplica implements Replica {
 
   @Override
   public LogPosition lastEntry() {
-    LeaseStateMachineAdapter.Applied applied = stateMachine.applied();
+    LeaseStateMachineAdapter.Applied applied = applied();
     LogPosition last = node.lastEntry();
     return last.term() == 0 || last.index() <= applied.index()
         ? new LogPosition(applied.term(), applied.index())
@@ -527,6 +538,7 @@ public final class JraftReplica implements Replica {
     transfer.setReplicators(byJraft);
     spaceGuard.setReplicators(byJraft);
     membership.setReplicators(byJraft);
+    versionRaiser.setReplicators(byJraft);
   }
 
   // ---------------------------------------------------------------- stopping
@@ -567,6 +579,7 @@ public final class JraftReplica implements Replica {
     electionTuner.stop();
     spaceGuard.stop();
     membership.stop();
+    versionRaiser.stop();
     node.stop();
     lessors.end("this member stops");
     snapshotWriter.shutdown();

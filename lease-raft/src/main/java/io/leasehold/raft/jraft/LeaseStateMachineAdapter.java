@@ -6,7 +6,6 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.LeaderChangeContext;
-import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
@@ -18,6 +17,7 @@ import io.leasehold.core.command.Outcome;
 import io.leasehold.core.event.EntryEvents;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.AlarmRecord;
+import io.leasehold.core.state.History;
 import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.time.NanoClock;
@@ -63,7 +63,8 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
       List<MemberRecord> members,
       List<Membership> memberships,
       List<AlarmRecord> alarms,
-      int clusterVersion) {}
+      int clusterVersion,
+      History history) {}
 
   /** Observes changes to this member's role and log. Apply thread. */
   interface Roles {
@@ -85,7 +86,8 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
 
     void leaderLost(long term);
 
-    void configured(List<PeerAddress> voters);
+    /** The state is that of a snapshot, or a later one. */
+    void snapshotLoaded();
   }
 
   /** An entry that is applied but not committed to the store yet. */
@@ -289,7 +291,8 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
         machine.members(),
         machine.memberships(),
         machine.alarms(),
-        machine.clusterVersion());
+        machine.clusterVersion(),
+        machine.history());
   }
 
   @Override
@@ -325,6 +328,7 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
       keyChanges.reset(machine.revision());
       notifyListener(told -> told.skipped(store.appliedTerm()), store.appliedIndex());
     }
+    orFail(roles::snapshotLoaded);
     waiters.applied(store.appliedIndex());
     return true;
   }
@@ -341,7 +345,7 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
 
   @Override
   public void onStartFollowing(LeaderChangeContext leader) {
-    orFail(() -> roles.following(leader.getTerm(), address(leader.getLeaderId())));
+    orFail(() -> roles.following(leader.getTerm(), RaftSettings.address(leader.getLeaderId())));
   }
 
   @Override
@@ -349,13 +353,9 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
     orFail(() -> roles.leaderLost(leader.getTerm()));
   }
 
+  /** JRaft calls this for some configurations only; see {@link Voters}. */
   @Override
-  public void onConfigurationCommitted(Configuration configuration) {
-    orFail(
-        () ->
-            roles.configured(
-                configuration.getPeers().stream().map(LeaseStateMachineAdapter::address).toList()));
-  }
+  public void onConfigurationCommitted(Configuration configuration) {}
 
   /** An incomplete role change would leave a leader that serves no clients. */
   private void orFail(Runnable change) {
@@ -365,10 +365,6 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
       fatal.fail("cannot change this member's role: " + e);
       throw e;
     }
-  }
-
-  private static PeerAddress address(PeerId peer) {
-    return new PeerAddress(peer.getIp(), peer.getPort());
   }
 
   @Override

@@ -62,8 +62,8 @@ final class LessorLifecycle implements LeaseChangeListener {
   private @Nullable LessorThread formerThread;
 
   /**
-   * @param firstCommand supplies the command to apply before serving clients, or null if there is
-   *     none
+   * @param firstCommand supplies the next command to apply before serving clients, or null if there
+   *     is none
    */
   LessorLifecycle(
       LessorConfig config,
@@ -96,16 +96,24 @@ final class LessorLifecycle implements LeaseChangeListener {
   boolean begin(long term) {
     boolean leadsOn = term == lastLedTerm;
     lastLedTerm = term;
-    Command first = firstCommand.get();
     if (leadsOn) {
-      promoteAfterPendingProposals(term, first == null ? NO_OP : first);
-    } else if (first != null) {
-      awaitedTerm = term;
-      promoteBehind(first, term);
+      promoteAfterPendingProposals(term);
     } else {
-      promote(term);
+      promoteWhenPrepared(term);
     }
     return leadsOn;
+  }
+
+  /** Promotes the lessor once no command is left that must precede clients' commands. */
+  private void promoteWhenPrepared(long term) {
+    Command first = firstCommand.get();
+    if (first == null) {
+      awaitedTerm = Command.NOT_FENCED;
+      promote(term);
+    } else {
+      awaitedTerm = term;
+      promoteBehind(first, term);
+    }
   }
 
   /** Called when this member stops leading; the reason is logged. */
@@ -145,10 +153,10 @@ final class LessorLifecycle implements LeaseChangeListener {
    * acknowledged by the new lessor. The new lessor therefore waits for a no-op ordered after those
    * proposals.
    */
-  private void promoteAfterPendingProposals(long term, Command next) {
+  private void promoteAfterPendingProposals(long term) {
     awaitedTerm = term;
     awaitFormerThread();
-    promoteBehind(next, term);
+    promoteBehind(NO_OP, term);
   }
 
   /**
@@ -172,8 +180,7 @@ final class LessorLifecycle implements LeaseChangeListener {
           }
           if (result instanceof ProposalResult.Applied) {
             // Runs on the apply thread, which completes applied proposals.
-            awaitedTerm = Command.NOT_FENCED;
-            promote(term);
+            promoteWhenPrepared(term);
           } else {
             ScheduledFuture<?> unused =
                 timer.schedule(

@@ -40,7 +40,7 @@ final class MembershipReconciler {
   private final IntSupplier clusterVersion;
   private final Supplier<@Nullable Node> node;
   private final ConfigurationChanges changes;
-  private final Voters voters;
+
   private final LeadershipTracker leadership;
   private final CommandLog log;
   private final Runnable handOver;
@@ -69,7 +69,6 @@ final class MembershipReconciler {
       LongSupplier appliedIndex,
       Supplier<@Nullable Node> node,
       ConfigurationChanges changes,
-      Voters voters,
       LeadershipTracker leadership,
       CommandLog log,
       Runnable handOver,
@@ -79,7 +78,7 @@ final class MembershipReconciler {
     this.clusterVersion = clusterVersion;
     this.node = node;
     this.changes = changes;
-    this.voters = voters;
+
     this.leadership = leadership;
     this.log = log;
     this.handOver = handOver;
@@ -112,7 +111,7 @@ final class MembershipReconciler {
   }
 
   private boolean isDue() {
-    return leadership.lessor() != null && (!isSteady() || voters.isChanging());
+    return leadership.lessor() != null && (!isSteady() || changes.isBusy());
   }
 
   private void check() {
@@ -126,11 +125,8 @@ final class MembershipReconciler {
       proposeNoOp(led.term());
       return;
     }
-    if (isPromoting) {
-      return;
-    }
-    if (voters.isChanging()) {
-      changes.finish(why -> {});
+    // JRaft completes a change that a former leader began by itself.
+    if (isPromoting || changes.isChanging()) {
       return;
     }
     if (recorded.get().isEmpty()) {

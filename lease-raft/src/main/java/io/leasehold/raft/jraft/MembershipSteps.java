@@ -3,7 +3,6 @@ package io.leasehold.raft.jraft;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.leasehold.core.member.MemberChange;
 import io.leasehold.core.member.Membership;
-import io.leasehold.core.member.Membership.Role;
 import io.leasehold.raft.PeerAddress;
 import java.util.Collection;
 import java.util.List;
@@ -86,13 +85,17 @@ record MembershipSteps(
   }
 
   private @Nullable Step join(Membership member, PeerId peer) {
+    Membership former = replaced(member);
     if (voters.contains(peer)) {
-      return new Step.Propose(new MemberChange.Joined(member.id()));
+      return former == null
+          ? new Step.Propose(new MemberChange.Joined(member.id()))
+          : remove(former, peer(former));
     }
     if (!learners.contains(peer)) {
       return new Step.AddLearner(member, peer);
     }
-    PeerId replaced = replaced(member);
+    // The only voter has no successor yet, so it keeps its vote until the new member has one.
+    PeerId replaced = former == null || voters.size() == 1 ? null : peer(former);
     if (!level.contains(peer) || !leavesQuorum(replaced)) {
       return null;
     }
@@ -102,11 +105,10 @@ record MembershipSteps(
   }
 
   /** Returns the voter that a member replaces; null for none, or if it is no longer a voter. */
-  private @Nullable PeerId replaced(Membership member) {
+  private @Nullable Membership replaced(Membership member) {
     for (Membership other : members) {
-      if (other.id() == member.replacedId() && other.role() != Role.REMOVED) {
-        PeerId peer = peer(other);
-        return voters.contains(peer) ? peer : null;
+      if (other.id() == member.replacedId() && other.isPresent()) {
+        return voters.contains(peer(other)) ? other : null;
       }
     }
     return null;

@@ -1,15 +1,13 @@
 package io.leasehold.raft.jraft;
 
-import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.leasehold.core.log.CommandLog;
 import io.leasehold.core.member.Membership;
-import io.leasehold.raft.PeerAddress;
 import io.leasehold.raft.jraft.rpc.Replicators;
 import io.leasehold.raft.member.Roster;
 import io.leasehold.raft.member.VoterChanges;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -30,16 +28,23 @@ import org.slf4j.LoggerFactory;
 final class RaftMembership {
   private static final Logger LOG = LoggerFactory.getLogger(RaftMembership.class);
 
-  private final Roster roster;
+  /** JRaft does not report that a configuration was appended, truncated or installed. */
+  private static final long CONFIGURATION_CHECK_MILLIS = 200;
+
   private final Supplier<List<Membership>> recorded;
-  private final Supplier<@Nullable Node> node;
-  private final LeadershipTracker leadership;
+  private final RaftNode node;
+
   private final CommitIndexNotifier commitNotices;
   private final Executor workers;
   private final Voters voters;
   private final ConfigurationChanges changes;
   private final MembershipReconciler reconciler;
-  private final ClusterVersionRaiser versionRaiser;
+  private final PeriodicCheck configurationCheck;
+
+  /** The configuration that {@link #configured} saw last. */
+  private volatile @Nullable LogId configurationId;
+
+  private List<String> loggedVoters = List.of();
 
   /** The members last published. Apply thread. */
   private List<Membership> known = List.of();
@@ -48,7 +53,6 @@ final class RaftMembership {
 
   /**
    * @param recorded returns the members in the applied state
-   * @param node supplies no node while this member is not participating in Raft
    * @param log appends membership records
    * @param handOver transfers leadership
    * @param workers may wait for JRaft's locks
@@ -58,34 +62,36 @@ final class RaftMembership {
       Supplier<List<Membership>> recorded,
       IntSupplier clusterVersion,
       LongSupplier appliedIndex,
-      Supplier<@Nullable Node> node,
+      RaftNode node,
       LeadershipTracker leadership,
       CommitIndexNotifier commitNotices,
       CommandLog log,
       Runnable handOver,
       Executor workers) {
-    this.roster = roster;
+
     this.recorded = recorded;
     this.node = node;
-    this.leadership = leadership;
+
     this.commitNotices = commitNotices;
     this.workers = workers;
-    this.voters = new Voters(roster, node);
-    this.changes = new ConfigurationChanges(node, voters, this::passOnVoters);
+    this.voters = new Voters(roster, node::get, node::configuration);
+    this.changes = new ConfigurationChanges(node::get, voters);
     this.reconciler =
         new MembershipReconciler(
             roster,
             recorded,
             clusterVersion,
             appliedIndex,
-            node,
+            node::get,
             changes,
-            voters,
             leadership,
             log,
             handOver,
             workers);
-    this.versionRaiser = new ClusterVersionRaiser(roster, clusterVersion, leadership, log, workers);
+    this.configurationCheck =
+        new PeriodicCheck(
+            workers, () -> !node.configuration().getId().equals(configurationId), this::configured);
+    leadership.rounds().votersAre(voters::electorates);
   }
 
   Voters voters() {
@@ -104,20 +110,19 @@ final class RaftMembership {
 
   void start(ScheduledExecutorService timer) {
     reconciler.start(timer);
-    versionRaiser.start(timer);
-    standIfVoter();
+    configurationCheck.start(timer, CONFIGURATION_CHECK_MILLIS);
+    configurationCheck.runSoon();
   }
 
   void stop() {
     reconciler.stop();
-    versionRaiser.stop();
+    configurationCheck.stop();
   }
 
   /** Sets the replicators that send to followers. */
   void setReplicators(Replicators by) {
     replicators = by;
     reconciler.setReplicators(by);
-    versionRaiser.setReplicators(by);
   }
 
   /**
@@ -132,42 +137,26 @@ final class RaftMembership {
       workers.execute(
           () -> {
             voters.others().forEach(by::restore);
-            learners().forEach(by::restoreLearner);
+            voters.learners().forEach(by::restoreLearner);
           });
     }
     reconciler.checkSoon();
   }
 
-  /** Records the configuration that was applied. Apply thread. */
-  void configured(Collection<PeerAddress> addresses) {
-    voters.are(addresses);
-    passOnVoters();
-    LOG.info("voters are {}", voters.names());
-    // Not on this thread: it may wait for a lock whose holder waits for this thread.
-    workers.execute(this::standIfVoter);
-  }
-
-  private void standIfVoter() {
-    Node current = node.get();
-    if (current != null && voters.isOwnIncluded()) {
-      ElectionTimerStarter.start(current);
-    }
-  }
-
-  /** Publishes the current voters and followers to all components. Any thread. */
-  void passOnVoters() {
+  /** Updates what depends on the configuration. One worker at a time. */
+  private void configured() {
+    configurationId = node.configuration().getId();
     Set<PeerId> followers = new HashSet<>(voters.others());
-    followers.addAll(learners());
+    followers.addAll(voters.learners());
     commitNotices.followersAre(followers);
-    leadership.rounds().votersAre(voters.electorates());
-  }
-
-  /** Returns the learners, excluding this member. */
-  private List<PeerId> learners() {
-    return roster.present().stream()
-        .filter(member -> member.isLearner() && member.id() != roster.own().id())
-        .map(MembershipSteps::peer)
-        .toList();
+    if (voters.isOwnIncluded()) {
+      node.startElectionTimer();
+    }
+    List<String> names = voters.names();
+    if (!names.equals(loggedVoters)) {
+      loggedVoters = names;
+      LOG.info("voters are {}", names);
+    }
   }
 
   /**
@@ -180,7 +169,6 @@ final class RaftMembership {
       return false;
     }
     known = now;
-    passOnVoters();
     if (node.get() instanceof NodeImpl current) {
       for (Membership member : now) {
         if (!member.isPresent()) {

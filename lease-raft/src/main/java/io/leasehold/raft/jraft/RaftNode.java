@@ -1,9 +1,12 @@
 package io.leasehold.raft.jraft;
 
 import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.RaftGroupService;
+import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.RaftServiceFactory;
 import com.alipay.sofa.jraft.StateMachine;
 import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
+import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import io.leasehold.core.time.NanoClock;
@@ -20,15 +23,12 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts and stops JRaft's node, and reports the state of its log. Started and stopped on one
  * thread; any thread may query.
  */
 final class RaftNode {
-  private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
 
   private final RaftMemberConfig config;
   private final DataDirectory directory;
@@ -38,9 +38,10 @@ final class RaftNode {
   private final MemberStorageFactory storages;
 
   private volatile @Nullable Node node;
+  private volatile @Nullable NodeInternals internals;
   private volatile @Nullable SnapshotAudit snapshotAudit;
   private volatile long logIndexAtStart;
-  private @Nullable RaftGroupService group;
+  private @Nullable RaftLinkService links;
 
   RaftNode(
       RaftMemberConfig config,
@@ -75,10 +76,10 @@ final class RaftNode {
     founders.forEach(address -> initial.addPeer(RaftSettings.peer(address)));
     options.setRaftOptions(raftOptions);
     RaftSettings.fill(options, config, directory, initial, stateMachine, storages);
-    RaftGroupService service = new RaftGroupService(RaftSettings.GROUP, self, options, links);
+    NodeManager.getInstance().addAddress(self.getEndpoint());
     Node started;
     try {
-      started = service.start();
+      started = RaftServiceFactory.createAndInitRaftNode(RaftSettings.GROUP, self, options);
     } catch (IllegalStateException e) {
       throw new RaftStartException(
           directory.root()
@@ -89,9 +90,14 @@ final class RaftNode {
                       + " aside and start the member once with --replace-member"),
           e);
     }
-    group = service;
+    this.links = links;
     logIndexAtStart = started.getLastLogIndex();
+    NodeInternals parts = new NodeInternals((NodeImpl) started);
+    parts.correctCommitIndex();
+    internals = parts;
     node = started;
+    links.registerProcessor(new VoteRequestProcessor(workers, this::configuration));
+    links.start();
     SnapshotAudit audit = new SnapshotAudit(storages.snapshots(), workers, transferLeadership);
     started.addReplicatorStateListener(audit);
     snapshotAudit = audit;
@@ -113,14 +119,23 @@ final class RaftNode {
     return logIndexAtStart;
   }
 
-  /** Reads an index from the node; returns the fallback if the node has failed or is stopped. */
-  long index(ToLongFunction<Node> reader, long fallback) {
-    Node current = node;
-    try {
-      return current == null ? fallback : reader.applyAsLong(current);
-    } catch (IllegalStateException e) {
-      LOG.debug("the node is not active", e);
-      return fallback;
+  /** Returns the last configuration in the log; an empty one before the start. Takes no lock. */
+  ConfigurationEntry configuration() {
+    NodeInternals current = internals;
+    return current == null ? new ConfigurationEntry() : current.configuration();
+  }
+
+  /** Reads an index without waiting for the node's lock; returns 0 before the start. */
+  long index(ToLongFunction<NodeInternals> reader) {
+    NodeInternals current = internals;
+    return current == null ? 0 : reader.applyAsLong(current);
+  }
+
+  /** As {@link NodeInternals#startElectionTimer}, while the node runs. */
+  void startElectionTimer() {
+    NodeInternals current = internals;
+    if (current != null && node != null) {
+      current.startElectionTimer();
     }
   }
 
@@ -141,12 +156,14 @@ final class RaftNode {
 
   /** Stops the node and waits for its threads. */
   void stop() {
+    Node stopped = node;
     node = null;
-    RaftGroupService service = group;
-    if (service != null) {
-      service.shutdown();
+    if (stopped != null && links != null) {
+      links.stop();
+      stopped.shutdown();
+      NodeManager.getInstance().removeAddress(stopped.getNodeId().getPeerId().getEndpoint());
       try {
-        service.join();
+        stopped.join();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }

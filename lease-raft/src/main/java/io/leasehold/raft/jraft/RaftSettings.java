@@ -67,6 +67,10 @@ final class RaftSettings {
     return new PeerId(address.host(), address.port());
   }
 
+  static PeerAddress address(PeerId peer) {
+    return new PeerAddress(peer.getIp(), peer.getPort());
+  }
+
   static void fill(
       MemberNodeOptions options,
       RaftMemberConfig config,

@@ -1,14 +1,14 @@
 package io.leasehold.raft.jraft;
 
-import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.RequestId;
+import io.leasehold.core.state.StateStoreException;
 import io.leasehold.raft.PeerAddress;
 import io.leasehold.raft.member.DataDirectory;
 import io.leasehold.raft.member.DataDirectoryException;
 import io.leasehold.raft.member.Roster;
 import java.util.List;
-import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,13 +27,10 @@ final class RoleChangeDispatcher implements LeaseStateMachineAdapter.Roles {
   private final RaftMembership membership;
   private final CommitIndexNotifier commitNotices;
   private final SnapshotTrigger snapshotTrigger;
-  private final IntSupplier clusterVersion;
+  private final Supplier<LeaseStateMachineAdapter.Applied> applied;
 
   /** The last leader that this member followed. */
   private @Nullable PeerAddress followed;
-
-  /** The cluster version that the data directory was last marked with. */
-  private int directoryVersion = ClusterVersion.NONE;
 
   RoleChangeDispatcher(
       Roster roster,
@@ -43,7 +40,7 @@ final class RoleChangeDispatcher implements LeaseStateMachineAdapter.Roles {
       RaftMembership membership,
       CommitIndexNotifier commitNotices,
       SnapshotTrigger snapshotTrigger,
-      IntSupplier clusterVersion) {
+      Supplier<LeaseStateMachineAdapter.Applied> applied) {
     this.roster = roster;
     this.directory = directory;
     this.leadership = leadership;
@@ -51,7 +48,7 @@ final class RoleChangeDispatcher implements LeaseStateMachineAdapter.Roles {
     this.membership = membership;
     this.commitNotices = commitNotices;
     this.snapshotTrigger = snapshotTrigger;
-    this.clusterVersion = clusterVersion;
+    this.applied = applied;
   }
 
   @Override
@@ -80,8 +77,8 @@ final class RoleChangeDispatcher implements LeaseStateMachineAdapter.Roles {
   }
 
   @Override
-  public void configured(List<PeerAddress> voters) {
-    membership.configured(voters);
+  public void snapshotLoaded() {
+    stateChanged();
   }
 
   @Override
@@ -103,27 +100,31 @@ final class RoleChangeDispatcher implements LeaseStateMachineAdapter.Roles {
       commitNotices.applied(index, term);
     }
     snapshotTrigger.applied(index);
+    stateChanged();
+  }
+
+  private void stateChanged() {
     PeerAddress leader = followed;
     if (membership.applied() && leader != null) {
       leadership.leaderIsNamed(roster.nameOf(leader));
     }
-    int version = clusterVersion.getAsInt();
-    if (version > directoryVersion) {
-      directoryVersion = version;
-      markDirectory(version);
-    }
+    markDirectory(applied.get());
   }
 
-  /**
-   * After a failure an earlier release can still open the directory, but the other members reject
-   * it.
-   */
-  private void markDirectory(int version) {
+  /** A failure stops the member: after a restart, it could follow a leader of another history. */
+  private void markDirectory(LeaseStateMachineAdapter.Applied state) {
     try {
-      directory.requireClusterVersion(version);
-      LOG.info("the cluster has version {}", version);
+      if (state.clusterVersion() > directory.clusterVersion()) {
+        directory.requireClusterVersion(state.clusterVersion());
+        LOG.info("the cluster has version {}", state.clusterVersion());
+      }
+      long history = state.history().id();
+      if (history != 0 && history != directory.history()) {
+        directory.bindHistory(history);
+        LOG.info("the cluster has history {}", String.format("%016x", history));
+      }
     } catch (DataDirectoryException e) {
-      LOG.warn("{}; it is tried again when this member starts", e.getMessage());
+      throw new StateStoreException(String.valueOf(e.getMessage()), e);
     }
   }
 }

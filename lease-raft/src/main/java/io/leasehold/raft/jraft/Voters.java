@@ -1,114 +1,86 @@
 package io.leasehold.raft.jraft;
 
 import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.entity.PeerId;
-import io.leasehold.raft.PeerAddress;
 import io.leasehold.raft.jraft.HeartbeatRounds.Electorate;
 import io.leasehold.raft.member.Roster;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks Raft's voting members: those of the last applied configuration and, during a change, those
- * of the next.
+ * Reads the voters from the last configuration in JRaft's log, which is their only source. JRaft's
+ * callback {@code onConfigurationCommitted} misses a snapshot taken during a change.
  *
- * <p>JRaft reports a configuration when the joint-consensus entry is applied. From before that
- * entry until the change ends, {@link #electorates} returns both voter sets. Any thread.
+ * <p>There are no voters before the node has started, and on a member that has not received the log
+ * yet. Any thread.
  */
 final class Voters {
   private final Roster roster;
   private final Supplier<@Nullable Node> node;
-
-  /** The voters of the last configuration that was applied. Guarded by this for writing. */
-  private volatile List<PeerAddress> applied;
-
-  /** The voters of the previous and next configurations that may be in effect. Guarded by this. */
-  private final Set<List<PeerAddress>> changing = new HashSet<>();
+  private final Supplier<ConfigurationEntry> configuration;
 
   /**
    * @param node supplies no node while this member is not participating in Raft
+   * @param configuration takes no lock
    */
-  Voters(Roster roster, Supplier<@Nullable Node> node) {
+  Voters(Roster roster, Supplier<@Nullable Node> node, Supplier<ConfigurationEntry> configuration) {
     this.roster = roster;
     this.node = node;
-    // JRaft reports voters only when they change.
-    this.applied = sorted(roster.own().cluster().raftAddresses().values());
+    this.configuration = configuration;
   }
 
-  /**
-   * Records the applied configuration. Apply thread. Only the previous one may still be in effect,
-   * since Raft runs one change at a time.
-   */
-  synchronized void are(Collection<PeerAddress> addresses) {
-    changing.clear();
-    boolean unused = changing.add(applied);
-    applied = sorted(addresses);
-    removeApplied();
-  }
-
-  /** Records that this member, as the leader, is about to change the voters to these. */
-  synchronized void changeTo(Collection<PeerAddress> addresses) {
-    boolean unused = changing.add(sorted(addresses));
-    removeApplied();
-  }
-
-  private void removeApplied() {
-    boolean unused = changing.remove(applied);
-  }
-
-  /** Sorted, so that the same members give equal lists. */
-  private static List<PeerAddress> sorted(Collection<PeerAddress> addresses) {
-    return addresses.stream().sorted(Comparator.comparing(PeerAddress::toString)).toList();
-  }
-
-  /** Records that only the last applied configuration is in effect. */
-  synchronized void settled() {
-    changing.clear();
-  }
-
-  /** Returns whether another configuration may be in force, too. */
-  synchronized boolean isChanging() {
-    return !changing.isEmpty();
+  /** Returns whether the configuration is joint: the former voters count too. */
+  boolean isChanging() {
+    return !configuration.get().isStable();
   }
 
   /** Returns the configurations of which each needs a majority to prove leadership. */
-  synchronized List<Electorate> electorates() {
-    List<Electorate> electorates = new ArrayList<>();
-    electorates.add(electorate(applied));
-    changing.forEach(addresses -> electorates.add(electorate(addresses)));
-    return electorates;
-  }
-
-  private Electorate electorate(Collection<PeerAddress> addresses) {
-    return new Electorate(others(addresses), addresses.contains(roster.own().raftAddress()));
-  }
-
-  private List<PeerId> others(Collection<PeerAddress> addresses) {
-    return addresses.stream()
-        .filter(address -> !address.equals(roster.own().raftAddress()))
-        .map(RaftSettings::peer)
+  List<Electorate> electorates() {
+    ConfigurationEntry entry = configuration.get();
+    return Stream.of(entry.getConf(), entry.getOldConf())
+        .filter(voters -> !voters.isEmpty())
+        .map(voters -> new Electorate(others(voters), voters.contains(own())))
         .toList();
   }
 
-  /** Returns the names of all voters, in order. */
+  private List<PeerId> others(Configuration voters) {
+    PeerId own = own();
+    return voters.getPeers().stream().filter(peer -> !peer.equals(own)).toList();
+  }
+
+  private PeerId own() {
+    return RaftSettings.peer(roster.own().raftAddress());
+  }
+
+  /** Returns the names of all voters, in order; during a change, those of the next voters. */
   List<String> names() {
-    return applied.stream().map(roster::nameOf).sorted().toList();
+    return names(configuration.get().getConf().getPeers());
+  }
+
+  private List<String> names(List<PeerId> peers) {
+    return peers.stream().map(peer -> roster.nameOf(RaftSettings.address(peer))).sorted().toList();
   }
 
   /** Returns all voters except this member. */
   List<PeerId> others() {
-    return others(applied);
+    return others(configuration.get().getConf());
+  }
+
+  /** Returns the learners except this member. */
+  List<PeerId> learners() {
+    PeerId own = own();
+    return configuration.get().getConf().getLearners().stream()
+        .filter(peer -> !peer.equals(own))
+        .toList();
   }
 
   /** Returns whether this member votes. */
   boolean isOwnIncluded() {
-    return applied.contains(roster.own().raftAddress());
+    return configuration.get().contains(own());
   }
 
   /**
@@ -121,10 +93,7 @@ final class Voters {
       return List.of();
     }
     try {
-      return current.listAlivePeers().stream()
-          .map(peer -> roster.nameOf(new PeerAddress(peer.getIp(), peer.getPort())))
-          .sorted()
-          .toList();
+      return names(current.listAlivePeers());
     } catch (IllegalStateException e) {
       return List.of(); // it does not lead
     }

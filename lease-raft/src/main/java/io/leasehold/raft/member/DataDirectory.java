@@ -102,7 +102,8 @@ public final class DataDirectory implements AutoCloseable {
               hex(clusterId),
               memberName,
               hex(random.nextLong()) + hex(random.nextLong()),
-              ClusterVersion.NONE);
+              ClusterVersion.NONE,
+              0);
       return new DataDirectory(root, made, lock, true, false);
     }
     IdentityFile known = read(root);
@@ -123,7 +124,7 @@ public final class DataDirectory implements AutoCloseable {
         isBound
             ? known
             : new IdentityFile(
-                hex(clusterId), memberName, known.identity(), known.clusterVersion());
+                hex(clusterId), memberName, known.identity(), known.clusterVersion(), 0);
     DataDirectory directory = new DataDirectory(root, own, lock, !started, isBound);
     String objection = directory.raft.objection(known.identity());
     if (objection != null) {
@@ -218,16 +219,40 @@ public final class DataDirectory implements AutoCloseable {
     return identity.clusterVersion();
   }
 
+  /** Returns the ID of the history that the log belongs to; 0 until it is known. Any thread. */
+  public long history() {
+    return identity.history();
+  }
+
   /**
    * Makes releases that do not understand a cluster version refuse this directory. Does nothing
    * when they do so already. Apply thread.
    */
   public void requireClusterVersion(int version) throws DataDirectoryException {
-    IdentityFile current = identity;
-    if (version <= current.clusterVersion()) {
-      return;
+    if (version > identity.clusterVersion()) {
+      rewrite(version, identity.history());
     }
-    IdentityFile raised = current.withClusterVersion(version);
+  }
+
+  /**
+   * Binds this directory to a history for good. The state has the ID too, but loses its last
+   * entries in a crash. Apply thread.
+   */
+  public void bindHistory(long history) throws DataDirectoryException {
+    if (identity.history() == 0) {
+      rewrite(identity.clusterVersion(), history);
+    } else if (identity.history() != history) {
+      throw new DataDirectoryException(
+          String.format(
+              "%s: belongs to history %016x, but its log to history %016x%s",
+              root, identity.history(), history, MOVE_ASIDE));
+    }
+  }
+
+  private void rewrite(int version, long history) throws DataDirectoryException {
+    IdentityFile raised =
+        new IdentityFile(
+            identity.cluster(), identity.name(), identity.identity(), version, history);
     try {
       raised.write(root);
       identity = raised;

@@ -24,8 +24,10 @@ import java.util.zip.CRC32C;
  * @param name the member's name
  * @param identity 128 bits in hexadecimal
  * @param clusterVersion the cluster version that a member has to understand to use the directory
+ * @param history the ID of the history that the log belongs to; 0 until it is known
  */
-record IdentityFile(String cluster, String name, String identity, int clusterVersion) {
+record IdentityFile(
+    String cluster, String name, String identity, int clusterVersion, long history) {
   static final String FILE = "member.properties";
 
   /** The format of a directory without a cluster version; each version has the next one. */
@@ -62,15 +64,20 @@ record IdentityFile(String cluster, String name, String identity, int clusterVer
             values.getOrDefault("cluster", ""),
             values.getOrDefault("name", ""),
             values.getOrDefault("identity", ""),
-            Integer.parseInt(version) - FORMAT_WITHOUT_VERSION);
+            Integer.parseInt(version) - FORMAT_WITHOUT_VERSION,
+            history(values.getOrDefault("history", "0")));
     if (!IDENTITY.matcher(file.identity).matches() || file.name.isEmpty()) {
       throw new IOException("damaged, it holds no name or no identity");
     }
     return file;
   }
 
-  IdentityFile withClusterVersion(int version) {
-    return new IdentityFile(cluster, name, identity, version);
+  private static long history(String hex) throws IOException {
+    try {
+      return Long.parseUnsignedLong(hex, 16);
+    } catch (NumberFormatException e) {
+      throw new IOException("damaged, its history is no number", e);
+    }
   }
 
   /** Writes the file durably and atomically, even across a power failure. */
@@ -80,7 +87,8 @@ record IdentityFile(String cluster, String name, String identity, int clusterVer
             + ("version=" + (FORMAT_WITHOUT_VERSION + clusterVersion) + "\n")
             + ("cluster=" + cluster + "\n")
             + ("name=" + name + "\n")
-            + ("identity=" + identity + "\n");
+            + ("identity=" + identity + "\n")
+            + (history == 0 ? "" : String.format(Locale.ROOT, "history=%016x\n", history));
     replace(root.resolve(FILE), text + checksumLine(text));
   }
 

@@ -292,6 +292,10 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
    * retries are safe, even with a new leader.
    */
   private void replace(RegisterRequest request, long term, StreamObserver<RegisterReply> answers) {
+    if (voterChanges.isChanging()) {
+      answer(answers, Result.TRY_AGAIN, "the voters are changing");
+      return;
+    }
     String name = request.getName();
     MemberRecord known = record(name);
     boolean onRecord = known != null && known.identity().equals(request.getIdentity());

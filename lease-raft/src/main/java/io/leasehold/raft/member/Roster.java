@@ -139,6 +139,13 @@ public final class Roster {
     return isFounder ? own.cluster().memberId(name) : addedId;
   }
 
+  /** As {@link #idOf(String, long)}, for the Raft address; null if there is none. */
+  public @Nullable PeerAddress raftAddressOf(String name, long addedId) {
+    return addedId == 0
+        ? own.cluster().raftAddresses().get(name)
+        : ClusterIdentity.raftAddressOf(addedId);
+  }
+
   /** Returns a member's name, or its Raft address when it has none. */
   public String nameOf(PeerAddress raftAddress) {
     if (raftAddress.equals(own.raftAddress())) {

@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
  * block; the callback receives null on success, otherwise the reason.
  */
 public interface VoterChanges {
+  /** Returns whether a change is in progress, so that the voters may still become others. */
+  boolean isChanging();
+
   /** Removes a voter. */
   void removeVoter(String name, Consumer<@Nullable String> done);
 

@@ -20,7 +20,8 @@ import java.nio.file.Path;
  * them, regardless of time and member (rule S10).
  *
  * <p>Keys and leases are as they were saved. Each lease has its full TTL again. The former members'
- * records, alarms and lease time are dropped. The events of leases and keys are kept.
+ * records, alarms and lease time are dropped. The events of leases and keys are kept. The saved
+ * history becomes the predecessor of a new one.
  *
  * <p>Used by one thread.
  */
@@ -86,6 +87,8 @@ public final class RestoredStateWriter {
       case StateCodec.KIND_LEASE -> put(key, StateCodec.leaseWithoutEnd(value));
       case StateCodec.KIND_AUTH -> put(key, AuthRows.restoredSettings(value));
       case StateCodec.KIND_EVENTS -> put(StateCodec.eventsKey(nextEvents++), value);
+      case StateCodec.KIND_HISTORY_ID ->
+          put(key, StateCodec.history(StateCodec.history(value).successor()));
       case StateCodec.KIND_RESTORATION -> {
         // It was saved before its own restoration was complete: the older backup counts.
         RestoreMarker older = StateCodec.restoration(value);

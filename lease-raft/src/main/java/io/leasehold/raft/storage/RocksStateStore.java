@@ -10,6 +10,7 @@ import io.leasehold.core.key.KeyStore;
 import io.leasehold.core.lease.Holder;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.AlarmRecord;
+import io.leasehold.core.state.History;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.core.state.StateStore;
@@ -260,6 +261,17 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
   @Override
   public void endRestoration() {
     delete(StateCodec.restorationKey());
+  }
+
+  @Override
+  public void putHistory(History history) {
+    put(StateCodec.historyKey(), StateCodec.history(history));
+  }
+
+  @Override
+  public History history() {
+    byte[] value = database.ask("cannot read the state", db -> db.get(StateCodec.historyKey()));
+    return value == null ? History.NONE : StateCodec.history(value);
   }
 
   @Override

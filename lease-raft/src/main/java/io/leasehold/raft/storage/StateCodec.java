@@ -7,6 +7,7 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.lease.Holder;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.state.AlarmRecord;
+import io.leasehold.core.state.History;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.RestoreMarker;
 import java.lang.invoke.MethodHandles;
@@ -50,6 +51,7 @@ final class StateCodec {
   static final byte KIND_MEMBERSHIP = 16;
 
   static final byte KIND_EVENTS = 17;
+  static final byte KIND_HISTORY_ID = 18;
 
   static final byte VERSION = 1;
 
@@ -251,6 +253,30 @@ final class StateCodec {
     } catch (IllegalArgumentException e) {
       throw new DamagedValueException(String.valueOf(e.getMessage()));
     }
+  }
+
+  static byte[] historyKey() {
+    return new byte[] {KIND_HISTORY_ID};
+  }
+
+  /** Returns the ID of a history, followed by those of its predecessors. */
+  static byte[] history(History history) {
+    ByteBuffer value = ByteBuffer.allocate(1 + Long.BYTES * (1 + history.predecessors().size()));
+    value.put(VERSION).putLong(history.id());
+    history.predecessors().forEach(value::putLong);
+    return value.array();
+  }
+
+  static History history(byte[] value) {
+    if (value.length < Long.BYTES || value.length % Long.BYTES != 1) {
+      throw new DamagedValueException("a history of " + value.length + " bytes");
+    }
+    checkVersion(value[0]);
+    List<Long> predecessors = new ArrayList<>();
+    for (int at = 1 + Long.BYTES; at < value.length; at += Long.BYTES) {
+      predecessors.add((long) LONG.get(value, at));
+    }
+    return new History((long) LONG.get(value, 1), predecessors);
   }
 
   static long appliedIndex(byte[] value) {

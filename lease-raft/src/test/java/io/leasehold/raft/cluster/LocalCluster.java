@@ -45,6 +45,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -317,6 +318,35 @@ public final class LocalCluster implements AutoCloseable {
     SortedMap<String, PeerAddress> settings = new TreeMap<>(told.getOrDefault(name, addresses));
     settings.put(moved, address);
     told.put(name, settings);
+  }
+
+  /** Has the settings of a member omit another member from now on. */
+  public void forget(String name, String omitted) {
+    SortedMap<String, PeerAddress> settings = new TreeMap<>(told.getOrDefault(name, addresses));
+    settings.remove(omitted);
+    told.put(name, settings);
+  }
+
+  /** Transfers leadership to a member. */
+  public void makeLeader(String name) {
+    await(name + " leads")
+        .pollInterval(Duration.ofMillis(100))
+        .until(
+            () -> {
+              String leader = agreedLeader();
+              if (leader != null) {
+                boolean unused = replica(leader).transferLeadership(name);
+              }
+              return name.equals(leader);
+            });
+  }
+
+  /** Waits until a member reports a fatal error with this text, stops it, and returns the line. */
+  public String awaitFatalLine(String name, String text) {
+    Predicate<String> fits = line -> line.startsWith(name + ": ") && line.contains(text);
+    await(name + " stops with: " + text).until(() -> fatalLines.stream().anyMatch(fits));
+    stop(name);
+    return fatalLines.stream().filter(fits).findFirst().orElseThrow();
   }
 
   public RaftMember member(String name) {

@@ -127,6 +127,7 @@ class EntryCodecTest {
         new Command.SetAlarm(-3, Alarm.NO_SPACE, true),
         new Command.SetAlarm(0, Alarm.CORRUPT, false));
     written("v4-set-cluster-version", new Command.SetClusterVersion(1));
+    written("v7-bind-history", new Command.BindHistory(0x0102_0304_0506_0708L));
     written("v6-begun-term", new Command.SetClusterVersion(1, "n1"));
     written(
         "v6-described-grant",
@@ -243,7 +244,7 @@ class EntryCodecTest {
     ByteBuffer entry = EntryCodec.encode(1_800_000_000_000L, commands);
     assertThat(EntryCodec.read(entry))
         .isEqualTo(new EntryCodec.LoggedEntry(1_800_000_000_000L, commands));
-    assertThat(EntryRecord.parseFrom(entry.duplicate()).getSchema()).isEqualTo(EntryCodec.SCHEMA);
+    assertThat(EntryRecord.parseFrom(entry.duplicate()).getSchema()).isEqualTo(6);
     assertThat(EntryCodec.read(EntryCodec.encode(commands)).timeMillis()).isZero();
     assertThat(EntryRecord.parseFrom(EntryCodec.encode(commands)).getSchema()).isEqualTo(4);
   }

@@ -41,7 +41,7 @@ class HeartbeatRoundsTest {
   void answerThatNeverComesDoesNotKeepTheNextRoundFromBeginning() {
     HeartbeatRounds impatient = new HeartbeatRounds(this::beginning, this::execute, timer, 1);
     impatient.setReplicators(group.replicators());
-    impatient.votersAre(List.of(new PeerId("127.0.0.1", 1)), true);
+    impatient.votersAre(() -> List.of(new Electorate(List.of(new PeerId("127.0.0.1", 1)), true)));
     AtomicLong result = new AtomicLong();
     impatient.join(round -> result.set(round.term()));
     await("the round is over").until(() -> result.get() == UNPROVEN);
@@ -113,7 +113,7 @@ class HeartbeatRoundsTest {
     PeerId x = new PeerId("127.0.0.1", 3);
     rounds.setReplicators(group.replicators());
     rounds.votersAre(
-        List.of(new Electorate(List.of(b, c), true), new Electorate(List.of(b, x), true)));
+        () -> List.of(new Electorate(List.of(b, c), true), new Electorate(List.of(b, x), true)));
     rounds.join(this::note);
     assertThat(group.sent()).containsExactly(b, c, x);
     answer(false, TERM); // b
@@ -192,9 +192,9 @@ class HeartbeatRoundsTest {
 
   private void begin(int others, boolean isOwnIncluded) {
     rounds.setReplicators(group.replicators());
-    rounds.votersAre(
-        IntStream.rangeClosed(1, others).mapToObj(port -> new PeerId("127.0.0.1", port)).toList(),
-        isOwnIncluded);
+    List<PeerId> peers =
+        IntStream.rangeClosed(1, others).mapToObj(port -> new PeerId("127.0.0.1", port)).toList();
+    rounds.votersAre(() -> List.of(new Electorate(peers, isOwnIncluded)));
   }
 
   private void answer(boolean isSuccess, long term) {

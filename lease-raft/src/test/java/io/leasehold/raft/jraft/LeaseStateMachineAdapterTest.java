@@ -342,6 +342,6 @@ class LeaseStateMachineAdapterTest {
     public void leaderLost(long term) {}
 
     @Override
-    public void configured(List<PeerAddress> voters) {}
+    public void snapshotLoaded() {}
   }
 }

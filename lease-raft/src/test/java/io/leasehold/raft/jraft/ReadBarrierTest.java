@@ -185,7 +185,9 @@ class ReadBarrierTest {
 
   private void lead() {
     leadership.rounds().setReplicators(group.replicators());
-    leadership.rounds().votersAre(List.of(OTHER), true);
+    leadership
+        .rounds()
+        .votersAre(() -> List.of(new HeartbeatRounds.Electorate(List.of(OTHER), true)));
     leadership.leads(
         new Lessor(
             TERM,

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.error.RaftError;
 import io.leasehold.raft.PeerAddress;
 import io.leasehold.raft.jraft.HeartbeatRounds.Electorate;
@@ -14,6 +16,7 @@ import io.leasehold.raft.member.Roster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -26,10 +29,9 @@ class VotersTest {
 
   private final FakeNode fake = new FakeNode();
   private Node node = fake.node();
-  private final Voters voters = new Voters(roster(), () -> node);
-  private final List<Integer> passedOn = new ArrayList<>();
-  private final ConfigurationChanges changes =
-      new ConfigurationChanges(() -> node, voters, () -> passedOn.add(voters.electorates().size()));
+  private ConfigurationEntry configuration = new ConfigurationEntry();
+  private final Voters voters = new Voters(roster(), () -> node, () -> configuration);
+  private final ConfigurationChanges changes = new ConfigurationChanges(() -> node, voters);
   private final List<String> answers = new ArrayList<>();
 
   @BeforeEach
@@ -46,16 +48,20 @@ class VotersTest {
     return new Electorate(List.of(others).stream().map(RaftSettings::peer).toList(), true);
   }
 
+  private static Configuration of(PeerAddress... voters) {
+    return new Configuration(Stream.of(voters).map(RaftSettings::peer).toList());
+  }
+
   @Test
-  void untilRaftSaysOtherwiseTheWholeClusterVotes() {
-    assertThat(voters.names()).containsExactly("a", "b", "c");
-    assertThat(voters.others()).containsExactly(RaftSettings.peer(B), RaftSettings.peer(C));
-    assertThat(voters.electorates()).containsExactly(electorate(B, C));
+  void withoutAConfigurationNobodyVotes() {
+    assertThat(voters.names()).isEmpty();
+    assertThat(voters.electorates()).isEmpty();
+    assertThat(voters.isOwnIncluded()).isFalse();
   }
 
   @Test
   void strangersGoByTheirAddress() {
-    voters.are(List.of(D, B));
+    configuration = new ConfigurationEntry(null, of(B, D), of());
     assertThat(voters.names()).containsExactly(D.toString(), "b");
     assertThat(voters.others()).containsExactly(RaftSettings.peer(B), RaftSettings.peer(D));
     assertThat(voters.isOwnIncluded()).isFalse();
@@ -63,7 +69,7 @@ class VotersTest {
 
   @Test
   void membersThatDoNotVoteHaveAnAddressAllTheSame() {
-    voters.are(List.of(A, B));
+    configuration = new ConfigurationEntry(null, of(A, B), of());
     assertThat(voters.peerOf("c")).isEqualTo(RaftSettings.peer(C));
     assertThatThrownBy(() -> voters.peerOf("d"))
         .isInstanceOf(IllegalArgumentException.class)
@@ -71,35 +77,13 @@ class VotersTest {
   }
 
   @Test
-  void bothConfigurationsCountFromBeforeAChangeUntilItIsOver() {
-    changes.change(configuration -> configuration.addPeer(RaftSettings.peer(D)), answers::add);
-    assertThat(passedOn).containsExactly(2);
-    assertThat(voters.electorates())
-        .containsExactlyInAnyOrder(electorate(B, C), electorate(B, C, D));
-    // JRaft reports the next configuration when both are in force.
-    voters.are(List.of(A, B, C, D));
-    assertThat(voters.electorates()).hasSize(2);
-    fake.done.remove().run(Status.OK());
-    assertThat(answers).containsExactly((String) null);
-    assertThat(voters.electorates()).containsExactly(electorate(B, C, D));
-  }
-
-  @Test
-  void changeWithUnknownOutcomeKeepsBothConfigurationsUntilResolved() {
-    changes.removeVoter("c", answers::add);
-    fake.done.remove().run(new Status(RaftError.EPERM, "Leader stepped down."));
-    assertThat(voters.isChanging()).isTrue();
-    changes.finish(answers::add);
-    fake.done.remove().run(Status.OK());
-    assertThat(voters.electorates()).containsExactly(electorate(B, C));
-    assertThat(answers).containsExactly("Leader stepped down.", null);
-  }
-
-  @Test
-  void followerThatObservedAChangeCountsBothConfigurationsWhenItLeads() {
-    voters.are(List.of(A, B));
-    voters.are(List.of(A, B, D));
-    assertThat(voters.electorates()).containsExactly(electorate(B, D), electorate(B));
+  void bothConfigurationsCountDuringAChange() {
+    configuration = new ConfigurationEntry(null, of(A, B, D), of(A, B, C));
+    assertThat(voters.electorates()).containsExactly(electorate(B, D), electorate(B, C));
+    assertThat(changes.isChanging()).isTrue();
+    configuration = new ConfigurationEntry(null, of(A, B, D), of());
+    assertThat(voters.electorates()).containsExactly(electorate(B, D));
+    assertThat(changes.isChanging()).isFalse();
   }
 
   @Test

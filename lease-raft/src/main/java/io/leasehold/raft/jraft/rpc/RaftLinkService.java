@@ -10,12 +10,9 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
-import com.alipay.sofa.jraft.rpc.RpcServer;
-import com.alipay.sofa.jraft.rpc.impl.ConnectionClosedEventListener;
 import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.GetFileRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.InstallSnapshotRequestProcessor;
-import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
@@ -46,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * takes its lock for them and queues them for its disk thread, and the leader's client waits for
  * that. Everything else is handled on executors.
  */
-public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase implements RpcServer {
+public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
   /** Call ID of the frame that confirms to the caller that its stream was accepted. */
   static final long ACCEPTED = 0;
 
@@ -60,7 +57,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
 
   private final LeaderStickiness stickiness;
   private final Executor executor;
-  private final int port;
+
   private volatile Runnable leaderDisconnected = () -> {};
   private volatile BooleanSupplier lacksSpace = () -> false;
   private final Map<String, RpcProcessor<?>> processors = new ConcurrentHashMap<>();
@@ -72,17 +69,17 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
   /** The streams that are open: two from each other member. Guarded by itself. */
   private final Set<Inbound> inbounds = new HashSet<>();
 
-  public RaftLinkService(LeaderStickiness stickiness, Executor executor, int port) {
+  public RaftLinkService(LeaderStickiness stickiness, Executor executor) {
     this.stickiness = stickiness;
     this.executor = executor;
-    this.port = port;
+
     registerProcessors();
   }
 
   /** Registers the processors that Raft itself needs, without JRaft's remote administration. */
   private void registerProcessors() {
     registerProcessor(new AppendEntriesProcessor(executor));
-    registerProcessor(new RequestVoteRequestProcessor(executor));
+
     registerProcessor(new TimeoutNowRequestProcessor(executor));
     registerProcessor(new InstallSnapshotRequestProcessor(executor));
     registerProcessor(new GetFileRequestProcessor(executor));
@@ -136,35 +133,19 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase impleme
     return executor;
   }
 
-  @Override
-  public boolean init(@Nullable Void nothing) {
+  /** Accepts streams from now on. */
+  public void start() {
     started = true;
-    return true;
   }
 
-  @Override
-  public void shutdown() {
+  /** Refuses new streams, and drops the messages of open ones. */
+  public void stop() {
     started = false;
   }
 
-  @Override
-  public void registerConnectionClosedEventListener(ConnectionClosedEventListener listener) {
-    throw new UnsupportedOperationException("no processor here keeps anything per connection");
-  }
-
-  @Override
+  /** Sets the processor of one type of message. */
   public void registerProcessor(RpcProcessor<?> processor) {
     processors.put(processor.interest(), processor);
-  }
-
-  @Override
-  public int boundPort() {
-    return port;
-  }
-
-  @Override
-  public boolean isStarted() {
-    return started;
   }
 
   @Override

@@ -24,12 +24,12 @@ class RaftLinkServiceTest {
   private final AtomicLong now = new AtomicLong();
   private final LeaderStickiness stickiness = new LeaderStickiness(now::get, 0, 0);
   private final ArrayDeque<Runnable> held = new ArrayDeque<>();
-  private final RaftLinkService service = new RaftLinkService(stickiness, held::add, 1);
+  private final RaftLinkService service = new RaftLinkService(stickiness, held::add);
   private final AtomicInteger aborted = new AtomicInteger();
 
   @BeforeEach
   void start() {
-    assertThat(service.init(null)).isTrue();
+    service.start();
     service.onLeaderDisconnected(aborted::incrementAndGet);
   }
 
