@@ -30,16 +30,18 @@ public final class BackupReader implements StateSource, Closeable {
 
   private final BoltReader file;
   private final long savedMillis;
-  private final String origin;
+
+  /** The beginning of the file's SHA-256, in hexadecimal. */
+  private final String digest;
 
   /** Null for a snapshot of an etcd. */
   private final @Nullable BackupRecord description;
 
   private final Summary summary;
 
-  private BackupReader(BoltReader file, long fileMillis, String origin) throws IOException {
+  private BackupReader(BoltReader file, long fileMillis, String digest) throws IOException {
     this.file = file;
-    this.origin = origin;
+    this.digest = digest;
     this.description = describe(file);
     if (description == null) {
       this.savedMillis = fileMillis;
@@ -62,16 +64,16 @@ public final class BackupReader implements StateSource, Closeable {
    *     etcd's data directory does not
    */
   public static BackupReader open(Path path, boolean checksDigest) throws IOException {
-    String origin =
-        checksDigest
-            ? HexFormat.of().formatHex(Arrays.copyOf(Digest.check(path), ORIGIN_BYTES))
-            : Long.toHexString(Files.size(path));
+    byte[] digest = checksDigest ? Digest.check(path) : Digest.of(path);
     BoltReader file = BoltReader.open(path);
     try {
       if (!file.buckets().contains(Buckets.KEY)) {
         throw new BackupException("it holds no keys: it is a database of something else than etcd");
       }
-      return new BackupReader(file, Files.getLastModifiedTime(path).toMillis(), origin);
+      return new BackupReader(
+          file,
+          Files.getLastModifiedTime(path).toMillis(),
+          HexFormat.of().formatHex(digest, 0, ORIGIN_BYTES));
     } catch (IOException | RuntimeException e) {
       file.close();
       throw e;
@@ -134,9 +136,17 @@ public final class BackupReader implements StateSource, Closeable {
     return savedMillis;
   }
 
-  /** Returns the value that distinguishes this backup from others. */
-  public String origin() {
-    return origin;
+  /**
+   * Names the state that a restore makes from this backup, by its content, for an operator.
+   *
+   * @param bump the revision increase; 0 to derive it from the backup's age
+   */
+  public String origin(long bump) {
+    return "the backup of revision "
+        + summary.revision()
+        + " with SHA-256 "
+        + digest
+        + (bump == 0 ? "" : " and --bump-revision " + bump);
   }
 
   @Override

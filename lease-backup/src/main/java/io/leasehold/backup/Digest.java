@@ -2,8 +2,10 @@ package io.leasehold.backup;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
@@ -26,7 +28,7 @@ public final class Digest {
   }
 
   /**
-   * Reads a whole file, and returns the digest at its end.
+   * Reads a whole file, and returns its SHA-256, as {@code sha256sum} does.
    *
    * @throws BackupException if the file has none, or it does not match the content
    */
@@ -48,11 +50,27 @@ public final class Digest {
         left -= read;
       }
       byte[] expected = in.readNBytes(BYTES);
-      byte[] found = digest.digest();
+      byte[] found = copy(digest).digest();
       if (!Arrays.equals(found, expected)) {
         throw new BackupException("it is damaged: its digest is another than that at its end");
       }
-      return found;
+      return digest.digest(expected);
+    }
+  }
+
+  /** As {@link #check}, for a file that need not end with a digest. */
+  static byte[] of(Path file) throws IOException {
+    try (DigestInputStream in = new DigestInputStream(Files.newInputStream(file), begin())) {
+      in.transferTo(OutputStream.nullOutputStream());
+      return in.getMessageDigest().digest();
+    }
+  }
+
+  private static MessageDigest copy(MessageDigest digest) {
+    try {
+      return (MessageDigest) digest.clone();
+    } catch (CloneNotSupportedException e) {
+      throw new IllegalStateException("the JDK's SHA-256 can be cloned", e);
     }
   }
 

@@ -51,7 +51,7 @@ public final class Restore {
     }
     try (BackupReader backup = BackupReader.open(file, true)) {
       // Not the backup's origin: two survivors that each start a new cluster must never connect.
-      String origin = Long.toHexString(random.nextLong());
+      String origin = "recovery " + Long.toHexString(random.nextLong()) + " of " + survivor.name();
       survivor.begin(backup, new RestoreMarker(nowMillis, 0), origin, random);
     } finally {
       // It has been moved, unless something failed.

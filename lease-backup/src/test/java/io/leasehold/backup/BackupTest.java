@@ -80,13 +80,22 @@ class BackupTest {
   }
 
   @Test
-  void backupsOfDifferentStatesHaveDifferentOrigins() throws IOException {
-    String first;
-    try (BackupReader backup = BackupReader.open(saved(new RandomState(1)), true)) {
-      first = backup.origin();
-    }
-    try (BackupReader backup = BackupReader.open(saved(new RandomState(2)), true)) {
-      assertThat(backup.origin()).isNotEqualTo(first).hasSize(16);
+  void originIsKnownByContentAndBump() throws IOException {
+    Path file = saved(new RandomState(1));
+    byte[] bytes = Files.readAllBytes(file);
+    String first = origin(file, true, 0);
+    assertThat(first).endsWith(HexFormat.of().formatHex(Digest.begin().digest(bytes), 0, 8));
+    assertThat(origin(file, false, 0)).isEqualTo(first);
+    assertThat(origin(file, true, 5)).isNotEqualTo(first);
+
+    bytes[bytes.length - 1]++; // another file of the same size
+    Files.write(file, bytes);
+    assertThat(origin(file, false, 0)).isNotEqualTo(first);
+  }
+
+  private static String origin(Path file, boolean checksDigest, long bump) throws IOException {
+    try (BackupReader backup = BackupReader.open(file, checksDigest)) {
+      return backup.origin(bump);
     }
   }
 

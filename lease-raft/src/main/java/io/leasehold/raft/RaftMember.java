@@ -6,9 +6,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
-import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.member.Membership;
-import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.StateStoreException;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.jraft.JraftReplica;
@@ -16,7 +14,10 @@ import io.leasehold.raft.jraft.TermTracker;
 import io.leasehold.raft.jraft.lead.LeaderLease;
 import io.leasehold.raft.jraft.lead.LeaderStickiness;
 import io.leasehold.raft.jraft.lead.VoteWindow;
+import io.leasehold.raft.jraft.rpc.InboundLinks;
 import io.leasehold.raft.jraft.rpc.MemberNodeOptions;
+import io.leasehold.raft.jraft.rpc.Peer;
+import io.leasehold.raft.jraft.rpc.PeerChannel;
 import io.leasehold.raft.jraft.rpc.PeerIdentity;
 import io.leasehold.raft.jraft.rpc.PeerLinkContext;
 import io.leasehold.raft.jraft.rpc.RaftLinkService;
@@ -26,16 +27,23 @@ import io.leasehold.raft.member.ClusterJoin;
 import io.leasehold.raft.member.DataDirectory;
 import io.leasehold.raft.member.DataDirectoryException;
 import io.leasehold.raft.member.LeaderMemberChanges;
+import io.leasehold.raft.member.LogProgress;
 import io.leasehold.raft.member.MemberChangeService;
 import io.leasehold.raft.member.MemberIdentity;
 import io.leasehold.raft.member.MembershipService;
 import io.leasehold.raft.member.OtherClusterException;
+import io.leasehold.raft.member.PeerAdmission;
+import io.leasehold.raft.member.Quarantine;
 import io.leasehold.raft.member.Roster;
 import io.leasehold.raft.member.RoutedMemberChanges;
+import io.leasehold.raft.member.SettingsCheck;
+import io.leasehold.raft.member.ShortLog;
+import io.leasehold.raft.member.TwinFinder;
 import io.leasehold.raft.tls.PeerTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -46,7 +54,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,38 +78,101 @@ public final class RaftMember implements AutoCloseable {
   private static final int KEEP_ALIVE_TIMEOUT_SECONDS = 5;
   private static final int PORT_CLOSES_SECONDS = 1;
 
+  private final RaftMemberConfig config;
+  private final Environment environment;
+  private final PeerTls tls;
   private final DataDirectory directory;
   private final Roster roster;
-  private final ScheduledExecutorService timer;
-  private final ExecutorService workers;
-  private final PeerChannels channels;
-  private final PeerEventLoops loops;
+  private final ScheduledExecutorService timer =
+      Executors.newScheduledThreadPool(TIMER_THREADS, threads("raft-timer"));
+  private final ExecutorService workers = Executors.newCachedThreadPool(threads("raft-worker"));
+  private final PeerEventLoops loops = new PeerEventLoops();
+  private final LeaderStickiness stickiness;
+  private final LeaderLease lease;
+  private final InboundLinks inbound = new InboundLinks();
   private final JraftReplica replica;
+  private final Quarantine quarantine;
+  private final ShortLog shortLog;
+  private final PeerAdmission admission;
+  private final PeerIdentity identity;
+  private final PeerAddressBook addresses;
+  private final PeerChannels channels;
+  private final LeaderMemberChanges changes;
   private final ClusterMembers members;
-  private final Server peerServer;
-  private final Thread confirming;
 
+  private volatile @Nullable Server peerServer;
+  private volatile @Nullable Thread confirming;
+
+  /** Assembles the parts and opens the state; nothing listens or connects yet. */
   private RaftMember(
+      RaftMemberConfig config,
+      MemberIdentity member,
       DataDirectory directory,
-      Roster roster,
-      ScheduledExecutorService timer,
-      ExecutorService workers,
-      PeerChannels channels,
-      PeerEventLoops loops,
-      JraftReplica replica,
-      ClusterMembers members,
-      Server peerServer,
-      Thread confirming) {
+      Environment environment,
+      PeerTls tls,
+      ReplicaObserver observer,
+      FatalErrorHandler fatal)
+      throws DataDirectoryException, InterruptedException {
+    this.config = config;
+    this.environment = environment;
+    this.tls = tls;
     this.directory = directory;
-    this.roster = roster;
-    this.timer = timer;
-    this.workers = workers;
-    this.channels = channels;
-    this.loops = loops;
-    this.replica = replica;
-    this.members = members;
-    this.peerServer = peerServer;
-    this.confirming = confirming;
+    NanoClock clock = environment.clock();
+    long electionNanos = config.electionTimeoutMillis() * 1_000_000L;
+    TermTracker terms = new TermTracker();
+    AtomicReference<@Nullable JraftReplica> opened = new AtomicReference<>();
+    this.roster = new Roster(member, config.initialCluster(), () -> memberships(opened.get()));
+    try {
+      directory.space().awaitSpace(timer);
+      // Written before the directory's identity: without this file only the initial addresses are
+      // valid.
+      ClusterFile.write(directory.root(), member);
+      this.shortLog = new ShortLog(directory);
+      this.stickiness =
+          new LeaderStickiness(clock, VoteWindow.longest(electionNanos), electionNanos);
+      this.lease =
+          new LeaderLease(
+              clock, terms::term, config.usesLeaderLease(), new VoteWindow(electionNanos));
+      this.replica =
+          new JraftReplica(
+              config,
+              roster,
+              directory,
+              environment,
+              timer,
+              workers,
+              terms,
+              stickiness,
+              lease,
+              observer,
+              fatal);
+    } catch (DataDirectoryException | InterruptedException | RuntimeException e) {
+      release();
+      throw e;
+    }
+    opened.set(replica);
+    LogProgress log = replica.progress();
+    stickiness.abstainWhile(() -> shortLog.isShort(log));
+    this.quarantine = new Quarantine(directory, fatal, workers);
+    this.admission =
+        new PeerAdmission(directory, roster, replica, log, inbound, quarantine, shortLog);
+    this.identity =
+        new PeerIdentity(
+            member,
+            directory.identity(),
+            config.electionTimeoutMillis(),
+            config.ownAddress(),
+            admission);
+    this.addresses =
+        new PeerAddressBook(
+            config.initialCluster(), roster, environment.routes(), replica::members);
+    this.channels =
+        new PeerChannels(roster, config.ownAddress(), addresses, identity.clientInterceptor(), tls);
+    this.changes =
+        new LeaderMemberChanges(replica, roster, replica::isCaughtUp, clock, timer, workers);
+    this.members =
+        new RoutedMemberChanges(
+            replica, roster, changes, channels::channel, clock, environment.random(), timer);
   }
 
   /**
@@ -140,145 +210,97 @@ public final class RaftMember implements AutoCloseable {
       ReplicaObserver observer,
       FatalErrorHandler fatal)
       throws RaftStartException {
-    ClusterIdentity cluster = member.cluster();
-    NanoClock clock = environment.clock();
-    DataDirectory directory;
-    try {
-      directory =
-          DataDirectory.open(
-              config.dataDirectory(), config.name(), cluster.id(), environment.random());
-    } catch (DataDirectoryException e) {
-      throw new RaftStartException(String.valueOf(e.getMessage()), e);
-    }
-    ScheduledExecutorService timer =
-        Executors.newScheduledThreadPool(TIMER_THREADS, threads("raft-timer"));
-    ExecutorService workers = Executors.newCachedThreadPool(threads("raft-worker"));
-    AtomicReference<@Nullable JraftReplica> started = new AtomicReference<>();
-    PeerIdentity identity =
-        new PeerIdentity(
-            cluster.id(),
-            config.name(),
-            directory.identity(),
-            config.electionTimeoutMillis(),
-            () -> heldLogIndex(started.get()),
-            config.ownAddress(),
-            member.addedId());
-    Roster roster = new Roster(member, config.initialCluster(), () -> memberships(started.get()));
-    PeerAddressBook addresses =
-        new PeerAddressBook(
-            config.initialCluster(), roster, environment.routes(), () -> members(started.get()));
-    PeerChannels channels =
-        new PeerChannels(roster, config.ownAddress(), addresses, identity.clientInterceptor(), tls);
-    PeerEventLoops loops = new PeerEventLoops();
     RaftMember running = null;
     try {
-      directory.space().awaitSpace(timer);
-      // Written before the directory's identity: without this file only the initial addresses are
-      // valid.
-      ClusterFile.write(directory.root(), member);
-      long electionNanos = config.electionTimeoutMillis() * 1_000_000L;
-      LeaderStickiness stickiness =
-          new LeaderStickiness(clock, VoteWindow.longest(electionNanos), electionNanos);
-      TermTracker terms = new TermTracker();
-      LeaderLease lease =
-          new LeaderLease(
-              clock, terms::term, config.usesLeaderLease(), new VoteWindow(electionNanos));
-      RaftLinkService links = new RaftLinkService(stickiness, workers);
-      JraftReplica replica =
-          new JraftReplica(
-              config,
-              roster,
-              directory,
-              environment,
-              timer,
-              workers,
-              terms,
-              stickiness,
-              lease,
-              observer,
-              fatal);
-      started.set(replica);
-      // A previously admitted member cannot report whether it has data until its log is open.
-      boolean newDirectory = directory.isFresh();
-      Supplier<@Nullable Boolean> fresh =
-          () -> (newDirectory || replica.isStarted()) ? (Boolean) replica.isFresh() : null;
-      LeaderMemberChanges changes =
-          new LeaderMemberChanges(replica, roster, replica::isCaughtUp, clock, timer, workers);
-      Server server =
-          peerServer(
-              config,
-              roster,
-              changes,
-              clock,
-              identity,
-              tls,
-              addresses,
-              replica,
-              fresh,
-              links,
-              loops,
-              peerServices);
-      ClusterJoin join =
-          new ClusterJoin(
-              config,
-              directory,
-              roster,
-              channels::channel,
-              addresses::reported,
-              () -> replica.leadership().leader() != null,
-              clock);
-      Thread confirming = threads("cluster-join").newThread(() -> join.confirm(fatal));
-      ClusterMembers members =
-          new RoutedMemberChanges(
-              replica, roster, changes, channels::channel, clock, environment.random(), timer);
-      running =
-          new RaftMember(
-              directory,
-              roster,
-              timer,
-              workers,
-              channels,
-              loops,
-              replica,
-              members,
-              server,
-              confirming);
-      ScheduledFuture<?> unused =
-          timer.scheduleWithFixedDelay(
-              channels::skipBackoff, RECONNECT_MILLIS, RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
-      boolean isFounder = join.awaitAdmission();
-      PeerLinkContext transport =
-          new PeerLinkContext(
-              identity.clientInterceptor(),
-              tls,
-              others(roster),
-              loops.links(),
-              addresses,
-              stickiness,
-              lease,
-              replica::setReplicators,
-              replica.appends(),
-              clock,
-              timer,
-              workers,
-              electionNanos);
-      replica.start(
-          isFounder ? cluster.raftAddresses().values() : List.of(),
-          links,
-          new MemberNodeOptions(transport));
-      confirming.start();
-      return running;
+      DataDirectory directory =
+          DataDirectory.open(
+              config.dataDirectory(), config.name(), member.cluster().id(), environment.random());
+      running = new RaftMember(config, member, directory, environment, tls, observer, fatal);
+      running.join(peerServices.apply(running.replica), fatal);
+      RaftMember started = running;
+      running = null;
+      return started;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      stopAfterFailure(running, directory, timer, workers, channels, loops);
-      throw new RaftStartException("interrupted while waiting for disk space");
+      throw new RaftStartException("interrupted while the member was starting");
     } catch (StateStoreException | IOException | DataDirectoryException e) {
-      stopAfterFailure(running, directory, timer, workers, channels, loops);
       throw new RaftStartException(String.valueOf(e.getMessage()), e);
-    } catch (RaftStartException | RuntimeException e) {
-      stopAfterFailure(running, directory, timer, workers, channels, loops);
-      throw e;
+    } finally {
+      if (running != null) {
+        running.close();
+      }
     }
+  }
+
+  /** Opens the peer port, waits to be admitted to the cluster, and starts Raft. */
+  private void join(List<BindableService> peerServices, FatalErrorHandler fatal)
+      throws RaftStartException, DataDirectoryException, IOException, InterruptedException {
+    LogProgress log = replica.progress();
+    RaftLinkService links = new RaftLinkService(stickiness, admission, inbound, workers);
+    TwinFinder twins =
+        new TwinFinder(
+            clusterId(),
+            environment.random(),
+            address ->
+                PeerChannel.open(
+                    environment.routes().toward(address), identity.clientInterceptor(), tls));
+    ClusterJoin join =
+        new ClusterJoin(
+            config,
+            directory,
+            roster,
+            channels::channel,
+            addresses::reported,
+            replica,
+            log,
+            twins,
+            quarantine,
+            environment.clock());
+    List<BindableService> forMembers = new ArrayList<>(peerServices);
+    forMembers.add(new MemberChangeService(changes));
+    forMembers.add(links);
+    peerServer =
+        listen(
+            new MembershipService(
+                roster, replica, replica.voterChanges(), join, addresses::peerUrls, inbound, twins),
+            forMembers);
+    ScheduledFuture<?> unused =
+        timer.scheduleWithFixedDelay(
+            () -> {
+              channels.skipBackoff();
+              shortLog.persist(log);
+            },
+            RECONNECT_MILLIS,
+            RECONNECT_MILLIS,
+            TimeUnit.MILLISECONDS);
+
+    boolean isFounder = join.awaitAdmission();
+    PeerLinkContext transport =
+        new PeerLinkContext(
+            identity.clientInterceptor(),
+            admission,
+            tls,
+            others(roster),
+            loops.links(),
+            addresses,
+            stickiness,
+            lease,
+            replica::setReplicators,
+            replica.appends(),
+            environment.clock(),
+            timer,
+            workers,
+            config.electionTimeoutMillis() * 1_000_000L);
+    replica.start(
+        isFounder ? roster.own().cluster().raftAddresses().values() : List.of(),
+        links,
+        new MemberNodeOptions(transport));
+    SettingsCheck settings = new SettingsCheck(config, roster, replica);
+    settings.refuseLoneFounder();
+    Thread thread =
+        threads("cluster-join").newThread(() -> join.confirm(settings::warnOfStrangers, fatal));
+    confirming = thread;
+    thread.start();
   }
 
   private static List<PeerAddress> others(Roster roster) {
@@ -317,10 +339,17 @@ public final class RaftMember implements AutoCloseable {
    * that is zero, stops at once without a transfer. Releases the peer port. Blocks.
    */
   public void close(Duration handOver) {
-    confirming.interrupt();
+    Thread thread = confirming;
+    if (thread != null) {
+      thread.interrupt();
+    }
     replica.close(handOver);
     closePort();
     channels.close();
+    release();
+  }
+
+  private void release() {
     loops.close();
     timer.shutdownNow();
     workers.shutdown();
@@ -333,8 +362,10 @@ public final class RaftMember implements AutoCloseable {
   }
 
   private void closePort() {
+    Server server = peerServer;
     try {
-      if (!peerServer.shutdownNow().awaitTermination(PORT_CLOSES_SECONDS, TimeUnit.SECONDS)) {
+      if (server != null
+          && !server.shutdownNow().awaitTermination(PORT_CLOSES_SECONDS, TimeUnit.SECONDS)) {
         LOG.warn("the peer port is not closed after {} s", PORT_CLOSES_SECONDS);
       }
     } catch (InterruptedException e) {
@@ -342,55 +373,15 @@ public final class RaftMember implements AutoCloseable {
     }
   }
 
-  private static void stopAfterFailure(
-      @Nullable RaftMember member,
-      DataDirectory directory,
-      ScheduledExecutorService timer,
-      ExecutorService workers,
-      PeerChannels channels,
-      PeerEventLoops loops) {
-    if (member != null) {
-      member.close();
-      return;
-    }
-    channels.close();
-    loops.close();
-    timer.shutdownNow();
-    workers.shutdown();
-    directory.close();
-  }
-
-  private static Server peerServer(
-      RaftMemberConfig config,
-      Roster roster,
-      LeaderMemberChanges changes,
-      NanoClock clock,
-      PeerIdentity identity,
-      PeerTls tls,
-      PeerAddressBook addresses,
-      JraftReplica replica,
-      Supplier<@Nullable Boolean> fresh,
-      RaftLinkService links,
-      PeerEventLoops loops,
-      Function<Replica, List<BindableService>> peerServices)
+  private Server listen(MembershipService membership, List<BindableService> forMembers)
       throws IOException {
-    ServerInterceptor serverInterceptor =
-        identity.serverInterceptor(
-            caller -> {
-              String why = objection(roster, replica, links, caller);
-              String peerUrl = caller.peerUrl();
-              PeerAddress peer = roster.raftAddressOf(caller.name(), caller.addedId());
-              if (why == null && peerUrl != null && peer != null) {
-                addresses.announced(peer, peerUrl);
-              }
-              return why;
-            });
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(
                 new InetSocketAddress(config.listenPeer().host(), config.listenPeer().port()),
                 tls.forServer())
             .channelFactory(
-                NettyEventLoops.serverChannels(ConnectionLimit.ofProcess("peer port", clock)))
+                NettyEventLoops.serverChannels(
+                    ConnectionLimit.ofProcess("peer port", environment.clock())))
             .bossEventLoopGroup(loops.acceptor())
             .workerEventLoopGroup(loops.server())
             .directExecutor()
@@ -400,19 +391,10 @@ public final class RaftMember implements AutoCloseable {
             .permitKeepAliveWithoutCalls(true)
             .permitKeepAliveTime(PERMIT_KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
             .maxInboundMessageSize(MESSAGE_BYTES_MAX)
-            .addService(
-                new MembershipService(
-                    roster,
-                    replica,
-                    replica.voterChanges(),
-                    fresh,
-                    addresses::peerUrls,
-                    links::objectionToCopy))
-            .addService(
-                ServerInterceptors.intercept(new MemberChangeService(changes), serverInterceptor))
-            .addService(ServerInterceptors.intercept(links, serverInterceptor));
-    for (BindableService service : peerServices.apply(replica)) {
-      builder.addService(ServerInterceptors.intercept(service, serverInterceptor));
+            .addService(ServerInterceptors.intercept(membership, identity.noOtherHistory()));
+    ServerInterceptor membersOnly = identity.membersOnly(this::learnAddress);
+    for (BindableService service : forMembers) {
+      builder.addService(ServerInterceptors.intercept(service, membersOnly));
     }
     try {
       return builder.build().start();
@@ -422,53 +404,16 @@ public final class RaftMember implements AutoCloseable {
     }
   }
 
-  /**
-   * Rejects a caller that does not support the cluster version, addresses a member that formerly
-   * had this address, was removed, or has a data directory also in use at another address. Also
-   * rejects a caller with an unknown name or another member's name, unless its log is ahead of this
-   * member's applied index. In that case the local record may be stale, and the caller may be the
-   * one to update it.
-   */
-  private static @Nullable String objection(
-      Roster roster, JraftReplica replica, RaftLinkService links, PeerIdentity.Caller caller) {
-    int required = Math.max(ClusterVersion.REQUEST_IDS, replica.clusterVersion());
-    String outdated = ClusterVersion.objection(caller.name(), caller.version(), required);
-    if (outdated != null) {
-      return outdated;
+  private void learnAddress(Peer caller) {
+    String peerUrl = caller.peerUrl();
+    PeerAddress peer = admission.raftAddressOf(caller);
+    if (peerUrl != null && peer != null) {
+      addresses.announced(peer, peerUrl);
     }
-    String called = caller.called();
-    if (called != null && !called.equals(roster.own().raftAddress().toString())) {
-      return "this is member " + roster.own().name() + ", not the one that is known as " + called;
-    }
-    if (roster.wasRemoved(roster.idOf(caller.name(), caller.addedId()))) {
-      return MembershipService.removed(caller.name());
-    }
-    boolean isUpToDate = replica.appliedIndex() >= caller.lastLogIndex();
-    if (isUpToDate && roster.named(caller.name()) == null) {
-      return "no member of this cluster is named " + caller.name();
-    }
-    for (MemberRecord record : replica.members()) {
-      if (record.name().equals(caller.name())
-          && !record.identity().equals(caller.identity())
-          && isUpToDate) {
-        return "member "
-            + caller.name()
-            + " is on record with another identity: its data directory was replaced";
-      }
-    }
-    return links.objectionToCopy(caller.name(), caller.identity(), caller.peerUrl());
-  }
-
-  private static long heldLogIndex(@Nullable JraftReplica replica) {
-    return replica == null ? 0 : replica.heldLogIndex();
   }
 
   private static List<Membership> memberships(@Nullable JraftReplica replica) {
     return replica == null ? List.of() : replica.memberships();
-  }
-
-  private static List<MemberRecord> members(@Nullable JraftReplica replica) {
-    return replica == null ? List.of() : replica.members();
   }
 
   private static String rootCause(Throwable error) {

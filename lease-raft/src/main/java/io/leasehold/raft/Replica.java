@@ -166,6 +166,19 @@ public interface Replica extends CommandLog, AutoCloseable {
     return status().revision();
   }
 
+  /**
+   * Returns why this member makes no progress, in a few words; null if it does. Call at least twice
+   * per election timeout, since only the calls measure how long a stall has lasted.
+   */
+  default @Nullable String stall() {
+    return null;
+  }
+
+  /** Returns how many entries this member knows to be committed, and has not applied yet. */
+  default long backlog() {
+    return 0;
+  }
+
   /** Returns a point-in-time status, for status calls, metrics and tests. */
   Status status();
 

@@ -2,87 +2,142 @@ package io.leasehold.raft;
 
 import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.ManagedChannel;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.state.MemberRecord;
-import io.leasehold.raft.cluster.LinkProbe;
+import io.leasehold.raft.RaftMemberConfig.ClusterState;
 import io.leasehold.raft.cluster.LocalCluster;
-import io.leasehold.raft.jraft.rpc.PeerChannel;
-import io.leasehold.raft.jraft.rpc.PeerIdentity;
 import io.leasehold.raft.proto.v1.MembershipGrpc;
-import io.leasehold.raft.proto.v1.RegisterReply;
 import io.leasehold.raft.proto.v1.RegisterReply.Result;
 import io.leasehold.raft.proto.v1.RegisterRequest;
-import io.leasehold.raft.tls.PeerTls;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Tests starting a copy of a data directory at another address. */
-@Timeout(90)
+/** Tests copies of a data directory: beside their member, and in place of a newer one. */
+@Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
 class CopiedMemberTest {
   @TempDir Path root;
 
-  @Test
-  void aCopyOfARunningMemberIsRefusedUntilTheMemberHasStopped() throws IOException {
-    // Once the copy is accepted as the member, other members connect to its announced address.
-    try (ServerSocket elsewhere = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        LocalCluster cluster = LocalCluster.started(root, 3)) {
-      PeerAddress copy = new PeerAddress("localhost", elsewhere.getLocalPort());
-      cluster.names().forEach(cluster::awaitMembersOnRecord);
-      String leader = cluster.awaitLeader();
-      String copied = cluster.follower();
-      MemberRecord record = cluster.recordOf(copied, leader);
-      long clusterId = cluster.member(leader).clusterId();
-      PeerIdentity identity =
-          new PeerIdentity(
-              clusterId,
-              copied,
-              record.identity(),
-              LocalCluster.ELECTION_TIMEOUT_MILLIS,
-              () -> 0,
-              copy);
-      ManagedChannel channel =
-          PeerChannel.open(
-              new PeerAddress("localhost", cluster.link(leader).port()),
-              identity.clientInterceptor(),
-              PeerTls.plainText());
-      try {
-        // The member itself may not have opened its link yet.
-        await("the copy refused")
-            .until(() -> LinkProbe.open(channel).contains("runs at http://localhost:"));
-        RegisterRequest request =
-            RegisterRequest.newBuilder()
-                .setClusterId(clusterId)
-                .setName(copied)
-                .setIdentity(record.identity())
-                .addAllClientUrls(record.clientUrls())
-                .setPeerUrl(copy.url())
-                .setRunning(true)
-                .setVersion(ClusterVersion.NEWEST)
-                .build();
-        RegisterReply refusal = MembershipGrpc.newBlockingStub(channel).register(request);
-        assertThat(refusal.getResult()).isEqualTo(Result.TRY_AGAIN);
-        assertThat(refusal.getDetail()).contains("a copy of its data directory");
-        assertThat(cluster.recordOf(copied, leader)).isEqualTo(record);
+  private LocalCluster registered() {
+    LocalCluster cluster = LocalCluster.started(root, 3);
+    cluster.names().forEach(cluster::awaitMembersOnRecord);
+    cluster.makeLeader("n1");
+    return cluster;
+  }
 
-        // Then it is a member that has moved.
-        cluster.stop(copied);
-        await("the moved member accepted")
-            .until(() -> LinkProbe.open(channel).equals(LinkProbe.ACCEPTED));
-        await("the moved member on record")
-            .until(
-                () ->
-                    MembershipGrpc.newBlockingStub(channel).register(request).getResult()
-                        == Result.DONE);
-      } finally {
-        channel.shutdownNow();
-      }
+  /** Restarts n3, and leaves a copy of its directory under another label. */
+  private static void copyThird(LocalCluster cluster, String label) {
+    cluster.stop("n3");
+    cluster.copy("n3", label);
+    cluster.start("n3");
+    cluster.put("after the copy");
+    cluster.awaitSameState();
+  }
+
+  @Test
+  void copyBesideItsMemberIsMarkedAndStaysStoppedUntilTheMarkIsLifted() throws IOException {
+    try (LocalCluster cluster = registered()) {
+      cluster.prepareTwin("copy", "n3");
+      copyThird(cluster, "copy");
+      MemberRecord record = cluster.recordOf("n3", "n1");
+
+      assertThat(cluster.startUntilItStops("copy", ClusterState.NEW, false))
+          .contains("a copy of the data directory of member n3, which runs at " + record.peerUrl());
+
+      cluster.stop("n3");
+      Path mark = cluster.dataDirectory("copy").resolve("quarantine");
+      assertThatThrownBy(() -> cluster.start("copy")).hasMessageContaining("rm " + mark);
+      assertThat(cluster.recordOf("n3", "n1")).isEqualTo(record);
+
+      Files.delete(mark);
+      cluster.start("copy");
+      await("it counts as moved").until(() -> !cluster.recordOf("n3", "n1").equals(record));
+      cluster.awaitSameState();
+    }
+  }
+
+  /** The copy may not know where its member is, or may not reach it. */
+  @Test
+  void leaderRefusesACopyForGoodOnlyWhileTheMemberAnswers() {
+    try (LocalCluster cluster = registered()) {
+      MemberRecord record = cluster.recordOf("n3", "n1");
+      cluster.giveAddress("elsewhere");
+      RegisterRequest request =
+          RegisterRequest.newBuilder()
+              .setClusterId(cluster.member("n1").clusterId())
+              .setName("n3")
+              .setIdentity(record.identity())
+              .setPeerUrl(cluster.addresses().get("elsewhere").url())
+              .setRunning(true)
+              .setVersion(ClusterVersion.NEWEST)
+              .setProcess(1)
+              .build();
+      var leader = MembershipGrpc.newBlockingStub(cluster.member("n2").network().channel("n1"));
+      await("the copy is refused")
+          .until(() -> leader.register(request).getResult() == Result.RUNS_ELSEWHERE);
+
+      // Its connection to the leader lingers.
+      cluster.link("n3").refuse();
+      assertThat(leader.register(request).getResult()).isEqualTo(Result.TRY_AGAIN);
+      assertThat(cluster.recordOf("n3", "n1")).isEqualTo(record);
+
+      cluster.stop("n3");
+      await("it has moved").until(() -> leader.register(request).getResult() == Result.DONE);
+    }
+  }
+
+  @Test
+  void memberThatWasRolledBackElectsNobodyUntilItHasCaughtUp() {
+    try (LocalCluster cluster = registered()) {
+      copyThird(cluster, "old");
+      cluster.stop("n2");
+      cluster.grant(1); // acknowledged by n1 and n3 alone
+      cluster.stop("n3");
+      Replica first = cluster.replica("n1");
+      await("the leader steps down").until(() -> first.leadership().leader() == null);
+      cluster.copy("old", "n3");
+      cluster.start("n3");
+      Path mark = cluster.dataDirectory("n3").resolve("short-log");
+      await("the short log is noticed").until(() -> Files.exists(mark));
+      cluster.stopAll();
+
+      cluster.start("n2");
+      cluster.start("n3");
+      await("no leader without the lease")
+          .during(Duration.ofMillis(5 * LocalCluster.ELECTION_TIMEOUT_MILLIS))
+          .until(() -> cluster.replica("n2").leadership().leader() == null);
+
+      cluster.start("n1");
+      await("it has caught up").until(() -> !Files.exists(mark));
+      assertThat(cluster.awaitLeader()).isEqualTo("n1");
+      cluster.stop("n1");
+      assertThat(cluster.replica(cluster.awaitLeader()).leases().get(1)).isNotNull();
+    }
+  }
+
+  @Test
+  void memberThatIsAliveIsNotReplaced() {
+    try (LocalCluster cluster = registered()) {
+      MemberRecord record = cluster.recordOf("n3", "n1");
+      cluster.prepareTwin("empty", "n3");
+
+      assertThatThrownBy(() -> cluster.start("empty", ClusterState.EXISTING, true))
+          .hasMessageContaining("member n3 is alive at " + record.peerUrl());
+
+      cluster.stop("n3");
+      assertThatThrownBy(() -> cluster.start("empty", ClusterState.EXISTING, false))
+          .hasMessageContaining("may not vote again");
+      assertThat(cluster.recordOf("n3", "n1")).isEqualTo(record);
+      assertThat(cluster.replica("n1").voters()).hasSize(3);
     }
   }
 }

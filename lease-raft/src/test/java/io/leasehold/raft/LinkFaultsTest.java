@@ -31,6 +31,17 @@ class LinkFaultsTest {
   @TempDir Path root;
 
   @Test
+  void leaderThatNobodyCanConnectToGivesWay() {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
+      String leader = cluster.awaitLeader();
+      List<String> followers = cluster.followers();
+      cluster.link(leader).refuse();
+      await("a follower leads")
+          .until(() -> followers.stream().anyMatch(name -> cluster.replica(name).lessor() != null));
+    }
+  }
+
+  @Test
   void unreachableLeaderIsReplacedAndFollowsOnceHealed() {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       String former = cluster.awaitLeader();

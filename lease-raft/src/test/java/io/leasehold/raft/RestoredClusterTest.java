@@ -19,8 +19,11 @@ import io.leasehold.raft.state.StateCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -64,6 +67,7 @@ class RestoredClusterTest {
       cluster.grant(LEASE);
       long token = put(cluster, LOCK, LEASE);
       long clusterId = cluster.member("n1").clusterId();
+      long history = cluster.replica(cluster.awaitLeader()).history().id();
       cluster.awaitSameState();
       try (StateCopy copy = cluster.replica("n2").copyState()) {
         long lost = put(cluster, ByteArray.utf8("after the backup"), 0);
@@ -88,6 +92,8 @@ class RestoredClusterTest {
       cluster.awaitSameState();
       for (String name : cluster.names()) {
         assertThat(cluster.member(name).clusterId()).isNotEqualTo(clusterId);
+        assertThat(cluster.replica(name).history().id()).isNotIn(0L, history);
+        assertThat(cluster.replica(name).history().predecessors()).containsExactly(history);
         assertThat(key(cluster.replica(name), LOCK).createRevision()).isEqualTo(token);
         assertThat(cluster.replica(name).leases().get(LEASE)).isNotNull();
       }
@@ -151,15 +157,45 @@ class RestoredClusterTest {
       cluster.stop("n2");
       assertThat(cluster.replica("n1").leadership().term()).isEqualTo(term);
 
-      for (String name : new String[] {"n2", "n3"}) {
+      // They join together, and n3 meets n2 before that knows the new cluster.
+      cluster.link("n1").refuse();
+      List<CompletableFuture<Void>> starts = new ArrayList<>();
+      for (String name : List.of("n2", "n3")) {
         cluster.wipe(name);
-        cluster.start(name, ClusterState.NEW, true);
-        await(name + " votes").until(() -> cluster.replica("n1").voters().contains(name));
+        starts.add(cluster.startInBackground(name, ClusterState.NEW, true));
       }
+      cluster.link("n1").heal();
+      starts.forEach(LocalCluster::resultOf);
+      cluster.awaitVoters("n1", "n2", "n3");
       cluster.awaitSameState();
       assertThat(key(cluster.replica("n3"), LOCK).createRevision()).isEqualTo(token);
       cluster.stop("n1");
       cluster.assertGrants(100);
+    }
+  }
+
+  @Test
+  void memberFromAnotherBackupStopsAloneAndNamesBoth() throws RaftStartException {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
+      try (StateCopy copy = cluster.replica(cluster.awaitLeader()).copyState()) {
+        cluster.stopAll();
+        for (String name : cluster.names()) {
+          cluster.wipe(name);
+          new RestoredMember(
+                  cluster.dataDirectory(name),
+                  name,
+                  cluster.addresses(),
+                  LocalCluster.TOKEN,
+                  name.equals("n1") ? "Monday's backup" : "Tuesday's backup",
+                  Set.copyOf(cluster.names()))
+              .create(copy, now(), RANDOM);
+        }
+      }
+      cluster.names().forEach(cluster::start);
+
+      assertThat(cluster.awaitFatalLine("n1", "Monday's backup")).contains("Tuesday's backup");
+      cluster.assertGrants(1);
+      assertThat(cluster.fatalLines()).hasSize(1);
     }
   }
 

@@ -101,7 +101,9 @@ class VotersOverTimeTest {
   void learnerOfASingleVoterAppliesItsLogAfterACrashWithoutAWrite() throws IOException {
     try (LocalCluster cluster = LocalCluster.started(root, 1)) {
       cluster.join("n2", true, null);
-      cluster.grant(1);
+      // No lease: the leader would write its checkpoints.
+      cluster.put("key");
+      long hash = cluster.replica("n1").stateHash();
       cluster.awaitSameState();
       cluster.stop("n2");
       // A crash loses the state that was not flushed.
@@ -109,7 +111,7 @@ class VotersOverTimeTest {
 
       cluster.start("n2");
 
-      await("the lease is applied again").until(() -> cluster.replica("n2").leases().size() == 1);
+      await("the log is applied again").until(() -> cluster.replica("n2").stateHash() == hash);
     }
   }
 }

@@ -67,7 +67,7 @@ final class RestoreCommand {
     try (BackupReader backup = BackupReader.open(file, !flags.isSet("skip-hash-check"))) {
       Restore.member(
           backup,
-          new RestoredMember(target, name, members, token, backup.origin(), members.keySet()),
+          new RestoredMember(target, name, members, token, backup.origin(bump), members.keySet()),
           bump,
           new SecureRandomSource());
       revision = backup.summary().revision();

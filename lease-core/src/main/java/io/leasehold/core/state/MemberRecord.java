@@ -1,6 +1,7 @@
 package io.leasehold.core.state;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records the addresses and the data directory that a member has registered.
@@ -19,5 +20,10 @@ public record MemberRecord(String name, String identity, List<String> clientUrls
   /** Creates the record of a member whose peer URL is not known. */
   public MemberRecord(String name, String identity, List<String> clientUrls) {
     this(name, identity, clientUrls, "");
+  }
+
+  /** Returns the record with a name; null if there is none. */
+  public static @Nullable MemberRecord named(List<MemberRecord> records, String name) {
+    return records.stream().filter(record -> record.name().equals(name)).findFirst().orElse(null);
   }
 }

@@ -82,6 +82,12 @@ final class CommitIndexNotifier implements AppendListener {
                     follower -> follower.peer.getEndpoint(), Function.identity()));
   }
 
+  /** As {@link io.leasehold.raft.member.LogProgress#acknowledgedBy}. */
+  long acknowledgedBy(PeerId peer) {
+    Follower follower = followers.get(peer.getEndpoint());
+    return follower == null ? 0 : follower.acknowledged();
+  }
+
   /** Begins a term as leader and discards follower progress from other terms. Apply thread. */
   void startOver(long term) {
     led = new Led(term, NONE, 0);
@@ -166,6 +172,10 @@ final class CommitIndexNotifier implements AppendListener {
     synchronized void startOver() {
       storedIndex = 0;
       notifiedIndex = 0;
+    }
+
+    synchronized long acknowledged() {
+      return Math.min(storedIndex, led.committedIndex());
     }
 
     synchronized void sent(long committed) {

@@ -42,6 +42,7 @@ import io.leasehold.raft.jraft.rpc.Replicators;
 import io.leasehold.raft.member.ClusterIdentity;
 import io.leasehold.raft.member.DataDirectory;
 import io.leasehold.raft.member.DiskSpace;
+import io.leasehold.raft.member.LogProgress;
 import io.leasehold.raft.member.Roster;
 import io.leasehold.raft.member.VoterChanges;
 import io.leasehold.raft.propose.ProposalBatcher;
@@ -59,6 +60,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,6 +99,10 @@ public final class JraftReplica implements Replica {
   private final ElectionTimeoutTuner electionTuner;
   private final CommitIndexNotifier commitNotices;
   private final LeadershipTransfer transfer;
+  private final StallMonitor stalls;
+  private final WatchedEngine watched;
+  private final PeriodicCheck watchdog;
+  private volatile LongSupplier announcedCommitIndex = () -> 0;
   private final DiskSpace space;
   private final DiskSpaceGuard spaceGuard;
   private final ExecutorService snapshotWriter =
@@ -167,6 +173,16 @@ public final class JraftReplica implements Replica {
             timer,
             (int) (config.electionTimeoutMillis() * LeadershipTransfer.ANSWER_SHARE),
             this::appliedIndex);
+    this.stalls =
+        new StallMonitor(
+            clock,
+            config.electionTimeoutMillis(),
+            node::pendingWrite,
+            () -> node.index(NodeInternals::appliedIndex),
+            this::knownCommitIndex);
+    this.watched =
+        new WatchedEngine(node, roster, voters, leadership, transfer, commitNotices, stalls);
+    this.watchdog = new PeriodicCheck(workers, () -> true, new LeaderWatchdog(watched)::check);
     this.readBarrier =
         new ReadBarrier(
             leadership,
@@ -276,6 +292,11 @@ public final class JraftReplica implements Replica {
     appender.start(started);
     membership.start(timer);
     versionRaiser.start(timer);
+    announcedCommitIndex = links::announcedCommitIndex;
+    links.ignoreWhile(stalls::isDiskHanging);
+    watched.setSenders(links::takeSenders);
+    watchdog.start(
+        timer, Math.max(1, config.electionTimeoutMillis() / LeaderWatchdog.CHECKS_PER_ELECTION));
   }
 
   // ---------------------------------------------------------------- state and leadership
@@ -468,26 +489,30 @@ public final class JraftReplica implements Replica {
   }
 
   /** Returns the index up to which this member has applied the log. Takes no lock. */
-  public long appliedIndex() {
+  private long appliedIndex() {
     return applied().index();
   }
 
-  /**
-   * Returns a lower bound of this member's last log index. Unlike {@link #status}, it never waits
-   * for JRaft's lock, so it is safe on network threads and while holding other locks.
-   */
-  public long heldLogIndex() {
-    return Math.max(node.logIndexAtStart(), appliedIndex());
+  /** Returns how far the log reaches. */
+  public LogProgress progress() {
+    return new NodeProgress(node, this::appliedIndex, commitNotices);
   }
 
-  /** Returns whether the log has been opened. */
-  public boolean isStarted() {
-    return node.get() != null;
+  @Override
+  public @Nullable String stall() {
+    return stalls.check();
   }
 
-  /** Returns whether this member has an empty log and knows no leader. Takes no lock. */
-  public boolean isFresh() {
-    return heldLogIndex() == 0 && leadership().leader() == null;
+  @Override
+  public long backlog() {
+    return Math.max(
+        0, knownCommitIndex() - Math.max(appliedIndex(), node.index(NodeInternals::appliedIndex)));
+  }
+
+  /** Without a leader, the entries that this log lacks cannot be expected. */
+  private long knownCommitIndex() {
+    long announced = leadership().leader() == null ? 0 : announcedCommitIndex.getAsLong();
+    return Math.max(announced, node.index(NodeInternals::committedIndex));
   }
 
   @Override
@@ -539,6 +564,8 @@ public final class JraftReplica implements Replica {
     spaceGuard.setReplicators(byJraft);
     membership.setReplicators(byJraft);
     versionRaiser.setReplicators(byJraft);
+    watched.setReplicators(byJraft);
+    snapshotTrigger.postponeWhile(byJraft::isSendingSnapshot);
   }
 
   // ---------------------------------------------------------------- stopping
@@ -580,6 +607,7 @@ public final class JraftReplica implements Replica {
     spaceGuard.stop();
     membership.stop();
     versionRaiser.stop();
+    watchdog.stop();
     node.stop();
     lessors.end("this member stops");
     snapshotWriter.shutdown();

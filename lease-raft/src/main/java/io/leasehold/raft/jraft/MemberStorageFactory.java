@@ -22,6 +22,7 @@ final class MemberStorageFactory extends DefaultJRaftServiceFactory {
   private final MemberSnapshotStorage snapshots;
   private final NanoClock clock;
   private volatile @Nullable TimedLogStorage log;
+  private final DiskWrite logWrite = new DiskWrite();
 
   /**
    * @param fault receives the cause of a log write failure
@@ -52,6 +53,17 @@ final class MemberStorageFactory extends DefaultJRaftServiceFactory {
     return snapshots;
   }
 
+  /** As {@link RaftLogStorage#syncedIndex}; 0 before the log is opened. */
+  long syncedIndex() {
+    TimedLogStorage current = log;
+    return current == null ? 0 : current.syncedIndex();
+  }
+
+  /** Returns the appends to the log. */
+  DiskWrite logWrite() {
+    return logWrite;
+  }
+
   /** Returns the recent log write latency in microseconds; 0 before the first write. */
   long logWriteMicros() {
     TimedLogStorage current = log;
@@ -70,7 +82,8 @@ final class MemberStorageFactory extends DefaultJRaftServiceFactory {
 
   @Override
   public LogStorage createLogStorage(String uri, RaftOptions options) {
-    TimedLogStorage created = new TimedLogStorage(uri, options, directory.logReset(), fault, clock);
+    TimedLogStorage created =
+        new TimedLogStorage(uri, options, directory.logReset(), fault, clock, logWrite);
     log = created;
     return created;
   }

@@ -1,18 +1,21 @@
 package io.leasehold.raft.jraft;
 
 import com.alipay.sofa.jraft.FSMCaller;
+import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.BallotBox;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.lang.reflect.Method;
 import java.util.List;
 
 /**
- * Reads and corrects private state of JRaft's node. No method takes the node's lock, which JRaft
- * holds while it writes a vote to disk. Any thread.
+ * Reads and corrects private state of JRaft's node. Reading does not take the node's lock, which
+ * JRaft holds while it writes a vote to disk. Any thread.
  */
 final class NodeInternals {
   private static final VarHandle CONFIGURATION =
@@ -75,6 +78,17 @@ final class NodeInternals {
     ConfigurationEntry entry = configuration();
     if (!entry.isStable() || !entry.getConf().getPeers().equals(List.of(node.getServerId()))) {
       COMMIT_INDEX.setVolatile(ballotBox, appliedIndex());
+    }
+  }
+
+  /** Ends this member's leadership of a term. Waits for the node's lock. */
+  void stepDown(long term) {
+    try {
+      Method method = NodeImpl.class.getDeclaredMethod("increaseTermTo", long.class, Status.class);
+      method.setAccessible(true);
+      method.invoke(node, term, new Status(RaftError.ERAFTTIMEDOUT, "nothing is committed"));
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("JRaft's node cannot step down", e);
     }
   }
 

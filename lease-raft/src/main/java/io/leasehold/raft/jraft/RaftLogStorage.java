@@ -41,6 +41,8 @@ class RaftLogStorage extends RocksDBLogStorage {
    */
   private volatile @Nullable LogEntry last;
 
+  private volatile long syncedIndex;
+
   RaftLogStorage(String path, RaftOptions options, LogResetMarker reset, StorageFault fault) {
     super(path, options);
     this.path = path;
@@ -48,11 +50,17 @@ class RaftLogStorage extends RocksDBLogStorage {
     this.fault = fault;
   }
 
+  /** Returns a lower bound of the last index on disk, without reading it. Any thread. */
+  long syncedIndex() {
+    return syncedIndex;
+  }
+
   @Override
   public boolean init(LogStorageOptions options) {
     try {
       reset.resume();
       if (super.init(options)) {
+        syncedIndex = getLastLogIndex();
         reset.end();
         return true;
       }
@@ -66,6 +74,7 @@ class RaftLogStorage extends RocksDBLogStorage {
   @Override
   public boolean reset(long nextLogIndex) {
     last = null;
+    syncedIndex = 0;
     try {
       reset.begin(nextLogIndex);
       if (noted(super.reset(nextLogIndex))) {
@@ -91,9 +100,14 @@ class RaftLogStorage extends RocksDBLogStorage {
     }
     int appended = super.appendEntries(entries);
     LogEntry newest = entries.get(entries.size() - 1);
-    boolean isCached =
-        noted(appended == entries.size()) && newest.getType() == EntryType.ENTRY_TYPE_DATA;
-    last = isCached ? new VerifiedEntry(newest) : null;
+    boolean isWritten = noted(appended == entries.size());
+    last =
+        isWritten && newest.getType() == EntryType.ENTRY_TYPE_DATA
+            ? new VerifiedEntry(newest)
+            : null;
+    if (isWritten) {
+      syncedIndex = newest.getId().getIndex();
+    }
     return appended;
   }
 
@@ -115,6 +129,7 @@ class RaftLogStorage extends RocksDBLogStorage {
   @Override
   public boolean truncateSuffix(long lastIndexKept) {
     last = null;
+    syncedIndex = 0;
     return noted(super.truncateSuffix(lastIndexKept));
   }
 

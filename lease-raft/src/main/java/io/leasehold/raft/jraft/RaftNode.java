@@ -33,6 +33,7 @@ final class RaftNode {
   private final RaftMemberConfig config;
   private final DataDirectory directory;
   private final StorageFault fault;
+  private final TermTracker terms;
   private final Executor workers;
   private final RaftOptions raftOptions;
   private final MemberStorageFactory storages;
@@ -53,6 +54,7 @@ final class RaftNode {
     this.config = config;
     this.directory = directory;
     this.fault = fault;
+    this.terms = terms;
     this.workers = workers;
     this.raftOptions = RaftSettings.raftOptions(config);
     this.storages = new MemberStorageFactory(terms, directory, fault, raftOptions, workers, clock);
@@ -97,7 +99,8 @@ final class RaftNode {
     internals = parts;
     node = started;
     links.registerProcessor(new VoteRequestProcessor(workers, this::configuration));
-    links.start();
+    // A new term or a vote is written under the node's lock, and the disk may hang.
+    links.start(term -> term == terms.term() && terms.write().pending() == 0);
     SnapshotAudit audit = new SnapshotAudit(storages.snapshots(), workers, transferLeadership);
     started.addReplicatorStateListener(audit);
     snapshotAudit = audit;
@@ -113,6 +116,11 @@ final class RaftNode {
   boolean isLeader() {
     Node current = node;
     return current != null && current.isLeader(false);
+  }
+
+  /** As {@link RaftLogStorage#syncedIndex}. */
+  long syncedIndex() {
+    return storages.syncedIndex();
   }
 
   long logIndexAtStart() {
@@ -137,6 +145,20 @@ final class RaftNode {
     if (current != null && node != null) {
       current.startElectionTimer();
     }
+  }
+
+  /** Steps down, unless a later term has begun. */
+  void stepDown() {
+    NodeInternals current = internals;
+    long term = terms.term();
+    if (current != null && isLeader()) {
+      current.stepDown(term);
+    }
+  }
+
+  /** Identifies the writes of the log and the vote that are in progress; 0 if there is none. */
+  long pendingWrite() {
+    return storages.logWrite().pending() + (terms.write().pending() << Integer.SIZE);
   }
 
   /** Returns the last entry on disk; its term is 0 if the log is empty or not open. */

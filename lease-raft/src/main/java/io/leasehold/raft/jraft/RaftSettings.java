@@ -79,6 +79,7 @@ final class RaftSettings {
       StateMachine stateMachine,
       MemberStorageFactory storages) {
     RaftLogStorageOptions.ensureSet();
+    ClosurePools.ensureSet();
     options.setFsm(stateMachine);
     options.setServiceFactory(storages);
     options.setInitialConf(initial);

@@ -4,12 +4,17 @@ import com.alipay.sofa.jraft.Node;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Triggers a snapshot every N applied entries, one at a time. JRaft also takes timed snapshots. */
+/**
+ * Triggers a snapshot every N applied entries, one at a time. It waits while a follower copies one:
+ * the log would lose the entries that this follower needs next, again and again. JRaft's timed
+ * snapshots bound the log meanwhile.
+ */
 final class SnapshotTrigger {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotTrigger.class);
 
@@ -18,6 +23,7 @@ final class SnapshotTrigger {
   private final long entries;
   private final AtomicBoolean isInProgress = new AtomicBoolean();
   private final AtomicLong index = new AtomicLong();
+  private volatile BooleanSupplier isPostponed = () -> false;
 
   /**
    * @param node supplies no node while this member is not participating in Raft
@@ -33,6 +39,11 @@ final class SnapshotTrigger {
     index.set(appliedIndex);
   }
 
+  /** Takes no snapshot while a condition holds. */
+  void postponeWhile(BooleanSupplier condition) {
+    isPostponed = condition;
+  }
+
   /** Returns the index at which the last snapshot started. Any thread. */
   long index() {
     return index.get();
@@ -40,7 +51,9 @@ final class SnapshotTrigger {
 
   /** Entries up to this one are in the state. On the apply thread. */
   void applied(long appliedIndex) {
-    if (appliedIndex - index.get() >= entries && isInProgress.compareAndSet(false, true)) {
+    if (appliedIndex - index.get() >= entries
+        && !isPostponed.getAsBoolean()
+        && isInProgress.compareAndSet(false, true)) {
       index.set(appliedIndex);
       executor.execute(this::take);
     }

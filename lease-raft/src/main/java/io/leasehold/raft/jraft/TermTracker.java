@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.impl.LocalRaftMetaStorage;
 import io.leasehold.core.state.StateStoreException;
+import java.util.function.BooleanSupplier;
 
 /**
  * Records each new term before JRaft persists it, so the current term can be read without JRaft's
@@ -16,10 +17,16 @@ import io.leasehold.core.state.StateStoreException;
  */
 public final class TermTracker extends DefaultJRaftServiceFactory {
   private volatile long term;
+  private final DiskWrite write = new DiskWrite();
 
   /** Returns the current term, as it was or is about to be persisted. Any thread. */
   public long term() {
     return term;
+  }
+
+  /** Returns the writes of the term and the vote. */
+  DiskWrite write() {
+    return write;
   }
 
   @Override
@@ -49,25 +56,32 @@ public final class TermTracker extends DefaultJRaftServiceFactory {
     @Override
     public boolean setTerm(long next) {
       note(next);
-      return written(super.setTerm(next));
+      return written(() -> super.setTerm(next));
     }
 
     @Override
     public boolean setVotedFor(PeerId votedFor) {
-      return written(super.setVotedFor(votedFor));
+      return written(() -> super.setVotedFor(votedFor));
     }
 
     @Override
     public boolean setTermAndVotedFor(long next, PeerId votedFor) {
       note(next);
-      return written(super.setTermAndVotedFor(next, votedFor));
+      return written(() -> super.setTermAndVotedFor(next, votedFor));
     }
 
     /**
      * JRaft reports the failure, which stops this member, but would still send the unpersisted
      * vote, which this member would forget on restart.
      */
-    private boolean written(boolean success) {
+    private boolean written(BooleanSupplier writing) {
+      boolean success;
+      write.begin();
+      try {
+        success = writing.getAsBoolean();
+      } finally {
+        write.end();
+      }
       if (!success) {
         throw new StateStoreException(path + ": the vote cannot be written");
       }

@@ -13,12 +13,19 @@ final class TimedLogStorage extends RaftLogStorage {
   private static final double WEIGHT = 1.0 / 16;
 
   private final NanoClock clock;
+  private final DiskWrite write;
   private volatile double averageNanos;
 
   TimedLogStorage(
-      String path, RaftOptions options, LogResetMarker reset, StorageFault fault, NanoClock clock) {
+      String path,
+      RaftOptions options,
+      LogResetMarker reset,
+      StorageFault fault,
+      NanoClock clock,
+      DiskWrite write) {
     super(path, options, reset, fault);
     this.clock = clock;
+    this.write = write;
   }
 
   /** Returns the moving average; 0 before the first write. Any thread. */
@@ -31,7 +38,13 @@ final class TimedLogStorage extends RaftLogStorage {
   @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
   public int appendEntries(@Nullable List<LogEntry> entries) {
     long begunNanos = clock.nanoTime();
-    int appended = super.appendEntries(entries);
+    int appended;
+    write.begin();
+    try {
+      appended = super.appendEntries(entries);
+    } finally {
+      write.end();
+    }
     long tookNanos = clock.nanoTime() - begunNanos;
     averageNanos =
         averageNanos == 0 ? tookNanos : averageNanos + (tookNanos - averageNanos) * WEIGHT;

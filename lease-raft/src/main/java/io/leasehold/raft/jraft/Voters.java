@@ -89,7 +89,7 @@ final class Voters {
    */
   List<String> answering() {
     Node current = node.get();
-    if (current == null) {
+    if (current == null || !current.isLeader(false)) {
       return List.of();
     }
     try {

@@ -94,6 +94,14 @@ public record ClusterIdentity(
     return token.equals(other.token) && raftAddresses.keySet().equals(other.raftAddresses.keySet());
   }
 
+  /** Returns why a member of another cluster is refused; the IDs are in hexadecimal. */
+  public static String mismatch(String member, @Nullable String itsCluster, String ownCluster) {
+    return String.format(
+        "member %s belongs to cluster %s, this is cluster %s; they differ in --initial-cluster, in"
+            + " --initial-cluster-token, or in the backup or recovery that they began with",
+        member, itsCluster, ownCluster);
+  }
+
   /** Returns this identity as a message for another member. */
   FormedCluster toMessage() {
     FormedCluster.Builder message = FormedCluster.newBuilder().setToken(token).setOrigin(origin);

@@ -9,19 +9,18 @@ import io.leasehold.raft.FatalErrorHandler;
 import io.leasehold.raft.RaftMemberConfig;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
 import io.leasehold.raft.RaftStartException;
+import io.leasehold.raft.Replica;
 import io.leasehold.raft.proto.v1.HelloReply;
 import io.leasehold.raft.proto.v1.HelloRequest;
 import io.leasehold.raft.proto.v1.KnownMember;
 import io.leasehold.raft.proto.v1.MembershipGrpc;
 import io.leasehold.raft.proto.v1.RegisterReply;
-import io.leasehold.raft.proto.v1.RegisterReply.Result;
 import io.leasehold.raft.proto.v1.RegisterRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * <p>Blocks its caller, one thread before and one after the start of Raft; ends when that thread is
  * interrupted.
  */
-public final class ClusterJoin {
+public final class ClusterJoin implements MembershipService.Self {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterJoin.class);
 
   private static final long CALL_MILLIS_MAX = 1000;
@@ -63,17 +62,22 @@ public final class ClusterJoin {
   private final ClusterIdentity cluster;
   private final Function<String, Channel> channels;
   private final BiConsumer<String, String> reportedPeerUrls;
-  private final BooleanSupplier hasLeader;
+  private final Replica replica;
+  private final LogProgress log;
+  private final TwinFinder twins;
+  private final Quarantine quarantine;
   private final NanoClock clock;
   private final long begunNanos;
   private long reportedNanos;
+  private String reportedFinding = "";
 
   /** Whether Raft is running; from then on the cluster identity is fixed. */
   private boolean isAdmitted;
 
+  private volatile boolean isConfirmed;
+
   /**
    * @param roster lists the cluster's members
-   * @param hasLeader returns whether this member knows a leader
    * @param reportedPeerUrls receives a member's name and the peer URL that another member reports
    *     for it
    */
@@ -83,7 +87,10 @@ public final class ClusterJoin {
       Roster roster,
       Function<String, Channel> channels,
       BiConsumer<String, String> reportedPeerUrls,
-      BooleanSupplier hasLeader,
+      Replica replica,
+      LogProgress log,
+      TwinFinder twins,
+      Quarantine quarantine,
       NanoClock clock) {
     this.config = config;
     this.directory = directory;
@@ -91,10 +98,35 @@ public final class ClusterJoin {
     this.cluster = roster.own().cluster();
     this.channels = channels;
     this.reportedPeerUrls = reportedPeerUrls;
-    this.hasLeader = hasLeader;
+    this.replica = replica;
+    this.log = log;
+    this.twins = twins;
+    this.quarantine = quarantine;
     this.clock = clock;
     this.begunNanos = clock.nanoTime();
     this.reportedNanos = begunNanos;
+  }
+
+  @Override
+  public @Nullable Boolean isFresh() {
+    // A previously admitted member cannot report whether it has data until its log is open.
+    return directory.isFresh() || log.isOpen()
+        ? (Boolean) (log.heldIndex() == 0 && !hasLeader())
+        : null;
+  }
+
+  @Override
+  public boolean isConfirmed() {
+    return isConfirmed;
+  }
+
+  @Override
+  public String identity() {
+    return directory.identity();
+  }
+
+  private boolean hasLeader() {
+    return replica.leadership().leader() != null;
   }
 
   /**
@@ -111,6 +143,7 @@ public final class ClusterJoin {
         LOG.info(
             "{} holds the data of member {}: nothing to replace", directory.root(), config.name());
       }
+      refuseCopy();
       return isFounder;
     }
     if (config.replace() && directory.isFresh()) {
@@ -135,18 +168,31 @@ public final class ClusterJoin {
     return isFounder;
   }
 
+  /** Fails if the member still runs where this directory was last registered. */
+  private void refuseCopy() throws RaftStartException, DataDirectoryException {
+    String url = directory.registeredUrl();
+    TwinFinder.Twin twin =
+        url.equals(config.ownAddress().url())
+            ? null
+            : twins.find(url, config.name(), identity(), twins.process(), CALL_MILLIS_MAX).join();
+    if (twin != null) {
+      throw new RaftStartException(quarantine.mark(TwinFinder.copyOf(config.name(), twin)));
+    }
+  }
+
   /**
    * Ensures that the leader has recorded this member and, if it is a replacement, that it votes.
    * Then checks for its removal for as long as the member runs.
    *
+   * @param confirmed runs once the member is registered
    * @param fatal notified if the cluster has another identity under this name, or has removed this
    *     member
    */
-  public void confirm(FatalErrorHandler fatal) {
+  public void confirm(Runnable confirmed, FatalErrorHandler fatal) {
     isAdmitted = true;
     try {
       if (directory.isJoining()) {
-        while (!replaceDone()) {
+        while (!ask(peers(), true, true)) {
           report("member {} is waiting to be added to the voters", config.name());
           pause();
         }
@@ -155,6 +201,9 @@ public final class ClusterJoin {
         LOG.info("member {} has been replaced and votes", config.name());
       }
       awaitRegistration();
+      isConfirmed = true;
+      directory.markRegistered(config.ownAddress().url());
+      confirmed.run();
       awaitRemoval();
     } catch (RaftStartException | DataDirectoryException e) {
       if (!Thread.currentThread().isInterrupted()) {
@@ -171,7 +220,7 @@ public final class ClusterJoin {
     long ledNanos = clock.nanoTime();
     while (true) {
       pause(LOOK_NANOS);
-      if (hasLeader.getAsBoolean()) {
+      if (hasLeader()) {
         ledNanos = clock.nanoTime();
       } else if (clock.nanoTime() - ledNanos > LEADERLESS_NANOS) {
         boolean unused = registered();
@@ -188,8 +237,9 @@ public final class ClusterJoin {
     while (true) {
       List<String> silent = new ArrayList<>();
       int reached = 1;
+      OtherClusters others = new OtherClusters(roster.own(), cluster.raftAddresses().keySet());
       for (String peer : peers()) {
-        HelloReply reply = hello(peer);
+        HelloReply reply = hello(peer, others);
         if (reply == null) {
           silent.add(peer);
         } else if (!reply.getFresh()) {
@@ -201,12 +251,13 @@ public final class ClusterJoin {
       if (reached >= majority) {
         return true;
       }
+      stopIfOdd(others);
       report("a new cluster needs {} of its members; waiting for {}", majority, silent);
       pause();
     }
   }
 
-  private @Nullable HelloReply hello(String peer) throws RaftStartException {
+  private @Nullable HelloReply hello(String peer, OtherClusters others) throws RaftStartException {
     try {
       HelloReply reply =
           MembershipGrpc.newBlockingStub(channels.apply(peer))
@@ -223,7 +274,8 @@ public final class ClusterJoin {
       boolean isOfAnother = reply.getClusterId() != cluster.id();
       // In an existing cluster, another member may now have the intended member's former address.
       if (isOfAnother || (reply.getFresh() && !reply.getName().equals(peer))) {
-        throw new RaftStartException(
+        others.add(
+            peer,
             String.format(
                 "%s is member %s of cluster %016x, not member %s of cluster %016x;"
                     + " check --initial-cluster and --initial-cluster-token",
@@ -232,10 +284,23 @@ public final class ClusterJoin {
                 reply.getClusterId(),
                 peer,
                 cluster.id()));
+        return null;
       }
       return reply;
     } catch (StatusRuntimeException e) {
       return null;
+    }
+  }
+
+  private void stopIfOdd(OtherClusters others) throws RaftStartException {
+    String verdict = hasLeader() ? null : others.verdict();
+    if (verdict != null) {
+      throw new RaftStartException(verdict);
+    }
+    String finding = others.finding();
+    if (finding != null && !finding.equals(reportedFinding)) {
+      reportedFinding = finding;
+      LOG.warn("{}", finding);
     }
   }
 
@@ -278,72 +343,86 @@ public final class ClusterJoin {
     }
   }
 
-  private void awaitReplacementOnRecord() throws RaftStartException {
+  private void awaitReplacementOnRecord() throws RaftStartException, DataDirectoryException {
     LOG.info("member {} takes the place of its former self", config.name());
-    while (true) {
-      for (String peer : peers()) {
-        RegisterReply reply = call(peer, true, false);
-        refuse(reply);
-        if (reply != null
-            && (reply.getResult() == Result.ON_RECORD || reply.getResult() == Result.DONE)) {
-          return;
-        }
+    try {
+      while (!ask(peers(), true, false)) {
+        report("member {} is waiting for a leader that replaces it", config.name());
+        pause();
       }
-      report("member {} is waiting for a leader that replaces it", config.name());
-      pause();
-    }
-  }
-
-  private boolean replaceDone() throws RaftStartException {
-    for (String peer : peers()) {
-      RegisterReply reply = call(peer, true, true);
-      refuse(reply);
-      if (reply != null && reply.getResult() == Result.DONE) {
-        return true;
+    } catch (RaftStartException e) {
+      if (!(e instanceof OtherClusterException) && !Thread.currentThread().isInterrupted()) {
+        // A later start without --replace-member must not go on with a refused replacement.
+        directory.markJoined();
       }
+      throw e;
     }
-    return false;
   }
 
   private boolean registered() throws RaftStartException {
     List<String> members = new ArrayList<>(peers());
     members.add(config.name());
+    return ask(members, false, true);
+  }
+
+  /** Asks one member after the other to register this one, and returns whether one has. */
+  private boolean ask(List<String> members, boolean replace, boolean running)
+      throws RaftStartException {
+    List<String> voters = replica.voters();
+    OtherClusters others = new OtherClusters(roster.own(), voters.isEmpty() ? named() : voters);
     for (String member : members) {
-      RegisterReply reply = call(member, false, true);
-      refuse(reply);
-      if (reply != null && reply.getResult() == Result.DONE) {
-        return true;
+      RegisterReply reply = call(member, replace, running);
+      if (reply == null) {
+        continue;
       }
-      if (reply != null && reply.getResult() == Result.CONFLICT) {
+      switch (reply.getResult()) {
+        case DONE, ON_RECORD -> {
+          return true;
+        }
         // A path that was mistyped looks like a lost disk.
-        throw new RaftStartException(
-            directory.root()
-                + ": holds no data of this member; if they are elsewhere, correct --data-dir;"
-                + " otherwise: "
-                + reply.getDetail());
+        case CONFLICT ->
+            throw new RaftStartException(
+                directory.root()
+                    + ": holds no data of this member; if they are elsewhere, correct --data-dir;"
+                    + " otherwise: "
+                    + reply.getDetail());
+        case RUNS_ELSEWHERE -> throw new RaftStartException(quarantine.mark(reply.getDetail()));
+        case REFUSED -> refused(member, reply, others);
+        default -> {}
       }
     }
+    stopIfOdd(others);
     return false;
   }
 
-  private void refuse(@Nullable RegisterReply reply) throws RaftStartException {
-    if (reply == null || reply.getResult() != Result.REFUSED) {
-      return;
-    }
+  private void refused(String peer, RegisterReply reply, OtherClusters others)
+      throws RaftStartException {
     ClusterIdentity formed = ClusterIdentity.of(reply.getCluster());
+    if (formed == null) {
+      throw new RaftStartException(reply.getDetail());
+    }
+    boolean isOfAnother = formed.id() != cluster.id();
     // As in etcd, a member that is added needs no token: "member add" prints none.
     boolean mayBeAdded = config.initialClusterState() == ClusterState.EXISTING;
     boolean needsToken = !mayBeAdded || (reply.getIsMember() && !isAddedAtOwnUrl(reply));
-    if (formed == null || (needsToken && !formed.token().equals(cluster.token())) || isAdmitted) {
+    boolean hasAdopted = !roster.own().members().isEmpty();
+    boolean mayAdopt =
+        !isAdmitted && !hasAdopted && (!needsToken || formed.token().equals(cluster.token()));
+    if (!mayAdopt && isOfAnother) {
+      others.add(peer, reply, formed);
+    } else if (!mayAdopt) {
       throw new RaftStartException(reply.getDetail());
-    }
-    // A member of an earlier release does not report the member list.
-    if (reply.getIsMember() || formed.hasMembersOf(cluster)) {
+    } else if (reply.getLacksLeader()) {
+      // It may be left over from a cluster that was recovered without it.
+      report("member {} is waiting for the cluster of {} to have a leader", config.name(), peer);
+    } else if (reply.getIsMember() || formed.hasMembersOf(cluster)) {
+      // A member of an earlier release does not report the member list.
       adopt(new MemberIdentity(formed, config.name(), reply.getMemberId(), members(reply)));
       throw new RaftStartException(reply.getDetail());
-    }
-    // The queried member may not know yet that this one was added.
-    if (!mayBeAdded || clock.nanoTime() - begunNanos > ADDED_NANOS) {
+    } else if (!mayBeAdded && isOfAnother) {
+      others.add(peer, reply, formed);
+    } else if (!mayBeAdded || clock.nanoTime() - begunNanos > ADDED_NANOS) {
+      // Until then, the queried member may not know yet that this one was added.
       throw new RaftStartException(mayBeAdded ? notAdded(formed) : reply.getDetail());
     }
   }
@@ -385,6 +464,7 @@ public final class ClusterJoin {
             .setRunning(running)
             .setVersion(ClusterVersion.NEWEST)
             .setMemberId(roster.own().addedId())
+            .setProcess(twins.process())
             .build();
     MembershipGrpc.MembershipBlockingStub stub =
         MembershipGrpc.newBlockingStub(channels.apply(peer))
@@ -408,10 +488,11 @@ public final class ClusterJoin {
 
   /** Returns the names of the other members that have a name. */
   private List<String> peers() {
-    return roster.present().stream()
-        .map(Membership::name)
-        .filter(name -> !name.isEmpty() && !name.equals(config.name()))
-        .toList();
+    return named().stream().filter(name -> !name.equals(config.name())).toList();
+  }
+
+  private List<String> named() {
+    return roster.present().stream().map(Membership::name).filter(name -> !name.isEmpty()).toList();
   }
 
   private void report(String format, Object... arguments) {

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * names the directory, says what is wrong and what to do; none of them destroys anything.
  */
 public final class DataDirectory implements AutoCloseable {
-  /** Exists once the cluster has confirmed this directory. */
+  /** Exists once the cluster has confirmed this directory; holds the peer URL on record. */
   private static final String STARTED_FILE = "started";
 
   /** Exists while the member is replacing its previous identity and does not vote yet. */
@@ -105,6 +105,10 @@ public final class DataDirectory implements AutoCloseable {
               ClusterVersion.NONE,
               0);
       return new DataDirectory(root, made, lock, true, false);
+    }
+    String quarantined = Quarantine.objection(root);
+    if (quarantined != null) {
+      throw new DataDirectoryException(quarantined);
     }
     IdentityFile known = read(root);
     refuseOtherName(root, known, memberName);
@@ -270,6 +274,28 @@ public final class DataDirectory implements AutoCloseable {
     mark(STARTED_FILE, true);
   }
 
+  /** Returns the peer URL under which this directory was last registered; empty if not known. */
+  String registeredUrl() throws DataDirectoryException {
+    Path file = root.resolve(STARTED_FILE);
+    try {
+      return Files.exists(file) ? Files.readString(file).strip() : "";
+    } catch (IOException e) {
+      throw new DataDirectoryException(file + ": cannot be read: " + reason(e), e);
+    }
+  }
+
+  /** Records the peer URL under which the cluster has registered this directory. */
+  void markRegistered(String url) throws DataDirectoryException {
+    Path file = root.resolve(STARTED_FILE);
+    try {
+      if (!registeredUrl().equals(url)) {
+        IdentityFile.replace(file, url + "\n");
+      }
+    } catch (IOException e) {
+      throw new DataDirectoryException(file + ": cannot be written: " + reason(e), e);
+    }
+  }
+
   /** Returns whether the member is to be added to the voters before it takes part in votes. */
   public boolean isJoining() {
     return Files.exists(root.resolve(JOINING_FILE));
@@ -293,7 +319,7 @@ public final class DataDirectory implements AutoCloseable {
     mark(RECORDED_FILE, true);
   }
 
-  /** Records that the member has become a voter. */
+  /** Records that the member has become a voter, or that its replacement was refused. */
   public void markJoined() throws DataDirectoryException {
     mark(JOINING_FILE, false);
   }

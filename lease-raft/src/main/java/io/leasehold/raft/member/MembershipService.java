@@ -11,6 +11,7 @@ import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.raft.FatalErrorHandler;
 import io.leasehold.raft.Replica;
+import io.leasehold.raft.jraft.rpc.InboundLinks;
 import io.leasehold.raft.proto.v1.HelloReply;
 import io.leasehold.raft.proto.v1.HelloRequest;
 import io.leasehold.raft.proto.v1.KnownMember;
@@ -19,6 +20,7 @@ import io.leasehold.raft.proto.v1.RegisterReply;
 import io.leasehold.raft.proto.v1.RegisterReply.Result;
 import io.leasehold.raft.proto.v1.RegisterRequest;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,27 +35,36 @@ import org.slf4j.LoggerFactory;
 public final class MembershipService extends MembershipGrpc.MembershipImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipService.class);
 
+  /** Shorter than the deadline of a registration, which a silent former address must not fail. */
+  private static final long COPY_MILLIS = 600;
+
+  private static final long REPLACED_MILLIS = 2000;
+
   private final Roster roster;
   private final ClusterIdentity cluster;
   private final Replica replica;
   private final VoterChanges voterChanges;
-  private final Supplier<@Nullable Boolean> fresh;
+  private final Self self;
   private final Supplier<Map<String, String>> peerUrls;
-  private final CopyCheck copyCheck;
+  private final InboundLinks links;
+  private final TwinFinder twins;
 
-  /** Detects whether a member is running at an address other than the one it announces. */
-  @FunctionalInterface
-  public interface CopyCheck {
-    /** Returns a one-line reason for rejection, or null if there is none. Does not block. */
-    @Nullable String objection(String name, String identity, String peerUrl);
+  /** Describes this member to callers. No method blocks. */
+  public interface Self {
+    /** Returns whether it has never taken part in the cluster; null while that is not known. */
+    @Nullable Boolean isFresh();
+
+    /** Returns whether a leader has confirmed the registration of this process. */
+    boolean isConfirmed();
+
+    /** Returns the identity of its data directory. */
+    String identity();
   }
 
   /**
    * Creates the service of one member.
    *
    * @param roster lists the cluster's members
-   * @param fresh returns, without blocking, whether this member has never taken part in the
-   *     cluster; null while that is not known
    * @param peerUrls returns, without blocking, the peer URL that each member last announced, by
    *     name
    */
@@ -61,21 +72,23 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
       Roster roster,
       Replica replica,
       VoterChanges voterChanges,
-      Supplier<@Nullable Boolean> fresh,
+      Self self,
       Supplier<Map<String, String>> peerUrls,
-      CopyCheck copyCheck) {
+      InboundLinks links,
+      TwinFinder twins) {
     this.roster = roster;
     this.cluster = roster.own().cluster();
     this.replica = replica;
     this.voterChanges = voterChanges;
-    this.fresh = fresh;
+    this.self = self;
     this.peerUrls = peerUrls;
-    this.copyCheck = copyCheck;
+    this.links = links;
+    this.twins = twins;
   }
 
   @Override
   public void hello(HelloRequest request, StreamObserver<HelloReply> answers) {
-    Boolean isFresh = fresh.get();
+    Boolean isFresh = self.isFresh();
     if (isFresh == null) {
       answers.onError(
           Status.UNAVAILABLE.withDescription("the log is being opened").asRuntimeException());
@@ -85,7 +98,10 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         HelloReply.newBuilder()
             .setClusterId(cluster.id())
             .setName(roster.own().name())
-            .setFresh(isFresh);
+            .setFresh(isFresh)
+            .setIdentity(self.identity())
+            .setProcess(twins.process())
+            .setConfirmed(self.isConfirmed());
     if (!isFresh) {
       reply.setCluster(cluster.toMessage());
     }
@@ -95,23 +111,61 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
 
   @Override
   public void register(RegisterRequest request, StreamObserver<RegisterReply> answers) {
-    if (mayTakePart(request, answers)) {
-      String why =
-          copyCheck.objection(request.getName(), request.getIdentity(), request.getPeerUrl());
-      if (why != null) {
-        // Recording the copy's address would direct other members to the copy.
-        answer(answers, Result.TRY_AGAIN, why);
-        return;
-      }
-      whenCertainlyLeading(answers, term -> register(request, term, false, answers));
+    if (!mayTakePart(request, answers)) {
+      return;
     }
+    String name = request.getName();
+    String why = links.objectionToCopy(name, request.getIdentity(), request.getPeerUrl());
+    // Only the leader's record is certainly the latest.
+    MemberRecord known = replica.leadership().isLeader() ? record(name) : null;
+    String recordedUrl =
+        known != null && known.identity().equals(request.getIdentity()) ? known.peerUrl() : null;
+    String url = why == null ? recordedUrl : links.connectedUrl(request.getIdentity());
+    var unused =
+        twins
+            .find(url, name, request.getIdentity(), request.getProcess(), COPY_MILLIS)
+            .thenAccept(
+                twin -> {
+                  if (twin != null && (twin.isConfirmed() || twin.url().equals(recordedUrl))) {
+                    answer(answers, Result.RUNS_ELSEWHERE, TwinFinder.copyOf(name, twin));
+                  } else if (why != null) {
+                    // Recording the copy's address would direct other members to the copy.
+                    answer(answers, Result.TRY_AGAIN, why);
+                  } else {
+                    whenCertainlyLeading(answers, term -> register(request, term, answers));
+                  }
+                });
   }
 
   @Override
   public void replace(RegisterRequest request, StreamObserver<RegisterReply> answers) {
-    if (mayTakePart(request, answers)) {
-      whenCertainlyLeading(answers, term -> replace(request, term, answers));
+    if (!mayTakePart(request, answers)) {
+      return;
     }
+    String name = request.getName();
+    MemberRecord known = replica.leadership().isLeader() ? record(name) : null;
+    if (known == null || known.identity().equals(request.getIdentity())) {
+      whenCertainlyLeading(answers, term -> replace(request, term, answers));
+      return;
+    }
+    String url = Objects.requireNonNullElse(links.connectedUrl(known.identity()), known.peerUrl());
+    var unused =
+        twins
+            .find(url, name, known.identity(), request.getProcess(), REPLACED_MILLIS)
+            .thenAccept(
+                twin -> {
+                  if (twin == null) {
+                    whenCertainlyLeading(answers, term -> replace(request, term, answers));
+                  } else {
+                    answer(answers, Result.REFUSED, alive(name, twin.url()));
+                  }
+                });
+  }
+
+  private static String alive(String name, String url) {
+    return String.format(
+        "--replace-member: member %s is alive at %s; check --name, or stop that process first",
+        name, url);
   }
 
   private boolean mayTakePart(RegisterRequest request, StreamObserver<RegisterReply> answers) {
@@ -137,10 +191,10 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
   private boolean isOfThisCluster(RegisterRequest request, StreamObserver<RegisterReply> answers) {
     if (request.getClusterId() != cluster.id()) {
       String detail =
-          String.format(
-              "member %s belongs to cluster %016x, this is cluster %016x;"
-                  + " check --initial-cluster and --initial-cluster-token",
-              request.getName(), request.getClusterId(), cluster.id());
+          ClusterIdentity.mismatch(
+              request.getName(),
+              String.format("%016x", request.getClusterId()),
+              String.format("%016x", cluster.id()));
       answer(answers, introduction(request, detail));
       return false;
     }
@@ -169,23 +223,27 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
 
   /** Rejects a caller, reporting this cluster's identity and whether the caller is a member. */
   private RegisterReply introduction(RegisterRequest request, String detail) {
-    RegisterReply.Builder refusal =
-        RegisterReply.newBuilder().setResult(Result.REFUSED).setDetail(detail);
-    if (Boolean.FALSE.equals(fresh.get())) {
-      refusal.setCluster(cluster.toMessage());
-      Membership caller = memberOf(request);
-      if (caller != null) {
-        boolean isFounder = caller.id() == roster.idOf(request.getName(), 0);
-        refusal.setIsMember(true).setMemberId(isFounder ? 0 : caller.id());
-      }
-      for (Membership member : roster.present()) {
-        refusal.addMembers(
-            KnownMember.newBuilder()
-                .setId(member.id())
-                .setName(member.name())
-                .setRaftAddress(member.raftAddress())
-                .setPeerUrl(member.peerUrl()));
-      }
+    RegisterReply.Builder refusal = RegisterReply.newBuilder().setDetail(detail);
+    if (!Boolean.FALSE.equals(self.isFresh())) {
+      // This member may be the one whose settings are wrong, or may be about to adopt an identity.
+      return refusal.setResult(Result.TRY_AGAIN).build();
+    }
+    refusal
+        .setResult(Result.REFUSED)
+        .setCluster(cluster.toMessage())
+        .setLacksLeader(replica.leadership().leader() == null);
+    Membership caller = memberOf(request);
+    if (caller != null) {
+      boolean isFounder = caller.id() == roster.idOf(request.getName(), 0);
+      refusal.setIsMember(true).setMemberId(isFounder ? 0 : caller.id());
+    }
+    for (Membership member : roster.present()) {
+      refusal.addMembers(
+          KnownMember.newBuilder()
+              .setId(member.id())
+              .setName(member.name())
+              .setRaftAddress(member.raftAddress())
+              .setPeerUrl(member.peerUrl()));
     }
     return refusal.build();
   }
@@ -231,8 +289,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         });
   }
 
-  private void register(
-      RegisterRequest request, long term, boolean replace, StreamObserver<RegisterReply> answers) {
+  private void register(RegisterRequest request, long term, StreamObserver<RegisterReply> answers) {
     MemberRecord wanted =
         new MemberRecord(
             request.getName(),
@@ -244,7 +301,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
       return;
     }
     replica.propose(
-        registration(request, replace),
+        registration(request, false),
         term,
         result -> {
           if (!(result instanceof ProposalResult.Applied applied)) {
@@ -330,12 +387,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
   }
 
   private @Nullable MemberRecord record(String name) {
-    for (MemberRecord known : replica.members()) {
-      if (known.name().equals(name)) {
-        return known;
-      }
-    }
-    return null;
+    return MemberRecord.named(replica.members(), name);
   }
 
   /** Returns the one-line fatal error for a member that lost its data. */

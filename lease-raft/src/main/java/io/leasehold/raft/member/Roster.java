@@ -107,6 +107,11 @@ public final class Roster {
     return index().present();
   }
 
+  /** Returns how many members the cluster has, or has had. */
+  int everMembers() {
+    return index().all().size();
+  }
+
   /** Returns the member of that name; null if there is none. */
   public @Nullable Membership named(String name) {
     return index().byName().get(name);
@@ -126,6 +131,13 @@ public final class Roster {
   public boolean wasRemoved(long memberId) {
     Membership member = withId(memberId);
     return member != null && !member.isPresent();
+  }
+
+  /** As {@link #wasRemoved(long)}, by the Raft address. */
+  boolean wasRemoved(PeerAddress raftAddress) {
+    String address = raftAddress.toString();
+    return index().all().stream()
+        .anyMatch(member -> !member.isPresent() && member.raftAddress().equals(address));
   }
 
   /**

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.Transaction;
+import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.member.MemberChange;
 import io.leasehold.core.state.MemberRecord;
@@ -47,6 +50,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.commons.io.FileUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +76,7 @@ public final class LocalCluster implements AutoCloseable {
   private final Map<String, SortedMap<String, PeerAddress>> told = new ConcurrentHashMap<>();
 
   private final Map<String, PeerTls> secured = new ConcurrentHashMap<>();
+  private final Map<String, String> twins = new ConcurrentHashMap<>();
   private final Map<String, Integer> ports = new ConcurrentHashMap<>();
   private final Map<String, RaftMember> running = new ConcurrentHashMap<>();
   private final List<String> fatalLines = new CopyOnWriteArrayList<>();
@@ -131,13 +136,17 @@ public final class LocalCluster implements AutoCloseable {
     return resultOf(result);
   }
 
-  /** Waits until all running members report exactly these voters. */
+  /** Waits until all running members report exactly these voters, and the change is over. */
   public void awaitVoters(String... names) {
     await("voters " + List.of(names))
         .until(
             () ->
                 runningNames().stream()
-                    .allMatch(name -> replica(name).voters().equals(List.of(names))));
+                    .map(name -> (JraftReplica) replica(name))
+                    .allMatch(
+                        replica ->
+                            replica.voters().equals(List.of(names))
+                                && !replica.voterChanges().isChanging()));
   }
 
   /** Starts members that take no snapshot during a test, and waits for a leader. */
@@ -236,7 +245,7 @@ public final class LocalCluster implements AutoCloseable {
 
   private RaftMemberConfig config(String name, ClusterState state, boolean replace) {
     return new RaftMemberConfig(
-        name,
+        twins.getOrDefault(name, name),
         dataDirectory(name),
         new PeerAddress("127.0.0.1", ports.get(name)),
         told.getOrDefault(name, addresses),
@@ -320,6 +329,28 @@ public final class LocalCluster implements AutoCloseable {
     told.put(name, settings);
   }
 
+  /**
+   * Prepares a second process for a member, under another label, at another address and with an
+   * empty directory.
+   */
+  public void prepareTwin(String label, String name) {
+    SortedMap<String, PeerAddress> settings = new TreeMap<>(told.getOrDefault(name, addresses));
+    giveAddress(label);
+    settings.put(name, addresses.remove(label));
+    told.put(label, settings);
+    twins.put(label, name);
+  }
+
+  /** Copies a data directory to that of another label, whether the member runs or not. */
+  public void copy(String from, String to) {
+    try {
+      FileUtils.deleteDirectory(dataDirectory(to).toFile());
+      FileUtils.copyDirectory(dataDirectory(from).toFile(), dataDirectory(to).toFile());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** Has the settings of a member omit another member from now on. */
   public void forget(String name, String omitted) {
     SortedMap<String, PeerAddress> settings = new TreeMap<>(told.getOrDefault(name, addresses));
@@ -339,6 +370,16 @@ public final class LocalCluster implements AutoCloseable {
               }
               return name.equals(leader);
             });
+  }
+
+  /** Starts a member, and returns the line with which it fails or stops. */
+  public String startUntilItStops(String name, ClusterState state, boolean replace) {
+    try {
+      start(name, state, replace);
+    } catch (AssertionError e) {
+      return e.getMessage();
+    }
+    return awaitFatalLine(name, "");
   }
 
   /** Waits until a member reports a fatal error with this text, stops it, and returns the line. */
@@ -427,6 +468,14 @@ public final class LocalCluster implements AutoCloseable {
   /** Grants a lease as {@link #grant} does, and checks that it is new. */
   public void assertGrants(long leaseId) {
     assertThat(grant(leaseId)).isEqualTo(new Outcome.Granted(leaseId, 600_000));
+  }
+
+  /** Puts a key whose value is its name. */
+  public void put(String key) {
+    ByteArray bytes = ByteArray.utf8(key);
+    TxnOp put = new TxnOp.Put(bytes, bytes, 0, false, false, false);
+    assertThat(apply(new Command.Transact(Transaction.of(put))))
+        .isInstanceOf(Outcome.Transacted.class);
   }
 
   public Outcome apply(Command command) {

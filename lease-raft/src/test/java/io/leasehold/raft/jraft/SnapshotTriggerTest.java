@@ -26,6 +26,16 @@ class SnapshotTriggerTest {
   }
 
   @Test
+  void noneIsTakenWhileAFollowerCopiesOne() {
+    turns.postponeWhile(() -> true);
+    turns.applied(150);
+    assertThat(fake.asked).isEmpty();
+    turns.postponeWhile(() -> false);
+    turns.applied(151);
+    assertThat(fake.asked).containsExactly("snapshot");
+  }
+
+  @Test
   void nextWaitsForTheLastWhateverBecameOfIt() {
     turns.applied(110);
     turns.applied(130);

@@ -2,6 +2,7 @@ package io.leasehold.raft.jraft.lead;
 
 import io.leasehold.core.time.NanoClock;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ public final class LeaderStickiness {
   private volatile long refusesUntilNanos;
 
   private volatile @Nullable Appointment appointment;
+  private volatile BooleanSupplier abstains = () -> false;
 
   /**
    * @param startWindowNanos how long a leader from before startup is assumed to be alive
@@ -50,6 +52,11 @@ public final class LeaderStickiness {
     this.receivedNanos = clock.nanoTime();
     this.windowNanos = startWindowNanos;
     this.refusesUntilNanos = receivedNanos + startWindowNanos;
+  }
+
+  /** Makes this member neither grant nor request any vote while a condition holds. */
+  public void abstainWhile(BooleanSupplier condition) {
+    abstains = condition;
   }
 
   /**
@@ -107,7 +114,7 @@ public final class LeaderStickiness {
     votesInProgress.incrementAndGet();
     try {
       synchronized (voting) {
-        if (!transfer && assumesLiveLeader()) {
+        if (abstains.getAsBoolean() || (!transfer && assumesLiveLeader())) {
           return null;
         }
         return vote.get();
@@ -119,7 +126,7 @@ public final class LeaderStickiness {
 
   /** Returns whether this member may request votes or pre-votes for {@code term}. */
   public boolean mayAskForVotes(long term, boolean preVote) {
-    return isSuccessor(term, preVote) || !assumesLiveLeader();
+    return !abstains.getAsBoolean() && (isSuccessor(term, preVote) || !assumesLiveLeader());
   }
 
   /**

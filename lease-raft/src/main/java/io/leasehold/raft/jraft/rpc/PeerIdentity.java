@@ -8,6 +8,8 @@ import io.grpc.ClientInterceptors;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -17,19 +19,20 @@ import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.raft.PeerAddress;
+import io.leasehold.raft.member.ClusterIdentity;
+import io.leasehold.raft.member.MemberIdentity;
 import java.util.Locale;
-import java.util.function.Function;
-import java.util.function.LongSupplier;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies this member on each call to a peer port, and checks the identity of callers. A caller
- * is refused if it is of another cluster or of an earlier release, or if another identity is on
- * record for its name. Any thread.
+ * Declares this member's identity in the headers of each call between members and of its response,
+ * and has the {@link PeerGuard} check that of the other end. Any thread.
  */
 public final class PeerIdentity {
-  /** Holds the caller's declared identity while its call is served. */
-  public static final Context.Key<Caller> CALLER = Context.key("leasehold-member");
+  /** Holds the caller's declaration while its call is served. */
+  public static final Context.Key<Peer> CALLER = Context.key("leasehold-member");
 
   private static final Metadata.Key<String> CLUSTER = key("leasehold-cluster");
   private static final Metadata.Key<String> NAME = key("leasehold-member");
@@ -40,99 +43,95 @@ public final class PeerIdentity {
   private static final Metadata.Key<String> CALLED = key("leasehold-called-member");
   private static final Metadata.Key<String> VERSION = key("leasehold-version");
   private static final Metadata.Key<String> ADDED_ID = key("leasehold-member-id");
+  private static final Metadata.Key<String> HISTORY = key("leasehold-history");
+  private static final Metadata.Key<String> HAS_LEADER = key("leasehold-has-leader");
+  private static final Metadata.Key<String> RECORDED_IDENTITY = key("leasehold-recorded-identity");
+  private static final Metadata.Key<String> DURABLE_INDEX = key("leasehold-durable-index");
+  private static final Metadata.Key<String> DURABLE_IDENTITY = key("leasehold-durable-identity");
+
   private static final int HEX = 16;
 
   private final String cluster;
-  private final String name;
+  private final MemberIdentity member;
   private final String identity;
   private final int electionTimeoutMillis;
-  private final LongSupplier lastLogIndex;
   private final String peerUrl;
-  private final long addedId;
-
-  /**
-   * A caller's declared identity.
-   *
-   * @param lastLogIndex its last log index when it called; distinguishes a member that lost its
-   *     data from one that is ahead of this member
-   * @param peerUrl its own peer URL; null from an earlier version
-   * @param called the Raft address of the intended recipient; null from an earlier version
-   * @param version the highest cluster version that it supports
-   * @param addedId the ID assigned when it was added; 0 for a founding member
-   */
-  public record Caller(
-      String name,
-      String identity,
-      int electionTimeoutMillis,
-      long lastLogIndex,
-      @Nullable String peerUrl,
-      @Nullable String called,
-      int version,
-      long addedId) {}
-
-  /** Creates the identity of a founding member; see the other constructor. */
-  public PeerIdentity(
-      long clusterId,
-      String name,
-      String identity,
-      int electionTimeoutMillis,
-      LongSupplier lastLogIndex,
-      PeerAddress own) {
-    this(clusterId, name, identity, electionTimeoutMillis, lastLogIndex, own, 0);
-  }
+  private final PeerGuard guard;
 
   /**
    * Creates the identity of one member.
    *
-   * @param lastLogIndex supplies this member's last log index; called under a link's lock, so it
-   *     must not wait for another lock
-   * @param own this member's peer address
-   * @param addedId the ID assigned when it was added; 0 for a founding member
+   * @param identity that of its data directory
+   * @param own its peer address
    */
   public PeerIdentity(
-      long clusterId,
-      String name,
+      MemberIdentity member,
       String identity,
       int electionTimeoutMillis,
-      LongSupplier lastLogIndex,
       PeerAddress own,
-      long addedId) {
-    this.cluster = String.format(Locale.ROOT, "%016x", clusterId);
-    this.name = name;
+      PeerGuard guard) {
+    this.cluster = String.format(Locale.ROOT, "%016x", member.cluster().id());
+    this.member = member;
     this.identity = identity;
     this.electionTimeoutMillis = electionTimeoutMillis;
-    this.lastLogIndex = lastLogIndex;
     this.peerUrl = own.url();
-    this.addedId = addedId;
+    this.guard = guard;
   }
 
-  /** Returns the interceptor that adds this identity to each call. */
+  /** Returns the interceptor that adds this identity to each call, and checks who answers. */
   public ClientInterceptor clientInterceptor() {
     return new ClientInterceptor() {
       @Override
       public <Q, A> ClientCall<Q, A> interceptCall(
           MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-        return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+        ClientCall<Q, A> call = next.newCall(method, options);
+        return new SimpleForwardingClientCall<>(call) {
           @Override
           public void start(Listener<A> listener, Metadata headers) {
-            addTo(headers);
-            super.start(listener, headers);
+            String called = headers.get(CALLED);
+            declare(headers, called == null ? null : PeerAddress.parse(called));
+            super.start(new CheckedResponse<>(call, listener), headers);
           }
         };
       }
     };
   }
 
-  private void addTo(Metadata headers) {
-    headers.put(CLUSTER, cluster);
-    headers.put(NAME, name);
-    headers.put(IDENTITY, identity);
-    headers.put(ELECTION_TIMEOUT, Integer.toString(electionTimeoutMillis));
-    headers.put(LAST_LOG_INDEX, Long.toString(lastLogIndex.getAsLong()));
-    headers.put(PEER_URL, peerUrl);
-    headers.put(VERSION, Integer.toString(ClusterVersion.NEWEST));
-    if (addedId != 0) {
-      headers.put(ADDED_ID, Long.toHexString(addedId));
+  /** Ends a call before its first response message if the guard objects to the called member. */
+  private final class CheckedResponse<A> extends SimpleForwardingClientCallListener<A> {
+    private final ClientCall<?, A> call;
+    private @Nullable String objection;
+
+    CheckedResponse(ClientCall<?, A> call, ClientCall.Listener<A> listener) {
+      super(listener);
+      this.call = call;
+    }
+
+    @Override
+    public void onHeaders(Metadata headers) {
+      Peer called = peerOf(headers); // an earlier release declares nothing
+      objection = called == null ? null : guard.objection(called);
+      if (objection == null) {
+        super.onHeaders(headers);
+      } else {
+        call.cancel(objection, null);
+      }
+    }
+
+    @Override
+    public void onMessage(A message) {
+      if (objection == null) {
+        super.onMessage(message);
+      }
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+      Peer refusing = peerOf(trailers);
+      if (refusing != null) {
+        String unused = guard.otherHistory(refusing); // this member may be the one to stop
+      }
+      super.onClose(objection == null ? status : refusal(objection), trailers);
     }
   }
 
@@ -150,73 +149,126 @@ public final class PeerIdentity {
       @Override
       public <Q, A> ClientCall<Q, A> interceptCall(
           MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-        return identity.interceptCall(method, options, ClientInterceptors.intercept(next, naming));
+        return naming.interceptCall(method, options, ClientInterceptors.intercept(next, identity));
       }
     };
   }
 
   /**
-   * Returns the interceptor that checks the identity of each caller.
+   * Returns the interceptor that admits only members, and declares this identity to them.
    *
-   * @param objection says why a member may not call, or null when it may
+   * @param admitted receives each caller that is admitted
    */
-  public ServerInterceptor serverInterceptor(Function<Caller, @Nullable String> objection) {
+  public ServerInterceptor membersOnly(Consumer<Peer> admitted) {
     return new ServerInterceptor() {
       @Override
       public <Q, A> ServerCall.Listener<Q> interceptCall(
           ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        Caller caller = callerOf(headers);
-        String why;
+        Peer caller = peerOf(headers);
         if (caller == null) {
-          why = "a peer port is for members only";
-        } else if (!cluster.equals(headers.get(CLUSTER))) {
-          why =
-              "member "
-                  + caller.name()
-                  + " belongs to cluster "
-                  + headers.get(CLUSTER)
-                  + ", this is cluster "
-                  + cluster
-                  + "; check --initial-cluster and --initial-cluster-token";
-        } else {
-          why = objection.apply(caller);
+          return refuse(call, "a peer port is for members only", null);
         }
-        if (why != null || caller == null) {
-          call.close(Status.FAILED_PRECONDITION.withDescription(why), new Metadata());
-          return new ServerCall.Listener<>() {};
+        if (!cluster.equals(headers.get(CLUSTER))) {
+          String why = ClusterIdentity.mismatch(caller.name(), headers.get(CLUSTER), cluster);
+          return refuse(call, why, null);
         }
+        String why = guard.objection(caller);
+        if (why != null) {
+          return refuse(call, why, caller);
+        }
+        admitted.accept(caller);
+        ServerCall<Q, A> declaring =
+            new SimpleForwardingServerCall<>(call) {
+              @Override
+              public void sendHeaders(Metadata response) {
+                declare(response, guard.raftAddressOf(caller));
+                super.sendHeaders(response);
+              }
+            };
         return Contexts.interceptCall(
-            Context.current().withValue(CALLER, caller), call, headers, next);
+            Context.current().withValue(CALLER, caller), declaring, headers, next);
       }
     };
   }
 
-  private static @Nullable Caller callerOf(Metadata headers) {
-    String callerName = headers.get(NAME);
-    String callerIdentity = headers.get(IDENTITY);
-    String electionTimeout = headers.get(ELECTION_TIMEOUT);
-    String logIndex = headers.get(LAST_LOG_INDEX);
-    String version = headers.get(VERSION);
-    String added = headers.get(ADDED_ID);
-    if (callerName == null
-        || callerIdentity == null
-        || electionTimeout == null
-        || logIndex == null) {
+  /** Returns the interceptor that admits every caller except a member of another history. */
+  public ServerInterceptor noOtherHistory() {
+    return new ServerInterceptor() {
+      @Override
+      public <Q, A> ServerCall.Listener<Q> interceptCall(
+          ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        Peer caller = cluster.equals(headers.get(CLUSTER)) ? peerOf(headers) : null;
+        String why = caller == null ? null : guard.otherHistory(caller);
+        return why == null ? next.startCall(call, headers) : refuse(call, why, caller);
+      }
+    };
+  }
+
+  /**
+   * @param caller null unless it has the same cluster ID
+   */
+  private <Q> ServerCall.Listener<Q> refuse(
+      ServerCall<Q, ?> call, String why, @Nullable Peer caller) {
+    Metadata trailers = new Metadata();
+    if (caller != null) {
+      declare(trailers, guard.raftAddressOf(caller));
+    }
+    call.close(refusal(why), trailers);
+    return new ServerCall.Listener<>() {};
+  }
+
+  static Status refusal(String why) {
+    return Status.FAILED_PRECONDITION.withDescription(why);
+  }
+
+  private void declare(Metadata headers, @Nullable PeerAddress recipient) {
+    Peer.View view = guard.viewFor(recipient);
+    headers.put(CLUSTER, cluster);
+    headers.put(NAME, member.name());
+    headers.put(IDENTITY, identity);
+    headers.put(ELECTION_TIMEOUT, Integer.toString(electionTimeoutMillis));
+    headers.put(PEER_URL, peerUrl);
+    headers.put(VERSION, Integer.toString(ClusterVersion.NEWEST));
+    if (member.isAdded()) {
+      headers.put(ADDED_ID, Long.toHexString(member.addedId()));
+    }
+    headers.put(LAST_LOG_INDEX, Long.toString(view.lastLogIndex()));
+    headers.put(HISTORY, Long.toHexString(view.history()));
+    headers.put(HAS_LEADER, Boolean.toString(view.hasLeader()));
+    headers.put(RECORDED_IDENTITY, view.recordedIdentity());
+    headers.put(DURABLE_INDEX, Long.toString(view.durableIndex()));
+    headers.put(DURABLE_IDENTITY, view.durableIdentity());
+  }
+
+  private static @Nullable Peer peerOf(Metadata headers) {
+    String name = headers.get(NAME);
+    String declared = headers.get(IDENTITY);
+    if (name == null || declared == null) {
       return null;
     }
     try {
-      return new Caller(
-          callerName,
-          callerIdentity,
-          Integer.parseInt(electionTimeout),
-          Long.parseLong(logIndex),
+      return new Peer(
+          name,
+          declared,
+          Integer.parseInt(get(headers, ELECTION_TIMEOUT, "")),
           headers.get(PEER_URL),
           headers.get(CALLED),
-          version == null ? ClusterVersion.NONE : Integer.parseInt(version),
-          added == null ? 0 : Long.parseUnsignedLong(added, HEX));
+          Integer.parseInt(get(headers, VERSION, "0")),
+          Long.parseUnsignedLong(get(headers, ADDED_ID, "0"), HEX),
+          new Peer.View(
+              Long.parseLong(get(headers, LAST_LOG_INDEX, "")),
+              Long.parseUnsignedLong(get(headers, HISTORY, "0"), HEX),
+              Boolean.parseBoolean(headers.get(HAS_LEADER)),
+              get(headers, RECORDED_IDENTITY, ""),
+              Long.parseLong(get(headers, DURABLE_INDEX, "0")),
+              get(headers, DURABLE_IDENTITY, "")));
     } catch (NumberFormatException e) {
       return null;
     }
+  }
+
+  private static String get(Metadata headers, Metadata.Key<String> key, String absent) {
+    return Objects.requireNonNullElse(headers.get(key), absent);
   }
 
   private static Metadata.Key<String> key(String name) {

@@ -11,7 +11,6 @@ import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.raft.PeerAddress;
 import io.leasehold.raft.proto.v1.RaftFrame;
 import io.leasehold.raft.proto.v1.RaftLinkGrpc;
@@ -181,7 +180,9 @@ final class PeerLink {
 
   private RaftFrame.Builder frame(Message request, byte[] body) {
     RaftFrame.Builder frame =
-        RaftFrame.newBuilder()
+        transport
+            .guard()
+            .stamp(RaftFrame.newBuilder())
             .setMessageType(request.getDescriptorForType().getFullName())
             .setBody(UnsafeByteOperations.unsafeWrap(body));
     return request instanceof AppendEntriesRequest
@@ -312,12 +313,21 @@ final class PeerLink {
       if (status.getCode() == Status.Code.FAILED_PRECONDITION
           && !lastRefusal.equals(status.getDescription())) {
         lastRefusal = String.valueOf(status.getDescription());
-        LOG.warn("{} refuses this member: {}", peer, lastRefusal);
+        LOG.warn("no link to {}: {}", peer, lastRefusal);
       }
     }
     fail(
         aborted,
         () -> new RemotingException("the link to " + peer + " broke: " + status.getCode()));
+  }
+
+  private void reopen(Stream current) {
+    synchronized (this) {
+      if (stream == current) {
+        dropChannel();
+      }
+    }
+    broken(current, Status.UNAVAILABLE);
   }
 
   private void fail(List<Call> calls, Supplier<RemotingException> reason) {
@@ -404,12 +414,16 @@ final class PeerLink {
 
     @Override
     public void onNext(RaftFrame frame) {
+      if (!transport.guard().accepts(peer, frame)) {
+        reopen(this); // the guard refuses the next stream, and says why
+        return;
+      }
       Call call;
       boolean keepsUp;
       synchronized (PeerLink.this) {
         receivedNanos = transport.clock().nanoTime();
         if (frame.getCallId() == RaftLinkService.ACCEPTED) {
-          if (frame.getVersion() < ClusterVersion.REQUEST_IDS) {
+          if (frame.getVersion() < transport.guard().requiredVersion()) {
             ignoreEarlierRelease();
             return;
           }

@@ -18,6 +18,7 @@ import java.util.function.Consumer;
  * Holds the components shared by one member's peer links.
  *
  * @param identity identifies this member on each call
+ * @param guard stamps and checks each frame
  * @param tls secures the connections
  * @param others the members known at startup; their links open at once, so that an election need
  *     not wait for them
@@ -34,6 +35,7 @@ import java.util.function.Consumer;
  */
 public record PeerLinkContext(
     ClientInterceptor identity,
+    PeerGuard guard,
     PeerTls tls,
     List<PeerAddress> others,
     EventLoopGroup loops,

@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
@@ -40,6 +41,7 @@ final class PeerRpcClient implements RpcClient {
   private volatile @Nullable Replicators replicators;
   private @Nullable ScheduledFuture<?> maintain;
   private volatile boolean stopped;
+  private final SnapshotTransfers transfers = new SnapshotTransfers();
 
   @Override
   public boolean init(RpcOptions options) {
@@ -111,6 +113,11 @@ final class PeerRpcClient implements RpcClient {
             group,
             new Replicators.Links() {
               @Override
+              public void ping(Endpoint peer) {
+                links(peer).sendOneWay(PingRequest.newBuilder().setSendTimestamp(0).build());
+              }
+
+              @Override
               public void sendOneWay(Endpoint follower, AppendEntriesRequest request) {
                 PeerLinks toPeer = links.get(follower);
                 if (toPeer != null) {
@@ -122,6 +129,11 @@ final class PeerRpcClient implements RpcClient {
               public Replicators.Space space(Endpoint follower) {
                 PeerLinks toPeer = links.get(follower);
                 return toPeer == null ? Replicators.Space.UNKNOWN : toPeer.space();
+              }
+
+              @Override
+              public boolean isSendingSnapshot() {
+                return transfers.isInProgress(requireTransport().clock());
               }
 
               @Override
@@ -191,6 +203,12 @@ final class PeerRpcClient implements RpcClient {
       // JRaft would wait only for the current election timeout, which is too short for voters that
       // write to slow disks.
       waitMillis = Math.max(timeoutMs, ours.silenceNanos() / 1_000_000);
+    } else if (request instanceof InstallSnapshotRequest) {
+      transfers.send(
+          ours,
+          callback,
+          observed -> links(endpoint).call((Message) request, false, observed, timeoutMs));
+      return;
     } else if (request instanceof TimeoutNowRequest) {
       notifySuccessor(endpoint, request, callback, timeoutMs);
       return;

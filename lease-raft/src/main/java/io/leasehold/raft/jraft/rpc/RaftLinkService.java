@@ -20,17 +20,19 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.leasehold.core.command.ClusterVersion;
+import io.leasehold.raft.PeerAddress;
 import io.leasehold.raft.jraft.lead.LeaderStickiness;
 import io.leasehold.raft.jraft.lead.VoteWindow;
 import io.leasehold.raft.proto.v1.RaftFrame;
 import io.leasehold.raft.proto.v1.RaftLinkGrpc;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,19 +59,25 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
 
   private final LeaderStickiness stickiness;
   private final Executor executor;
+  private final PeerGuard guard;
 
   private volatile Runnable leaderDisconnected = () -> {};
   private volatile BooleanSupplier lacksSpace = () -> false;
   private final Map<String, RpcProcessor<?>> processors = new ConcurrentHashMap<>();
+  private volatile LongPredicate isQuick = term -> true;
+  private volatile BooleanSupplier isDiskHanging = () -> false;
   private volatile boolean started;
+  private final AtomicLong announcedCommitIndex = new AtomicLong();
 
   /** The leader that last sent a message. */
   private volatile Leader leader = new Leader("", 0);
 
-  /** The streams that are open: two from each other member. Guarded by itself. */
-  private final Set<Inbound> inbounds = new HashSet<>();
+  private final InboundLinks open;
 
-  public RaftLinkService(LeaderStickiness stickiness, Executor executor) {
+  public RaftLinkService(
+      LeaderStickiness stickiness, PeerGuard guard, InboundLinks open, Executor executor) {
+    this.guard = guard;
+    this.open = open;
     this.stickiness = stickiness;
     this.executor = executor;
 
@@ -94,33 +102,9 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
     leaderDisconnected = listener;
   }
 
-  /**
-   * Returns the reason to reject a member that already has a stream open from another address: its
-   * data directory was copied, or its previous process has not exited yet. Returns null when there
-   * is no such stream.
-   *
-   * @param peerUrl null from a member of an earlier version, which is not checked
-   */
-  public @Nullable String objectionToCopy(String name, String identity, @Nullable String peerUrl) {
-    synchronized (inbounds) {
-      for (Inbound inbound : inbounds) {
-        PeerIdentity.Caller known = inbound.introduced;
-        String knownUrl = known.peerUrl();
-        if (known.name().equals(name)
-            && known.identity().equals(identity)
-            && peerUrl != null
-            && knownUrl != null
-            && !knownUrl.equals(peerUrl)) {
-          return "member "
-              + name
-              + " runs at "
-              + knownUrl
-              + " with the same data: a copy of its data directory must not run at "
-              + peerUrl;
-        }
-      }
-      return null;
-    }
+  /** Returns the highest commit index that a leader has sent, which this log may not reach. */
+  public long announcedCommitIndex() {
+    return announcedCommitIndex.get();
   }
 
   /** Reports in each response whether this member lacks disk space. */
@@ -128,13 +112,23 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
     lacksSpace = isLacking;
   }
 
-  /** Returns the executor for messages that need no order. */
-  public Executor executor() {
-    return executor;
+  /** Drops all messages while the disk hangs: each would block another thread. */
+  public void ignoreWhile(BooleanSupplier isHanging) {
+    isDiskHanging = isHanging;
   }
 
-  /** Accepts streams from now on. */
-  public void start() {
+  /** As {@link InboundLinks#takeSenders}. */
+  public Set<PeerAddress> takeSenders() {
+    return open.takeSenders();
+  }
+
+  /**
+   * Accepts streams from now on.
+   *
+   * @param isQuick returns whether entries of a term can be handled without waiting for the disk
+   */
+  public void start(LongPredicate isQuick) {
+    this.isQuick = isQuick;
     started = true;
   }
 
@@ -150,26 +144,19 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
 
   @Override
   public StreamObserver<RaftFrame> exchange(StreamObserver<RaftFrame> answers) {
-    PeerIdentity.Caller caller = PeerIdentity.CALLER.get();
+    Peer caller = PeerIdentity.CALLER.get();
     if (!started) {
       answers.onError(Status.UNAVAILABLE.withDescription("not started yet").asRuntimeException());
       return new RejectedStream();
     }
     Inbound inbound = new Inbound((ServerCallStreamObserver<RaftFrame>) answers, caller);
-    String why;
-    synchronized (inbounds) {
-      // Checked again, since two callers may have been admitted concurrently.
-      why = objectionToCopy(caller.name(), caller.identity(), caller.peerUrl());
-      if (why == null) {
-        inbounds.add(inbound);
-      }
-    }
+    // Checked again, since two callers may have been admitted concurrently.
+    String why = open.add(inbound.link);
     if (why != null) {
-      answers.onError(Status.FAILED_PRECONDITION.withDescription(why).asRuntimeException());
+      answers.onError(PeerIdentity.refusal(why).asRuntimeException());
       return new RejectedStream();
     }
-    inbound.send(
-        RaftFrame.newBuilder().setCallId(ACCEPTED).setVersion(ClusterVersion.NEWEST).build());
+    inbound.send(RaftFrame.newBuilder().setCallId(ACCEPTED).setVersion(ClusterVersion.NEWEST));
     return inbound;
   }
 
@@ -188,15 +175,16 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
   /** One caller's stream. */
   private final class Inbound implements StreamObserver<RaftFrame>, Connection {
     private final ServerCallStreamObserver<RaftFrame> answers;
-    private final PeerIdentity.Caller introduced;
+    private final InboundLinks.Link link;
     private final String caller;
     private final long callerElectionNanos;
 
     private boolean done;
+    private boolean isClosed;
 
-    Inbound(ServerCallStreamObserver<RaftFrame> answers, PeerIdentity.Caller introduced) {
+    Inbound(ServerCallStreamObserver<RaftFrame> answers, Peer introduced) {
       this.answers = answers;
-      this.introduced = introduced;
+      this.link = new InboundLinks.Link(introduced, guard.raftAddressOf(introduced));
       this.caller = introduced.name();
       this.callerElectionNanos = introduced.electionTimeoutMillis() * 1_000_000L;
       answers.setOnCancelHandler(this::ended);
@@ -204,6 +192,14 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
 
     @Override
     public void onNext(RaftFrame frame) {
+      if (!guard.accepts(link.raftAddress(), frame)) {
+        onCompleted(); // the guard refuses the next stream, and says why
+        return;
+      }
+      link.received();
+      if (isDiskHanging.getAsBoolean()) {
+        return;
+      }
       Message request =
           ProtobufMsgFactory.newMessageByProtoClassName(
               frame.getMessageType(), frame.getBody().toByteArray());
@@ -215,7 +211,9 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
       Answer answer =
           new Answer(
               this, frame.getOneWay() ? NO_RESPONSE : frame.getCallId(), lacksSpace.getAsBoolean());
-      if (frame.getOneWay() || PeerLinks.isEntries(request)) {
+      boolean mayBlock =
+          request instanceof AppendEntriesRequest append && !isQuick.test(append.getTerm());
+      if (!mayBlock && (frame.getOneWay() || PeerLinks.isEntries(request))) {
         handleHere(processor, request, frame, answer);
         return;
       }
@@ -249,9 +247,9 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
       ended();
     }
 
-    synchronized void send(RaftFrame frame) {
-      if (!done && !answers.isCancelled()) {
-        answers.onNext(frame);
+    synchronized void send(RaftFrame.Builder frame) {
+      if (!done && !isClosed && !answers.isCancelled()) {
+        answers.onNext(guard.stamp(frame).build());
       }
     }
 
@@ -262,20 +260,12 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
         }
         done = true;
       }
-      boolean isDisconnected = forget();
+      boolean isDisconnected = open.remove(link);
       Leader last = leader;
       if (isDisconnected
           && last.name().equals(caller)
           && stickiness.wasLastContactedIn(last.term())) {
         leaderDisconnected.run();
-      }
-    }
-
-    /** Removes a stream, and returns whether its caller has no other stream. */
-    private boolean forget() {
-      synchronized (inbounds) {
-        inbounds.remove(this);
-        return inbounds.stream().noneMatch(other -> other.caller.equals(caller));
       }
     }
 
@@ -300,8 +290,9 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
 
     @Override
     public synchronized void close() {
-      boolean unused = forget();
-      if (!done && !answers.isCancelled()) {
+      boolean unused = open.remove(link);
+      if (!done && !isClosed && !answers.isCancelled()) {
+        isClosed = true;
         answers.onCompleted();
       }
     }
@@ -320,8 +311,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
               .setCallId(callId)
               .setLacksSpace(lacksSpace)
               .setMessageType(message.getDescriptorForType().getFullName())
-              .setBody(UnsafeByteOperations.unsafeWrap(message.toByteArray()))
-              .build());
+              .setBody(UnsafeByteOperations.unsafeWrap(message.toByteArray())));
     }
 
     @Override
@@ -342,6 +332,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
         return;
       }
       leaderContacted(append.getTerm(), frame.getVoteWindowMicros(), answer.inbound());
+      announcedCommitIndex.accumulateAndGet(append.getCommittedIndex(), Math::max);
     } else if (request instanceof TimeoutNowRequest timeoutNow) {
       stickiness.appointedSuccessor(timeoutNow.getTerm());
     } else if (request instanceof RequestVoteRequest) {

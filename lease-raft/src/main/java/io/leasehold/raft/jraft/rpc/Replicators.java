@@ -28,6 +28,14 @@ public final class Replicators {
     /** Sends a one-way request if connected. Does not block. */
     void sendOneWay(Endpoint follower, AppendEntriesRequest request);
 
+    /** Sends a one-way ping if connected; otherwise starts connecting. Does not block. */
+    default void ping(Endpoint peer) {}
+
+    /** As {@link SnapshotTransfers#isInProgress}. */
+    default boolean isSendingSnapshot() {
+      return false;
+    }
+
     /** Returns the disk space status that the follower last reported. */
     default Space space(Endpoint follower) {
       return Space.UNKNOWN;
@@ -64,6 +72,16 @@ public final class Replicators {
   /** As {@link Links#version}. */
   public int version(PeerId follower) {
     return links.version(follower.getEndpoint());
+  }
+
+  /** Pings a member without waiting for a response, and opens the links to it if need be. */
+  public void ping(PeerId peer) {
+    links.ping(peer.getEndpoint());
+  }
+
+  /** Returns whether a follower copies a snapshot, or has just done so. Takes no lock of JRaft. */
+  public boolean isSendingSnapshot() {
+    return links.isSendingSnapshot();
   }
 
   /** Sends a heartbeat out of turn. */

@@ -387,6 +387,7 @@ class PeerLinksTest {
             };
           }
         },
+        new OpenGuard(),
         PeerTls.plainText(),
         List.of(),
         loops,

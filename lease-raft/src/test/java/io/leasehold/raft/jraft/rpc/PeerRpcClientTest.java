@@ -65,6 +65,7 @@ class PeerRpcClientTest {
   private PeerLinkContext transport() {
     return new PeerLinkContext(
         MetadataUtils.newAttachHeadersInterceptor(new Metadata()),
+        new OpenGuard(),
         PeerTls.plainText(),
         List.of(),
         loops,

@@ -24,12 +24,13 @@ class RaftLinkServiceTest {
   private final AtomicLong now = new AtomicLong();
   private final LeaderStickiness stickiness = new LeaderStickiness(now::get, 0, 0);
   private final ArrayDeque<Runnable> held = new ArrayDeque<>();
-  private final RaftLinkService service = new RaftLinkService(stickiness, held::add);
+  private final RaftLinkService service =
+      new RaftLinkService(stickiness, new OpenGuard(), new InboundLinks(), held::add);
   private final AtomicInteger aborted = new AtomicInteger();
 
   @BeforeEach
   void start() {
-    service.start();
+    service.start(term -> true);
     service.onLeaderDisconnected(aborted::incrementAndGet);
   }
 
@@ -73,6 +74,14 @@ class RaftLinkServiceTest {
     assertThat(stickiness.silenceNanos()).isEqualTo(5);
   }
 
+  @Test
+  void messagesOfAnotherHistoryAndThoseToAHangingDiskAreNotHandled() throws Exception {
+    open("n1").onNext(heartbeat(200_000).toBuilder().setHistory(7).build());
+    service.ignoreWhile(() -> true);
+    open("n2").onNext(heartbeat(200_000));
+    assertThat(held).isEmpty();
+  }
+
   private void handle() {
     while (!held.isEmpty()) {
       held.remove().run();
@@ -80,9 +89,16 @@ class RaftLinkServiceTest {
   }
 
   private StreamObserver<RaftFrame> open(String name) throws Exception {
-    PeerIdentity.Caller caller =
-        new PeerIdentity.Caller(
-            name, "id-" + name, ELECTION_MILLIS, 0, null, null, ClusterVersion.NEWEST, 0);
+    Peer caller =
+        new Peer(
+            name,
+            "id-" + name,
+            ELECTION_MILLIS,
+            null,
+            null,
+            ClusterVersion.NEWEST,
+            0,
+            new OpenGuard().viewFor(null));
     Callable<StreamObserver<RaftFrame>> exchange = () -> service.exchange(new Answers());
     return Context.ROOT.withValue(PeerIdentity.CALLER, caller).call(exchange);
   }

@@ -1,0 +1,41 @@
+package io.leasehold.raft.jraft;
+
+import io.leasehold.raft.PeerAddress;
+import io.leasehold.raft.member.LogProgress;
+import java.util.function.LongSupplier;
+
+/** Implements {@link LogProgress} from the node's log and the applied state. */
+record NodeProgress(RaftNode node, LongSupplier applied, CommitIndexNotifier commitNotices)
+    implements LogProgress {
+  @Override
+  public boolean isOpen() {
+    return node.get() != null;
+  }
+
+  @Override
+  public long heldIndex() {
+    return Math.max(Math.max(node.logIndexAtStart(), node.syncedIndex()), appliedIndex());
+  }
+
+  @Override
+  public long durableIndex() {
+    return Math.min(node.syncedIndex(), appliedIndex());
+  }
+
+  @Override
+  public long appliedIndex() {
+    return applied.getAsLong();
+  }
+
+  @Override
+  public boolean isReplayed() {
+    return isOpen()
+        && Math.max(appliedIndex(), node.index(NodeInternals::appliedIndex))
+            >= Math.min(node.logIndexAtStart(), node.index(NodeInternals::lastIndex));
+  }
+
+  @Override
+  public long acknowledgedBy(PeerAddress follower) {
+    return commitNotices.acknowledgedBy(RaftSettings.peer(follower));
+  }
+}

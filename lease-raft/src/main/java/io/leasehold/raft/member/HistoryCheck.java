@@ -1,0 +1,107 @@
+package io.leasehold.raft.member;
+
+import io.leasehold.core.member.Membership;
+import io.leasehold.core.state.MemberRecord;
+import io.leasehold.raft.PeerAddress;
+import io.leasehold.raft.Replica;
+import io.leasehold.raft.jraft.rpc.Peer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recognises a member of another history that has the same cluster ID, and stops this member if it
+ * is the one that must not run.
+ *
+ * <p>Founders with empty directories found the cluster again. The real cluster then has their names
+ * on record under other identities, while they have never seen its members. That asymmetry shows
+ * which side is the mistake. Any thread; never blocks.
+ */
+final class HistoryCheck {
+  /** Stands in for the identity of a member that was removed. */
+  private static final String REMOVED = "removed";
+
+  private final DataDirectory directory;
+  private final Roster roster;
+  private final Replica replica;
+  private final LogProgress log;
+  private final Quarantine quarantine;
+
+  HistoryCheck(
+      DataDirectory directory,
+      Roster roster,
+      Replica replica,
+      LogProgress log,
+      Quarantine quarantine) {
+    this.directory = directory;
+    this.roster = roster;
+    this.replica = replica;
+    this.log = log;
+    this.quarantine = quarantine;
+  }
+
+  /** Returns the identity on record for the member with a Raft address; empty if there is none. */
+  String recordedIdentity(@Nullable PeerAddress peer) {
+    Membership member = peer == null ? null : roster.at(peer);
+    if (member == null) {
+      return peer != null && roster.wasRemoved(peer) ? REMOVED : "";
+    }
+    MemberRecord record = MemberRecord.named(replica.members(), member.name());
+    return record == null ? "" : record.identity();
+  }
+
+  /** Returns why a member belongs to another history; null if it may belong to this one. */
+  @Nullable String objection(Peer peer) {
+    Peer.View view = peer.view();
+    long own = directory.history();
+    if (own != 0 && own == view.history()) {
+      return null;
+    }
+    String recorded = view.recordedIdentity();
+    boolean knowsAnother = !recorded.isEmpty() && !recorded.equals(directory.identity());
+    boolean isStranger =
+        recordedIdentity(roster.raftAddressOf(peer.name(), peer.addedId())).isEmpty();
+    boolean differ = own != 0 && view.history() != 0;
+    // Without both IDs: only a replacement has had another identity in its own history.
+    if (!differ && !(knowsAnother && isStranger && !recorded.equals(REMOVED) && hasFounded())) {
+      return null;
+    }
+    if (knowsAnother && isStranger && log.isReplayed() && (view.hasLeader() || !isDeliberate())) {
+      quarantine.markAndStop(
+          String.format(
+              "it began empty, and its cluster was founded by mistake: member %s at %s belongs to"
+                  + " an older one, which knows %s with another data directory. Move this one"
+                  + " aside, and start the member once with --replace-member and the older"
+                  + " cluster's members in --initial-cluster",
+              peer.name(), peer.peerUrl(), roster.own().name()));
+    } else if (knowsAnother && log.isOpen() && view.hasLeader() && !hasLeader()) {
+      quarantine.stop(
+          String.format(
+              "belongs to another history than member %s at %s, whose cluster has a leader and"
+                  + " knows %s with another data directory; check --data-dir, or move this one"
+                  + " aside and start the member once with --replace-member",
+              peer.name(), peer.peerUrl(), roster.own().name()));
+    }
+    return String.format(
+        "members %s and %s belong to different histories: the cluster was founded twice",
+        peer.name(), roster.own().name());
+  }
+
+  private boolean hasLeader() {
+    return replica.leadership().leader() != null;
+  }
+
+  private boolean hasFounded() {
+    return log.isReplayed() && !roster.own().isAdded() && !directory.isReplacementOnRecord();
+  }
+
+  /**
+   * Returns whether several members, and all founders among them, have joined this history. A
+   * forgotten member of an older one must not stop such a cluster.
+   */
+  private boolean isDeliberate() {
+    List<MemberRecord> records = replica.members();
+    return records.size() > 1
+        && roster.own().cluster().raftAddresses().values().stream()
+            .noneMatch(founder -> recordedIdentity(founder).isEmpty());
+  }
+}

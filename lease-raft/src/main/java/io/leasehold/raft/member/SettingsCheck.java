@@ -1,0 +1,89 @@
+package io.leasehold.raft.member;
+
+import io.leasehold.core.member.Membership;
+import io.leasehold.raft.RaftMemberConfig;
+import io.leasehold.raft.RaftMemberConfig.ClusterState;
+import io.leasehold.raft.RaftStartException;
+import io.leasehold.raft.Replica;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares the settings of a cluster's first start with the cluster that the data directory holds,
+ * since they have no effect any more. Any thread.
+ */
+public final class SettingsCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(SettingsCheck.class);
+
+  /** How long a single voter may take to apply its log. */
+  private static final long REPLAY_MINUTES = 10;
+
+  private final RaftMemberConfig config;
+  private final Roster roster;
+  private final Replica replica;
+
+  public SettingsCheck(RaftMemberConfig config, Roster roster, Replica replica) {
+    this.config = config;
+    this.roster = roster;
+    this.replica = replica;
+  }
+
+  /**
+   * Fails if the settings found a cluster of several members, while this member has always been a
+   * cluster of its own. The others would found a second one. Call once Raft runs; blocks.
+   */
+  public void refuseLoneFounder() throws RaftStartException, InterruptedException {
+    List<String> alone = List.of(config.name());
+    if (config.initialClusterState() != ClusterState.NEW
+        || config.initialCluster().size() == 1
+        || roster.own().isAdded()
+        || roster.own().cluster().raftAddresses().size() > 1
+        || !replica.voters().equals(alone)) {
+      return;
+    }
+    // Only the whole log shows whether a member was ever added.
+    CountDownLatch leads = new CountDownLatch(1);
+    replica.onLeadershipChange(leadership -> leads.countDown());
+    boolean isReplayed = replica.lessor() != null || leads.await(REPLAY_MINUTES, TimeUnit.MINUTES);
+    if (isReplayed && replica.lessor() != null && roster.everMembers() == 1) {
+      throw new RaftStartException(
+          String.format(
+              "%s: holds a cluster of %s alone, but --initial-cluster names %s. To found that"
+                  + " cluster, move the data directory aside. To keep the data, start with"
+                  + " --initial-cluster-state existing, and add the others with \"member add\"",
+              config.dataDirectory().toAbsolutePath(),
+              config.name(),
+              String.join(", ", config.initialCluster().keySet())));
+    }
+  }
+
+  /** Warns of listed members that the cluster does not have, once this member has caught up. */
+  public void warnOfStrangers() {
+    replica.readBarrier(
+        isCurrent -> {
+          List<String> strangers = strangers();
+          if (!strangers.isEmpty()) {
+            LOG.warn(
+                "--initial-cluster names {}, which the cluster does not have. The list changes no"
+                    + " members after the first start: \"member add\" does",
+                String.join(", ", strangers));
+          }
+        });
+  }
+
+  private List<String> strangers() {
+    Set<String> urls =
+        roster.present().stream().map(Membership::peerUrl).collect(Collectors.toSet());
+    return config.initialCluster().entrySet().stream()
+        .filter(listed -> roster.named(listed.getKey()) == null)
+        .filter(listed -> !urls.contains(listed.getValue().url()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+}

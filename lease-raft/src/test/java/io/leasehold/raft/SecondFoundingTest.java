@@ -1,0 +1,139 @@
+package io.leasehold.raft;
+
+import static io.leasehold.core.Polling.await;
+import static io.leasehold.raft.cluster.LocalCluster.resultOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.leasehold.core.command.Command;
+import io.leasehold.raft.RaftMemberConfig.ClusterState;
+import io.leasehold.raft.cluster.LocalCluster;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Tests clusters that have the same settings and different histories, and wrong first settings. */
+@Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
+class SecondFoundingTest {
+  private static final String MISTAKE = "founded by mistake";
+
+  @TempDir Path root;
+
+  @Test
+  void founderOfAGrownClusterThatStartsEmptyStopsWhenItMeetsTheOthers() {
+    try (LocalCluster cluster = LocalCluster.started(root, 1)) {
+      cluster.join("n2", false, null);
+      cluster.join("n3", false, null);
+      cluster.awaitVoters("n1", "n2", "n3");
+      cluster.stop("n1");
+      cluster.wipe("n1");
+      cluster.grantEach(1, 5);
+      Replica real = cluster.replica("n2");
+
+      cluster.link("n1").refuse();
+      cluster.forget("n1", "n2");
+      cluster.forget("n1", "n3");
+      cluster.start("n1");
+      Replica second = cluster.replica("n1");
+      await("it founds the cluster again").until(() -> second.lessor() != null);
+      assertThat(cluster.member("n1").clusterId()).isEqualTo(cluster.member("n2").clusterId());
+      resultOf(cluster.propose("n1", new Command.Grant(99, 600_000)));
+      cluster.link("n1").heal();
+
+      cluster.awaitFatalLine("n1", MISTAKE);
+      assertThat(second.leases().get(1)).isNull();
+      assertThatThrownBy(() -> cluster.start("n1")).hasMessageContaining(MISTAKE);
+      cluster.assertGrants(99);
+      assertThat(real.leases().get(5)).isNotNull();
+    }
+  }
+
+  @Test
+  void twoEmptyFoundersOfThreeStopWhenTheThirdReturns() {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
+      cluster.names().forEach(cluster::awaitMembersOnRecord);
+      cluster.grant(1);
+      cluster.awaitSameState();
+      long hash = cluster.replica("n3").stateHash();
+      cluster.stopAll();
+      cluster.wipe("n1");
+      cluster.wipe("n2");
+      List.of("n1", "n2").stream()
+          .map(name -> cluster.startInBackground(name, ClusterState.NEW, false))
+          .toList()
+          .forEach(LocalCluster::resultOf);
+      cluster.grantEach(10, 20);
+
+      cluster.start("n3");
+
+      await("both stop").until(() -> cluster.fatalLines().size() == 2);
+      assertThat(cluster.fatalLines()).allMatch(line -> line.contains(MISTAKE));
+      assertThat(cluster.replica("n1").members()).hasSize(2);
+      assertThat(cluster.replica("n3").stateHash()).isEqualTo(hash);
+    }
+  }
+
+  @Test
+  void directoryOfAClusterThatWasWipedStopsNobodyButItself() {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
+      cluster.names().forEach(cluster::awaitMembersOnRecord);
+      cluster.grantEach(1, 30); // its log is the longer one
+      cluster.stopAll();
+      cluster.copy("n3", "old");
+      cluster.names().forEach(cluster::wipe);
+      cluster.startAll();
+      cluster.names().forEach(cluster::awaitMembersOnRecord);
+      cluster.makeLeader("n1");
+      cluster.stop("n3");
+      cluster.copy("old", "n3");
+
+      assertThat(cluster.startUntilItStops("n3", ClusterState.NEW, false))
+          .contains("belongs to another history");
+
+      cluster.assertGrants(1);
+      assertThat(cluster.fatalLines()).hasSize(1);
+    }
+  }
+
+  @Test
+  void memberThatRanAloneRefusesToFoundALargerCluster() {
+    try (LocalCluster cluster = LocalCluster.started(root, 1)) {
+      cluster.stop("n1");
+      cluster.giveAddress("n2");
+      cluster.giveAddress("n3");
+
+      assertThatThrownBy(() -> cluster.start("n1"))
+          .hasMessageContaining(
+              "holds a cluster of n1 alone, but --initial-cluster names n1, n2, n3");
+
+      cluster.start("n1", ClusterState.EXISTING, false);
+      cluster.assertGrants(1);
+    }
+  }
+
+  @Test
+  void founderWithAnotherListStopsAlone() {
+    try (LocalCluster cluster = new LocalCluster(root, 3, 100_000)) {
+      cluster.tell("n1", "n1", new PeerAddress("127.0.0.1", cluster.link("n1").port()));
+      CompletableFuture<Void> odd = cluster.startInBackground("n1", ClusterState.NEW, false);
+      CompletableFuture<Void> second = cluster.startInBackground("n2", ClusterState.NEW, false);
+      await("neither can know yet who is wrong")
+          .during(Duration.ofSeconds(1))
+          .until(() -> !odd.isDone() && !second.isDone());
+
+      cluster.start("n3");
+
+      resultOf(second);
+      assertThatThrownBy(() -> resultOf(odd)).hasMessageContaining("--initial-cluster");
+      cluster.assertGrants(1);
+      assertThat(cluster.fatalLines()).isEmpty();
+    }
+  }
+}

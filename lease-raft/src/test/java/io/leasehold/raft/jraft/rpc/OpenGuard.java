@@ -1,0 +1,43 @@
+package io.leasehold.raft.jraft.rpc;
+
+import io.leasehold.core.command.ClusterVersion;
+import io.leasehold.raft.PeerAddress;
+import io.leasehold.raft.proto.v1.RaftFrame;
+
+/** Admits every member, and knows nothing of any. */
+public class OpenGuard implements PeerGuard {
+  @Override
+  public Peer.View viewFor(PeerAddress peer) {
+    return new Peer.View(0, 0, false, "", 0, "");
+  }
+
+  @Override
+  public PeerAddress raftAddressOf(Peer peer) {
+    return null;
+  }
+
+  @Override
+  public String otherHistory(Peer peer) {
+    return null;
+  }
+
+  @Override
+  public String objection(Peer peer) {
+    return null;
+  }
+
+  @Override
+  public int requiredVersion() {
+    return ClusterVersion.REQUEST_IDS;
+  }
+
+  @Override
+  public RaftFrame.Builder stamp(RaftFrame.Builder frame) {
+    return frame;
+  }
+
+  @Override
+  public boolean accepts(PeerAddress sender, RaftFrame frame) {
+    return frame.getHistory() == 0;
+  }
+}
