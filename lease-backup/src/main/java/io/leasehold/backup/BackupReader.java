@@ -180,7 +180,7 @@ public final class BackupReader implements StateSource, Closeable {
     file.forEach(
         Buckets.KEY,
         (key, value) -> {
-          // etcd records a restore with a changed revision as an entry without a key.
+          // An entry without a value only records a revision.
           if (value.length > 0) {
             visitor.change(EtcdChange.event(key, value));
           }

@@ -105,6 +105,12 @@ public final class BackupWriter {
           checksum.pass(
               visitor, EtcdChange.entryKey(event, position), EtcdChange.entryValue(event));
         });
+    long revision = state.summary().revision();
+    if (revision > Math.max(last[0], 1)) {
+      // etcdutl adds --bump-revision to the revision of the last entry, not to that in the meta
+      // bucket. An entry without a value is how it records a revision itself.
+      checksum.pass(visitor, EtcdChange.revision(revision, 0), new byte[0]);
+    }
   }
 
   private void forEachLease(EntryVisitor visitor) throws IOException {

@@ -79,6 +79,18 @@ class BackupTest {
     }
   }
 
+  /** etcdutl adds {@code --bump-revision} to the revision of the last entry. */
+  @Test
+  void lastEntryOfTheKeysHasTheRevisionThatARestoreHasRaised() throws IOException {
+    RandomState state = new RandomState(1, 1_000_000_000);
+    Path file = saved(state);
+    assertThat(FileStatus.of(file).revision()).isEqualTo(state.summary().revision());
+    try (BackupReader backup = BackupReader.open(file, true)) {
+      assertThat(backup.isOfEtcd()).isFalse();
+      assertThat(changes(backup)).isEqualTo(state.changes());
+    }
+  }
+
   @Test
   void originIsKnownByContentAndBump() throws IOException {
     Path file = saved(new RandomState(1));

@@ -49,6 +49,11 @@ final class RandomState implements StateSource {
   private final Summary summary;
 
   RandomState(long seed) {
+    this(seed, 0);
+  }
+
+  /** {@code bump} is the distance from the last change to the revision of the state. */
+  RandomState(long seed, long bump) {
     Random random = new Random(seed);
     for (long id :
         random.longs(20).filter(id -> id != 0).boxed().sorted(Long::compareUnsigned).toList()) {
@@ -72,7 +77,8 @@ final class RandomState implements StateSource {
     }
     revision++;
     changes.add(new KeyEvent.Deleted(ByteArray.utf8("gone"), revision));
-    summary = new Summary(random.nextLong(), revision, random.nextLong(), ClusterVersion.NEWEST);
+    summary =
+        new Summary(random.nextLong(), revision + bump, random.nextLong(), ClusterVersion.NEWEST);
   }
 
   List<LeaseRecord> leases() {
