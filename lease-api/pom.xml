@@ -12,9 +12,8 @@
   <name>Leasehold API</name>
   <description>The client contract: the etcd v3 interface and our own extensions</description>
   <properties>
-    <!-- This module contains only generated code. -->
+    <!-- Most of this module is generated code. -->
     <lint.args>-Xlint:none</lint.args>
-    <spotless.check.skip>true</spotless.check.skip>
   </properties>
   <dependencies>
     <dependency>

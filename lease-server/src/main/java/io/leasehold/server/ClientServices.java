@@ -8,6 +8,7 @@ import io.leasehold.raft.Replica;
 import io.leasehold.server.admin.MemberGauges;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.backup.BackupSender;
+import io.leasehold.server.call.HistoryInterceptor;
 import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.call.RequireLeader;
 import io.leasehold.server.call.ResponseHeaders;
@@ -165,6 +166,7 @@ final class ClientServices {
             headers,
             openStreams,
             new RequireLeader(replica),
+            new HistoryInterceptor(engine.clusterId(), replica),
             lastRenewals,
             environment.clock(),
             metrics);
@@ -302,7 +304,11 @@ final class ClientServices {
 
   /** Returns the interceptors of all calls; the last runs first. */
   List<ServerInterceptor> interceptors() {
-    return List.of(keepAlives.requireLeader(), new HolderInterceptor(), auth.interceptor());
+    return List.of(
+        keepAlives.requireLeader(),
+        new HolderInterceptor(),
+        auth.interceptor(),
+        keepAlives.history());
   }
 
   /** Prepares a new HTTP/2 connection before it reads anything. */

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Translates the headers of a JSON gateway request to gRPC metadata. */
+/** Translates between the HTTP headers of the JSON gateway and gRPC metadata. */
 final class CallMetadata {
   /** The header in which gRPC clients send their login token. */
   private static final Metadata.Key<String> TOKEN =
@@ -37,6 +37,16 @@ final class CallMetadata {
       metadata.put(TOKEN, token);
     }
     return metadata;
+  }
+
+  /** Adds a service's metadata to the headers of a response. */
+  static void addTo(HttpHeaders headers, Metadata metadata) {
+    for (String name : metadata.keys()) {
+      if (TEXT_HEADER.matcher(name).matches()) {
+        headers.set(
+            PREFIX + name, metadata.get(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER)));
+      }
+    }
   }
 
   private static void put(Metadata metadata, String name, String value) {

@@ -2,6 +2,7 @@ package io.leasehold.server.gateway;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
@@ -60,7 +61,7 @@ final class JsonAnswers {
   private final Listener listener;
   private final ByteBufAllocator allocator;
 
-  /** Messages, messages as JSON, and the status that ends the call. */
+  /** Metadata, messages, messages as JSON, and the status that ends the call. */
   private final ConcurrentLinkedQueue<Object> waiting = new ConcurrentLinkedQueue<>();
 
   private final AtomicLong waitingBytes = new AtomicLong();
@@ -88,6 +89,13 @@ final class JsonAnswers {
 
   void send(Message message) {
     plan(message.getSerializedSize() < LARGE_BYTES ? message : json(message));
+  }
+
+  /** Adds metadata to the HTTP response head, unless that has left with the first message. */
+  void describe(Metadata metadata) {
+    if (!metadata.keys().isEmpty()) {
+      plan(metadata);
+    }
   }
 
   void end(Status status) {
@@ -147,6 +155,8 @@ final class JsonAnswers {
   private void write(Object item) {
     if (isEnded) {
       ReferenceCountUtil.release(item);
+    } else if (item instanceof Metadata metadata) {
+      CallMetadata.addTo(exchange.headers(), metadata);
     } else if (item instanceof Status status) {
       finish(status);
     } else {

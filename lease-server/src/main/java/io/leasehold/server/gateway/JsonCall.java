@@ -254,7 +254,7 @@ final class JsonCall<Q, A> extends ServerCall<Q, A>
 
   @Override
   public void sendHeaders(Metadata headers) {
-    // The HTTP response head carries the status, which is known only with the first message.
+    answers.describe(headers);
   }
 
   @Override
@@ -269,6 +269,7 @@ final class JsonCall<Q, A> extends ServerCall<Q, A>
 
   @Override
   public void close(Status status, Metadata trailers) {
+    answers.describe(trailers);
     answers.end(status);
   }
 

@@ -3,6 +3,7 @@ package io.leasehold.server.lease;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.server.auth.Authenticator;
 import io.leasehold.server.auth.RenewalAuthorizer;
+import io.leasehold.server.call.HistoryInterceptor;
 import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.call.RequireLeader;
 import io.leasehold.server.call.ResponseHeaders;
@@ -18,6 +19,7 @@ public record KeepAliveContext(
     ResponseHeaders headers,
     OpenStreams openStreams,
     RequireLeader requireLeader,
+    HistoryInterceptor history,
     LastRenewals lastRenewals,
     NanoClock clock,
     ServerMetrics metrics) {}

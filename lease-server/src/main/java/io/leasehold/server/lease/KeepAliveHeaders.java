@@ -3,6 +3,8 @@ package io.leasehold.server.lease;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
+import io.leasehold.api.history.HistoryHeaders;
+import io.leasehold.server.call.HistoryInterceptor;
 import io.leasehold.server.call.RequireLeader;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,7 @@ final class KeepAliveHeaders {
   private static final AsciiString IDENTITY = AsciiString.of("identity");
   private static final AsciiString TIMEOUT = AsciiString.of("grpc-timeout");
   private static final AsciiString HAS_LEADER = AsciiString.of("hasleader");
+  private static final AsciiString HISTORY = AsciiString.of(HistoryHeaders.HISTORY.name());
   private static final AsciiString TOKEN = AsciiString.of("token");
   private static final AsciiString AUTHORIZATION = AsciiString.of("authorization");
   private static final AsciiString TRUE = AsciiString.of("true");
@@ -42,6 +45,12 @@ final class KeepAliveHeaders {
     CharSequence token = request.get(TOKEN);
     CharSequence found = token == null ? request.get(AUTHORIZATION) : token;
     return found == null ? null : found.toString();
+  }
+
+  /** Returns whether a request leaves {@link HistoryInterceptor} nothing to refuse or report. */
+  static boolean knowsHistory(Http2Headers request, HistoryInterceptor history) {
+    CharSequence expected = request.get(HISTORY);
+    return expected == null || history.header().contentEquals(expected);
   }
 
   /** As {@link RequireLeader#isRequired}. */

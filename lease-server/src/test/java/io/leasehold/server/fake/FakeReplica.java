@@ -20,6 +20,7 @@ import io.leasehold.core.lessor.LessorObserver;
 import io.leasehold.core.log.CommandLog;
 import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.state.AlarmRecord;
+import io.leasehold.core.state.History;
 import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.MemoryStore;
@@ -57,6 +58,7 @@ public final class FakeReplica implements Replica {
   private final List<Consumer<Leadership>> listeners = new CopyOnWriteArrayList<>();
   private final Map<Long, CommandLog.Callback> outcomes = new HashMap<>();
   private final TreeMap<Long, Runnable> appliedWaiters = new TreeMap<>();
+  private volatile History history = History.NONE;
   private volatile Leadership leadership = new Leadership(0, null, false);
   private volatile @Nullable Lessor lessor;
   private @Nullable Lessor demoted;
@@ -146,6 +148,15 @@ public final class FakeReplica implements Replica {
   /** Members that respond to this one while it leads; initially all. */
   public void answering(String... names) {
     answering = List.of(names);
+  }
+
+  public void bind(History bound) {
+    history = bound;
+  }
+
+  @Override
+  public History history() {
+    return history;
   }
 
   /** Keeps compacted history on this member's disk until told otherwise. */

@@ -47,6 +47,24 @@ final class GatewayTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "/v3/lease/leases, any, 200",
+    "/v3/lease/keepalive, 4d-0, 200",
+    "/v3/lease/revoke, any, 404",
+    "/v3/lease/leases, 4e-0, 503",
+    "/v3/lease/keepalive, none, 503"
+  })
+  void theHistoryIsCheckedAndNamedOnRequest(String path, String expected, int status)
+      throws Exception {
+    try (RawHttp http = open("n1")) {
+      http.send(
+          RawHttp.post(path, "{\"ID\":9999}", "Grpc-Metadata-Leasehold-History: " + expected));
+      assertThat(http.head())
+          .contains(" " + status + " ", "grpc-metadata-leasehold-history: 4d-0\r\n");
+    }
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"n1", "n2"})
   void keysAreWrittenReadAndDeleted(String member) throws Exception {
     String key = "\"key\":\"" + base64("keys/" + member) + "\"";

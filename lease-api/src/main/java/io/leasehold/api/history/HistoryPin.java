@@ -1,0 +1,106 @@
+package io.leasehold.api.history;
+
+import io.leasehold.api.history.HistorySurvey.Group;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Binds a client to one history, and decides when it moves to another. Any thread.
+ *
+ * <p>A client moves to a successor of its history when its own shows no leader, and to any other
+ * history only when all its endpoints report that one.
+ */
+public final class HistoryPin {
+  /** Outlasts an election, during which a healthy cluster shows no leader either. */
+  static final long LEADERLESS_NANOS = Duration.ofSeconds(2).toNanos();
+
+  /** Lists the results of a survey. */
+  public enum Verdict {
+    /** The client's history shows a leader. */
+    CONFIRMED,
+    /** The client has moved to another history. */
+    MOVED,
+    /** A successor shows a leader; the client's history may still elect one. Survey again soon. */
+    PENDING,
+    /** There is no history that the client may use now. */
+    UNDECIDED
+  }
+
+  private Optional<ClusterHistory> own = Optional.empty();
+  private long moves;
+
+  /** Since when all surveys have been {@link Verdict#PENDING}. */
+  private OptionalLong pendingSinceNanos = OptionalLong.empty();
+
+  /** Returns the client's history; empty before the first response. */
+  public synchronized Optional<ClusterHistory> own() {
+    return own;
+  }
+
+  /** Returns how often the client has moved to another history. */
+  public synchronized long moves() {
+    return moves;
+  }
+
+  /** Returns the value of {@link HistoryHeaders#HISTORY} for a request. */
+  public synchronized String expected() {
+    return own.map(ClusterHistory::header).orElse(HistoryHeaders.ANY);
+  }
+
+  /** Returns whether a history differs from the client's. */
+  synchronized boolean isForeign(ClusterHistory seen) {
+    return own.isPresent() && !own.get().matches(seen);
+  }
+
+  /** Returns whether a response is of the client's history, and learns the IDs not known so far. */
+  synchronized boolean accept(ClusterHistory seen) {
+    if (isForeign(seen)) {
+      return false;
+    }
+    own = Optional.of(own.orElse(seen).completedBy(seen));
+    return true;
+  }
+
+  /**
+   * Chooses the first history, or moves to another, if a survey allows it.
+   *
+   * @param nowNanos from a monotonic clock
+   */
+  public synchronized Verdict decide(HistorySurvey survey, long nowNanos) {
+    long sinceNanos = pendingSinceNanos.orElse(nowNanos);
+    pendingSinceNanos = OptionalLong.empty();
+    List<Group> led = survey.withLeader();
+    if (own.isEmpty() && led.size() != 1) {
+      return Verdict.UNDECIDED;
+    }
+    for (Group group : led) {
+      if (accept(group.history())) {
+        return Verdict.CONFIRMED;
+      }
+    }
+    ClusterHistory left = own.orElseThrow();
+    for (Group group : led) {
+      if (survey.isUnanimous(group, left)) {
+        return moveTo(group);
+      }
+    }
+    List<Group> successors =
+        led.stream().filter(group -> group.predecessors().contains(left.id())).toList();
+    if (successors.size() != 1) {
+      return Verdict.UNDECIDED;
+    }
+    if (nowNanos - sinceNanos >= LEADERLESS_NANOS) {
+      return moveTo(successors.get(0));
+    }
+    pendingSinceNanos = OptionalLong.of(sinceNanos);
+    return Verdict.PENDING;
+  }
+
+  private Verdict moveTo(Group group) {
+    own = Optional.of(group.history());
+    moves++;
+    return Verdict.MOVED;
+  }
+}
