@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -150,7 +149,7 @@ public final class DistributedLock implements Lock {
     if (session.isLost()) {
       throw lost(null);
     }
-    boolean isReleased = isToWait ? awaitRelease(timeout) : released.isDone();
+    boolean isReleased = isToWait ? timeout.isMetBy(released) : released.isDone();
     if (!isReleased) {
       return false;
     }
@@ -177,15 +176,6 @@ public final class DistributedLock implements Lock {
               table.keepUntil(released, this);
             });
     return isToWait ? waiter.within(timeout) : waiter.now(timeout);
-  }
-
-  private boolean awaitRelease(WaitTimeout timeout) throws InterruptedException {
-    try {
-      Void unused = timeout.await(released);
-      return true;
-    } catch (TimeoutException e) {
-      return false;
-    }
   }
 
   private LeaseLostException lost(@Nullable HeldKey key) {

@@ -1,9 +1,6 @@
 package io.leasehold.client;
 
 import io.leasehold.client.Operation.Put;
-import io.leasehold.client.Operation.Read;
-import io.leasehold.client.WatchEvent.Changed;
-import io.leasehold.client.WatchEvent.Compacted;
 import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.internal.OpenSessions;
 import java.time.Duration;
@@ -20,20 +17,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Tracks the key of a lock, permit or leader until it is released or lost.
  *
- * <p>It is lost when its lease is, by the clock of this process, or when a watch reports that the
- * key was deleted, whichever is first. Any thread; queries are lock-free.
+ * <p>It is lost when its lease is, by the clock of this process, or when its {@link HeldKeyMonitor}
+ * finds it gone, whichever is first. Any thread; queries are lock-free.
  */
 final class HeldKey {
   private static final Logger LOG = LoggerFactory.getLogger(HeldKey.class);
 
-  /** A key that is held only briefly needs no watch. */
-  private static final long WATCH_AFTER_NANOS = Duration.ofMillis(50).toNanos();
-
-  private static final long RETRY_NANOS = Duration.ofMillis(500).toNanos();
-
   private final Session session;
   private final ClientContext core;
   private final QueueEntry entry;
+  private final HeldKeyMonitor monitor;
   private final LeaseListener leaseListener = this::heardOfLease;
 
   /** One for each piece of work that runs under this key now. */
@@ -45,12 +38,6 @@ final class HeldKey {
   private final CompletableFuture<LossReason> ended = new CompletableFuture<>();
   private final AtomicBoolean isReleased = new AtomicBoolean();
   private final CompletableFuture<Void> released = new CompletableFuture<>();
-
-  /** Starts the watch. Guarded by this. */
-  private @Nullable Future<?> timer;
-
-  /** Guarded by this. */
-  private @Nullable Watcher watcher;
 
   /** The instant at which the hold ends, regardless of its lease; null for none. */
   private volatile @Nullable Long limitNanos;
@@ -65,6 +52,7 @@ final class HeldKey {
     this.session = session;
     this.core = session.core();
     this.entry = entry;
+    this.monitor = new HeldKeyMonitor(core, entry, this::end);
   }
 
   /** Starts tracking the key of a queue entry that has been admitted. */
@@ -72,27 +60,9 @@ final class HeldKey {
     HeldKey held = new HeldKey(session, entry);
     session.addDirect(held.leaseListener);
     entry.lease().lossReason().ifPresent(held::end);
-    held.watchSoon();
+    held.monitor.start();
+    var unused = held.released.thenRun(() -> session.queueKeys().unclaim(entry));
     return held;
-  }
-
-  private synchronized void watchSoon() {
-    if (!ended.isDone()) {
-      timer = core.owner().executeAt(core.clock().nanoTime() + WATCH_AFTER_NANOS, this::watch);
-    }
-  }
-
-  /** Runs on the owner thread. */
-  private synchronized void watch() {
-    if (!ended.isDone()) {
-      watcher =
-          core.watches()
-              .watch(
-                  KeyRange.of(entry.key()),
-                  entry.createRevision() + 1,
-                  this::heardOfKey,
-                  Runnable::run);
-    }
   }
 
   /** Runs on the owner thread, or on the thread that closes the session. */
@@ -107,48 +77,6 @@ final class HeldKey {
     }
   }
 
-  /** Runs on the owner thread. */
-  private void heardOfKey(WatchEvent event) {
-    if (event instanceof Changed changed) {
-      // A new value, as when a leader proclaims one, changes nothing.
-      if (changed.changes().stream().anyMatch(KeyChange::isDeletion)) {
-        endAsDeleted();
-      }
-    } else if (event instanceof Compacted) {
-      checkKey();
-    }
-  }
-
-  private void endAsDeleted() {
-    end(entry.lease().lossReason().orElse(LossReason.REVOKED));
-  }
-
-  /**
-   * Checks with the cluster that the key exists, because the watch may have missed its deletion.
-   */
-  private void checkKey() {
-    if (ended.isDone()) {
-      return;
-    }
-    var unused =
-        core.keys()
-            .committed(
-                Txn.when(Condition.createdAt(entry.key(), entry.createRevision()))
-                    .then(Read.of(KeyRange.of(entry.key())))
-                    .repeatable())
-            .whenComplete(
-                (result, failure) -> {
-                  if (failure != null) {
-                    LOG.debug("{} cannot be read yet", entry.key(), failure);
-                    var unusedRetry =
-                        core.owner()
-                            .executeAt(core.clock().nanoTime() + RETRY_NANOS, this::checkKey);
-                  } else if (!result.succeeded()) {
-                    endAsDeleted();
-                  }
-                });
-  }
-
   private void end(LossReason reason) {
     // A key that was deleted protects no work any more.
     Duration toStop = reason == LossReason.REVOKED ? Duration.ZERO : entry.lease().remaining();
@@ -158,15 +86,17 @@ final class HeldKey {
     }
     session.remove(leaseListener);
     alarms.forEach(Runnable::run);
+    monitor.close();
+    if (reason == LossReason.HISTORY_CHANGED) {
+      LOG.warn("{} is lost: it is not held in the cluster's new history", entry.key());
+    }
+    if (reason != LossReason.CLOSED) {
+      // The holder may never release what it has lost.
+      var unused = whenStopped().thenRun(() -> session.queueKeys().unclaim(entry));
+    }
     synchronized (this) {
-      if (timer != null) {
-        boolean unused = timer.cancel(false);
-      }
       if (limitTimer != null) {
         boolean unused = limitTimer.cancel(false);
-      }
-      if (watcher != null) {
-        watcher.close();
       }
     }
   }
@@ -189,6 +119,7 @@ final class HeldKey {
 
   /** Returns the state of the key's lease, or lost once the key is released. */
   LeaseState state() {
+    monitor.loseIfOverdue();
     return ended.isDone() || isOverLimit() ? LeaseState.LOST : entry.lease().state();
   }
 
@@ -208,13 +139,15 @@ final class HeldKey {
     if (ended.isDone()) {
       return Duration.ZERO;
     }
-    Duration ofLease = entry.lease().remaining();
+    long leftNanos =
+        Math.min(
+            WaitTimeout.nanos(entry.lease().remaining()),
+            monitor.leftNanos().orElse(Long.MAX_VALUE));
     Long limit = limitNanos;
-    if (limit == null) {
-      return ofLease;
-    }
-    Duration ofLimit = Duration.ofNanos(Math.max(0, limit - core.clock().nanoTime()));
-    return ofLimit.compareTo(ofLease) < 0 ? ofLimit : ofLease;
+    return Duration.ofNanos(
+        limit == null
+            ? leftNanos
+            : Math.min(leftNanos, Math.max(0, limit - core.clock().nanoTime())));
   }
 
   private boolean isOverLimit() {
@@ -279,6 +212,10 @@ final class HeldKey {
     if (isOverLimit()) {
       return new LeaseLostException(
           "the time is over for which the lock may be held: " + entry.key(), reason);
+    }
+    if (reason == LossReason.HISTORY_CHANGED) {
+      return new LeaseLostException(
+          "the lock is not held in the cluster's new history: " + entry.key(), reason);
     }
     return new LeaseLostException(
         entry.lease().state() == LeaseState.LOST

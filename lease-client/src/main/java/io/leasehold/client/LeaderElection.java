@@ -160,8 +160,9 @@ public final class LeaderElection implements AutoCloseable {
     refusals.succeeded();
     CompletableFuture<LossReason> lost = under.whenLost(lease);
     try {
-      boolean unused = entry.awaitTurn(lost, WaitTimeout.endless(core.clock()));
-      if (lease.state() != LeaseState.LOST) {
+      // An entry of a former history is removed, and the candidate stands again.
+      if (entry.awaitTurn(lost, WaitTimeout.endless(core.clock()))
+          && lease.state() != LeaseState.LOST) {
         lead(under, entry, lost);
       }
     } finally {

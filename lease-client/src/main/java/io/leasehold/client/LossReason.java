@@ -19,5 +19,8 @@ public enum LossReason {
   UNREACHABLE,
 
   /** It is no longer renewed, because its holder or the client was closed. */
-  CLOSED
+  CLOSED,
+
+  /** The cluster was restored or set up again, and its new history lacks the lease or the hold. */
+  HISTORY_CHANGED
 }

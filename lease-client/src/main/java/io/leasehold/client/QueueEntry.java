@@ -9,6 +9,7 @@ import io.leasehold.client.WatchEvent.Changed;
 import io.leasehold.client.WatchEvent.Compacted;
 import io.leasehold.client.WatchEvent.Ended;
 import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.grpc.CallFutures;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -19,7 +20,7 @@ import java.util.concurrent.TimeoutException;
  * Represents one key in a {@link WaitQueue}, ordered by create revision as in etcd's recipes. The
  * key is attached to a lease and contains its ID, so enqueueing again finds the same entry.
  *
- * <p>One thread at a time.
+ * <p>One thread at a time; any thread may verify an admitted entry.
  */
 final class QueueEntry {
   /**
@@ -35,11 +36,18 @@ final class QueueEntry {
   private final boolean isFirst;
   private final boolean isUnclear;
 
+  /** Stands for a history that the client has left. */
+  private static final long FORMER_HISTORY = -1;
+
+  /** The history in which this entry was created or last verified. */
+  private volatile long history;
+
   private QueueEntry(
       ClientContext core,
       WaitQueue queue,
       KeptLease lease,
       Bytes key,
+      long history,
       long createRevision,
       boolean isFirst,
       boolean isUnclear) {
@@ -47,6 +55,7 @@ final class QueueEntry {
     this.queue = queue;
     this.lease = lease;
     this.key = key;
+    this.history = history;
     this.createRevision = createRevision;
     this.isFirst = isFirst;
     this.isUnclear = isUnclear;
@@ -55,10 +64,12 @@ final class QueueEntry {
   /** Adds an entry to the end of a queue. Fails if the lease is gone. */
   static QueueEntry take(
       ClientContext core, WaitQueue queue, Bytes key, KeptLease lease, Bytes value) {
+    long history = core.histories().moves();
     try {
-      return of(core, queue, key, lease, core.keys().commit(taking(queue, key, lease, value)));
+      return of(
+          core, queue, key, lease, history, core.keys().commit(taking(queue, key, lease, value)));
     } catch (LeaseNotFoundException e) {
-      throw noLease(lease);
+      throw noLease(lease, LossReason.REVOKED);
     }
   }
 
@@ -74,9 +85,18 @@ final class QueueEntry {
         .repeatable();
   }
 
-  /** Returns the entry that a request created or found. */
+  /**
+   * Returns the entry that a request created or found.
+   *
+   * @param history the client's history before the request was sent
+   */
   static QueueEntry of(
-      ClientContext core, WaitQueue queue, Bytes key, KeptLease lease, TxnResult result) {
+      ClientContext core,
+      WaitQueue queue,
+      Bytes key,
+      KeptLease lease,
+      long history,
+      TxnResult result) {
     long created =
         result.succeeded() ? result.revision() : result.found(0).entries().get(0).createRevision();
     List<KeyEntry> oldest = result.found(1).entries();
@@ -89,14 +109,23 @@ final class QueueEntry {
     boolean isComplete =
         oldest.size() < queue.permits()
             || oldest.stream().allMatch(one -> queue.isRival(one.key()));
+    // A restore brings back keys that were released. Their places and tokens must not be reused.
+    boolean mayBeRestored = !result.succeeded() && history != 0;
     return new QueueEntry(
-        core, queue, lease, key, created, mayBeFirst && isComplete, mayBeFirst && !isComplete);
+        core,
+        queue,
+        lease,
+        key,
+        mayBeRestored ? FORMER_HISTORY : history,
+        created,
+        mayBeFirst && isComplete,
+        mayBeFirst && !isComplete);
   }
 
   /** Returns what to throw when the cluster has no such lease. */
-  static LeaseLostException noLease(KeptLease lease) {
+  static LeaseLostException noLease(KeptLease lease, LossReason likely) {
     return new LeaseLostException(
-        "the lease is gone: no place in line", lease.lossReason().orElse(LossReason.REVOKED));
+        "the lease is gone: no place in line", lease.lossReason().orElse(likely));
   }
 
   /** Removes an entry that may or may not have been created. */
@@ -118,19 +147,30 @@ final class QueueEntry {
     return createRevision;
   }
 
-  /** Returns whether this entry was known to be first when it was created. */
+  /** Returns the history in which this entry was created or last verified. */
+  long history() {
+    return history;
+  }
+
+  /**
+   * Returns whether the client has moved to another history since this entry was created or
+   * verified.
+   */
+  boolean isOfFormerHistory() {
+    return history != core.histories().moves();
+  }
+
+  /**
+   * Returns whether this entry was known to be first when it was created, in the current history.
+   */
   boolean isFirst() {
-    return isFirst;
+    return isFirst && !isOfFormerHistory();
   }
 
   /** Queries whether this entry is first, if that was unclear when it was created. */
   boolean isFirstAfterAll(WaitTimeout timeout) throws InterruptedException {
     try {
-      if (!isUnclear || readOlder(timeout).keys().size() >= queue.permits()) {
-        return false;
-      }
-      requireStillThere(timeout);
-      return true;
+      return isUnclear && admits(timeout.await(readOlder())) && isStillThere(timeout);
     } catch (TimeoutException e) {
       return false;
     }
@@ -138,22 +178,21 @@ final class QueueEntry {
 
   /**
    * Waits until this entry is first; false if the cluster has not confirmed that within the
-   * timeout.
+   * timeout, or the entry is of a former history.
    *
    * @param lost completes when the lease is lost, and ends the wait
    */
   boolean awaitTurn(CompletableFuture<LossReason> lost, WaitTimeout timeout)
       throws InterruptedException {
-    if (isFirst) {
+    if (isFirst()) {
       return true;
     }
-    while (true) {
+    while (!isOfFormerHistory()) {
       Older older;
       try {
-        older = readOlder(timeout);
-        if (older.keys().size() < queue.permits()) {
-          requireStillThere(timeout);
-          return true;
+        older = timeout.await(readOlder());
+        if (admits(older)) {
+          return isStillThere(timeout);
         }
       } catch (TimeoutException e) {
         return false;
@@ -170,6 +209,7 @@ final class QueueEntry {
         return false;
       }
     }
+    return false;
   }
 
   /** Holds the competing entries ahead of an entry, as of a revision. */
@@ -179,44 +219,80 @@ final class QueueEntry {
    * Reads the competing entries ahead of this one; only the last of them if the queue has one
    * permit.
    */
-  private Older readOlder(WaitTimeout timeout) throws InterruptedException, TimeoutException {
+  private CompletableFuture<Older> readOlder() {
+    return readOlder(queue.permits() == 1 ? 1 : 0);
+  }
+
+  private CompletableFuture<Older> readOlder(long limit) {
     Read all = Read.of(queue.range()).createdBefore(createRevision).order(Order.NEWEST_FIRST);
-    // The last key may belong to a nested name. If so, read on until a competing entry or the end.
-    long limit = queue.permits() == 1 ? 1 : 0;
-    while (true) {
-      Found found = timeout.await(core.keys().found(all.limit(limit)));
-      List<Bytes> keys =
-          found.entries().stream().map(KeyEntry::key).filter(queue::isRival).toList();
-      if (limit == 0 || found.entries().size() < limit) {
-        return new Older(keys, found.revision());
-      }
-      if (!keys.isEmpty()) {
-        return new Older(keys.subList(0, 1), found.revision());
-      }
-      limit *= READ_GROWTH;
+    return core.keys().found(all.limit(limit)).thenCompose(found -> olderAmong(found, limit));
+  }
+
+  private CompletableFuture<Older> olderAmong(Found found, long limit) {
+    List<Bytes> keys = found.entries().stream().map(KeyEntry::key).filter(queue::isRival).toList();
+    if (limit == 0 || found.entries().size() < limit) {
+      return CompletableFuture.completedFuture(new Older(keys, found.revision()));
     }
+    // The last keys may belong to nested names. If so, read on until a competing entry or the end.
+    return keys.isEmpty()
+        ? readOlder(limit * READ_GROWTH)
+        : CompletableFuture.completedFuture(new Older(keys.subList(0, 1), found.revision()));
   }
 
-  /** Checks that this entry exists, with one linearizable read. */
-  boolean isStillThere() {
-    return isOwn(core.keys().read(Read.of(KeyRange.of(key))).entries());
+  private boolean admits(Older older) {
+    return older.keys().size() < queue.permits();
   }
 
-  private boolean isOwn(List<KeyEntry> found) {
-    return !found.isEmpty() && found.get(0).createRevision() == createRevision;
+  private CompletableFuture<Boolean> exists() {
+    return core.keys()
+        .found(Read.of(KeyRange.of(key)))
+        .thenApply(
+            found ->
+                found.entries().stream().anyMatch(one -> one.createRevision() == createRevision));
+  }
+
+  /**
+   * Asks the cluster whether this entry exists and is first, with two concurrent linearizable
+   * reads. If so, the entry belongs to the current history. The result is a direct future.
+   */
+  CompletableFuture<Boolean> verify() {
+    long asked = core.histories().moves();
+    return exists()
+        .thenCombine(readOlder(), (exists, older) -> exists && admits(older))
+        .thenCompose(
+            isHeld -> {
+              if (asked != core.histories().moves()) {
+                return verify();
+              }
+              if (isHeld) {
+                history = asked;
+              }
+              return CompletableFuture.completedFuture(isHeld);
+            });
   }
 
   /** Asks the cluster whether this entry is held, unless it is lost by this process's own clock. */
   boolean confirm() {
-    return lease.state() != LeaseState.LOST && isStillThere() && lease.state() != LeaseState.LOST;
+    return lease.state() != LeaseState.LOST
+        && CallFutures.await(verify())
+        && lease.state() != LeaseState.LOST;
   }
 
-  private void requireStillThere(WaitTimeout timeout)
-      throws InterruptedException, TimeoutException {
-    if (!isOwn(timeout.await(core.keys().found(Read.of(KeyRange.of(key)))).entries())) {
+  /**
+   * Checks that this entry exists; false if it is of a former history.
+   *
+   * @throws LeaseLostException if it was deleted
+   */
+  private boolean isStillThere(WaitTimeout timeout) throws InterruptedException, TimeoutException {
+    boolean exists = timeout.await(exists());
+    if (isOfFormerHistory()) {
+      return false;
+    }
+    if (!exists) {
       throw new LeaseLostException(
           "the place in line is gone: " + key, lease.lossReason().orElse(LossReason.REVOKED));
     }
+    return true;
   }
 
   /** Waits until fewer entries are ahead than there are permits; false on timeout. */
@@ -230,6 +306,7 @@ final class QueueEntry {
         core.watches()
             .watch(
                 watched,
+                history,
                 before.revision() + 1,
                 event -> {
                   if (isEnd(event, left)) {
@@ -274,6 +351,11 @@ final class QueueEntry {
    * Removes the entry; completes when the removal is confirmed or has definitely failed for now.
    */
   CompletableFuture<TxnResult> leave() {
+    return delete(core, key, createRevision);
+  }
+
+  /** Deletes a key, unless it was created at another revision. */
+  static CompletableFuture<TxnResult> delete(ClientContext core, Bytes key, long createRevision) {
     return core.keys()
         .committed(
             Txn.when(Condition.createdAt(key, createRevision))

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Joins a wait queue under a session's lease and waits for its turn. Removes the entry if the wait
  * fails.
+ *
+ * <p>When the client moves to another history, the waiter joins the queue again, so that its
+ * fencing token exceeds all tokens of the former history.
  */
 final class QueueWaiter {
   private final Session session;
@@ -18,6 +21,9 @@ final class QueueWaiter {
   private final Bytes key;
   private final Consumer<QueueEntryCleanup> withdrawn;
   private final Bytes value;
+
+  /** Whether an entry of a former history was given up. */
+  private boolean isRejoining;
 
   /**
    * Prepares to join the queue.
@@ -87,34 +93,58 @@ final class QueueWaiter {
 
   private @Nullable QueueEntry seek(WaitTimeout timeout, boolean isToWait)
       throws InterruptedException {
-    QueueEntry entry = take(timeout);
-    if (entry == null) {
-      return null;
-    }
-    boolean isMine = false;
-    CompletableFuture<LossReason> lost = session.whenLost(lease);
+    boolean isAdmitted = false;
+    session.queueKeys().claim(queue, key);
     try {
-      isMine =
-          entry.isFirst()
-              || (isToWait ? entry.awaitTurn(lost, timeout) : entry.isFirstAfterAll(timeout));
+      QueueEntry entry = awaitAdmission(timeout, isToWait);
+      if (entry != null && lease.state() == LeaseState.LOST) {
+        throw entry.lost();
+      }
+      isAdmitted = entry != null;
+      return entry;
     } finally {
-      boolean unused = lost.cancel(false);
-      if (!isMine) {
-        QueueEntryCleanup leaving = QueueEntryCleanup.start(session, lease, entry::leave);
-        withdrawn.accept(isToWait ? leaving.awaitBriefly() : leaving.awaitFirst());
+      if (!isAdmitted) {
+        session.queueKeys().unclaim(key);
       }
     }
-    if (!isMine) {
-      return null;
+  }
+
+  private @Nullable QueueEntry awaitAdmission(WaitTimeout timeout, boolean isToWait)
+      throws InterruptedException {
+    for (QueueEntry entry = take(timeout); entry != null; entry = take(timeout)) {
+      session.queueKeys().claim(entry);
+      boolean isMine = false;
+      CompletableFuture<Void> left = CompletableFuture.completedFuture(null);
+      CompletableFuture<LossReason> lost = session.whenLost(lease);
+      try {
+        isMine =
+            entry.isFirst()
+                || (isToWait ? entry.awaitTurn(lost, timeout) : entry.isFirstAfterAll(timeout));
+      } finally {
+        boolean unused = lost.cancel(false);
+        if (!isMine) {
+          QueueEntryCleanup leaving = QueueEntryCleanup.start(session, lease, entry::leave);
+          withdrawn.accept(isToWait ? leaving.awaitBriefly() : leaving.awaitFirst());
+          left = leaving.done();
+        }
+      }
+      if (isMine) {
+        return entry;
+      }
+      isRejoining = entry.isOfFormerHistory() && (isToWait ? timeout.isMetBy(left) : left.isDone());
+      if (!isRejoining) {
+        return null;
+      }
+      if (lease.state() == LeaseState.LOST) {
+        throw entry.lost();
+      }
     }
-    if (lease.state() == LeaseState.LOST) {
-      throw entry.lost();
-    }
-    return entry;
+    return null;
   }
 
   /** Creates the entry; null if the outcome is still unknown at the timeout. */
   private @Nullable QueueEntry take(WaitTimeout timeout) throws InterruptedException {
+    long history = core.histories().moves();
     CompletableFuture<TxnResult> taking = ask();
     boolean isDecided = false;
     boolean mayBeTaken = false;
@@ -123,10 +153,12 @@ final class QueueWaiter {
         try {
           TxnResult result = timeout.await(taking);
           isDecided = true;
-          return QueueEntry.of(core, queue, key, lease, result);
+          return QueueEntry.of(core, queue, key, lease, history, result);
         } catch (LeaseNotFoundException e) {
           isDecided = true;
-          throw QueueEntry.noLease(lease);
+          boolean hasMoved = isRejoining || history != core.histories().moves();
+          throw QueueEntry.noLease(
+              lease, hasMoved ? LossReason.HISTORY_CHANGED : LossReason.REVOKED);
         } catch (RefusedException e) {
           // An earlier attempt may still have taken effect.
           isDecided = !mayBeTaken;
@@ -137,7 +169,7 @@ final class QueueWaiter {
             throw e;
           }
           if (lease.state() == LeaseState.LOST) {
-            throw QueueEntry.noLease(lease);
+            throw QueueEntry.noLease(lease, LossReason.REVOKED);
           }
           // A retry is safe: the same key means the same entry.
           taking = ask();

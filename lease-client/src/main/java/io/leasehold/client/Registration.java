@@ -38,6 +38,9 @@ public final class Registration implements AutoCloseable {
   /** The revision of the latest known write of the key. Guarded by this. */
   private long knownRevision;
 
+  /** The history of {@link #knownRevision}. Guarded by this. */
+  private long knownHistory;
+
   /** Whether a write is in flight; the next one waits for it. Guarded by this. */
   private boolean isWriting;
 
@@ -47,16 +50,23 @@ public final class Registration implements AutoCloseable {
   private volatile boolean isClosed;
 
   private Registration(
-      ClientContext core, Bytes key, Bytes value, Session session, long leaseId, long revision) {
+      ClientContext core,
+      Bytes key,
+      Bytes value,
+      Session session,
+      long leaseId,
+      long history,
+      long revision) {
     this.core = core;
     this.key = key;
     this.value = value;
     this.session = session;
     this.refusals = new RefusalLog("to write " + key);
     this.registeredLease = leaseId;
+    this.knownHistory = history;
     this.knownRevision = revision;
     if (revision != 0) {
-      follow(revision);
+      follow(history, revision);
     }
     session.addDirect(this::heard);
     if (session.leaseId() != leaseId) {
@@ -65,23 +75,25 @@ public final class Registration implements AutoCloseable {
     }
   }
 
-  private synchronized void follow(long revision) {
+  private synchronized void follow(long history, long revision) {
     if (watcher == null && !isClosed) {
-      watcher = core.watches().watch(KeyRange.of(key), revision + 1, this::heard, Runnable::run);
+      watcher =
+          core.watches().watch(KeyRange.of(key), history, revision + 1, this::heard, Runnable::run);
     }
   }
 
   /** Starts unregistered, and writes the key as soon as the cluster can be reached. */
   static Registration startSoon(ClientContext core, Bytes key, Bytes value, Duration ttl) {
-    return new Registration(core, key, value, Session.start(core, ttl), 0, 0);
+    return new Registration(core, key, value, Session.start(core, ttl), 0, 0, 0);
   }
 
   static Registration start(ClientContext core, Bytes key, Bytes value, Duration ttl) {
     Session session = Session.open(core, ttl, OnLoss.GRANT_ANEW);
     long leaseId = session.leaseId();
     try {
+      long history = core.histories().moves();
       long revision = core.keys().commit(write(key, value, leaseId)).revision();
-      return new Registration(core, key, value, session, leaseId, revision);
+      return new Registration(core, key, value, session, leaseId, history, revision);
     } catch (LeaseholdException e) {
       session.close();
       throw e;
@@ -108,7 +120,7 @@ public final class Registration implements AutoCloseable {
       } else if (last.entry().leaseId() != session.leaseId()) {
         // Writes under this session's older leases precede the known revision; another client's
         // follow it.
-        known(0, last.entry().modRevision());
+        known(0, core.histories().moves(), last.entry().modRevision());
       }
     } else if (event instanceof Compacted) {
       gone();
@@ -122,8 +134,9 @@ public final class Registration implements AutoCloseable {
     }
   }
 
-  private synchronized void known(long leaseId, long revision) {
-    if (revision > knownRevision) {
+  private synchronized void known(long leaseId, long history, long revision) {
+    if (history > knownHistory || (history == knownHistory && revision > knownRevision)) {
+      knownHistory = history;
       knownRevision = revision;
       registeredLease = leaseId;
     }
@@ -144,6 +157,7 @@ public final class Registration implements AutoCloseable {
       now = value;
     }
     long leaseId = session.leaseId();
+    long history = core.histories().moves();
     var unused =
         core.keys()
             .committed(write(key, now, leaseId))
@@ -154,8 +168,8 @@ public final class Registration implements AutoCloseable {
                     refusals.failed(failure);
                   } else {
                     refusals.succeeded();
-                    known(leaseId, result.revision());
-                    follow(result.revision());
+                    known(leaseId, history, result.revision());
+                    follow(history, result.revision());
                   }
                   if (isStale) {
                     write();

@@ -36,6 +36,8 @@ public final class Session implements AutoCloseable {
 
   private final List<LeaseListener> listeners = new CopyOnWriteArrayList<>();
   private final LockTable locks = new LockTable(this);
+  private final QueueKeys queueKeys = new QueueKeys(this);
+  private final Runnable historyListener = queueKeys::historyChanged;
   private final AtomicLong holds = new AtomicLong();
   private final RefusalLog refusals = new RefusalLog("a lease to a session that has none");
   private final RunningWork work = new RunningWork();
@@ -132,6 +134,7 @@ public final class Session implements AutoCloseable {
 
   /** Ensures that this closes with the client, even if the client has just begun to close. */
   private Session endingWithClient() {
+    core.histories().addListener(historyListener);
     core.sessions().add(open);
     if (core.isClosed()) {
       closeInBackground();
@@ -281,6 +284,10 @@ public final class Session implements AutoCloseable {
   /** Returns the lease of now. */
   KeptLease lease() {
     return lease;
+  }
+
+  QueueKeys queueKeys() {
+    return queueKeys;
   }
 
   LockTable locks() {
@@ -455,6 +462,7 @@ public final class Session implements AutoCloseable {
                 logUnrevoked(failure);
               }
               core.sessions().remove(open);
+              core.histories().removeListener(historyListener);
               var unusedEnd = elsewhere.whenComplete((rest, problem) -> ended.complete(null));
             });
     return ended;

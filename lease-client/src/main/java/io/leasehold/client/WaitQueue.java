@@ -1,6 +1,7 @@
 package io.leasehold.client;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Describes the FIFO queue of keys behind a lock, semaphore or election: its key prefixes and the
@@ -50,6 +51,17 @@ record WaitQueue(Bytes own, List<Bytes> rivals, int permits) {
   /** Returns the key of a lease's only entry in this queue. */
   Bytes key(long leaseId) {
     return own.plus(Bytes.of(Long.toHexString(leaseId)));
+  }
+
+  /**
+   * Returns the prefix of a key that has the form of a lease's queue entry; empty for other keys.
+   */
+  static Optional<Bytes> prefixOf(Bytes key, long leaseId) {
+    String text = key.text();
+    int end = text.lastIndexOf('/') + 1;
+    boolean isEntry =
+        end > 0 && text.substring(end).matches(Long.toHexString(leaseId) + "(-[0-9]+)?");
+    return isEntry ? Optional.of(Bytes.of(text.substring(0, end))) : Optional.empty();
   }
 
   /** Returns the key of one of a lease's several entries in this queue. */

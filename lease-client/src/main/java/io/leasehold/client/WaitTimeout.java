@@ -69,6 +69,16 @@ final class WaitTimeout {
     }
   }
 
+  /** Waits for something that cannot fail; false on timeout. */
+  boolean isMetBy(CompletableFuture<Void> end) throws InterruptedException {
+    try {
+      Void unused = await(end);
+      return true;
+    } catch (TimeoutException e) {
+      return false;
+    }
+  }
+
   /** Returns what is left, at least 0. */
   long leftNanos() {
     return isEndless ? Long.MAX_VALUE : Math.max(0, untilNanos - clock.nanoTime());

@@ -18,6 +18,9 @@ public sealed interface WatchEvent {
   /**
    * History was compacted before it was delivered: changes from {@code lostFrom} on, and before
    * {@code continuesAt}, are missing. Read the keys again; the watch continues automatically.
+   *
+   * <p>Also sent when the cluster was restored or set up again. Earlier changes may be undone then,
+   * and {@code continuesAt} may be the smaller revision.
    */
   record Compacted(long lostFrom, long continuesAt) implements WatchEvent {}
 

@@ -47,7 +47,8 @@ final class WatchedPrefix implements AutoCloseable {
   /** Reads the keys, which must succeed, and watches them. */
   static WatchedPrefix start(ClientContext core, Bytes prefix, Runnable changed) {
     WatchedPrefix view = new WatchedPrefix(core, prefix, changed);
-    view.follow(core.keys().read(Read.of(view.range)));
+    long history = core.histories().moves();
+    view.follow(history, core.keys().read(Read.of(view.range)));
     return view;
   }
 
@@ -89,6 +90,7 @@ final class WatchedPrefix implements AutoCloseable {
     if (isOver()) {
       return;
     }
+    long history = core.histories().moves();
     var unused =
         core.keys()
             .readAsync(Read.of(range))
@@ -100,7 +102,7 @@ final class WatchedPrefix implements AutoCloseable {
                         core.owner()
                             .executeAt(core.clock().nanoTime() + RETRY_NANOS, this::readAnew);
                   } else {
-                    follow(found);
+                    follow(history, found);
                     core.callbacks().execute(changed);
                   }
                 });
@@ -110,7 +112,7 @@ final class WatchedPrefix implements AutoCloseable {
     return isClosed;
   }
 
-  private synchronized void follow(Found found) {
+  private synchronized void follow(long history, Found found) {
     if (isClosed) {
       return;
     }
@@ -118,7 +120,14 @@ final class WatchedPrefix implements AutoCloseable {
     found.entries().forEach(entry -> all.put(entry.key(), entry));
     entries = all;
     int number = ++watchNumber;
-    watcher = core.watches().watch(range, found.revision() + 1, event -> heard(number, event));
+    watcher =
+        core.watches()
+            .watch(
+                range,
+                history,
+                found.revision() + 1,
+                event -> heard(number, event),
+                core.callbacks());
   }
 
   /** Returns a key as it was last known. */

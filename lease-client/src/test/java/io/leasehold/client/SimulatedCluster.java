@@ -56,7 +56,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
 
   private record Task(long atNanos, long order, Runnable run) {}
 
-  private static final class ServerLease {
+  static final class ServerLease {
     final long ttlSeconds;
     long heldUntilNanos;
 
@@ -96,6 +96,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
   private final KeptLeases kept;
   private final KeepAliveEngine engine;
   private final SimulatedOwner owner = new SimulatedOwner();
+  private final SimulatedHistories histories = new SimulatedHistories();
 
   SimulatedCluster() {
     kept =
@@ -114,6 +115,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
             nanos -> alarm(nanos),
             kept,
             new RenewalCounters());
+    histories.addListener(engine::historyChanged);
   }
 
   private static java.util.concurrent.ThreadFactory daemon(String name) {
@@ -304,6 +306,41 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
   synchronized void delete(String key) {
     keySpace.delete(Bytes.of(key));
     watches.publish();
+  }
+
+  /** Holds the keys and leases at one moment. */
+  record Backup(List<KeyEntry> keys, Map<Long, ServerLease> leases) {
+    static final Backup EMPTY = new Backup(List.of(), Map.of());
+  }
+
+  /** Adds a key with its old revisions, unnoticed by the client. */
+  synchronized void bringBack(KeyEntry entry) {
+    List<KeyEntry> all = new ArrayList<>(keySpace.all());
+    all.add(entry);
+    keySpace.replace(all, keySpace.revision());
+  }
+
+  synchronized Backup backup() {
+    return new Backup(keySpace.all(), Map.copyOf(serverLeases));
+  }
+
+  /** Starts a new history from a backup, at a revision, and moves the client to it. */
+  void restore(Backup backup, long revision) {
+    CompletableFuture.runAsync(
+            () -> {
+              synchronized (this) {
+                keySpace.replace(backup.keys, revision);
+                serverLeases.clear();
+                serverLeases.putAll(backup.leases);
+                histories.count();
+              }
+              histories.notifyListeners();
+              synchronized (this) {
+                watches.publish();
+              }
+            },
+            owner)
+        .join();
   }
 
   /** Suspends the delivery of watch events. */
@@ -633,6 +670,22 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
   @Override
   public DirectKeys keys() {
     return new SimulatedKeys(this);
+  }
+
+  @Override
+  public Histories histories() {
+    return histories;
+  }
+
+  @Override
+  public CompletableFuture<List<Bytes>> attachedKeys(long leaseId) {
+    return ask(
+        Kind.READ,
+        () ->
+            keySpace.all().stream()
+                .filter(one -> one.leaseId() == leaseId)
+                .map(KeyEntry::key)
+                .toList());
   }
 
   @Override

@@ -57,6 +57,19 @@ final class SimulatedKeySpace {
     }
   }
 
+  List<KeyEntry> all() {
+    return List.copyOf(entries.values());
+  }
+
+  /** Replaces all keys, and continues without history at a revision. */
+  void replace(List<KeyEntry> restored, long atRevision) {
+    entries.clear();
+    restored.forEach(entry -> entries.put(entry.key(), entry));
+    history.clear();
+    revision = atRevision;
+    compactedAt = atRevision;
+  }
+
   void compact() {
     compactedAt = revision;
     history.removeIf(change -> change.entry().modRevision() < compactedAt);

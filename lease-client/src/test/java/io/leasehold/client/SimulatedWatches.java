@@ -20,15 +20,16 @@ final class SimulatedWatches implements DirectWatch {
 
   @Override
   public Watcher watch(KeyRange range, long fromRevision, WatchListener listener) {
-    return watch(range, fromRevision, listener, cluster.callbacks());
+    return watch(range, cluster.histories().moves(), fromRevision, listener, cluster.callbacks());
   }
 
   @Override
   public Watcher watch(
-      KeyRange range, long fromRevision, WatchListener listener, Executor executor) {
+      KeyRange range, long history, long fromRevision, WatchListener listener, Executor executor) {
     synchronized (cluster) {
       long from = fromRevision == 0 ? keySpace.revision() + 1 : fromRevision;
       SimulatedWatcher watcher = new SimulatedWatcher(range, from, listener, executor);
+      watcher.history = history;
       watchers.add(watcher);
       if (!isSuspended) {
         publishTo(watcher);
@@ -67,6 +68,11 @@ final class SimulatedWatches implements DirectWatch {
   }
 
   private void publishTo(SimulatedWatcher watcher) {
+    if (watcher.history != cluster.histories().moves()) {
+      watcher.history = cluster.histories().moves();
+      watcher.send(new WatchEvent.Compacted(watcher.next, keySpace.revision() + 1));
+      watcher.next = keySpace.revision() + 1;
+    }
     if (watcher.next < keySpace.compactedAt()) {
       watcher.send(new WatchEvent.Compacted(watcher.next, keySpace.compactedAt()));
       watcher.next = keySpace.compactedAt();
@@ -80,6 +86,7 @@ final class SimulatedWatches implements DirectWatch {
   private final class SimulatedWatcher implements Watcher {
     final KeyRange range;
     final EventQueue<WatchEvent> events;
+    long history;
     long next;
     boolean isClosed;
 

@@ -16,6 +16,7 @@ import io.leasehold.client.internal.keepalive.KeptLeases;
 import io.leasehold.client.internal.time.MonotonicClock;
 import io.leasehold.client.internal.time.TimeOfDay;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -50,7 +51,28 @@ public interface ClientContext {
 
   /** Creates watches whose listeners run on a given executor. */
   interface DirectWatch extends Watch {
-    Watcher watch(KeyRange range, long fromRevision, WatchListener listener, Executor executor);
+    /**
+     * {@code history} is the value of {@link Histories#moves} before the revision was requested.
+     */
+    Watcher watch(
+        KeyRange range, long history, long fromRevision, WatchListener listener, Executor executor);
+  }
+
+  /** Reports when the client moves to another history, as after a restore of its cluster. */
+  interface Histories {
+    /**
+     * Returns the number of moves so far, which identifies the current history. If it is the same
+     * before a request and after its response, the response is of that history.
+     */
+    long moves();
+
+    /**
+     * Adds a listener that runs on the owner thread, before that thread handles any response of the
+     * new history.
+     */
+    void addListener(Runnable listener);
+
+    void removeListener(Runnable listener);
   }
 
   MonotonicClock clock();
@@ -102,4 +124,9 @@ public interface ClientContext {
   DirectKeys keys();
 
   DirectWatch watches();
+
+  Histories histories();
+
+  /** Returns the keys in the client's namespace that are attached to a lease; a direct future. */
+  CompletableFuture<List<Bytes>> attachedKeys(long leaseId);
 }

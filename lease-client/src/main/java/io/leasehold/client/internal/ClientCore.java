@@ -10,6 +10,7 @@ import io.leasehold.client.internal.grpc.GrpcCluster;
 import io.leasehold.client.internal.grpc.GrpcKeyValue;
 import io.leasehold.client.internal.grpc.GrpcLeases;
 import io.leasehold.client.internal.grpc.GrpcWatch;
+import io.leasehold.client.internal.grpc.HistoryTracker;
 import io.leasehold.client.internal.grpc.HolderHeaders;
 import io.leasehold.client.internal.grpc.Login;
 import io.leasehold.client.internal.grpc.MemberDiscovery;
@@ -30,6 +31,7 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,8 @@ public final class ClientCore implements ClientContext, AutoCloseable {
   private final RenewalCounters counters = new RenewalCounters();
   private final Callbacks callbacks;
   private final CallbackThreads waiting;
+  private final Namespace namespace;
+  private final HistoryTracker histories;
   private final Endpoints endpoints;
   private final Calls calls;
   private final KeepAliveEngine engine;
@@ -88,11 +92,14 @@ public final class ClientCore implements ClientContext, AutoCloseable {
     owner = new OwnerThread(threads, clock);
     callbacks = new Callbacks(settings.callbacks(), threads, owner, clock);
     waiting = CallbackThreads.unbounded(threads + "-waiting");
+    namespace = new Namespace(Bytes.of(settings.namespace()));
+    histories = new HistoryTracker(owner, clock, settings.requestTimeout());
     endpoints =
         new Endpoints(
             settings.addresses(),
             tlsOf(settings),
             loginOf(settings.user(), clock),
+            histories,
             settings.connectTimeout(),
             threads + "-network",
             clock,
@@ -117,15 +124,16 @@ public final class ClientCore implements ClientContext, AutoCloseable {
             kept,
             counters);
     stream.reportTo(engine);
+    histories.addListener(engine::historyChanged);
     leases = new GrpcLeases(calls, callbacks, settings.rule(), kept, this::revoked);
     GrpcKeyValue allKeys = new GrpcKeyValue(calls, callbacks);
     allWatches =
-        new GrpcWatch(endpoints, owner, clock, random, callbacks, settings.requestTimeout());
+        new GrpcWatch(
+            endpoints, histories, owner, clock, random, callbacks, settings.requestTimeout());
     if (settings.namespace().isEmpty()) {
       keys = allKeys;
       watches = allWatches;
     } else {
-      Namespace namespace = new Namespace(Bytes.of(settings.namespace()));
       keys = new NamespacedKeys(namespace, allKeys);
       watches = new NamespacedWatch(namespace, allWatches);
     }
@@ -241,6 +249,16 @@ public final class ClientCore implements ClientContext, AutoCloseable {
   }
 
   @Override
+  public Histories histories() {
+    return histories;
+  }
+
+  @Override
+  public CompletableFuture<List<Bytes>> attachedKeys(long leaseId) {
+    return leases.attachedKeys(leaseId).thenApply(namespace::outside);
+  }
+
+  @Override
   public String name() {
     return name;
   }
@@ -286,6 +304,7 @@ public final class ClientCore implements ClientContext, AutoCloseable {
     allWatches.close();
     owner.execute(engine::close);
     owner.close();
+    histories.close();
     endpoints.close();
     calls.endAll();
     callbacks.close();

@@ -15,6 +15,7 @@ import io.leasehold.client.Txn;
 import io.leasehold.client.TxnResult;
 import io.leasehold.client.WatchEvent;
 import io.leasehold.client.WatchEvent.Changed;
+import java.util.List;
 
 /**
  * Adds a client's namespace prefix to the keys in requests, and strips it from the keys in
@@ -81,6 +82,14 @@ final class Namespace {
       return new Delete(inside(delete.range()));
     }
     throw new IllegalArgumentException("an operation of another kind: " + operation);
+  }
+
+  /** Returns those of some keys that are in the namespace. */
+  List<Bytes> outside(List<Bytes> keys) {
+    return keys.stream()
+        .filter(key -> key.startsWith(prefix))
+        .map(key -> key.from(prefix.size()))
+        .toList();
   }
 
   KeyEntry outside(KeyEntry entry) {

@@ -24,9 +24,10 @@ final class NamespacedWatch implements DirectWatch {
 
   @Override
   public Watcher watch(
-      KeyRange range, long fromRevision, WatchListener listener, Executor executor) {
+      KeyRange range, long history, long fromRevision, WatchListener listener, Executor executor) {
     return watches.watch(
         namespace.inside(range),
+        history,
         fromRevision,
         event -> listener.on(namespace.outside(event)),
         executor);

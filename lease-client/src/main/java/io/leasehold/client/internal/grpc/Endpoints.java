@@ -1,6 +1,5 @@
 package io.leasehold.client.internal.grpc;
 
-import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
@@ -61,6 +60,7 @@ public final class Endpoints implements AutoCloseable {
   private final EventLoopGroup eventLoop;
   private final @Nullable SSLContext tls;
   private final @Nullable Login login;
+  private final HistoryTracker history;
   private final Duration connectTimeout;
   private final MonotonicClock clock;
   private final int firstMember;
@@ -83,12 +83,14 @@ public final class Endpoints implements AutoCloseable {
       List<String> addresses,
       @Nullable SSLContext tls,
       @Nullable Login login,
+      HistoryTracker history,
       Duration connectTimeout,
       String threadName,
       MonotonicClock clock,
       JitterSource random) {
     this.tls = tls;
     this.login = login;
+    this.history = history;
     this.connectTimeout = connectTimeout;
     this.clock = clock;
     this.reconnectedNanos = new AtomicLong(clock.nanoTime() - RECONNECT_PAUSE_NANOS);
@@ -100,15 +102,16 @@ public final class Endpoints implements AutoCloseable {
             1, new DefaultThreadFactory(threadName, true), NioIoHandler.newFactory());
     List<Endpoint> named = new ArrayList<>();
     for (String address : new LinkedHashSet<>(addresses)) {
-      named.add(new Endpoint(address, connect(address, 0, members -> resolved(address, members))));
+      named.add(connect(address, 0, members -> resolved(address, members)));
     }
     // Clients that are given the same list spread over it.
     selector = new EndpointSelector(named, (int) (random.nextShare() * named.size()), clock);
+    history.track(this);
   }
 
-  /** Makes the channel to one of the members behind an address, which connects when it is used. */
+  /** Makes the endpoint for one of the members behind an address. It connects when it is used. */
   @SuppressWarnings("deprecation") // its replacement, the registry, is JVM-wide
-  private ManagedChannel connect(String address, int member, IntConsumer counted) {
+  private Endpoint connect(String address, int member, IntConsumer counted) {
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget(MemberResolver.target(address))
             .nameResolverFactory(new MemberResolver(firstMember + member, counted))
@@ -132,7 +135,9 @@ public final class Endpoints implements AutoCloseable {
     if (login != null) {
       builder.intercept(login.atMember());
     }
-    return builder.build();
+    String name = member == 0 ? address : address + Endpoint.NUMBER + (member + 1);
+    // Added last, so it runs first: a known stranger gets no login either.
+    return new Endpoint(name, builder.intercept(new HistoryGuard(history, name)).build());
   }
 
   /**
@@ -148,22 +153,30 @@ public final class Endpoints implements AutoCloseable {
     }
     List<Endpoint> more = new ArrayList<>();
     for (int member = before; member < wanted; member++) {
-      more.add(
-          new Endpoint(
-              address + Endpoint.NUMBER + (member + 1), connect(address, member, count -> {})));
+      more.add(connect(address, member, count -> {}));
     }
     selector.addConfigured(more);
   }
 
   /** Returns whether an address is configured or discovered. */
   boolean isKnown(String address) {
-    return Stream.concat(selector.configured().stream(), selector.discovered().stream())
-        .anyMatch(endpoint -> endpoint.isBehind(address));
+    return known().stream().anyMatch(endpoint -> endpoint.isBehind(address));
+  }
+
+  /** Returns the configured endpoints, then the discovered ones. */
+  List<Endpoint> known() {
+    return Stream.concat(selector.configured().stream(), selector.discovered().stream()).toList();
+  }
+
+  /** Closes the connections to all members but the one in use, once their calls have ended. */
+  void disconnectUnused() {
+    Endpoint current = selector.current();
+    known().stream().filter(one -> !one.equals(current)).forEach(one -> one.channel().enterIdle());
   }
 
   /** Returns an endpoint to test; {@link #judge} must follow. */
   synchronized Endpoint candidate(String address) {
-    Endpoint candidate = new Endpoint(address, connect(address, 0, members -> {}));
+    Endpoint candidate = connect(address, 0, members -> {});
     candidates.add(candidate);
     if (isClosed) {
       candidate.channel().shutdownNow();
@@ -273,8 +286,7 @@ public final class Endpoints implements AutoCloseable {
       isClosed = true;
       all.addAll(candidates);
     }
-    all.addAll(selector.configured());
-    all.addAll(selector.discovered());
+    all.addAll(known());
     all.forEach(endpoint -> endpoint.channel().shutdownNow());
     try {
       for (Endpoint endpoint : all) {

@@ -1,6 +1,7 @@
 package io.leasehold.client.internal.grpc;
 
 import io.grpc.Status;
+import io.leasehold.api.history.HistoryHeaders;
 import io.leasehold.client.CompactedException;
 import io.leasehold.client.LeaseNotFoundException;
 import io.leasehold.client.LeaseholdException;
@@ -61,13 +62,14 @@ final class Failures {
   }
 
   /**
-   * Returns whether the member rejected the request without effect, for lack of capacity or a valid
-   * token.
+   * Returns whether the member rejected the request without effect: it lacks capacity, has another
+   * history, or needs a valid token.
    */
   static boolean isTurnedAway(Status status) {
     // The code differs from server to server.
     return TOO_MANY_REQUESTS.equals(status.getDescription())
-        || LOGGED_OUT.equals(status.getDescription());
+        || LOGGED_OUT.equals(status.getDescription())
+        || HistoryHeaders.isRefusal(status);
   }
 
   /** Returns the status of a request whose token was rejected; a retry gets a new token. */

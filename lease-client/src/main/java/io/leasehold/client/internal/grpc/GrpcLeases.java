@@ -121,6 +121,11 @@ public final class GrpcLeases implements DirectLeases {
     Void unused = CallFutures.await(revoked(id));
   }
 
+  /** Returns the keys of a lease, none if it does not exist; a direct future. */
+  public CompletableFuture<List<Bytes>> attachedKeys(long id) {
+    return status(id, true).thenApply(status -> status.map(one -> one.keys()).orElse(List.of()));
+  }
+
   private CompletableFuture<Optional<io.leasehold.client.LeaseStatus>> status(
       long id, boolean withKeys) {
     LeaseTimeToLiveRequest request =

@@ -5,6 +5,7 @@ import io.leasehold.client.Watch;
 import io.leasehold.client.WatchListener;
 import io.leasehold.client.Watcher;
 import io.leasehold.client.internal.ClientContext.DirectWatch;
+import io.leasehold.client.internal.ClientContext.Histories;
 import io.leasehold.client.internal.OwnerThread;
 import io.leasehold.client.internal.time.JitterSource;
 import io.leasehold.client.internal.time.MonotonicClock;
@@ -17,6 +18,7 @@ import java.util.concurrent.Executor;
 /** Implements {@link Watch} over gRPC, with one stream per watch. Any thread. */
 public final class GrpcWatch implements DirectWatch {
   private final Endpoints endpoints;
+  private final Histories histories;
   private final OwnerThread owner;
   private final MonotonicClock clock;
   private final JitterSource random;
@@ -27,23 +29,26 @@ public final class GrpcWatch implements DirectWatch {
 
   public GrpcWatch(
       Endpoints endpoints,
+      Histories histories,
       OwnerThread owner,
       MonotonicClock clock,
       JitterSource random,
       Executor callbacks,
       Duration timeout) {
     this.endpoints = endpoints;
+    this.histories = histories;
     this.owner = owner;
     this.clock = clock;
     this.random = random;
     this.callbacks = callbacks;
     this.timeout = timeout;
     endpoints.whenLeft(left -> open.forEach(watch -> watch.leave(left)));
+    histories.addListener(() -> open.forEach(ResumedWatch::historyChanged));
   }
 
   @Override
   public Watcher watch(KeyRange range, long fromRevision, WatchListener listener) {
-    ResumedWatch watch = open(range, fromRevision, listener, callbacks);
+    ResumedWatch watch = open(range, histories.moves(), fromRevision, listener, callbacks);
     if (fromRevision == 0) {
       // Otherwise the caller's next write could precede the start of the watch.
       watch.awaitBegin(timeout);
@@ -53,15 +58,25 @@ public final class GrpcWatch implements DirectWatch {
 
   @Override
   public Watcher watch(
-      KeyRange range, long fromRevision, WatchListener listener, Executor executor) {
-    return open(range, fromRevision, listener, executor);
+      KeyRange range, long history, long fromRevision, WatchListener listener, Executor executor) {
+    return open(range, history, fromRevision, listener, executor);
   }
 
   private ResumedWatch open(
-      KeyRange range, long fromRevision, WatchListener listener, Executor executor) {
+      KeyRange range, long history, long fromRevision, WatchListener listener, Executor executor) {
     ResumedWatch watch =
         new ResumedWatch(
-            endpoints, owner, clock, random, executor, listener, range, fromRevision, open::remove);
+            endpoints,
+            histories,
+            owner,
+            clock,
+            random,
+            executor,
+            listener,
+            range,
+            history,
+            fromRevision,
+            open::remove);
     open.add(watch);
     if (isClosed) {
       open.remove(watch);

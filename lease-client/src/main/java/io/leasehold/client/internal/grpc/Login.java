@@ -5,6 +5,7 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
+import io.grpc.CompositeCallCredentials;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
@@ -25,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * while requests keep using the old one. Any thread; nothing blocks.
  */
 public final class Login {
+  /** Marks a request that is sent without a token. */
+  static final CallOptions.Key<Boolean> IS_ANONYMOUS =
+      CallOptions.Key.createWithDefault("anonymous", false);
+
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -93,12 +98,16 @@ public final class Login {
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(
         MethodDescriptor<Q, A> method, CallOptions options, Channel channel) {
-      if (AuthGrpc.SERVICE_NAME.equals(method.getServiceName())) {
+      if (AuthGrpc.SERVICE_NAME.equals(method.getServiceName())
+          || options.getOption(IS_ANONYMOUS)) {
         return channel.newCall(method, options);
       }
       Credentials credentials = new Credentials(this, channel);
+      CallCredentials earlier = options.getCredentials();
+      CallCredentials all =
+          earlier == null ? credentials : new CompositeCallCredentials(earlier, credentials);
       return new CallWithToken<>(
-          channel.newCall(method, options.withCallCredentials(credentials)), credentials);
+          channel.newCall(method, options.withCallCredentials(all)), credentials);
     }
 
     CompletableFuture<Token> token(Channel channel) {

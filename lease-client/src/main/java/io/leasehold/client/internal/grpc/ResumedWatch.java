@@ -16,6 +16,7 @@ import io.leasehold.client.WatchEvent.Compacted;
 import io.leasehold.client.WatchEvent.Ended;
 import io.leasehold.client.WatchListener;
 import io.leasehold.client.Watcher;
+import io.leasehold.client.internal.ClientContext.Histories;
 import io.leasehold.client.internal.EventQueue;
 import io.leasehold.client.internal.OwnerThread;
 import io.leasehold.client.internal.time.JitterSource;
@@ -44,6 +45,7 @@ final class ResumedWatch implements Watcher {
   private static final int PAUSE_DOUBLINGS_MAX = 5;
 
   private final Endpoints endpoints;
+  private final Histories histories;
   private final OwnerThread owner;
   private final MonotonicClock clock;
   private final JitterSource random;
@@ -54,7 +56,14 @@ final class ResumedWatch implements Watcher {
   /** Completes when the start revision is known, or the watch will never start. */
   private final CompletableFuture<Void> begun = new CompletableFuture<>();
 
+  /** The history that {@link #nextRevision} belongs to. */
+  private long history;
+
   private long nextRevision;
+
+  /** The next revision of a history that was left, until the listener is notified; otherwise 0. */
+  private long lostFromRevision;
+
   private int failures;
   private boolean isClosed;
   private @Nullable Endpoint endpoint;
@@ -65,15 +74,19 @@ final class ResumedWatch implements Watcher {
 
   ResumedWatch(
       Endpoints endpoints,
+      Histories histories,
       OwnerThread owner,
       MonotonicClock clock,
       JitterSource random,
       Executor executor,
       WatchListener listener,
       KeyRange range,
+      long history,
       long fromRevision,
       Consumer<ResumedWatch> closed) {
     this.endpoints = endpoints;
+    this.histories = histories;
+    this.history = history;
     this.owner = owner;
     this.clock = clock;
     this.random = random;
@@ -124,6 +137,12 @@ final class ResumedWatch implements Watcher {
     if (isClosed) {
       return;
     }
+    if (history != histories.moves()) {
+      // A revision means nothing in another history: the watch starts again from now.
+      history = histories.moves();
+      lostFromRevision = lostFromRevision == 0 ? nextRevision : lostFromRevision;
+      nextRevision = 0;
+    }
     endpoint = endpoints.current();
     ClientCall<WatchRequest, WatchResponse> call =
         endpoint.channel().newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
@@ -160,6 +179,10 @@ final class ResumedWatch implements Watcher {
       // Pins the start revision, so that a new stream resumes from it.
       nextRevision = message.getHeader().getRevision() + 1;
       boolean unused = begun.complete(null);
+      if (lostFromRevision != 0) {
+        events.tell(new Told(new Compacted(lostFromRevision, nextRevision), null));
+        lostFromRevision = 0;
+      }
     }
     if (message.getEventsCount() == 0) {
       from.more();
@@ -211,6 +234,14 @@ final class ResumedWatch implements Watcher {
             reopen();
           }
         });
+  }
+
+  /** Leaves the stream of the former history. */
+  void historyChanged() {
+    if (incoming != null) {
+      drop();
+      open();
+    }
   }
 
   private void reopen() {

@@ -202,6 +202,7 @@ public final class KeepAliveEngine {
       return;
     }
     kept.isTtlKnown = isExact;
+    kept.isOfFormerHistory = false;
     counters.answered(now - kept.sentNanos);
     shortestTtlNanos = Math.min(shortestTtlNanos, ttl);
     kept.nextSendNanos = kept.sentNanos + interval(kept);
@@ -221,7 +222,8 @@ public final class KeepAliveEngine {
     if (kept != null) {
       // The cluster never expires a lease early, so it was revoked.
       boolean isEarly = kept.isConfirmed() && !kept.isLost(now);
-      lose(kept, isEarly ? LossReason.REVOKED : LossReason.EXPIRED);
+      LossReason reason = isEarly ? LossReason.REVOKED : LossReason.EXPIRED;
+      lose(kept, kept.isOfFormerHistory ? LossReason.HISTORY_CHANGED : reason);
       closeIdleStream();
     }
   }
@@ -296,12 +298,31 @@ public final class KeepAliveEngine {
    */
   public void unsupported(long number) {
     if (number == streamNumber && isOpen) {
-      long now = clock.nanoTime();
-      queueWhatWasInFlight(now);
-      open(now, false);
-      pump(now);
+      reopen(clock.nanoTime());
+    }
+  }
+
+  /** Renews all leases at once on a new stream, to learn which of them the new history has. */
+  public void historyChanged() {
+    long now = clock.nanoTime();
+    for (KeepAliveState kept : List.copyOf(leases.values())) {
+      kept.isOfFormerHistory = true;
+      kept.nextSendNanos = now;
+      attend(kept, now);
+    }
+    if (isOpen) {
+      stream.close();
+      reopen(now);
+    } else {
       setAlarm(now);
     }
+  }
+
+  private void reopen(long now) {
+    queueWhatWasInFlight(now);
+    open(now, false);
+    pump(now);
+    setAlarm(now);
   }
 
   /** Does what is due. */

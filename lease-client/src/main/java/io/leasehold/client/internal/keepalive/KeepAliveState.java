@@ -37,6 +37,10 @@ public final class KeepAliveState extends AtomicLong {
   boolean isAnothersInFlight;
 
   boolean isQueued;
+
+  /** Whether the client has moved to another history since the last renewal. */
+  boolean isOfFormerHistory;
+
   private volatile boolean isAtRisk;
 
   /** The lease's subscribers; copy-on-write under the lock of {@link KeptLeases}. */

@@ -81,6 +81,7 @@ final class MemberDiscoveryTest {
             List.of(first),
             null,
             null,
+            new HistoryTracker(timers, SystemMonotonicClock.shared(), Duration.ofSeconds(10)),
             Duration.ofSeconds(2),
             "network",
             SystemMonotonicClock.shared(),

@@ -1,0 +1,102 @@
+package io.leasehold.client.internal.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.api.history.ClusterHistory;
+import io.leasehold.api.history.HistoryPin;
+import io.leasehold.api.history.HistoryPin.Verdict;
+import io.leasehold.api.history.HistoryReport;
+import io.leasehold.api.history.HistorySurvey;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Tests which history a client chooses, and when it moves to another. */
+final class HistoryPinTest {
+  private static final long LATER = Duration.ofSeconds(5).toNanos();
+  private static final HistoryReport OWN = report(1, 10, true);
+  private static final HistoryReport LEADERLESS = report(1, 10, false);
+  private static final HistoryReport WIPED = report(1, 11, true);
+  private static final HistoryReport SUCCESSOR = report(2, 20, true, 10L);
+  private static final HistoryReport STRANGER = report(3, 30, true);
+
+  private final HistoryPin pin = new HistoryPin();
+
+  private static HistoryReport report(
+      long clusterId, long id, boolean hasLeader, Long... predecessors) {
+    return new HistoryReport(new ClusterHistory(clusterId, id), List.of(predecessors), hasLeader);
+  }
+
+  /** The first three endpoints are configured, and further ones discovered. Null is no answer. */
+  private static HistorySurvey survey(@Nullable HistoryReport... reports) {
+    Map<String, HistoryReport> answers = new LinkedHashMap<>();
+    for (int i = 0; i < reports.length; i++) {
+      if (reports[i] != null) {
+        answers.put("e" + i, reports[i]);
+      }
+    }
+    return new HistorySurvey(List.of("e0", "e1", "e2"), answers);
+  }
+
+  /** Returns the verdict once the same reports have lasted longer than an election. */
+  private Verdict lasting(@Nullable HistoryReport... reports) {
+    Verdict first = pin.decide(survey(reports), 0);
+    return first == Verdict.PENDING ? pin.decide(survey(reports), LATER) : first;
+  }
+
+  @Test
+  void aNewClientChoosesTheOnlyHistoryWithALeader() {
+    assertThat(lasting(LEADERLESS, LEADERLESS)).isEqualTo(Verdict.UNDECIDED);
+    assertThat(lasting(LEADERLESS, LEADERLESS, SUCCESSOR)).isEqualTo(Verdict.CONFIRMED);
+    assertThat(pin.own()).contains(SUCCESSOR.history());
+    assertThat(pin.moves()).isZero();
+  }
+
+  @Test
+  void aNewClientChoosesNoneOfTwoHistoriesWithLeaders() {
+    assertThat(lasting(WIPED, OWN, OWN)).isEqualTo(Verdict.UNDECIDED);
+    assertThat(pin.own()).isEmpty();
+    assertThat(survey(WIPED, OWN, OWN).conflict().orElseThrow())
+        .contains("cluster 1 (history a) at e1, e2; cluster 1 (history b) at e0");
+  }
+
+  @Test
+  void aFirstIdIsNoChange() {
+    var unused = lasting(report(1, 0, true));
+    assertThat(lasting(report(1, 0, true), OWN, OWN)).isEqualTo(Verdict.CONFIRMED);
+    assertThat(pin.own()).contains(OWN.history());
+    assertThat(pin.moves()).isZero();
+  }
+
+  @Test
+  void aClientMovesToASuccessorOnlyWhileItsOwnHistoryHasNoLeader() {
+    var unused = lasting(OWN);
+    assertThat(lasting(SUCCESSOR, SUCCESSOR, OWN)).isEqualTo(Verdict.CONFIRMED);
+    assertThat(lasting(SUCCESSOR, report(4, 40, true, 10L))).isEqualTo(Verdict.UNDECIDED);
+    assertThat(lasting(report(2, 20, false, 10L))).isEqualTo(Verdict.UNDECIDED);
+    assertThat(lasting(SUCCESSOR, LEADERLESS, STRANGER)).isEqualTo(Verdict.MOVED);
+    assertThat(pin.own()).contains(SUCCESSOR.history());
+    assertThat(lasting(null, OWN, OWN)).as("back to the predecessor").isEqualTo(Verdict.UNDECIDED);
+  }
+
+  @Test
+  void anElectionIsNoReasonToMove() {
+    var unused = lasting(OWN);
+    assertThat(pin.decide(survey(SUCCESSOR, LEADERLESS), 0)).isEqualTo(Verdict.PENDING);
+    assertThat(pin.decide(survey(SUCCESSOR, OWN), 1)).isEqualTo(Verdict.CONFIRMED);
+    assertThat(pin.decide(survey(SUCCESSOR, LEADERLESS), LATER)).isEqualTo(Verdict.PENDING);
+  }
+
+  @Test
+  void aClientMovesToAnUnrelatedHistoryOnlyWhenAllEndpointsReportIt() {
+    var unused = lasting(OWN);
+    assertThat(lasting(WIPED, WIPED, null)).isEqualTo(Verdict.UNDECIDED);
+    assertThat(lasting(WIPED, WIPED, STRANGER)).isEqualTo(Verdict.UNDECIDED);
+    assertThat(lasting(WIPED, WIPED, WIPED, LEADERLESS)).isEqualTo(Verdict.UNDECIDED);
+    assertThat(lasting(WIPED, WIPED, WIPED, STRANGER)).isEqualTo(Verdict.MOVED);
+    assertThat(pin.moves()).isEqualTo(1);
+  }
+}
