@@ -1,5 +1,8 @@
 package io.leasehold.cli.it;
 
+import static io.leasehold.cli.it.Operator.output;
+import static io.leasehold.cli.it.Operator.refusal;
+import static io.leasehold.cli.it.Operator.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.client.Bytes;
@@ -7,7 +10,6 @@ import io.leasehold.client.KeyRange;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.Session;
-import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
@@ -15,8 +17,6 @@ import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.harness.Server;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -33,40 +33,6 @@ final class BackupIT {
   private static final long BUMP_MIN = 1_000_000_000;
 
   @TempDir Path home;
-
-  private String output(String endpoints, String... words) {
-    try (ChildProcess program = LeasectlProcess.start(endpoints, words)) {
-      int code = program.awaitExit(SOON);
-      assertThat(code).as(program.output()).isZero();
-      return program.output();
-    }
-  }
-
-  private String refusal(String... words) {
-    try (ChildProcess program = LeasectlProcess.start("127.0.0.1:1", words)) {
-      int code = program.awaitExit(SOON);
-      assertThat(code).as(program.output()).isEqualTo(1);
-      return program.output();
-    }
-  }
-
-  /** Returns the words that restore a file for a member, whose token they change. */
-  private static String[] restore(MemberProcess member, Path file, String... further) {
-    member.set("--initial-cluster-token", "restored");
-    List<String> words = new ArrayList<>(List.of("snapshot", "restore", file.toString()));
-    for (String flag :
-        new String[] {
-          "--name",
-          "--data-dir",
-          "--initial-cluster",
-          "--initial-cluster-token",
-          "--initial-advertise-peer-urls"
-        }) {
-      words.addAll(List.of(flag, member.setting(flag)));
-    }
-    words.addAll(Arrays.asList(further));
-    return words.toArray(new String[0]);
-  }
 
   private static long count(LeaseClient client, String prefix) {
     return client.keys().read(Read.of(KeyRange.prefix(Bytes.of(prefix)))).count();

@@ -14,8 +14,10 @@ import io.leasehold.cli.flag.Flag;
 import io.leasehold.cli.lock.Signals;
 import io.leasehold.cli.wire.ResumingWatch;
 import io.leasehold.client.ElectionEvent;
+import io.leasehold.client.ElectionListener;
 import io.leasehold.client.LeaderElection;
 import io.leasehold.client.LeaseClient;
+import io.leasehold.client.UnavailableException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -65,7 +67,7 @@ final class ElectCommand {
     Signals.hear(signal -> events.add(Optional.empty()));
     try (LeaseClient client = call.client();
         LeaderElection election =
-            client.campaign(name, proposal, ttl, event -> events.add(Optional.of(event)))) {
+            start(client, name, proposal, ttl, event -> events.add(Optional.of(event)))) {
       while (true) {
         Optional<ElectionEvent> heard = events.take();
         if (heard.isEmpty()) {
@@ -80,6 +82,17 @@ final class ElectCommand {
         }
       }
     }
+  }
+
+  /** Starts the campaign, unless the endpoints are refused: a candidate would retry in silence. */
+  private static LeaderElection start(
+      LeaseClient client, String name, String proposal, Duration ttl, ElectionListener listener) {
+    try {
+      var unused = client.cluster().members();
+    } catch (UnavailableException e) {
+      // The candidate waits for the cluster.
+    }
+    return client.campaign(name, proposal, ttl, listener);
   }
 
   private static void print(Invocation call, String name, long token) throws InterruptedException {
@@ -111,11 +124,20 @@ final class ElectCommand {
             .setLimit(1)
             .build();
     KeyValue told = KeyValue.getDefaultInstance();
+    while (true) {
+      told = follow(call, oldest, told);
+    }
+  }
+
+  /** Prints each new leader until the watch misses changes; returns the last leader printed. */
+  private static KeyValue follow(Invocation call, RangeRequest oldest, KeyValue before)
+      throws InterruptedException {
+    KeyValue told = before;
     RangeResponse answer = call.ask(KVGrpc.getRangeMethod(), oldest);
     WatchCreateRequest request =
         WatchCreateRequest.newBuilder()
-            .setKey(range.from())
-            .setRangeEnd(range.end())
+            .setKey(oldest.getKey())
+            .setRangeEnd(oldest.getRangeEnd())
             .setStartRevision(answer.getHeader().getRevision() + 1)
             .build();
     try (ResumingWatch changes = new ResumingWatch(call.wire(), call.clocks(), request)) {
@@ -131,7 +153,11 @@ final class ElectCommand {
                           .build()));
         }
         WatchResponse change = changes.next();
-        if (change.getCanceled() || change.getCompactRevision() != 0) {
+        if (change.getCompactRevision() != 0
+            || change.getCancelReason().equals(ResumingWatch.HISTORY_CHANGED)) {
+          return told;
+        }
+        if (change.getCanceled()) {
           throw new CommandException(ExitCode.ENDED, "watch is canceled by the server");
         }
         answer = call.ask(KVGrpc.getRangeMethod(), oldest);

@@ -149,8 +149,22 @@ final class InsightCommands {
 
   private static int doctor(Invocation call) throws InterruptedException {
     call.arguments(0, 0, "doctor takes no arguments");
-    ExamineResponse answer =
-        call.ask(InsightGrpc.getExamineMethod(), ExamineRequest.getDefaultInstance());
+    ExamineResponse.Builder examined =
+        call.ask(InsightGrpc.getExamineMethod(), ExamineRequest.getDefaultInstance()).toBuilder();
+    call.wire()
+        .history()
+        .strangers(call.settings().endpoints())
+        .forEach(
+            (endpoint, problem) ->
+                examined.addFindings(
+                    0,
+                    ExamineResponse.Finding.newBuilder()
+                        .setSeverity(ExamineResponse.Finding.Severity.PROBLEM)
+                        .setMember(endpoint)
+                        .setText(problem + ": two clients may hold one lock")
+                        .setRemedy(
+                            "remove it from the endpoints of all clients, or stop it if its cluster was replaced")));
+    ExamineResponse answer = examined.build();
     call.print(isJson(call) ? InsightPrinter.json(answer) : printer(call).findings(answer));
     boolean isWell =
         answer.getFindingsList().stream()

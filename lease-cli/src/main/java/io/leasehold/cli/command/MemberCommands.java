@@ -27,6 +27,7 @@ import io.leasehold.cli.wire.WireException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 
 /** Implements the commands for member lists, status, maintenance and leadership. */
@@ -103,7 +104,10 @@ final class MemberCommands {
     return all;
   }
 
-  /** Queries the members in turn and prints their responses. Fails if one does not respond. */
+  /**
+   * Queries the members in turn and prints their responses. Fails if one does not respond, or
+   * belongs to another cluster.
+   */
   private static <Q, A extends Message> int askEach(
       Invocation call,
       MethodDescriptor<Q, A> method,
@@ -124,7 +128,12 @@ final class MemberCommands {
       }
     }
     call.print(format.apply(answers));
-    return code.number();
+    Map<String, String> strangers =
+        call.wire().history().strangers(answers.stream().map(EndpointAnswer::endpoint).toList());
+    strangers.forEach(
+        (endpoint, problem) ->
+            call.terminal().err().printf("Error: endpoint %s: %s%n", endpoint, problem));
+    return (strangers.isEmpty() ? code : ExitCode.FAILED).number();
   }
 
   private static int status(Invocation call) throws InterruptedException {
@@ -192,6 +201,18 @@ final class MemberCommands {
       Duration took = Duration.ofNanos(call.clocks().nanoTime() - begunNanos);
       all.add(new EndpointHealth(endpoint, took, error));
     }
+    Map<String, String> strangers =
+        call.wire()
+            .history()
+            .strangers(
+                all.stream()
+                    .filter(EndpointHealth::isHealthy)
+                    .map(EndpointHealth::endpoint)
+                    .toList());
+    all.replaceAll(
+        one ->
+            new EndpointHealth(
+                one.endpoint(), one.took(), strangers.getOrDefault(one.endpoint(), one.error())));
     if (call.format().equals("simple")) {
       // Where etcdctl has it.
       call.terminal().err().print(call.printer().healths(all).toStringUtf8());

@@ -63,7 +63,12 @@ public final class EventFollower implements AutoCloseable {
       if (isRefused) {
         throw from.failure(received.status());
       }
+      long history = wire.history().moves();
       wire.leave(from.endpoint);
+      if (history != wire.history().moves()) {
+        // A position means nothing in another history.
+        request = request.toBuilder().setAfter(EventPosition.getDefaultInstance()).build();
+      }
       clocks.pause(PAUSE);
     }
   }

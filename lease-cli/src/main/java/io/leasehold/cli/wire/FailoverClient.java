@@ -2,6 +2,7 @@ package io.leasehold.cli.wire;
 
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptors;
 import io.grpc.ClientStreamTracer;
@@ -16,12 +17,18 @@ import io.grpc.stub.MetadataUtils;
 import io.leasehold.api.etcdserverpb.AuthGrpc;
 import io.leasehold.api.etcdserverpb.AuthenticateRequest;
 import io.leasehold.api.etcdserverpb.AuthenticateResponse;
+import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
+import io.leasehold.api.etcdserverpb.StatusRequest;
+import io.leasehold.api.etcdserverpb.StatusResponse;
+import io.leasehold.api.history.HistoryHeaders;
+import io.leasehold.api.history.HistoryReport;
 import io.leasehold.cli.time.Clocks;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +48,9 @@ public final class FailoverClient implements AutoCloseable {
   /** Timeout of one attempt when there are other members to try. */
   private static final Duration ATTEMPT_MAX = Duration.ofSeconds(3);
 
+  /** Timeout of the question for a member's history. */
+  private static final Duration PROBE_MAX = Duration.ofSeconds(2);
+
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   /**
@@ -56,6 +66,7 @@ public final class FailoverClient implements AutoCloseable {
   private final WireSettings settings;
   private final Clocks clocks;
   private final Channels channels;
+  private final HistoryFollower history;
 
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
@@ -73,6 +84,11 @@ public final class FailoverClient implements AutoCloseable {
     this.settings = settings;
     this.clocks = clocks;
     this.channels = new Channels(settings);
+    this.history = new HistoryFollower(settings.endpoints(), this::probe, clocks);
+  }
+
+  public HistoryFollower history() {
+    return history;
   }
 
   public WireSettings settings() {
@@ -80,7 +96,7 @@ public final class FailoverClient implements AutoCloseable {
   }
 
   /**
-   * Sends a request to any member.
+   * Sends a request to any member of the command's history.
    *
    * @throws WireException if it was rejected, timed out, or its outcome is unknown
    */
@@ -95,12 +111,13 @@ public final class FailoverClient implements AutoCloseable {
       Duration left = Duration.ofNanos(deadlineNanos - clocks.nanoTime());
       boolean isShared = repeat == Repeat.SAFE && endpoints.size() > 1;
       Duration most = isShared && left.compareTo(ATTEMPT_MAX) > 0 ? ATTEMPT_MAX : left;
-      Attempt<A> attempt = attempt(endpoint, method, request, most);
+      Attempt<A> attempt = attempt(history.confined(channels.to(endpoint)), method, request, most);
       Status status = attempt.status;
       if (attempt.answer != null) {
         return attempt.answer;
       }
-      boolean isUntouched = !attempt.wasSent || isOverloaded(status);
+      boolean isUntouched =
+          !attempt.wasSent || isOverloaded(status) || HistoryHeaders.isRefusal(status);
       boolean isTransient = isTransient(status);
       if (!isTransient && (repeat == Repeat.SAFE || isUntouched || isRefusal(status))) {
         throw WireException.of(status);
@@ -115,6 +132,7 @@ public final class FailoverClient implements AutoCloseable {
         throw new WireException(status.getCode(), "it may have taken effect, or not: " + problem);
       }
       current = (asked + 1) % endpoints.size();
+      history.follow();
       boolean wereAllAsked = failures % endpoints.size() == 0;
       Duration pause = wereAllAsked ? PAUSE : Duration.ZERO;
       if (deadlineNanos - clocks.nanoTime() <= pause.toNanos()) {
@@ -142,7 +160,7 @@ public final class FailoverClient implements AutoCloseable {
   /** Sends a request to one member, without retries and with the given timeout. */
   public <Q, A> A callAt(String endpoint, MethodDescriptor<Q, A> method, Q request, Duration most)
       throws InterruptedException {
-    Attempt<A> attempt = attempt(endpoint, method, request, most);
+    Attempt<A> attempt = attempt(channels.to(endpoint), method, request, most);
     if (attempt.answer == null) {
       throw WireException.of(attempt.status);
     }
@@ -159,7 +177,7 @@ public final class FailoverClient implements AutoCloseable {
       String endpoint, MethodDescriptor<Q, A> method, Q request, @Nullable Duration most)
       throws InterruptedException {
     Metadata headers = new Metadata();
-    Status loggedIn = logIn(endpoint, settings.commandTimeout(), headers);
+    Status loggedIn = logIn(channels.to(endpoint), settings.commandTimeout(), headers);
     if (!loggedIn.isOk()) {
       throw WireException.of(loggedIn);
     }
@@ -181,8 +199,9 @@ public final class FailoverClient implements AutoCloseable {
     return settings.endpoints().get(current);
   }
 
-  /** Switches away from a failed member. */
-  public void leave(String endpoint) {
+  /** Switches away from a failed member, and to its history if that has replaced the former one. */
+  public void leave(String endpoint) throws InterruptedException {
+    history.follow();
     List<String> endpoints = settings.endpoints();
     if (endpoints.get(current).equals(endpoint)) {
       current = (current + 1) % endpoints.size();
@@ -196,36 +215,60 @@ public final class FailoverClient implements AutoCloseable {
     Metadata headers = new Metadata();
     // A stream may be reopened hours later, after the last token has expired.
     token = null;
+    Channel channel = history.confined(channels.to(endpoint));
     // If the login fails, the stream reports why.
-    Status unused = logIn(endpoint, settings.commandTimeout(), headers);
-    ClientCall<Q, A> call = channels.to(endpoint).newCall(method, CallOptions.DEFAULT);
+
+    Status unused = logIn(channel, settings.commandTimeout(), headers);
+    ClientCall<Q, A> call = channel.newCall(method, CallOptions.DEFAULT);
     headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
     call.start(listener, headers);
     return call;
   }
 
+  private Optional<HistoryReport> probe(String endpoint) throws InterruptedException {
+    Channel channel = channels.to(endpoint);
+    StatusRequest request = StatusRequest.getDefaultInstance();
+    Attempt<StatusResponse> attempt =
+        attempt(
+            channel,
+            MaintenanceGrpc.getStatusMethod(),
+            request,
+            PROBE_MAX,
+            HistoryHeaders.expecting(HistoryHeaders.NONE));
+    Optional<HistoryReport> report = HistoryReport.of(attempt.trailers);
+    if (report.isEmpty() && isRefusal(attempt.status)) {
+      // A server that ignores the header shows its status to users only.
+      attempt = attempt(channel, MaintenanceGrpc.getStatusMethod(), request, PROBE_MAX);
+    }
+    return attempt.answer == null ? report : Optional.of(HistoryReport.of(attempt.answer));
+  }
+
   /** What became of one attempt. */
-  private record Attempt<A>(@Nullable A answer, Status status, boolean wasSent) {}
+  private record Attempt<A>(@Nullable A answer, Status status, Metadata trailers, boolean wasSent) {
+    static <A> Attempt<A> unsent(Status status) {
+      return new Attempt<>(null, status, new Metadata(), false);
+    }
+  }
 
   private <Q, A> Attempt<A> attempt(
-      String endpoint, MethodDescriptor<Q, A> method, Q request, Duration most)
+      Channel channel, MethodDescriptor<Q, A> method, Q request, Duration most)
       throws InterruptedException {
     Metadata headers = new Metadata();
-    Status loggedIn = logIn(endpoint, most, headers);
+    Status loggedIn = logIn(channel, most, headers);
     if (!loggedIn.isOk()) {
-      return new Attempt<>(null, loggedIn, false);
+      return Attempt.unsent(loggedIn);
     }
-    Attempt<A> attempt = attempt(endpoint, method, request, most, headers);
+    Attempt<A> attempt = attempt(channel, method, request, most, headers);
     if (attempt.status.getCode() != Status.Code.UNAUTHENTICATED || !headers.containsKey(TOKEN)) {
       return attempt;
     }
     // The token has expired, and the request had no effect.
     token = null;
     Metadata again = new Metadata();
-    loggedIn = logIn(endpoint, most, again);
+    loggedIn = logIn(channel, most, again);
     return loggedIn.isOk()
-        ? attempt(endpoint, method, request, most, again)
-        : new Attempt<>(null, loggedIn, false);
+        ? attempt(channel, method, request, most, again)
+        : Attempt.unsent(loggedIn);
   }
 
   /**
@@ -233,7 +276,7 @@ public final class FailoverClient implements AutoCloseable {
    *
    * @return OK, or why there is no token
    */
-  private Status logIn(String endpoint, Duration most, Metadata headers)
+  private Status logIn(Channel channel, Duration most, Metadata headers)
       throws InterruptedException {
     WireSettings.Login login = settings.login();
     if (login == null) {
@@ -247,7 +290,7 @@ public final class FailoverClient implements AutoCloseable {
               .setPassword(login.password())
               .build();
       Attempt<AuthenticateResponse> attempt =
-          attempt(endpoint, AuthGrpc.getAuthenticateMethod(), request, most, new Metadata());
+          attempt(channel, AuthGrpc.getAuthenticateMethod(), request, most, new Metadata());
       AuthenticateResponse answer = attempt.answer;
       if (answer == null && !AUTH_IS_OFF.equals(attempt.status.getDescription())) {
         return attempt.status;
@@ -262,18 +305,16 @@ public final class FailoverClient implements AutoCloseable {
   }
 
   private <Q, A> Attempt<A> attempt(
-      String endpoint, MethodDescriptor<Q, A> method, Q request, Duration most, Metadata headers)
+      Channel channel, MethodDescriptor<Q, A> method, Q request, Duration most, Metadata headers)
       throws InterruptedException {
     SendTracer tracer = new SendTracer();
     CompletableFuture<Attempt<A>> result = new CompletableFuture<>();
     ClientCall<Q, A> call =
-        channels
-            .to(endpoint)
-            .newCall(
-                method,
-                CallOptions.DEFAULT
-                    .withDeadlineAfter(Math.max(1, most.toNanos()), TimeUnit.NANOSECONDS)
-                    .withStreamTracerFactory(tracer));
+        channel.newCall(
+            method,
+            CallOptions.DEFAULT
+                .withDeadlineAfter(Math.max(1, most.toNanos()), TimeUnit.NANOSECONDS)
+                .withStreamTracerFactory(tracer));
     boolean isUnary = method.getType() == MethodType.UNARY;
     call.start(
         new ClientCall.Listener<A>() {
@@ -284,7 +325,8 @@ public final class FailoverClient implements AutoCloseable {
             answer = message;
             if (!isUnary) {
               // A stream of which one answer is wanted.
-              boolean unused = result.complete(new Attempt<>(message, Status.OK, true));
+              boolean unused =
+                  result.complete(new Attempt<>(message, Status.OK, new Metadata(), true));
               call.cancel("answered", null);
             }
           }
@@ -298,6 +340,7 @@ public final class FailoverClient implements AutoCloseable {
                         status.isOk() && answer == null
                             ? Status.UNAVAILABLE.withDescription("ended the call unanswered")
                             : status,
+                        trailers,
                         tracer.wasSent));
           }
         },

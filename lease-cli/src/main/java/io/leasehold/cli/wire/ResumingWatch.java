@@ -15,11 +15,15 @@ import org.jspecify.annotations.Nullable;
  * message at a time. One thread.
  */
 public final class ResumingWatch implements AutoCloseable {
+  /** The reason with which a watch is cancelled when the command moves to another history. */
+  public static final String HISTORY_CHANGED = "the cluster was restored or set up again";
+
   private static final Duration PAUSE = Duration.ofMillis(200);
 
   private final FailoverClient wire;
   private final Clocks clocks;
   private final WatchCreateRequest request;
+  private final long history;
   private long nextRevision;
   private boolean isFirst = true;
   private @Nullable PulledStream<WatchRequest, WatchResponse> incoming;
@@ -28,6 +32,7 @@ public final class ResumingWatch implements AutoCloseable {
     this.wire = wire;
     this.clocks = clocks;
     this.request = request;
+    this.history = wire.history().moves();
     this.nextRevision = request.getStartRevision();
   }
 
@@ -38,6 +43,12 @@ public final class ResumingWatch implements AutoCloseable {
    */
   public WatchResponse next() throws InterruptedException {
     for (int failures = 0; ; ) {
+      if (history != wire.history().moves()) {
+        return WatchResponse.newBuilder()
+            .setCanceled(true)
+            .setCancelReason(HISTORY_CHANGED)
+            .build();
+      }
       PulledStream<WatchRequest, WatchResponse> from = incoming == null ? open() : incoming;
       var received = from.next();
       WatchResponse answer = received.response();

@@ -1,0 +1,56 @@
+package io.leasehold.cli.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.harness.ChildProcess;
+import io.leasehold.harness.MemberProcess;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** Runs leasectl to its end, as an operator does to save and restore a cluster. */
+final class Operator {
+  private static final Duration SOON = Duration.ofSeconds(60);
+
+  private Operator() {}
+
+  static String output(String endpoints, String... words) {
+    try (ChildProcess program = LeasectlProcess.start(endpoints, words)) {
+      int code = program.awaitExit(SOON);
+      assertThat(code).as(program.output()).isZero();
+      return program.output();
+    }
+  }
+
+  static String refusal(String... words) {
+    return failure("127.0.0.1:1", words);
+  }
+
+  static String failure(String endpoints, String... words) {
+    try (ChildProcess program = LeasectlProcess.start(endpoints, words)) {
+      int code = program.awaitExit(SOON);
+      assertThat(code).as(program.output()).isEqualTo(1);
+      return program.output();
+    }
+  }
+
+  /** Returns the words that restore a file for a member, whose token they change. */
+  static String[] restore(MemberProcess member, Path file, String... further) {
+    member.set("--initial-cluster-token", "restored");
+    List<String> words = new ArrayList<>(List.of("snapshot", "restore", file.toString()));
+    for (String flag :
+        new String[] {
+          "--name",
+          "--data-dir",
+          "--initial-cluster",
+          "--initial-cluster-token",
+          "--initial-advertise-peer-urls"
+        }) {
+      words.addAll(List.of(flag, member.setting(flag)));
+    }
+    words.addAll(Arrays.asList(further));
+    return words.toArray(new String[0]);
+  }
+}
