@@ -298,7 +298,7 @@ public final class RaftMember implements AutoCloseable {
     SettingsCheck settings = new SettingsCheck(config, roster, replica);
     settings.refuseLoneFounder();
     Thread thread =
-        threads("cluster-join").newThread(() -> join.confirm(settings::warnOfStrangers, fatal));
+        threads("cluster-join").newThread(() -> join.confirm(settings::warnOfDifferences, fatal));
     confirming = thread;
     thread.start();
   }

@@ -44,6 +44,9 @@ public record RaftMemberConfig(
     boolean usesLeaderLease,
     boolean replace) {
 
+  /** The token of a member whose settings name none. */
+  public static final String DEFAULT_TOKEN = "leasehold";
+
   /** A few late heartbeats must not cause an election. */
   private static final int HEARTBEATS_PER_ELECTION_MIN = 5;
 

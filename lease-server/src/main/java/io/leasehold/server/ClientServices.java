@@ -9,7 +9,9 @@ import io.leasehold.server.admin.MemberGauges;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.backup.BackupSender;
 import io.leasehold.server.call.HistoryInterceptor;
+import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.OpenStreams;
+import io.leasehold.server.call.ProgressGuard;
 import io.leasehold.server.call.RequireLeader;
 import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.call.ServerEventLoops;
@@ -79,6 +81,7 @@ final class ClientServices {
   private final RequestRouter router;
   private final StartupCatchUp catchUp;
   private final OpenStreams openStreams;
+  private final ProgressGuard progress;
   private final ResponseHeaders headers;
   private final KeyReads keyReads;
   private final KeyMetrics keyMetrics;
@@ -121,6 +124,7 @@ final class ClientServices {
     this.router = newRouter(pending);
     this.catchUp = new StartupCatchUp(router, threads.router);
     this.openStreams = new OpenStreams(config.electionTimeoutMillis(), threads.router);
+    this.progress = new ProgressGuard(replica, catchUp::isOver, openStreams);
     this.headers = new ResponseHeaders(engine.clusterId(), memberId, replica);
     this.keyReads =
         new KeyReads(
@@ -167,6 +171,7 @@ final class ClientServices {
             openStreams,
             new RequireLeader(replica),
             new HistoryInterceptor(engine.clusterId(), replica),
+            progress,
             lastRenewals,
             environment.clock(),
             metrics);
@@ -305,10 +310,7 @@ final class ClientServices {
   /** Returns the interceptors of all calls; the last runs first. */
   List<ServerInterceptor> interceptors() {
     return List.of(
-        keepAlives.requireLeader(),
-        new HolderInterceptor(),
-        auth.interceptor(),
-        keepAlives.history());
+progress, keepAlives.requireLeader(), new HolderInterceptor(), auth.interceptor(), keepAlives.history());
   }
 
   /** Prepares a new HTTP/2 connection before it reads anything. */
@@ -325,8 +327,22 @@ final class ClientServices {
     return auth.access().isOn();
   }
 
-  /** Subscribes to the replica's changes, and starts the periodic work. */
-  void start() {
+  /** Returns whether this member has caught up since its start, and keeps up. */
+  boolean isServing() {
+    return catchUp.isOver() && !progress.refuses();
+  }
+
+  /** As {@link StartupCatchUp#whenOver}. */
+  void whenCaughtUp(Runnable action) {
+    catchUp.whenOver(action);
+  }
+
+  /**
+   * Subscribes to the replica's changes, and starts the periodic work.
+   *
+   * @param servingChanged runs when this member falls behind, and when it keeps up again
+   */
+  void start(Runnable servingChanged) {
     replica.onKeyChange(
         new KeyListeners(
             List.of(keyMetrics, watchHub, historyGrowth, auth.renewals().keyListener()),
@@ -336,6 +352,7 @@ final class ClientServices {
     insight.start();
     router.start();
     catchUp.start();
+    progress.start(threads.router, config.electionTimeoutMillis(), servingChanged);
     catchUp.whenOver(quota::caughtUp);
     quota.start();
     auth.start(threads.spaceQuota);
@@ -362,7 +379,7 @@ final class ClientServices {
 
   /** Ends the clients' open streams, so that the client port can drain. */
   void endStreams() {
-    openStreams.cutAll();
+    openStreams.cutAll(EtcdError.STOPPED);
   }
 
   /** Stops the work that uses the engine in the background. Call before the engine closes. */

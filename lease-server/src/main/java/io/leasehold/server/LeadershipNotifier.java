@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Notifies server components of leader changes, and reports when the member is ready. It is ready
- * when it is reachable and knows a leader, in either order.
+ * when it serves clients and knows a leader, in either order.
  *
  * <p>Any thread. The notifying thread reads the leadership under the lock, so components never end
  * up with older state than the replica.
@@ -35,11 +35,11 @@ final class LeadershipNotifier {
   }
 
   /**
-   * Records that the ports are open.
+   * Records that the ports are open, and that the member has caught up with the log.
    *
    * @param whenReady receives the leader's name, once, as soon as there is one
    */
-  synchronized void portsAreOpen(Consumer<String> whenReady) {
+  synchronized void serves(Consumer<String> whenReady) {
     ready = whenReady;
     changed();
   }

@@ -5,6 +5,7 @@ import io.leasehold.raft.Environment;
 import io.leasehold.raft.Replica;
 import io.leasehold.server.admin.AdminPort;
 import io.leasehold.server.admin.HealthChecks;
+import io.leasehold.server.admin.StartupPages;
 import io.leasehold.server.admin.StatusPages;
 import io.leasehold.server.admin.TlsGauges;
 import io.leasehold.server.call.ServerEventLoops;
@@ -20,6 +21,7 @@ import io.leasehold.server.http.Pages;
 import io.leasehold.server.insight.MemberInsightService;
 import io.leasehold.server.metrics.ServerMetrics;
 import io.leasehold.server.port.ClientPort;
+import io.leasehold.server.port.ServerTransportLogs;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
@@ -57,10 +59,12 @@ public final class LeaseholdServer implements AutoCloseable {
   private final ClientServices services;
   private final ClientPort clientPort;
   private final AdminPort adminPort;
+  private final Pages operatorPages;
   private final AtomicBoolean isStopping = new AtomicBoolean();
 
   /**
-   * Starts a member and returns once its ports are open. It may not have a leader yet.
+   * Starts a member and returns once its ports are open. It may not have a leader yet. Health
+   * probes are answered meanwhile.
    *
    * @param fatal receives a one-line reason why this member must stop at once; {@link #halt} does
    *     that
@@ -80,14 +84,36 @@ public final class LeaseholdServer implements AutoCloseable {
     List<SocketAddress> clientAddresses = addresses("--listen-client-urls", config.listenClient());
     List<SocketAddress> adminAddresses = addresses("--listen-metrics-urls", config.listenMetrics());
     MemberTls tls = MemberTls.start(config, environment.clock());
-    LeaseholdServer server =
-        new LeaseholdServer(config, starter, environment, fatal, tls, clientAddresses);
+    ServerTransportLogs.quieten();
+    StartupPages operatorPages = new StartupPages();
+    AdminPort adminPort = new AdminPort(operatorPages, tls.metrics(), environment.clock());
+    LeaseholdServer server;
+    try (AdminPort probes = AdminPort.forProbes(tls.client(), environment.clock())) {
+      listen(probes, clientAddresses, "--listen-client-urls", config.listenClient());
+      listen(adminPort, adminAddresses, "--listen-metrics-urls", config.listenMetrics());
+      server =
+          new LeaseholdServer(config, starter, environment, fatal, tls, clientAddresses, adminPort);
+    } catch (StartException | RuntimeException e) {
+      adminPort.close();
+      tls.close();
+      throw e;
+    }
     try {
-      server.open(adminAddresses);
+      server.open(operatorPages);
       return server;
     } catch (StartException | RuntimeException e) {
       server.halt();
       throw e;
+    }
+  }
+
+  private static void listen(
+      AdminPort port, List<SocketAddress> addresses, String option, List<HttpUrl> urls)
+      throws StartException {
+    try {
+      port.start(addresses);
+    } catch (IOException e) {
+      throw cannotListen(option, urls, e);
     }
   }
 
@@ -98,9 +124,11 @@ public final class LeaseholdServer implements AutoCloseable {
       Environment environment,
       Consumer<String> fatal,
       MemberTls tls,
-      List<SocketAddress> clientAddresses)
+      List<SocketAddress> clientAddresses,
+      AdminPort adminPort)
       throws StartException {
     this.config = config;
+    this.adminPort = adminPort;
     this.tls = tls;
     this.threads = new ServerThreads();
     NanoClock clock = environment.clock();
@@ -138,9 +166,7 @@ public final class LeaseholdServer implements AutoCloseable {
               tls.client(),
               loops,
               clock);
-      this.adminPort =
-          new AdminPort(
-              StatusPages.forOperators(registry, checks, threads.scrapes), tls.metrics(), clock);
+      this.operatorPages = StatusPages.forOperators(registry, checks, threads.scrapes);
     } catch (StartException | RuntimeException e) {
       if (started != null) {
         started.close(Duration.ZERO);
@@ -149,7 +175,6 @@ public final class LeaseholdServer implements AutoCloseable {
         assembled.close();
       }
       loops.close(0, 0);
-      tls.close();
       threads.close();
       throw e;
     }
@@ -181,25 +206,21 @@ public final class LeaseholdServer implements AutoCloseable {
     };
   }
 
-  private void open(List<SocketAddress> adminAddresses) throws StartException {
+  private void open(StartupPages adminPages) throws StartException {
     Replica replica = engine.replica();
     LeadershipNotifier notifier =
         new LeadershipNotifier(
-            replica::leadership,
-            List.of(services::leadershipChanged, this::serveWhileThereIsALeader));
+            replica::leadership, List.of(services::leadershipChanged, this::updateServing));
     replica.onLeadershipChange(leadership -> notifier.changed());
-    services.start();
+    services.start(notifier::changed);
     try {
       clientPort.start();
     } catch (IOException e) {
       throw cannotListen("--listen-client-urls", config.listenClient(), e);
     }
-    try {
-      adminPort.start(adminAddresses);
-    } catch (IOException e) {
-      throw cannotListen("--listen-metrics-urls", config.listenMetrics(), e);
-    }
-    notifier.portsAreOpen(this::logReady);
+    adminPages.started(operatorPages);
+    notifier.changed();
+    services.whenCaughtUp(() -> notifier.serves(this::logReady));
   }
 
   /** Returns the port on which clients are served, the first if there are several. */
@@ -275,9 +296,9 @@ public final class LeaseholdServer implements AutoCloseable {
   }
 
   /** Updates the serving status, unless the member is stopping: then the status is final. */
-  private void serveWhileThereIsALeader(Replica.Leadership leadership) {
+  private void updateServing(Replica.Leadership leadership) {
     if (!isStopping.get()) {
-      clientPort.setServing(leadership.leader() != null);
+      clientPort.setServing(leadership.leader() != null && services.isServing());
     }
   }
 

@@ -23,13 +23,13 @@ class LeadershipNotifierTest {
     notifier.changed();
     assertThat(notified).containsExactly(OTHER);
     assertThat(ready).isEmpty();
-    notifier.portsAreOpen(ready::add);
+    notifier.serves(ready::add);
     assertThat(ready).containsExactly("n2");
   }
 
   @Test
   void leaderThatIsFoundAfterThePortsAreOpenMakesReadyOnce() {
-    notifier.portsAreOpen(ready::add);
+    notifier.serves(ready::add);
     assertThat(ready).isEmpty();
     leadership = OTHER;
     notifier.changed();

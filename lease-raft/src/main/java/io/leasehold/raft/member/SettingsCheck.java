@@ -63,8 +63,16 @@ public final class SettingsCheck {
     }
   }
 
-  /** Warns of listed members that the cluster does not have, once this member has caught up. */
-  public void warnOfStrangers() {
+  /** Warns of another token, and of listed members that the cluster does not have. */
+  public void warnOfDifferences() {
+    String token = config.clusterToken();
+    if (!token.equals(roster.own().cluster().token())
+        && !token.equals(RaftMemberConfig.DEFAULT_TOKEN)) {
+      LOG.warn(
+          "--initial-cluster-token {} is not that of the cluster to which this member was added",
+          token);
+    }
+
     replica.readBarrier(
         isCurrent -> {
           List<String> strangers = strangers();

@@ -4,6 +4,7 @@ import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.ConnectionLimit;
@@ -29,6 +30,7 @@ public final class AdminPort implements AutoCloseable {
   private final HttpService pages;
   private final @Nullable TlsPort tls;
   private final NanoClock clock;
+  private final boolean isForProbesOnly;
   private final EventLoopGroup loop = NettyEventLoops.group("admin", 1);
   private final List<Channel> listening = new ArrayList<>();
 
@@ -36,6 +38,16 @@ public final class AdminPort implements AutoCloseable {
    * @param tls begins connections with TLS; null for plain text
    */
   public AdminPort(Pages pages, @Nullable TlsPort tls, NanoClock clock) {
+    this(pages, tls, clock, false);
+  }
+
+  /** Returns a port that answers health probes in place of the client port, until that opens. */
+  public static AdminPort forProbes(@Nullable TlsPort tls, NanoClock clock) {
+    return new AdminPort(new StartupPages(), tls, clock, true);
+  }
+
+  private AdminPort(Pages pages, @Nullable TlsPort tls, NanoClock clock, boolean isForProbesOnly) {
+    this.isForProbesOnly = isForProbesOnly;
     this.clock = clock;
     this.tls = tls;
     this.pages = new PageService(pages);
@@ -53,6 +65,10 @@ public final class AdminPort implements AutoCloseable {
                   @Override
                   protected void initChannel(Channel channel) {
                     HttpConnection.handlers(pages).forEach(channel.pipeline()::addLast);
+                    if (isForProbesOnly) {
+                      ChannelPipeline pipeline = channel.pipeline();
+                      pipeline.addBefore(pipeline.lastContext().name(), null, new ProbesOnly());
+                    }
                     if (tls != null) {
                       tls.secure(channel.pipeline());
                     }
@@ -79,6 +95,9 @@ public final class AdminPort implements AutoCloseable {
     for (Channel channel : listening) {
       var unused = channel.close().awaitUninterruptibly();
     }
-    var unusedLoop = loop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
+    // Another port may take the addresses next, and only the loop releases them.
+    var unusedLoop =
+        loop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS)
+            .awaitUninterruptibly(1, TimeUnit.SECONDS);
   }
 }

@@ -53,6 +53,7 @@ public final class HealthChecks {
   CompletableFuture<List<Check>> ready() {
     List<Check> checks = new ArrayList<>(live());
     checks.add(new Check("serving", isStopping.getAsBoolean() ? "the member is stopping" : null));
+    checks.add(new Check("progress", replica.stall()));
     boolean hasLeader = replica.leadership().leader() != null;
     checks.add(new Check("leader", hasLeader ? null : "no leader is known"));
     return read()
@@ -80,6 +81,10 @@ public final class HealthChecks {
       if (!excluded.contains(name)) {
         return CompletableFuture.completedFuture("ALARM " + name);
       }
+    }
+    String stall = replica.stall();
+    if (stall != null) {
+      return CompletableFuture.completedFuture("STALLED: " + stall);
     }
     if (isSerializable) {
       return CompletableFuture.completedFuture("");

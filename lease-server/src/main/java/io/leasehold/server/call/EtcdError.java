@@ -110,6 +110,11 @@ public enum EtcdError {
   NO_DOWNGRADE(Code.FAILED_PRECONDITION, "etcdserver: no inflight downgrade job"),
   /** An internal failure, on which etcd would panic. */
   FAILED(Code.INTERNAL, "leasehold: the member failed to do this; its log says why"),
+  /** Refuses a call without any effect; the Java client knows the text. */
+  BEHIND(Code.UNAVAILABLE, "leasehold: this member is behind the cluster; use another member"),
+  /** Ends an open call. */
+  FELL_BEHIND(
+      Code.UNAVAILABLE, "leasehold: this member has fallen behind; connect to another member"),
   STOPPED(Code.UNAVAILABLE, "etcdserver: server stopped");
 
   private final Code code;

@@ -61,14 +61,14 @@ public final class OpenStreams {
             scheduler.schedule(() -> cutLeaderless(epoch), leaderlessMillis, TimeUnit.MILLISECONDS);
       } catch (RejectedExecutionException e) {
         // The member stops and cuts every stream anyway.
-        cutAll();
+        cutAll(EtcdError.STOPPED);
       }
     }
   }
 
-  /** Ends every stream because the member stops. */
-  public void cutAll() {
-    all.forEach(stream -> stream.cut(EtcdError.STOPPED));
+  /** Ends every stream. */
+  public void cutAll(EtcdError why) {
+    all.forEach(stream -> stream.cut(why));
   }
 
   private void cutLeaderless(long epoch) {

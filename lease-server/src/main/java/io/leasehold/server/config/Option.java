@@ -1,5 +1,6 @@
 package io.leasehold.server.config;
 
+import io.leasehold.raft.RaftMemberConfig;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +46,7 @@ public enum Option {
   INITIAL_CLUSTER_TOKEN(
       "initial-cluster-token",
       "TOKEN",
-      "leasehold",
+      RaftMemberConfig.DEFAULT_TOKEN,
       "Identifies the cluster; must be the same on all its members."),
   REPLACE_MEMBER(
       "replace-member",

@@ -140,6 +140,16 @@ record ClusterDiagnosis(
   }
 
   private void ofMember(String member, FactsResponse told, List<Finding> found) {
+    if (!told.getStall().isEmpty()) {
+      found.add(
+          finding(
+              Severity.PROBLEM,
+              member,
+              told.getStall(),
+              "check the disk of --data-dir (dmesg, iostat); if it does not recover, leasectl member replace "
+                  + member
+                  + " PEER-URL"));
+    }
     if (told.getSyncMicros() > SYNC_SLOW_MICROS) {
       found.add(
           finding(

@@ -9,6 +9,7 @@ import io.leasehold.server.config.ServerConfig;
 import io.leasehold.server.config.Version;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
@@ -43,6 +44,7 @@ public record MemberDiagnostics(
         .setDiskFreeBytes(figures.getOrDefault("disk_free_bytes", 0L))
         .setElectionTimeoutMillis(config.electionTimeoutMillis())
         .setHeartbeatMillis(config.heartbeatMillis())
+        .setStall(Objects.requireNonNullElse(replica.stall(), ""))
         .addAllOpenPorts(openPorts.get())
         .addAllReadablePorts(readablePorts.get())
         .build();

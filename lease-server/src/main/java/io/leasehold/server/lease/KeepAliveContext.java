@@ -5,6 +5,7 @@ import io.leasehold.server.auth.Authenticator;
 import io.leasehold.server.auth.RenewalAuthorizer;
 import io.leasehold.server.call.HistoryInterceptor;
 import io.leasehold.server.call.OpenStreams;
+import io.leasehold.server.call.ProgressGuard;
 import io.leasehold.server.call.RequireLeader;
 import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.contact.LastRenewals;
@@ -20,6 +21,7 @@ public record KeepAliveContext(
     OpenStreams openStreams,
     RequireLeader requireLeader,
     HistoryInterceptor history,
+    ProgressGuard progress,
     LastRenewals lastRenewals,
     NanoClock clock,
     ServerMetrics metrics) {}

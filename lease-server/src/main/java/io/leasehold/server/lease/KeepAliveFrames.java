@@ -176,6 +176,7 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
   private boolean isServedHere(Http2Headers headers) {
     return KeepAliveHeaders.isOrdinary(headers)
         && KeepAliveHeaders.knowsHistory(headers, shared.history())
+        && !shared.progress().refuses()
         && !(KeepAliveHeaders.requiresLeader(headers) && shared.requireLeader().refuses());
   }
 

@@ -99,7 +99,7 @@ public final class ClientPort implements AutoCloseable {
     if (addresses.isEmpty()) {
       throw new IllegalArgumentException("a client port listens somewhere");
     }
-    ServerTransportLogs.quieten();
+
     this.loops = loops;
     int messageBytesMax = requestBytesMax + MESSAGE_OVERHEAD_BYTES;
     RequestMemory memory = RequestMemory.ofHeap(Runtime.getRuntime().maxMemory(), clock);

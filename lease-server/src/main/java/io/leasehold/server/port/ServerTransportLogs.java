@@ -5,7 +5,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /** Silences gRPC's stack traces for malformed input, with which any client could fill the disk. */
-final class ServerTransportLogs {
+public final class ServerTransportLogs {
   /* Strong references, since java.util.logging loses the levels of unreferenced loggers. */
   private static final List<Logger> LOGGERS =
       List.of(
@@ -15,7 +15,8 @@ final class ServerTransportLogs {
 
   private ServerTransportLogs() {}
 
-  static void quieten() {
+  /** Call before the first port opens. */
+  public static void quieten() {
     LOGGERS.forEach(logger -> logger.setLevel(Level.OFF));
   }
 }

@@ -1,21 +1,34 @@
 package io.leasehold.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.api.etcdserverpb.AlarmRequest;
 import io.leasehold.api.etcdserverpb.AlarmResponse;
 import io.leasehold.api.etcdserverpb.AlarmType;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
+import io.leasehold.raft.Environment;
+import io.leasehold.server.LeaseholdServer;
+import io.leasehold.server.MemberEngine;
+import io.leasehold.server.StartException;
+import io.leasehold.server.config.ServerConfig;
 import io.leasehold.server.fake.TestCluster;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -41,6 +54,39 @@ final class AdminPortTest {
       assertThat(health.body()).isEqualTo("{\"health\":\"true\",\"reason\":\"\"}");
       assertThat(get(cluster, "/other").statusCode()).isEqualTo(404);
     }
+  }
+
+  @Test
+  void memberThatWaitsForAMajorityIsAliveOnBothPortsAndTakesNoClient() throws Exception {
+    List<String> urls = new ArrayList<>();
+    try (ServerSocket one = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Stream.of(one, other).forEach(port -> urls.add("http://127.0.0.1:" + port.getLocalPort()));
+    }
+    ServerConfig config =
+        ServerConfig.of(
+            List.of("--listen-client-urls", urls.get(0), "--listen-metrics-urls", urls.get(1)),
+            Map.of());
+    MemberEngine.Starter waiting =
+        (settings, services, observer, fatal) -> {
+          for (String url : urls) {
+            assertThat(get(url + "/livez").statusCode()).isEqualTo(200);
+            assertThat(get(url + "/readyz?verbose").body()).contains("the member is starting");
+          }
+          assertThatThrownBy(() -> get(urls.get(0) + "/v3/kv/range"))
+              .hasCauseInstanceOf(IOException.class);
+          throw new StartException("no majority");
+        };
+
+    assertThatThrownBy(
+            () -> LeaseholdServer.start(config, waiting, Environment.ofProcess(), why -> {}))
+        .hasMessage("no majority");
+    assertThatThrownBy(() -> get(urls.get(1) + "/livez")).hasCauseInstanceOf(IOException.class);
+  }
+
+  private HttpResponse<String> get(String url) {
+    HttpRequest request = HttpRequest.newBuilder(URI.create(url)).build();
+    return http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
   }
 
   @Test

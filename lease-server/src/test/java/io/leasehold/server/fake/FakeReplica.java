@@ -72,6 +72,8 @@ public final class FakeReplica implements Replica {
   private volatile long defragmentedBytes = -1;
   private volatile boolean isDiskFull;
   private volatile long revision = 1;
+  private volatile @Nullable String stall;
+  private volatile long backlog;
   private final AtomicInteger defragmentations = new AtomicInteger();
   private final List<Runnable> scrubWaiters = new ArrayList<>();
   private boolean isScrubbingHeld;
@@ -103,6 +105,26 @@ public final class FakeReplica implements Replica {
 
   public String name() {
     return name;
+  }
+
+  /** Sets why this replica makes no progress; null if it does. */
+  public void stall(@Nullable String why) {
+    stall = why;
+  }
+
+  @Override
+  public @Nullable String stall() {
+    return stall;
+  }
+
+  /** Sets how many committed entries it reports as not applied. */
+  public void backlog(long entries) {
+    backlog = entries;
+  }
+
+  @Override
+  public long backlog() {
+    return backlog;
   }
 
   /* What tests decide. */

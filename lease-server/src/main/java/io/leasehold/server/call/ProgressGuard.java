@@ -1,0 +1,116 @@
+package io.leasehold.server.call;
+
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.leasehold.api.etcdserverpb.KVGrpc;
+import io.leasehold.api.etcdserverpb.LeaseGrpc;
+import io.leasehold.api.etcdserverpb.WatchGrpc;
+import io.leasehold.api.v1.InsightGrpc;
+import io.leasehold.api.v1.RenewalsGrpc;
+import io.leasehold.api.v3electionpb.ElectionGrpc;
+import io.leasehold.api.v3lockpb.LockGrpc;
+import io.leasehold.raft.Replica;
+import java.util.Set;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends clients to other members while this one cannot apply what is committed: its disk hangs, or
+ * it replays a long log after its start. A waiter here would never learn that it holds the lock.
+ *
+ * <p>Calls about the cluster itself go on, since repairs need them. A leader refuses nothing: it
+ * renews leases from memory, and gives way if another member can lead. Any thread.
+ */
+public final class ProgressGuard implements ServerInterceptor {
+  private static final Logger LOG = LoggerFactory.getLogger(ProgressGuard.class);
+
+  /** Calls wait for a starting member that has fewer entries left to apply. */
+  static final long BACKLOG_MAX = 1000;
+
+  private static final int CHECKS_PER_ELECTION = 4;
+
+  private static final Set<String> GUARDED =
+      Set.of(
+          KVGrpc.SERVICE_NAME,
+          WatchGrpc.SERVICE_NAME,
+          LeaseGrpc.SERVICE_NAME,
+          RenewalsGrpc.SERVICE_NAME,
+          LockGrpc.SERVICE_NAME,
+          ElectionGrpc.SERVICE_NAME,
+          InsightGrpc.getEventsMethod().getFullMethodName());
+
+  private final Replica replica;
+  private final BooleanSupplier hasCaughtUp;
+  private final OpenStreams streams;
+
+  /** As of the last check. */
+  private volatile boolean wasRefusing;
+
+  private boolean wasStalled;
+
+  /**
+   * @param hasCaughtUp whether everything is applied that was committed before the start
+   */
+  public ProgressGuard(Replica replica, BooleanSupplier hasCaughtUp, OpenStreams streams) {
+    this.replica = replica;
+    this.hasCaughtUp = hasCaughtUp;
+    this.streams = streams;
+  }
+
+  /**
+   * Begins the periodic checks.
+   *
+   * @param changed runs after each change of {@link #refuses}
+   */
+  public void start(ScheduledExecutorService scheduler, int electionMillis, Runnable changed) {
+    long millis = Math.max(1, electionMillis / CHECKS_PER_ELECTION);
+    var unused =
+        scheduler.scheduleWithFixedDelay(() -> check(changed), 0, millis, TimeUnit.MILLISECONDS);
+  }
+
+  private void check(Runnable changed) {
+    String stall = replica.stall();
+    if (stall != null && !wasStalled) {
+      LOG.warn("this member is stalled: {}", stall);
+    } else if (stall == null && wasStalled) {
+      LOG.info("this member makes progress again");
+    }
+    wasStalled = stall != null;
+    boolean refuses = (wasStalled || isReplaying()) && !replica.leadership().isLeader();
+    if (refuses != wasRefusing) {
+      wasRefusing = refuses;
+      changed.run();
+    }
+    if (refuses) {
+      streams.cutAll(EtcdError.FELL_BEHIND); // each time, for those that were just being opened
+    }
+  }
+
+  private boolean isReplaying() {
+    return !hasCaughtUp.getAsBoolean() && replica.backlog() > BACKLOG_MAX;
+  }
+
+  /** Returns whether calls about keys and leases are refused now. */
+  public boolean refuses() {
+    return isReplaying() || (wasRefusing && replica.stall() != null);
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
+    MethodDescriptor<Q, A> method = call.getMethodDescriptor();
+    if (refuses()
+        && (GUARDED.contains(method.getFullMethodName())
+            || GUARDED.contains(String.valueOf(method.getServiceName())))) {
+      call.close(EtcdError.BEHIND.status(), new Metadata());
+      return new ServerCall.Listener<>() {};
+    }
+    return next.startCall(call, metadata);
+  }
+}
