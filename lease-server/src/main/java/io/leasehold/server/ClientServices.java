@@ -8,8 +8,8 @@ import io.leasehold.raft.Replica;
 import io.leasehold.server.admin.MemberGauges;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.backup.BackupSender;
-import io.leasehold.server.call.HistoryInterceptor;
 import io.leasehold.server.call.EtcdError;
+import io.leasehold.server.call.HistoryInterceptor;
 import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.call.ProgressGuard;
 import io.leasehold.server.call.RequireLeader;
@@ -310,7 +310,11 @@ final class ClientServices {
   /** Returns the interceptors of all calls; the last runs first. */
   List<ServerInterceptor> interceptors() {
     return List.of(
-progress, keepAlives.requireLeader(), new HolderInterceptor(), auth.interceptor(), keepAlives.history());
+        progress,
+        keepAlives.requireLeader(),
+        new HolderInterceptor(),
+        auth.interceptor(),
+        keepAlives.history());
   }
 
   /** Prepares a new HTTP/2 connection before it reads anything. */

@@ -29,6 +29,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -117,7 +118,7 @@ public final class FailoverClient implements AutoCloseable {
         return attempt.answer;
       }
       boolean isUntouched =
-          !attempt.wasSent || isOverloaded(status) || HistoryHeaders.isRefusal(status);
+          !attempt.wasSent || isTurnedAway(status) || HistoryHeaders.isRefusal(status);
       boolean isTransient = isTransient(status);
       if (!isTransient && (repeat == Repeat.SAFE || isUntouched || isRefusal(status))) {
         throw WireException.of(status);
@@ -360,16 +361,21 @@ public final class FailoverClient implements AutoCloseable {
     }
   }
 
-  private static boolean isOverloaded(Status status) {
-    return "etcdserver: too many requests".equals(status.getDescription());
+  /** Returns whether a member refused a request without effect: it is overloaded, or behind. */
+  private static boolean isTurnedAway(Status status) {
+    return Set.of(
+            "etcdserver: too many requests",
+            "leasehold: this member is behind the cluster; use another member",
+            "there is no connection available")
+        .contains(String.valueOf(status.getDescription()));
   }
 
   private static boolean isTransient(Status status) {
     return switch (status.getCode()) {
       case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, ABORTED, INTERNAL -> true;
       // A connection closed because of its traffic fails all its requests with this status.
-      case RESOURCE_EXHAUSTED -> isOverloaded(status) || !isFromMember(status);
-      default -> isOverloaded(status);
+      case RESOURCE_EXHAUSTED -> isTurnedAway(status) || !isFromMember(status);
+      default -> isTurnedAway(status);
     };
   }
 

@@ -112,6 +112,8 @@ public enum EtcdError {
   FAILED(Code.INTERNAL, "leasehold: the member failed to do this; its log says why"),
   /** Refuses a call without any effect; the Java client knows the text. */
   BEHIND(Code.UNAVAILABLE, "leasehold: this member is behind the cluster; use another member"),
+  /** The same for a write: only after this text do etcd's Go clients repeat it elsewhere. */
+  BEHIND_FOR_WRITES(Code.UNAVAILABLE, "there is no connection available"),
   /** Ends an open call. */
   FELL_BEHIND(
       Code.UNAVAILABLE, "leasehold: this member has fallen behind; connect to another member"),

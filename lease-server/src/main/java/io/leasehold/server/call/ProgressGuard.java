@@ -108,7 +108,11 @@ public final class ProgressGuard implements ServerInterceptor {
     if (refuses()
         && (GUARDED.contains(method.getFullMethodName())
             || GUARDED.contains(String.valueOf(method.getServiceName())))) {
-      call.close(EtcdError.BEHIND.status(), new Metadata());
+      boolean isWrite =
+          KVGrpc.SERVICE_NAME.equals(method.getServiceName())
+              && !method.getFullMethodName().equals(KVGrpc.getRangeMethod().getFullMethodName());
+      call.close(
+          (isWrite ? EtcdError.BEHIND_FOR_WRITES : EtcdError.BEHIND).status(), new Metadata());
       return new ServerCall.Listener<>() {};
     }
     return next.startCall(call, metadata);

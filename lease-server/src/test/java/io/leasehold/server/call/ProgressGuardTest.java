@@ -68,7 +68,7 @@ final class ProgressGuardTest {
       cluster.elect("n1");
 
       assertThatThrownBy(() -> cluster.put("n2", "key", "value"))
-          .hasMessageContaining(EtcdError.BEHIND.text());
+          .hasMessage("UNAVAILABLE: there is no connection available");
       assertThat(health(cluster, "n2")).isEqualTo(ServingStatus.NOT_SERVING);
 
       // A backlog after the start is that of a busy member.

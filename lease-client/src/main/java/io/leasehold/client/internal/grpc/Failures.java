@@ -25,7 +25,13 @@ import org.jspecify.annotations.Nullable;
 final class Failures {
   private static final String LEASE_NOT_FOUND = "etcdserver: requested lease not found";
   private static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
-  private static final String TOO_MANY_REQUESTS = "etcdserver: too many requests";
+
+  /** The refusals of a member that is overloaded, or behind the cluster. */
+  private static final Set<String> NOT_NOW =
+      Set.of(
+          "etcdserver: too many requests",
+          "leasehold: this member is behind the cluster; use another member",
+          "there is no connection available");
 
   /** Marks a request that was rejected only for its token, which has since been discarded. */
   private static final String LOGGED_OUT = "the member does not take the user's token any more";
@@ -62,12 +68,12 @@ final class Failures {
   }
 
   /**
-   * Returns whether the member rejected the request without effect: it lacks capacity, has another
-   * history, or needs a valid token.
+   * Returns whether the member rejected the request without effect: it lacks capacity, is behind,
+   * has another history, or needs a valid token.
    */
   static boolean isTurnedAway(Status status) {
     // The code differs from server to server.
-    return TOO_MANY_REQUESTS.equals(status.getDescription())
+    return NOT_NOW.contains(String.valueOf(status.getDescription()))
         || LOGGED_OUT.equals(status.getDescription())
         || HistoryHeaders.isRefusal(status);
   }

@@ -136,8 +136,9 @@ final class RefusalTest {
   @Test
   void aTemporarilyRejectedRequestIsRetried() {
     statuses.add(Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests"));
+    statuses.add(Status.UNAVAILABLE.withDescription("there is no connection available"));
     put();
-    assertThat(asked).hasValue(2);
+    assertThat(asked).hasValue(3);
   }
 
   /** The first attempt may have written what the second one found no room for. */
