@@ -61,7 +61,7 @@ jepsen-build: ## Build the server and the fault-injection tests.
 	$(MVN) -q -pl lease-server,jepsen-style-tests -am package -DskipTests
 
 .PHONY: jepsen
-jepsen: jepsen-build ## Renew leases for two minutes, kill leaders, check the history; SEED=n, ARGS="--faults mixed".
+jepsen: jepsen-build ## Renew leases and take locks for two minutes, kill leaders, check the history; SEED=n, ARGS="--faults mixed".
 	./jepsen-style-tests/jepsen run --seconds 120 $(if $(SEED),--seed $(SEED)) $(ARGS)
 
 .PHONY: jepsen-matrix
@@ -71,6 +71,11 @@ jepsen-matrix: jepsen-build ## Run every workload under every fault group and pr
 .PHONY: soak
 soak: jepsen-build ## Run fault-injection tests of all kinds for HOURS=h hours and print a table; SEED=n.
 	./jepsen-style-tests/jepsen soak --hours $(HOURS) $(if $(SEED),--seed $(SEED)) $(ARGS)
+
+.PHONY: jepsen-life
+jepsen-life: jepsen-build ## Run life-cycle runs with fresh seeds; ARGS="--hours 2", ARGS=--processes, SEED=n.
+	./scripts/former-release
+	./jepsen-style-tests/jepsen life $(if $(SEED),--seed $(SEED)) $(ARGS)
 
 .PHONY: jepsen-renewals
 jepsen-renewals: jepsen-build ## Renew thousands of leases with faults on one member; no lease may be lost; SEED=n.

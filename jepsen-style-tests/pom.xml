@@ -30,12 +30,17 @@
       <groupId>io.leasehold</groupId>
       <artifactId>lease-tls</artifactId>
     </dependency>
-    <!-- So that the distribution is built before it is run; nothing of it is linked. -->
+    <!-- Holds the locks of life-cycle runs. -->
+    <dependency>
+      <groupId>io.leasehold</groupId>
+      <artifactId>lease-client</artifactId>
+    </dependency>
+    <!-- Only MemberHost links these, in a JVM of its own that runs on their distributions. -->
     <dependency>
       <groupId>io.leasehold</groupId>
       <artifactId>lease-server</artifactId>
       <version>${project.version}</version>
-      <scope>runtime</scope>
+      <scope>provided</scope>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>
@@ -43,7 +48,31 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The same for the launcher, which trains the archive that members start from. -->
+    <dependency>
+      <groupId>io.leasehold</groupId>
+      <artifactId>lease-raft</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.leasehold</groupId>
+      <artifactId>lease-cli</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- So that the launcher is built, which trains the archive that members start from. -->
     <dependency>
       <groupId>io.leasehold</groupId>
       <artifactId>lease-launcher</artifactId>
@@ -144,7 +173,6 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <excludeArtifactIds>lease-server</excludeArtifactIds>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>

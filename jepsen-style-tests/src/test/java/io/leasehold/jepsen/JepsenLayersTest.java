@@ -20,12 +20,16 @@ final class JepsenLayersTest {
   @Test
   void dependsOnlyOnTheProductsApi() {
     noClasses()
+        .that()
+        .resideOutsideOfPackage("..jepsen.host..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(
             "io.leasehold.core..",
             "io.leasehold.raft..",
             "io.leasehold.server..",
+            "io.leasehold.cli..",
+            "io.leasehold.jepsen.host..",
             "io.leasehold.launch..")
         .because("who judges the product must share no mistake with it")
         .check(HARNESS);
@@ -56,6 +60,7 @@ final class JepsenLayersTest {
             "workload",
             "report",
             "bugs",
+            "life",
             "run")) {
       layers = layers.layer(name).definedBy("..jepsen." + name + "..");
     }
@@ -64,18 +69,20 @@ final class JepsenLayersTest {
         .mayNotBeAccessedByAnyLayer()
         .whereLayer("bugs")
         .mayOnlyBeAccessedByLayers("run")
+        .whereLayer("life")
+        .mayOnlyBeAccessedByLayers("run")
         .whereLayer("report")
         .mayOnlyBeAccessedByLayers("run")
         .whereLayer("workload")
-        .mayOnlyBeAccessedByLayers("run")
+        .mayOnlyBeAccessedByLayers("life", "run")
         .whereLayer("nemesis")
-        .mayOnlyBeAccessedByLayers("run")
+        .mayOnlyBeAccessedByLayers("life", "run")
         .whereLayer("client")
-        .mayOnlyBeAccessedByLayers("nemesis", "workload", "run")
+        .mayOnlyBeAccessedByLayers("nemesis", "workload", "life", "run")
         .whereLayer("cluster")
-        .mayOnlyBeAccessedByLayers("bugs", "client", "nemesis", "workload", "run")
+        .mayOnlyBeAccessedByLayers("bugs", "client", "nemesis", "workload", "life", "run")
         .whereLayer("check")
-        .mayOnlyBeAccessedByLayers("workload", "report", "run")
+        .mayOnlyBeAccessedByLayers("workload", "report", "life", "run")
         .check(HARNESS);
   }
 }

@@ -20,11 +20,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Manages one member's process, its files and a connection to it. Test thread only. */
@@ -170,13 +168,7 @@ public final class MemberProcess implements Reachable, AutoCloseable {
 
   /** Deletes everything the member has on disk. */
   public void wipe() {
-    try (Stream<Path> files = Files.walk(dataDirectory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Directories.delete(dataDirectory);
   }
 
   public LeaseGrpc.LeaseBlockingStub leases() {

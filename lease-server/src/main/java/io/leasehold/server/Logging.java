@@ -16,13 +16,14 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
 /**
  * Configures logging to standard error, in human- or machine-readable format. Called once, by main.
  */
-final class Logging {
+public final class Logging {
   private static final String TEXT_LINE =
       "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} %msg%n";
 
   private Logging() {}
 
-  static void configure(String level, ServerConfig.LogFormat format) {
+  /** Replaces the configuration of this JVM's logging. */
+  public static void configure(String level, ServerConfig.LogFormat format) {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
     Level own = Level.toLevel(level, Level.INFO);

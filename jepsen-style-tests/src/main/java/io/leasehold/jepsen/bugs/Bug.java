@@ -41,6 +41,11 @@ public record Bug(
     caughtBy = List.copyOf(caughtBy);
   }
 
+  /** Whether life-cycle runs hunt it, from the seed on and for at most its seconds. */
+  public boolean needsLifeCycles() {
+    return workload.equals("life-cycle");
+  }
+
   /** Parses a bug: key-value lines, an empty line, and a diff. */
   static Bug read(Path file) throws IOException {
     String name = file.getFileName().toString();

@@ -47,7 +47,7 @@ final class AtomicEnds implements Checker {
         revokes.computeIfAbsent(op.revision(), revision -> new ArrayList<>()).add(op);
       }
     }
-    KeyModel model = new KeyModel();
+    KeyModel model = evidence.log().startingKeys();
     long keys = 0;
     for (CanonicalLog.Change change : evidence.log().changes()) {
       Causes.Cause cause = evidence.causes().of(change.revision());

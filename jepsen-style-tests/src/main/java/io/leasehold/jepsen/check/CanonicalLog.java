@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.check;
 
+import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Entry;
 import io.leasehold.jepsen.history.Entry.WatchAnswer;
 import io.leasehold.jepsen.history.Entry.WatchOpened;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the checkers' reference log of key changes, ordered by revision, from the all-keys watches
@@ -19,15 +21,18 @@ import java.util.TreeMap;
  */
 public final class CanonicalLog {
   /** The revision of the first change that an empty cluster makes. */
-  static final long FIRST_REVISION = 2;
+  private static final long FIRST_REVISION = 2;
 
   private final NavigableMap<Long, Change> changes = new TreeMap<>();
   private final NavigableMap<Long, Long> seenNanos = new TreeMap<>();
   private final List<Violation> conflicts = new ArrayList<>();
   private final boolean recorded;
+  private final long first;
+  private final List<Event> inherited = new ArrayList<>();
 
-  private CanonicalLog(boolean recorded) {
+  private CanonicalLog(boolean recorded, long first) {
     this.recorded = recorded;
+    this.first = first;
   }
 
   /**
@@ -44,7 +49,12 @@ public final class CanonicalLog {
         streams.put(opened.stream(), opened);
       }
     }
-    CanonicalLog log = new CanonicalLog(!streams.isEmpty());
+    Op start = start(history);
+    CanonicalLog log =
+        new CanonicalLog(!streams.isEmpty(), start == null ? FIRST_REVISION : start.revision() + 1);
+    if (start != null && start.answer() instanceof Answer.Ranged ranged) {
+      ranged.found().forEach(key -> log.inherited.add(Event.put(key)));
+    }
     Map<Long, Long> reached = new HashMap<>();
     for (WatchAnswer answer : history.all(WatchAnswer.class)) {
       WatchOpened opened = streams.get(answer.stream());
@@ -54,6 +64,15 @@ public final class CanonicalLog {
     }
     log.noteWhenSeen(history);
     return log;
+  }
+
+  /** Returns the read of all keys with which the history of a running cluster begins, if any. */
+  private static @Nullable Op start(History history) {
+    long beginNanos = history.begin(Entry.Phase.INHERITED).orElse(-1);
+    return history.ops().stream()
+        .filter(op -> op.isOk() && op.returnedNanos() <= beginNanos)
+        .findFirst()
+        .orElse(null);
   }
 
   private void add(WatchOpened opened, WatchAnswer answer, Map<Long, Long> reached) {
@@ -111,6 +130,18 @@ public final class CanonicalLog {
     return recorded;
   }
 
+  /** The revision of the first change. */
+  long first() {
+    return first;
+  }
+
+  /** Returns a new model of the keys before the first change. */
+  KeyModel startingKeys() {
+    KeyModel model = new KeyModel();
+    model.apply(inherited);
+    return model;
+  }
+
   /** Sorted by revision. */
   Iterable<Change> changes() {
     return changes.values();
@@ -120,9 +151,9 @@ public final class CanonicalLog {
     return changes.containsKey(revision);
   }
 
-  /** The last revision that is known, 1 if nothing ever changed. */
+  /** The last revision that is known. */
   public long last() {
-    return changes.isEmpty() ? FIRST_REVISION - 1 : changes.lastKey();
+    return changes.isEmpty() ? first - 1 : changes.lastKey();
   }
 
   /** Where members reported different events or omitted some. */
@@ -135,7 +166,7 @@ public final class CanonicalLog {
     if (!recorded) {
       return "no canonical watch was recorded";
     }
-    long next = FIRST_REVISION;
+    long next = first;
     for (long revision : changes.keySet()) {
       if (revision != next) {
         return "the canonical log has nothing from revision " + next + " to " + (revision - 1);

@@ -6,6 +6,7 @@ import io.leasehold.jepsen.history.Event;
 import io.leasehold.jepsen.history.History;
 import io.leasehold.jepsen.history.Op;
 import io.leasehold.jepsen.history.Op.Result;
+import io.leasehold.jepsen.history.RecordedKeyRange;
 import io.leasehold.jepsen.history.Request;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,6 +36,9 @@ final class Causes {
 
   record ByLeaseEnd(long leaseId) implements Cause {}
 
+  /** A client whose requests are not recorded, on its own keys. */
+  record Unrecorded() implements Cause {}
+
   /** Both the end of a lease and a request of unknown outcome would look like this. */
   record Ambiguous(long leaseId) implements Cause {}
 
@@ -48,7 +52,7 @@ final class Causes {
   static Causes of(History history, CanonicalLog log) {
     Causes causes = new Causes();
     Candidates candidates = new Candidates(history);
-    KeyModel model = new KeyModel();
+    KeyModel model = log.startingKeys();
     for (CanonicalLog.Change change : log.changes()) {
       Cause cause = candidates.explain(change, model);
       causes.byRevision.put(change.revision(), cause);
@@ -139,6 +143,11 @@ final class Causes {
       Op op = acknowledged.get(change.revision());
       if (op != null) {
         return new ByOp(op);
+      }
+      if (change.events().stream()
+          .map(Event::key)
+          .allMatch(RecordedKeyRange.UNRECORDED::contains)) {
+        return new Unrecorded();
       }
       for (Op lock : locks.getOrDefault(change.revision(), List.of())) {
         if (isItsDoing(lock, change)) {

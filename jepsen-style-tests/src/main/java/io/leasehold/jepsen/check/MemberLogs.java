@@ -4,7 +4,12 @@ import io.leasehold.jepsen.history.Entry.FaultWindow;
 import io.leasehold.jepsen.history.History;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Checks LOG: no member logs a message that indicates a malfunction, unless an injected fault
@@ -56,6 +61,22 @@ public final class MemberLogs {
 
   public MemberLogs(History history) {
     this.history = history;
+  }
+
+  /** Checks the files of a directory whose names end in {@code .log}. */
+  public static Verdict judge(Path directory, History history) throws IOException {
+    MemberLogs logs = new MemberLogs(history);
+    try (Stream<Path> files = Files.list(directory)) {
+      for (Path file : files.filter(each -> each.toString().endsWith(".log")).sorted().toList()) {
+        // Tolerate invalid text: a killed member may have written any bytes.
+        try (BufferedReader lines =
+            new BufferedReader(
+                new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {
+          logs.read(file.getFileName().toString().replace(".log", ""), lines);
+        }
+      }
+    }
+    return logs.verdict();
   }
 
   /** Reads what one member wrote. */

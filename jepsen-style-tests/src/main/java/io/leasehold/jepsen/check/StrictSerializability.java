@@ -104,12 +104,13 @@ final class StrictSerializability implements Checker {
     private final Findings findings;
     private final Map<Long, List<Op>> writes = new HashMap<>();
     private final Map<Long, List<Op>> reads = new HashMap<>();
-    private final KeyModel model = new KeyModel();
+    private final KeyModel model;
     private long compared;
 
     Replay(Evidence evidence, List<Op> answered, Findings findings) {
       this.evidence = evidence;
       this.findings = findings;
+      this.model = evidence.log().startingKeys();
       for (Op op : answered) {
         if (!isReplayable(op.request())) {
           continue;
@@ -121,7 +122,7 @@ final class StrictSerializability implements Checker {
                   .formatted(evidence.log().last(), revision));
         }
         boolean isWrite = Writes.changedSomething(op);
-        if (isWrite && revision < CanonicalLog.FIRST_REVISION) {
+        if (isWrite && revision < evidence.log().first()) {
           findings.violated("a write took revision " + revision, op);
         }
         (isWrite ? writes : reads).computeIfAbsent(revision, at -> new ArrayList<>()).add(op);
@@ -148,7 +149,7 @@ final class StrictSerializability implements Checker {
     }
 
     void run() {
-      compareReads(CanonicalLog.FIRST_REVISION - 1);
+      compareReads(evidence.log().first() - 1);
       for (CanonicalLog.Change change : evidence.log().changes()) {
         Causes.Cause cause = evidence.causes().of(change.revision());
         if (cause instanceof Causes.Unexplained unexplained) {

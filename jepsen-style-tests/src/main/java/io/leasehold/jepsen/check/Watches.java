@@ -79,7 +79,7 @@ final class Watches implements Checker {
         }
       }
       this.compacted = highest;
-      KeyModel model = new KeyModel();
+      KeyModel model = log.startingKeys();
       for (CanonicalLog.Change change : log.changes()) {
         firstOfRevision.put(change.revision(), events.size());
         for (Event event : change.events()) {
@@ -92,7 +92,7 @@ final class Watches implements Checker {
     int indexOf(long revision) {
       return revision > log.last()
           ? events.size()
-          : firstOfRevision.getOrDefault(Math.max(revision, CanonicalLog.FIRST_REVISION), 0);
+          : firstOfRevision.getOrDefault(Math.max(revision, log.first()), 0);
     }
 
     /**

@@ -31,7 +31,7 @@ public final class Connections implements AutoCloseable {
     cluster.members().forEach(member -> add(member, cluster.clientEndpoint(member), tls));
   }
 
-  Connections(Map<String, HostPort> endpoints) {
+  public Connections(Map<String, HostPort> endpoints) {
     endpoints.forEach((member, endpoint) -> add(member, endpoint, null));
   }
 

@@ -26,7 +26,7 @@ public record DirectedPair(String from, String to) {
   }
 
   /** Returns the directions between one member and all others, both ways. */
-  static Set<DirectedPair> around(String member, List<String> members) {
+  public static Set<DirectedPair> around(String member, List<String> members) {
     return apart(Stream.concat(Stream.of(member), members.stream()).distinct().toList(), 1);
   }
 

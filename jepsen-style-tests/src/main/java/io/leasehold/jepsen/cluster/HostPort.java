@@ -7,7 +7,7 @@ public record HostPort(String host, int port) {
     return host + ":" + port;
   }
 
-  String url() {
+  public String url() {
     return url(false);
   }
 

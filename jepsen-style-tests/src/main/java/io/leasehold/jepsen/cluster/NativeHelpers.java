@@ -13,14 +13,14 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Compiles the small C helpers for fault injection on the machine of the run. */
-final class NativeHelpers {
+public final class NativeHelpers {
   private static final String SHIM = "faultshim";
   private static final String WIRE = "wire";
 
   private NativeHelpers() {}
 
   /** Returns a one-line reason why this is unavailable on this machine; null if it is available. */
-  static @Nullable String reasonMissing() {
+  public static @Nullable String reasonMissing() {
     if (!System.getProperty("os.name").toLowerCase(Locale.ROOT).contains("linux")) {
       return "to move wall clocks, and to hinder syncs and packets, needs Linux";
     }
@@ -35,7 +35,7 @@ final class NativeHelpers {
   }
 
   /** Returns the library that is preloaded into members, built in a directory. */
-  static Path shim(Path directory) {
+  public static Path shim(Path directory) {
     Path library = directory.resolve(SHIM + ".so");
     compile(SHIM, directory, "-shared", "-fPIC", "-o", library.toString());
     return library;

@@ -24,7 +24,7 @@ public enum ServerProgram {
     }
 
     @Override
-    List<String> command(List<Path> classesFirst) {
+    public List<String> command(List<Path> classesFirst) {
       String jdk =
           HostPrograms.run("sh", "-c", FIND_JDK, "sh", Repository.root().toString()).strip();
       List<String> member = Distribution.jvmArguments(Repository.root(), jdk);
@@ -55,7 +55,7 @@ public enum ServerProgram {
     }
 
     @Override
-    List<String> command(List<Path> classesFirst) {
+    public List<String> command(List<Path> classesFirst) {
       return List.of("etcd");
     }
   };
@@ -71,7 +71,7 @@ public enum ServerProgram {
   public abstract @Nullable String reasonMissing();
 
   /** Returns the command of a member, to which its flags are added. */
-  abstract List<String> command(List<Path> classesFirst);
+  public abstract List<String> command(List<Path> classesFirst);
 
   /** Where the server's distribution has its classes, in jars. */
   public static Path libraries() {

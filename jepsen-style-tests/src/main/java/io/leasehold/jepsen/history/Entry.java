@@ -55,6 +55,9 @@ public sealed interface Entry
      * member.
      */
     public static final String FINAL = "final";
+
+    /** The cluster ran before the history began; the one read before this phase shows its keys. */
+    public static final String INHERITED = "inherited";
   }
 
   /**

@@ -9,6 +9,9 @@ package io.leasehold.jepsen.history;
 public record RecordedKeyRange(String key, String end) {
   public static final String NO_END = "\0";
 
+  /** The keys of clients whose requests are not in the history, such as the Java client. */
+  public static final RecordedKeyRange UNRECORDED = prefix("unrecorded/");
+
   public static RecordedKeyRange one(String key) {
     return new RecordedKeyRange(key, "");
   }

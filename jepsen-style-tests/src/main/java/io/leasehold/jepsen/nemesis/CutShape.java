@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Defines which directions a partition blocks. Members are ordered randomly or by role. */
-enum CutShape {
+public enum CutShape {
   /** The first members form the minority; the majority continues. */
   HALF,
   /** The first member is alone. */
@@ -22,7 +22,8 @@ enum CutShape {
   /** Each member reaches a bare majority, and each a different one. */
   RING;
 
-  Set<DirectedPair> cuts(List<String> members) {
+  /** Returns the blocked directions among these members. */
+  public Set<DirectedPair> cuts(List<String> members) {
     String first = members.get(0);
     List<String> others = members.subList(1, members.size());
     return switch (this) {

@@ -78,7 +78,11 @@ final class Arguments {
   }
 
   Path runs() {
-    return out == null ? Repository.root().resolve(RUNS) : out.toAbsolutePath();
+    return out == null ? defaultRuns() : out.toAbsolutePath();
+  }
+
+  static Path defaultRuns() {
+    return Repository.root().resolve(RUNS);
   }
 
   RunSpec spec() {
@@ -94,7 +98,7 @@ final class Arguments {
   RunSpec spec(String group, int secondsOtherwise, int snapshotCountOtherwise) {
     RunSpec spec =
         new RunSpec(
-            workload == null ? "lease-renew" : workload,
+            workload == null ? "leases-and-locks" : workload,
             group,
             seconds == null ? secondsOtherwise : seconds,
             seed(),

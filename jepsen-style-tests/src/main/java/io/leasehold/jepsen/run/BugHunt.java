@@ -6,15 +6,20 @@ import io.leasehold.jepsen.bugs.BuggyClasses;
 import io.leasehold.jepsen.bugs.StaleBugException;
 import io.leasehold.jepsen.check.Ruling;
 import io.leasehold.jepsen.check.Verdict;
+import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.cluster.ServerProgram;
+import io.leasehold.jepsen.life.LifeCyclePlan;
+import io.leasehold.jepsen.life.LifeCycleSeries;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Runs each injectable bug in its scenario and reports whether it was caught, by which checker and
@@ -52,7 +57,7 @@ final class BugHunt {
     String reason = spec.backend().reasonMissing(plan.cluster(directory));
     if (reason != null) {
       skipped++;
-      note(bug, spec, "skipped: " + reason, "");
+      note(bug, spec.seconds(), spec.seed(), "skipped: " + reason, "");
       return;
     }
     out.println(bug.name() + ": " + bug.what());
@@ -63,8 +68,36 @@ final class BugHunt {
       judge(bug, spec, result);
     } catch (HarnessException | StaleBugException e) {
       out.println(e.getMessage());
-      note(bug, spec, "not caught: no verdict", "");
+      note(bug, spec.seconds(), spec.seed(), "not caught: no verdict", "");
     }
+  }
+
+  /** Runs life-cycle runs with the bug, until one catches it or the time is over. */
+  void huntInLifeCycles(Bug bug, long seed, int seconds, Path directory) throws IOException {
+    out.println(bug.name() + ": " + bug.what());
+    List<Path> classes = List.of(BuggyClasses.compile(bug, directory.resolve("bug")));
+    Duration bound = Duration.ofSeconds(LifeCyclePlan.BOUND_SECONDS);
+    LifeCycleSeries series =
+        new LifeCycleSeries(
+            LifeCyclePlan.fast(LifeCyclePlan.STEPS, bound, classes), directory, out);
+    Supplier<Optional<String>> catcher =
+        () ->
+            series.failures().values().stream()
+                .flatMap(List::stream)
+                .filter(verdict -> verdict.ruling() == Ruling.VIOLATED)
+                .map(Verdict::property)
+                .filter(bug.caughtBy()::contains)
+                .findFirst();
+    RunClock clock = new RunClock();
+    series.run(seed, 1, begun -> catcher.get().isEmpty() && clock.nowNanos() / 1e9 < seconds);
+    if (catcher.get().isEmpty()) {
+      note(bug, seconds, seed, "not caught", "");
+      return;
+    }
+    caught++;
+    String took = String.format(Locale.ROOT, "%.1f", clock.nowNanos() / 1e9);
+    note(bug, seconds, seed, "**" + catcher.get().orElseThrow() + "**", took);
+    Run.delete(directory);
   }
 
   void judge(Bug bug, RunSpec spec, RunResult result) throws IOException {
@@ -79,7 +112,7 @@ final class BugHunt {
             .findFirst();
     if (first.isEmpty()) {
       result.print(out);
-      note(bug, spec, "not caught", "");
+      note(bug, spec.seconds(), spec.seed(), "not caught", "");
       return;
     }
     caught++;
@@ -88,7 +121,12 @@ final class BugHunt {
         .filter(verdict -> !verdict.equals(first.get()))
         .forEach(verdict -> by.append(", ").append(verdict.property()));
     out.println("  " + first.get().reason());
-    note(bug, spec, by.toString(), String.format(Locale.ROOT, "%.1f", provenSeconds(first.get())));
+    note(
+        bug,
+        spec.seconds(),
+        spec.seed(),
+        by.toString(),
+        String.format(Locale.ROOT, "%.1f", provenSeconds(first.get())));
     Run.delete(result.directory());
   }
 
@@ -96,17 +134,17 @@ final class BugHunt {
     return verdict.figure(Verdict.FIRST_VIOLATION);
   }
 
-  private void note(Bug bug, RunSpec spec, String by, String seconds) {
+  private void note(Bug bug, int secondsMax, long seed, String by, String seconds) {
     rows.add(
         String.format(
             Locale.ROOT,
             "| `%s` | %s | %s, %s, %d s | %d | %s | %s |",
             bug.name(),
             bug.breaks(),
-            spec.workload(),
-            spec.faults(),
-            spec.seconds(),
-            spec.seed(),
+            bug.workload(),
+            bug.faults(),
+            secondsMax,
+            seed,
             by,
             seconds));
     out.println(

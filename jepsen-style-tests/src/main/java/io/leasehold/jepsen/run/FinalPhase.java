@@ -107,7 +107,7 @@ final class FinalPhase {
       }
       readCounters(member);
     }
-    watches.awaitRevision(revision, WATCHES_MAX);
+    watches.awaitRevision(context.members(), revision, WATCHES_MAX);
   }
 
   /** Polls until all members are at the same index, and records the last reading. */

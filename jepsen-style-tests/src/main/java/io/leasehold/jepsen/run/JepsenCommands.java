@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import picocli.CommandLine;
@@ -268,6 +269,11 @@ public final class JepsenCommands {
     return conclude(series, series.table() + "\n" + series.summary());
   }
 
+  @Command(description = "life-cycle runs: random operations, faults and mistakes")
+  int life(@Mixin LifeCycleCommand command) {
+    return exitCode(command.run(out));
+  }
+
   @Command(description = "members with known bugs, which must show; with none, nothing may show")
   int bugs(
       @Mixin Arguments arguments,
@@ -283,8 +289,16 @@ public final class JepsenCommands {
     }
     BugHunt hunt = new BugHunt(out, report);
     for (Bug bug : name.isEmpty() ? BugBank.all() : List.of(BugBank.of(name))) {
-      RunSpec spec = changed(BugHunt.spec(bug), arguments);
-      hunt.hunt(bug, spec, SeriesRunner.directory(arguments.runs(), spec));
+      if (bug.needsLifeCycles()) {
+        hunt.huntInLifeCycles(
+            bug,
+            Objects.requireNonNullElse(arguments.seed, bug.seed()),
+            Objects.requireNonNullElse(arguments.seconds, bug.seconds()),
+            SeriesRunner.directory(arguments.runs(), bug.name()));
+      } else {
+        RunSpec spec = changed(BugHunt.spec(bug), arguments);
+        hunt.hunt(bug, spec, SeriesRunner.directory(arguments.runs(), spec));
+      }
     }
     out.println("\n" + hunt.table());
     out.println(hunt.total());
@@ -294,7 +308,9 @@ public final class JepsenCommands {
   private int withoutBugs(Arguments arguments) throws IOException {
     Set<RunSpec> specs = new LinkedHashSet<>();
     for (Bug bug : BugBank.all()) {
-      specs.add(changed(BugHunt.spec(bug), arguments));
+      if (!bug.needsLifeCycles()) {
+        specs.add(changed(BugHunt.spec(bug), arguments));
+      }
     }
     FaultRunSeries series = runner.begin("bugs-none", arguments);
     for (RunSpec spec : specs) {

@@ -6,13 +6,14 @@ import io.leasehold.jepsen.check.RunParameters;
 import io.leasehold.jepsen.check.SilentMembers;
 import io.leasehold.jepsen.check.UnexpectedEnds;
 import io.leasehold.jepsen.check.UnexpectedExit;
-import io.leasehold.jepsen.check.Verdict;
 import io.leasehold.jepsen.check.Verdicts;
 import io.leasehold.jepsen.client.Connections;
 import io.leasehold.jepsen.client.MemberPoll;
 import io.leasehold.jepsen.client.MemberReading;
 import io.leasehold.jepsen.client.RepeatingTask;
 import io.leasehold.jepsen.client.RunClock;
+import io.leasehold.jepsen.client.RunnerStallMonitor;
+import io.leasehold.jepsen.client.WatchPlan;
 import io.leasehold.jepsen.cluster.Cleanup;
 import io.leasehold.jepsen.cluster.ClusterPlan;
 import io.leasehold.jepsen.cluster.FaultCluster;
@@ -21,16 +22,14 @@ import io.leasehold.jepsen.history.Entry.Counter;
 import io.leasehold.jepsen.history.History;
 import io.leasehold.jepsen.history.HistoryReader;
 import io.leasehold.jepsen.history.Json;
+import io.leasehold.jepsen.history.Recorder;
 import io.leasehold.jepsen.nemesis.FaultReport;
 import io.leasehold.jepsen.workload.CanonicalWatches;
 import io.leasehold.jepsen.workload.LastingLeases;
 import io.leasehold.jepsen.workload.Workload;
 import io.leasehold.jepsen.workload.WorkloadContext;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -149,7 +148,7 @@ final class Run {
     Verdicts found =
         Judge.judge(history, parameters)
             .with(
-                judgeLogs(directory.resolve(CLUSTER), history),
+                MemberLogs.judge(directory.resolve(CLUSTER), history),
                 UnexpectedEnds.judge(aside.ends(), history),
                 SilentMembers.judge(aside.ends(), history, parameters));
     Verdicts verdicts =
@@ -167,21 +166,6 @@ final class Run {
   /** The factor by which members started more slowly than the bounds assume; at least 1. */
   private static double slowness(History history) {
     return Math.max(1, (double) history.startNanos() / USUAL_START.toNanos());
-  }
-
-  private static Verdict judgeLogs(Path cluster, History history) throws IOException {
-    MemberLogs logs = new MemberLogs(history);
-    try (Stream<Path> files = Files.list(cluster)) {
-      for (Path file : files.filter(Run::isLog).sorted().toList()) {
-        // Tolerate invalid text: a killed member may have written any bytes.
-        try (BufferedReader lines =
-            new BufferedReader(
-                new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {
-          logs.read(file.getFileName().toString().replace(LOG, ""), lines);
-        }
-      }
-    }
-    return logs.verdict();
   }
 
   private static boolean isLog(Path file) {
@@ -203,7 +187,7 @@ final class Run {
         MemberPoll poll = new MemberPoll(cluster, reading, POLL_INTERVAL, recorder);
         WorkloadContext context =
             new WorkloadContext(connections, clock, plan.spec().seed(), isOurs, recorder);
-        CanonicalWatches watches = new CanonicalWatches(context)) {
+        CanonicalWatches watches = new CanonicalWatches(context, WatchPlan.everything())) {
       context.record(new Counter(Counter.START_MILLIS, "", start.toMillis()));
       FinalPhase ending = new FinalPhase(cluster, context, reading, clock);
       List<String> complaints = act(cluster, clock, recorder, poll, context, ending, start);

@@ -101,9 +101,12 @@ final class SeriesRunner {
 
   /** Returns where a run is stored. */
   static Path directory(Path runs, RunSpec spec) {
-    String stamp = STAMP.format(LocalDateTime.now(ZoneId.systemDefault()));
     String faults = spec.faults().toLowerCase(Locale.ROOT).replace(',', '+');
-    return runs.resolve(
-        String.join("-", stamp, spec.workload(), faults, Long.toString(spec.seed())));
+    return directory(runs, String.join("-", spec.workload(), faults, Long.toString(spec.seed())));
+  }
+
+  /** Returns a directory whose name begins with the current time. */
+  static Path directory(Path runs, String name) {
+    return runs.resolve(STAMP.format(LocalDateTime.now(ZoneId.systemDefault())) + "-" + name);
   }
 }

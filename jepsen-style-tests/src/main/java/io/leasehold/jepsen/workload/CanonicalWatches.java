@@ -6,6 +6,7 @@ import io.leasehold.jepsen.client.RepeatingTask;
 import io.leasehold.jepsen.client.WatchPlan;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -16,14 +17,16 @@ public final class CanonicalWatches implements AutoCloseable {
   private static final long LOOK_MILLIS = 200;
 
   private final WorkloadContext context;
+  private final WatchPlan plan;
   private final Map<String, RecordedWatch> streams = new LinkedHashMap<>();
   private final RepeatingTask task;
   private boolean isClosed;
 
-  public CanonicalWatches(WorkloadContext context) {
+  public CanonicalWatches(WorkloadContext context, WatchPlan plan) {
     this.context = context;
+    this.plan = plan;
     for (String member : context.members()) {
-      streams.put(member, context.watch(member, WatchPlan.everything()));
+      streams.put(member, context.watch(member, plan));
     }
     task =
         new RepeatingTask(
@@ -43,19 +46,23 @@ public final class CanonicalWatches implements AutoCloseable {
           if (!stream.ended().isDone()) {
             return stream;
           }
-          WatchPlan plan = WatchPlan.everything();
+
           return context.watch(
               member, stream.nextRevision() > 0 ? plan.from(stream.nextRevision()) : plan);
         });
   }
 
-  /** Waits until each member has delivered all events up to a revision; returns whether all did. */
-  public boolean awaitRevision(long revision, Duration max) {
-    return Conditions.until(max, () -> haveReached(revision));
+  /**
+   * Waits until these members have delivered all events up to a revision; returns whether all did.
+   */
+  public boolean awaitRevision(List<String> members, long revision, Duration max) {
+    return Conditions.until(max, () -> haveReached(members, revision));
   }
 
-  private synchronized boolean haveReached(long revision) {
-    return streams.values().stream().allMatch(stream -> stream.nextRevision() > revision);
+  private synchronized boolean haveReached(List<String> members, long revision) {
+    return streams.values().stream()
+        .filter(stream -> members.contains(stream.member()))
+        .allMatch(stream -> stream.nextRevision() > revision);
   }
 
   @Override

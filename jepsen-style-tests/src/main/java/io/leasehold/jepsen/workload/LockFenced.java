@@ -24,11 +24,15 @@ final class LockFenced implements Workload {
     FencedStore store = new FencedStore(context.clock()::nowNanos);
     for (int i = 0; i < CLIENTS; i++) {
       LeaseKeeper keeper = context.keeper(i);
-      context.startClient("locker-" + i, i, client -> turn(client, keeper, store));
+      context.startClient(
+          "locker-" + i,
+          i,
+          client -> turn(client, keeper, store, "lock/" + client.random().nextInt(LOCKS)));
     }
   }
 
-  private static void turn(WorkloadClient client, LeaseKeeper keeper, FencedStore store)
+  /** Takes the lock with a new lease, writes under it, and releases it. */
+  static void turn(WorkloadClient client, LeaseKeeper keeper, FencedStore store, String lock)
       throws InterruptedException {
     Long lease = client.grant(TTL_SECONDS);
     if (lease == null) {
@@ -36,7 +40,7 @@ final class LockFenced implements Workload {
       return;
     }
     keeper.keep(lease, TTL_SECONDS, RENEWAL_INTERVAL, RENEWAL_INTERVAL);
-    String lock = "lock/" + client.random().nextInt(LOCKS);
+
     Answer.Acquired acquired =
         client.call(new Request.Acquire(lock, lease), WAIT_MAX).answered(Answer.Acquired.class);
     if (acquired != null) {

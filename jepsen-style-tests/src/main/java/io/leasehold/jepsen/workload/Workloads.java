@@ -11,6 +11,7 @@ public final class Workloads {
   private static final Map<String, Supplier<Workload>> ALL = new LinkedHashMap<>();
 
   static {
+    ALL.put("leases-and-locks", LeasesAndLocks::new);
     ALL.put("lease-renew", LeaseRenew::new);
     ALL.put("lease-steady", LeaseSteady::new);
     ALL.put("lease-patient", LeasePatient::new);

@@ -5,6 +5,8 @@
  *
  * JEPSEN_PAGE  file of the page
  * JEPSEN_DATA  directory below which syncs are delayed or refused, without links in it
+ * JEPSEN_HANG  if set, syncs below any directory D wait while the file D.hang exists, and then do nothing: runs that
+ *              cut no power need not wait for a disk. It needs no page
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -39,10 +41,12 @@ static struct page no_page;
 static struct page *page = &no_page;
 static const char *data = "";
 static size_t data_length;
+static int may_hang;
 
 __attribute__((constructor)) static void find_page(void) {
   const char *file = getenv("JEPSEN_PAGE");
   const char *directory = getenv("JEPSEN_DATA");
+  may_hang = getenv("JEPSEN_HANG") != NULL;
   if (directory != NULL) {
     data = directory;
     data_length = strlen(directory);
@@ -174,15 +178,34 @@ int pthread_cond_timedwait(
 
 /* ---- disk ----------------------------------------------------------------------------------------------------- */
 
-static int is_data(int descriptor) {
+/* Writes the path of an open file, and returns its length; 0 if it has none. */
+static size_t path_of(int descriptor, char target[PATH_MAX]) {
   char link[64];
-  char target[PATH_MAX];
   snprintf(link, sizeof link, "/proc/self/fd/%d", descriptor);
-  ssize_t length = readlink(link, target, sizeof target - 1);
-  if (length < (ssize_t)data_length || data_length == 0) {
+  ssize_t length = readlink(link, target, PATH_MAX - 1);
+  target[length < 0 ? 0 : length] = '\0';
+  return strlen(target);
+}
+
+static int wait_while_hanging(int descriptor) {
+  char target[PATH_MAX + sizeof ".hang"];
+  size_t length = path_of(descriptor, target);
+  for (size_t end = length; end > 0; end--) {
+    if (end == length || target[end] == '/') {
+      strcpy(target + end, ".hang");
+      while (access(target, F_OK) == 0) {
+        usleep(10000);
+      }
+    }
+  }
+  return 0;
+}
+
+static int is_data(int descriptor) {
+  char target[PATH_MAX];
+  if (data_length == 0 || path_of(descriptor, target) < data_length) {
     return 0;
   }
-  target[length] = '\0';
   return strncmp(target, data, data_length) == 0 && (target[data_length] == '/' || target[data_length] == '\0');
 }
 
@@ -206,6 +229,9 @@ static int hinder(int descriptor) {
 
 int fsync(int descriptor) {
   REAL(fsync, NULL)
+  if (may_hang) {
+    return wait_while_hanging(descriptor);
+  }
   int error = hinder(descriptor);
   if (error != 0) {
     errno = error;
@@ -216,6 +242,9 @@ int fsync(int descriptor) {
 
 int fdatasync(int descriptor) {
   REAL(fdatasync, NULL)
+  if (may_hang) {
+    return wait_while_hanging(descriptor);
+  }
   int error = hinder(descriptor);
   if (error != 0) {
     errno = error;

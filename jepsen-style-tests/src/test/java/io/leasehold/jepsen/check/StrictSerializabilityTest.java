@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Entry;
+import io.leasehold.jepsen.history.Entry.Phase;
 import io.leasehold.jepsen.history.Entry.WatchAnswer;
 import io.leasehold.jepsen.history.Event;
 import io.leasehold.jepsen.history.History;
@@ -41,6 +42,31 @@ class StrictSerializabilityTest {
   void aReadThatOverlapsAWriteMayShowEither() {
     twoWrites().read("a", 2, 35, 45, A1).isFine(checker);
     twoWrites().read("a", 3, 35, 45, A2).isFine(checker);
+  }
+
+  @Test
+  void aRestoredHistoryBeginsWithTheKeysOfItsFirstRead() {
+    restored().read("a", 900, 20, 30, A1).isFine(checker);
+    restored().read("a", 900, 20, 30).isRefused(checker, "at revision 900 the answer is");
+  }
+
+  @Test
+  void onlyTheKeysOfUnrecordedClientsChangeWithoutARequest() {
+    restored()
+        .watched(1, 25, HistoryBuilder.puts("unrecorded/b", "1", 901, 901, 1))
+        .read("a", 901, 30, 40, A1)
+        .isFine(checker);
+    restored()
+        .watched(1, 25, HistoryBuilder.puts("b", "1", 901, 901, 1))
+        .isRefused(checker, "to a value that nobody wrote");
+  }
+
+  private static HistoryBuilder restored() {
+    RecordedKeyRange all = RecordedKeyRange.all();
+    return new HistoryBuilder()
+        .ok(Request.Range.of(all), new Answer.Ranged(List.of(A1), 1, false), 900, 0, 10)
+        .with(new Phase(Phase.INHERITED, HistoryBuilder.nanos(11)))
+        .with(new Entry.WatchOpened(1, "n1", all, 901, 900, false, false, false, true, 0));
   }
 
   @Test

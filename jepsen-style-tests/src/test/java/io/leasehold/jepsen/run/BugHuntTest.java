@@ -77,7 +77,9 @@ class BugHuntTest {
   @Test
   void everyBugHasAScenarioThatCanBePlanned() throws IOException {
     for (Bug each : BugBank.all()) {
-      assertThat(RunPlan.of(BugHunt.spec(each)).spec().workload()).isEqualTo(each.workload());
+      if (!each.needsLifeCycles()) {
+        assertThat(RunPlan.of(BugHunt.spec(each)).spec().workload()).isEqualTo(each.workload());
+      }
     }
   }
 }

@@ -1,9 +1,5 @@
-package io.leasehold.jepsen.run;
+package io.leasehold.jepsen.history;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.Entry;
-import io.leasehold.jepsen.history.HistoryWriter;
-import io.leasehold.jepsen.history.Op;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -13,7 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the history of a fault run while it runs, and counts its entries. Thread-safe. */
-final class Recorder implements Consumer<Entry>, AutoCloseable {
+public final class Recorder implements Consumer<Entry>, AutoCloseable {
   private final HistoryWriter writer;
   private final AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
   private final AtomicLong ok = new AtomicLong();
@@ -23,7 +19,7 @@ final class Recorder implements Consumer<Entry>, AutoCloseable {
   private final AtomicLong revision = new AtomicLong();
   private volatile boolean isClosed;
 
-  Recorder(Path file) throws IOException {
+  public Recorder(Path file) throws IOException {
     writer = new HistoryWriter(file);
   }
 
@@ -60,13 +56,13 @@ final class Recorder implements Consumer<Entry>, AutoCloseable {
     return revision.get();
   }
 
-  String counts() {
+  public String counts() {
     return "ops %d ok, %d refused, %d unknown; leases %d"
         .formatted(ok.get(), failed.get(), unknown.get(), leases.get());
   }
 
   /** Throws if a line could not be written: then the history is of no use. */
-  void verify() {
+  public void verify() {
     IOException first = failure.get();
     if (first != null) {
       throw new UncheckedIOException("the history could not be written", first);

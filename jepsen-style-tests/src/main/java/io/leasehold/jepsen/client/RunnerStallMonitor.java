@@ -1,12 +1,10 @@
-package io.leasehold.jepsen.run;
+package io.leasehold.jepsen.client;
 
-import io.leasehold.jepsen.client.RepeatingTask;
-import io.leasehold.jepsen.client.RunClock;
 import io.leasehold.jepsen.history.Entry.Stall;
 import java.util.function.Consumer;
 
 /** Detects stalls of the harness by sleeping briefly and recording when it oversleeps. */
-final class RunnerStallMonitor {
+public final class RunnerStallMonitor {
   private static final long SLEEP_MILLIS = 10;
 
   /** Sleeping is never exact. */
@@ -14,7 +12,7 @@ final class RunnerStallMonitor {
 
   private RunnerStallMonitor() {}
 
-  static RepeatingTask start(RunClock clock, Consumer<? super Stall> history) {
+  public static RepeatingTask start(RunClock clock, Consumer<? super Stall> history) {
     return new RepeatingTask(
         "stall-detector",
         round -> {

@@ -1,12 +1,8 @@
-package io.leasehold.jepsen.run;
+package io.leasehold.jepsen.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.jepsen.history.Answer;
-import io.leasehold.jepsen.history.HistoryReader;
-import io.leasehold.jepsen.history.Op;
 import io.leasehold.jepsen.history.Op.Result;
-import io.leasehold.jepsen.history.Request;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -1,0 +1,178 @@
+package io.leasehold.jepsen.life;
+
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.LogEnd;
+import io.leasehold.jepsen.client.RunClock;
+import java.lang.management.ManagementFactory;
+import java.lang.management.OperatingSystemMXBean;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+
+/** Waits for what the cluster must do within a bound, and ends the run if it does not. */
+final class Expectations {
+  /** How long a stray that may wait for others is watched. */
+  private static final Duration STRAY_WATCH = Duration.ofSeconds(2);
+
+  private static final int FURTHER_BOUNDS_MAX = 3;
+
+  private final Fleet fleet;
+  private final Journal journal;
+  private final Duration bound;
+
+  /** Whether no client writes, so that the log stands still. Any thread reads it. */
+  volatile boolean isIdle;
+
+  Expectations(Fleet fleet, Journal journal, Duration bound) {
+    this.fleet = fleet;
+    this.journal = journal;
+    this.bound = bound;
+  }
+
+  /** Waits for a condition, which is false while it throws. No member may stop meanwhile. */
+  void await(String property, Supplier<String> complaint, Callable<Boolean> condition) {
+    RunClock clock = new RunClock();
+    Callable<Boolean> isOver =
+        () -> fleet.members.stream().anyMatch(Member::hasFailed) || condition.call();
+    boolean holds = Conditions.until(bound, isOver) || Conditions.until(overtime(), isOver);
+    fleet.members.forEach(fleet::requireNoExit);
+    if (!holds) {
+      throw new BrokenPromise(
+          property,
+          "after %d s, %s"
+              .formatted(TimeUnit.NANOSECONDS.toSeconds(clock.nowNanos()), complaint.get()));
+    }
+  }
+
+  /** Returns by how much the bound grows because other programs take the processors. */
+  private Duration overtime() {
+    OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
+    double load = system.getSystemLoadAverage() / system.getAvailableProcessors();
+    return bound.multipliedBy((long) Math.max(0, Math.min(load / 2, FURTHER_BOUNDS_MAX)));
+  }
+
+  /** Returns the first answer that a query gets. */
+  <T> T answer(String what, Callable<T> query) {
+    List<T> answers = new ArrayList<>();
+    await("SERVICE", () -> "there is no answer to " + what, () -> answers.add(query.call()));
+    return answers.get(0);
+  }
+
+  /** Checks SERVICE: all members serve without faults, and a majority whenever one can talk. */
+  void service() {
+    if (fleet.isWhole()) {
+      serving(fleet.members, fleet.members.size());
+    } else if (fleet.majorityCanTalk()) {
+      serving(fleet.voters(), Fleet.majority(fleet.voters().size()));
+    }
+  }
+
+  /** Waits until so many of these members have answered a write; while idle, a read. */
+  void serving(List<Member> asked, int needed) {
+    Map<Member, Future<?>> calls = new HashMap<>();
+    List<Member> served = new ArrayList<>();
+    await(
+        "SERVICE",
+        () -> "only %s of %s serve, and %d must".formatted(served, asked, needed),
+        () -> {
+          for (Member member : asked) {
+            Future<?> call = calls.get(member);
+            if (served.contains(member) || (call != null && !call.isDone())) {
+              continue;
+            }
+            if (call != null && Probe.succeeds(call)) {
+              served.add(member);
+            } else {
+              calls.put(member, isIdle ? fleet.probe.read(member) : fleet.probe.write(member, ""));
+            }
+          }
+          return served.size() >= needed;
+        });
+  }
+
+  /** Ends all faults and starts all members. They must serve, and agree on who votes. */
+  void wholeCluster() {
+    fleet.heal();
+    fleet.down().forEach(fleet::start);
+    service();
+    Set<String> voters = new TreeSet<>(fleet.voters().stream().map(one -> one.name).toList());
+    for (Member member : fleet.members) {
+      AtomicReference<Set<String>> seen = new AtomicReference<>(Set.of());
+      await(
+          "VOTERS",
+          () -> "%s takes %s for the voters, not %s".formatted(member, seen, voters),
+          () -> {
+            seen.set(fleet.probe.voters(member));
+            return voters.equals(seen.get());
+          });
+    }
+  }
+
+  /** Checks MISTAKE: a stray stops by itself. */
+  void stops(Member stray, String what) {
+    await("MISTAKE", () -> what + " still runs", () -> !stray.isRunning());
+    fleet.kill(stray);
+  }
+
+  /** Checks MISTAKE: a stray stops by itself, or waits without serving. It is then killed. */
+  void servesNoClient(Member stray, String what) {
+    Conditions.until(STRAY_WATCH, () -> !stray.isRunning());
+    if (Probe.succeeds(fleet.probe.read(stray))) {
+      stops(stray, what + " serves, and");
+    }
+    fleet.kill(stray);
+  }
+
+  /**
+   * Runs leasectl until a command has taken effect. By chance it is interrupted first, or run once
+   * more afterwards.
+   */
+  void command(Callable<Boolean> hasTakenEffect, String... words) {
+    List<String> line = List.of(words);
+    if (journal.chance(0.2)) {
+      Program interrupted = fleet.leasectl(line);
+      journal.linger(200);
+      journal.note("  interrupt it");
+      interrupted.end(false);
+    }
+    run(line, hasTakenEffect);
+    if (journal.chance(0.2)) {
+      Program repeated = fleet.leasectl(line);
+      Conditions.until(STRAY_WATCH, repeated.exit()::isDone);
+      repeated.end(false);
+    }
+  }
+
+  private void run(List<String> line, Callable<Boolean> hasTakenEffect) {
+    List<Program> attempts = new ArrayList<>();
+    // It waits for the new member, which is started afterwards.
+    boolean staysRunning = line.contains("replace");
+    try {
+      await(
+          "CHANGE",
+          () -> "%s has no effect:\n%s".formatted(line, LogEnd.of(fleet.leasectlOutput())),
+          () -> {
+            boolean hasEnded = attempts.stream().allMatch(attempt -> attempt.exit().isDone());
+            if ((hasEnded || staysRunning) && Conditions.until(Duration.ZERO, hasTakenEffect)) {
+              return true;
+            }
+            if (hasEnded) {
+              Conditions.letPass(Duration.ofMillis(attempts.isEmpty() ? 0 : 300));
+              attempts.add(fleet.leasectl(line));
+            }
+            return false;
+          });
+    } finally {
+      attempts.forEach(attempt -> attempt.end(false));
+    }
+  }
+}

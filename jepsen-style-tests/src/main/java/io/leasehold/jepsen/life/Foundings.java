@@ -1,0 +1,196 @@
+package io.leasehold.jepsen.life;
+
+import io.leasehold.harness.Directories;
+import io.leasehold.jepsen.workload.LifeCycleLoad;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Begins each history of a run: by founding a cluster, by a restore, or by a recovery. The history
+ * before it has been checked by then, and its members still run.
+ */
+final class Foundings {
+  static final List<Integer> SIZES = List.of(1, 1, 3, 3, 5);
+
+  private final Fleet fleet;
+  private final Journal journal;
+  private final Expectations expect;
+  private final Changes changes;
+  private final SessionClients sessions;
+
+  /** The backups of the current history. */
+  private final List<Backup> backups = new ArrayList<>();
+
+  private int restores;
+
+  /** A backup, and the keys that were acknowledged before it. */
+  private record Backup(Path file, List<String> keys) {}
+
+  Foundings(
+      Fleet fleet, Journal journal, Expectations expect, Changes changes, SessionClients sessions) {
+    this.fleet = fleet;
+    this.journal = journal;
+    this.expect = expect;
+    this.changes = changes;
+    this.sessions = sessions;
+  }
+
+  /** Founds a cluster; a second time with the same settings, as after all disks were wiped. */
+  void found(int size, boolean isFormerRelease) {
+    endHistory();
+    fleet.retired.clear();
+    create(fleet.machines.subList(0, size), "first");
+    fleet.members.forEach(member -> member.isFormerRelease = isFormerRelease);
+    sessions.historyBegins(false);
+    journal.shuffled(fleet.members).forEach(fleet::start);
+    expect.service();
+  }
+
+  boolean hasBackup() {
+    return !backups.isEmpty();
+  }
+
+  void backUp() {
+    expect.wholeCluster();
+    Member member = journal.any(fleet.members);
+    Backup backup = new Backup(fleet.newPath("backup"), keptKeys(member));
+    expect.command(
+        () -> Files.exists(backup.file()),
+        "snapshot",
+        "save",
+        backup.file().toString(),
+        "--endpoints=" + member.machine.client());
+    backups.add(backup);
+  }
+
+  /** Restores a backup on any machines. By chance one member gets another backup. */
+  void restore() {
+    List<Backup> choice = journal.shuffled(backups);
+    Backup backup = choice.get(0);
+    endHistory();
+    create(
+        journal.shuffled(fleet.machines).subList(0, journal.any(SIZES)), "restored-" + ++restores);
+    Member last = fleet.members.get(fleet.members.size() - 1);
+    boolean isMixedUp =
+        journal.chance(0.6)
+            && fleet.members.size() > 1
+            && !choice.get(choice.size() - 1).keys().equals(backup.keys());
+    for (Member member : fleet.members) {
+      restore(member, isMixedUp && member.equals(last) ? choice.get(choice.size() - 1) : backup);
+    }
+    sessions.historyBegins(true);
+    Member odd = last.twin(last.machine, last.data);
+    for (Member member : journal.shuffled(fleet.members)) {
+      fleet.start(isMixedUp && member.equals(last) ? odd : member);
+    }
+    expect.service();
+    if (isMixedUp) {
+      expect.servesNoClient(odd, odd + " from another backup");
+      changes.replaceInPlace(last);
+    }
+    expect.wholeCluster();
+    requireKeys(backup.keys());
+  }
+
+  private void restore(Member member, Backup backup) {
+    expect.command(
+        () -> Files.exists(member.data.resolve("cluster.properties")),
+        "snapshot",
+        "restore",
+        backup.file().toString(),
+        "--name=" + member.name,
+        "--data-dir=" + member.data,
+        "--initial-cluster=" + member.initialCluster,
+        "--initial-cluster-token=" + member.token);
+  }
+
+  /** Loses all members but one, recovers from it, and lets the other voters join it. */
+  void recover() {
+    List<Member> voters = fleet.voters();
+    Member survivor = fleet.victim(voters);
+    List<String> keys = keptKeys(survivor);
+    endHistory();
+    fleet.retired.remove(survivor);
+    Path former = survivor.data.resolve("former");
+    String identity = read(survivor.data.resolve("cluster.properties"));
+    expect.command(
+        () -> !read(survivor.data.resolve("cluster.properties")).equals(identity),
+        "recover",
+        "--data-dir=" + survivor.data,
+        "--dry-run=false");
+    Directories.delete(former);
+    survivor.isFormerRelease = false;
+    fleet.members.add(survivor);
+    sessions.historyBegins(true);
+    fleet.start(survivor);
+    expect.service();
+    requireKeys(keys);
+    for (Member lost : Changes.without(voters, survivor)) {
+      fleet.members.add(new Member(lost.name, lost.machine, lost.data, lost.token));
+    }
+    boolean joinTogether = journal.chance(0.4);
+    List<Member> joiners = Changes.without(fleet.members, survivor);
+    for (List<Member> group :
+        joinTogether ? List.of(joiners) : joiners.stream().map(List::of).toList()) {
+      group.forEach(changes::startReplacement);
+      expect.await(
+          "CHANGE",
+          () -> group + " have not joined",
+          () -> group.stream().allMatch(changes::hasReplaced));
+    }
+    for (Member joiner : joiners) {
+      joiner.replaces = false;
+      joiner.votes = true;
+    }
+    expect.wholeCluster();
+  }
+
+  private void endHistory() {
+    fleet.retired.forEach(fleet::kill);
+    fleet.members.forEach(fleet::kill);
+    // The only voter of a cluster would go on serving it.
+    if (fleet.voters().size() > 1) {
+      fleet.retired.addAll(fleet.members);
+    }
+    fleet.members.clear();
+    backups.clear();
+  }
+
+  private void create(List<Machine> machines, String token) {
+    for (Machine machine : machines) {
+      String name = "n" + (fleet.members.size() + 1);
+      fleet.members.add(new Member(name, machine, fleet.newPath(name), token));
+    }
+    for (Member member : fleet.members) {
+      member.votes = true;
+      member.initialCluster = Member.list(fleet.members);
+    }
+  }
+
+  private List<String> keptKeys(Member member) {
+    return expect.answer("a read at " + member, () -> fleet.probe.keys(member, LifeCycleLoad.KEPT));
+  }
+
+  /** Checks P5 across histories. */
+  private void requireKeys(List<String> acknowledged) {
+    Set<String> lost = new TreeSet<>(acknowledged);
+    keptKeys(fleet.members.get(0)).forEach(lost::remove);
+    if (!lost.isEmpty()) {
+      throw new BrokenPromise("P5", "the new history lacks " + lost);
+    }
+  }
+
+  private static String read(Path file) {
+    try {
+      return Files.readString(file);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

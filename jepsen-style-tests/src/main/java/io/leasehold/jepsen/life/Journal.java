@@ -1,0 +1,72 @@
+package io.leasehold.jepsen.life;
+
+import io.leasehold.harness.Conditions;
+import io.leasehold.jepsen.client.RunClock;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.SplittableRandom;
+
+/** Makes the random choices of a run, and writes its steps to {@code steps.txt} as they happen. */
+final class Journal {
+  private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");
+
+  private final Random random;
+  private final Path file;
+  private final RunClock clock = new RunClock();
+
+  Journal(long seed, Path file) {
+    // The first numbers of a Random hardly differ between neighbouring seeds.
+    this.random = new Random(new SplittableRandom(seed).nextLong());
+    this.file = file;
+  }
+
+  RunClock clock() {
+    return clock;
+  }
+
+  /** Writes a line with the time of day, by which it is found in the members' logs. */
+  void note(String line) {
+    String time = LocalTime.now(ZoneId.systemDefault()).format(TIME);
+    try {
+      Files.writeString(
+          file, time + " " + line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  boolean chance(double share) {
+    return random.nextDouble() < share;
+  }
+
+  int below(int bound) {
+    // Uses one number whatever the bound, so that timing changes as few later choices as possible.
+    return (int) (random.nextDouble() * bound);
+  }
+
+  <T> T any(List<T> choices) {
+    return choices.get(below(choices.size()));
+  }
+
+  <T> List<T> shuffled(List<T> all) {
+    List<T> shuffled = new ArrayList<>(all);
+    Collections.shuffle(shuffled, new Random(random.nextLong()));
+    return shuffled;
+  }
+
+  /** Lets a random time pass. */
+  void linger(int millisMax) {
+    Conditions.letPass(Duration.ofMillis(below(millisMax)));
+  }
+}

@@ -1,0 +1,142 @@
+package io.leasehold.jepsen.life;
+
+import io.leasehold.harness.Distribution;
+import io.leasehold.harness.Repository;
+import io.leasehold.harness.ServerProcess;
+import io.leasehold.jepsen.cluster.NativeHelpers;
+import io.leasehold.jepsen.cluster.ServerProgram;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/** Starts the members and commands of one run after another, as processes or in a shared JVM. */
+final class Launcher implements AutoCloseable {
+  private static final String CLI_LIBRARIES = "lease-cli/target/dist/lib";
+
+  private final boolean usesProcesses;
+  private final List<Path> classesFirst;
+  private final Path directory;
+  private final Map<String, String> environment;
+  private final List<SharedJvm> jvms = new ArrayList<>();
+  private List<String> memberCommand = List.of();
+
+  /**
+   * @param classesFirst class directories that precede the product's
+   * @param directory receives the preloaded library and what shared JVMs log for no member
+   */
+  Launcher(boolean usesProcesses, List<Path> classesFirst, Path directory) throws IOException {
+    this.usesProcesses = usesProcesses;
+    this.classesFirst = classesFirst;
+    this.directory = Files.createDirectories(directory);
+    this.environment =
+        NativeHelpers.reasonMissing() != null
+            ? Map.of()
+            : Map.of("LD_PRELOAD", NativeHelpers.shim(directory).toString(), "JEPSEN_HANG", "1");
+  }
+
+  boolean canHangDisks() {
+    return !environment.isEmpty();
+  }
+
+  /** Starts a member. One of the former release always has a process to itself. */
+  Program member(String name, boolean isFormer, Path log, List<String> flags) {
+    if (isFormer) {
+      return process(Distribution.formerCommand("256m", List.of()), log, flags);
+    }
+    if (!usesProcesses) {
+      return jvmWithout(name).start("member", name, log, flags);
+    }
+    if (memberCommand.isEmpty()) {
+      memberCommand = ServerProgram.LEASEHOLD.command(classesFirst);
+    }
+    return process(memberCommand, log, flags);
+  }
+
+  Program leasectl(Path log, List<String> words) {
+    return usesProcesses
+        ? process(java("io.leasehold.cli.Main"), log, words)
+        : jvmWithout("leasectl").start("leasectl", "leasectl", log, words);
+  }
+
+  /** JRaft allows one node of a name in a JVM, so the copy of a member needs a second JVM. */
+  private SharedJvm jvmWithout(String id) {
+    for (SharedJvm jvm : jvms) {
+      if (!jvm.runs(id)) {
+        return jvm;
+      }
+    }
+    SharedJvm jvm =
+        new SharedJvm(
+            java("io.leasehold.jepsen.host.MemberHost"),
+            environment,
+            directory.resolve("host.log"));
+    jvms.add(jvm);
+    return jvm;
+  }
+
+  private List<String> java(String mainClass) {
+    List<Path> classPath = new ArrayList<>(classesFirst);
+    classPath.add(ServerProgram.libraries().resolve("*"));
+    classPath.add(Repository.root().resolve(CLI_LIBRARIES).resolve("*"));
+    classPath.add(Repository.root().resolve("jepsen-style-tests/target/classes"));
+    return List.of(
+        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        "-Xmx1g",
+        "-XX:TieredStopAtLevel=1",
+        "-XX:+UseSerialGC",
+        "--enable-native-access=ALL-UNNAMED",
+        "-Dcom.google.protobuf.use_unsafe_pre22_gencode=true",
+        // leasectl would start one more JVM for commands that open a data directory.
+        "-Dleasehold.cli.engine=true",
+        "-cp",
+        classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)),
+        mainClass);
+  }
+
+  private Program process(List<String> command, Path log, List<String> words) {
+    ServerProcess process = new ServerProcess(log.toString(), command, environment, log);
+    CompletableFuture<Integer> exit = new CompletableFuture<>();
+    process.onUnexpectedEnd((name, code) -> exit.complete(code));
+    process.start(words);
+    return new Program() {
+      @Override
+      public CompletableFuture<Integer> exit() {
+        return exit;
+      }
+
+      @Override
+      public void end(boolean isGraceful) {
+        if (!isGraceful) {
+          process.kill();
+        }
+        exit.complete(process.stop());
+      }
+
+      @Override
+      public void pause(boolean isPaused) {
+        if (isPaused) {
+          process.pause();
+        } else {
+          process.resume();
+        }
+      }
+    };
+  }
+
+  /** Ends the shared JVMs. The next program starts a new one. */
+  void endJvms() {
+    jvms.forEach(SharedJvm::close);
+    jvms.clear();
+  }
+
+  @Override
+  public void close() {
+    endJvms();
+  }
+}

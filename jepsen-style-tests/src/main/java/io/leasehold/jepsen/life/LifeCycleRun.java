@@ -1,0 +1,240 @@
+package io.leasehold.jepsen.life;
+
+import io.leasehold.harness.HarnessException;
+import io.leasehold.jepsen.check.MemberLogs;
+import io.leasehold.jepsen.check.Ruling;
+import io.leasehold.jepsen.check.Verdict;
+import io.leasehold.jepsen.history.History;
+import io.leasehold.jepsen.nemesis.CutShape;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Draws the steps of one life-cycle run from its seed, takes them, and collects the verdicts. */
+final class LifeCycleRun {
+  private static final List<Integer> SNAPSHOT_COUNTS = List.of(10, 10, 10, 15, 50);
+  private static final List<CutShape> TWO_WAY = List.of(CutShape.HALF, CutShape.BRIDGE);
+  private static final List<CutShape> ONE_WAY =
+      List.of(CutShape.DEAF, CutShape.MUTE, CutShape.RING);
+
+  private final LifeCyclePlan plan;
+  private final long seed;
+  private final Path directory;
+  private final Launcher launcher;
+  private final Journal journal;
+  private final Fleet fleet;
+  private final Expectations expect;
+  private final Faults faults;
+  private final Changes changes;
+  private final Mistakes mistakes;
+  private final SessionClients sessions;
+  private final Foundings foundings;
+  private final int size;
+
+  /** Each step as often as it is likely in this run. */
+  private final List<Step> lots = new ArrayList<>();
+
+  private final List<Verdict> verdicts = new ArrayList<>();
+  private final List<String> taken = new ArrayList<>();
+  private int histories;
+
+  /** Begins the next history, once the current one is checked. */
+  private @Nullable Runnable nextHistory;
+
+  LifeCycleRun(LifeCyclePlan plan, long seed, Path directory, Launcher launcher)
+      throws IOException {
+    this.plan = plan;
+    this.seed = seed;
+    this.directory = Files.createDirectories(directory);
+    this.launcher = launcher;
+    journal = new Journal(seed, directory.resolve("steps.txt"));
+    size = journal.any(Foundings.SIZES);
+    List<String> flags =
+        List.of(
+            "--heartbeat-interval=50",
+            "--election-timeout=500",
+            "--snapshot-count=" + journal.any(SNAPSHOT_COUNTS),
+            "--lease-checkpoint-interval=" + journal.any(List.of("1s", "60s")));
+    journal.note("seed %d: %d members, %s".formatted(seed, size, String.join(" ", flags)));
+    fleet = new Fleet(launcher, journal, directory, flags);
+    expect = new Expectations(fleet, journal, plan.bound());
+    faults = new Faults(fleet, journal);
+    changes = new Changes(fleet, journal, expect, faults);
+    mistakes = new Mistakes(fleet, journal, expect, faults, changes);
+    sessions = new SessionClients(fleet, expect, journal.clock());
+    foundings = new Foundings(fleet, journal, expect, changes, sessions);
+    for (Step step : steps()) {
+      // A run that favours a few kinds of steps combines them more often than an even mix does.
+      int emphasis = journal.any(List.of(1, 1, 2, 8));
+      if (!plan.leftOut().contains(step.name())) {
+        lots.addAll(Collections.nCopies(step.weight() * emphasis, step));
+      }
+    }
+  }
+
+  private List<Step> steps() {
+    BooleanSupplier always = () -> true;
+    BooleanSupplier several = () -> fleet.members.size() > 1;
+    BooleanSupplier hasRoom = () -> fleet.members.size() < Changes.MEMBERS_MAX;
+    return List.of(
+        new Step("crash", 8, always, faults::crash),
+        new Step("restart", 6, always, faults::restart),
+        new Step("restart-all", 2, always, faults::restartAll),
+        new Step("pause", 3, always, faults::pause),
+        new Step("isolate", 6, several, faults::isolate),
+        new Step("partition", 3, several, () -> faults.partition(TWO_WAY)),
+        upgraded("one-way-partition", 5, several, () -> faults.partition(ONE_WAY)),
+        upgraded("hanging-disk", 4, launcher::canHangDisks, faults::hangDisk),
+        new Step("delay", 2, always, faults::delay),
+        new Step("transfer-leadership", 3, voters(2), faults::transferLeadership),
+        new Step("idle", 2, () -> !expect.isIdle, () -> expect.isIdle = true),
+        new Step("repair", 12, () -> !fleet.isWhole(), expect::wholeCluster),
+        new Step("add", 6, hasRoom, () -> changes.add(false)),
+        new Step(
+            "grow",
+            30,
+            () -> fleet.voters().size() < 3 && hasRoom.getAsBoolean(),
+            () -> changes.add(false)),
+        new Step("add-learner", 4, hasRoom, () -> changes.add(true)),
+        upgraded("promote", 10, () -> !fleet.voters().equals(fleet.members), changes::promote),
+        upgraded("remove", 4, several, changes::remove),
+        upgraded("replace", 9, always, changes::replace),
+        upgraded(
+            "lost-disk", 3, voters(3), () -> changes.replaceInPlace(fleet.victim(fleet.voters()))),
+        upgraded("move", 4, always, changes::move),
+        new Step("upgrade", 50, () -> !fleet.isUpgraded(), changes::upgrade),
+        new Step("backup", 5, always, foundings::backUp),
+        new Step("restore", 9, foundings::hasBackup, this::restore),
+        new Step("recover", 2, voters(2), () -> nextHistory = foundings::recover),
+        new Step("wipe", 1, always, () -> nextHistory = () -> foundings.found(size, false)),
+        mistake("empty-disk", 6, voters(2), Mistakes::emptyDisk),
+        mistake("copied-directory", 3, voters(2), Mistakes::copiedDirectory),
+        mistake("old-directory", 2, voters(3), Mistakes::oldDirectory),
+        mistake("wrong-list", 2, always, Mistakes::wrongList),
+        mistake("started-alone", 1, always, Mistakes::startedAlone),
+        mistake("replace-living", 2, voters(3), Mistakes::replaceLiving),
+        mistake("former-member", 3, () -> !fleet.retired.isEmpty(), Mistakes::formerMember));
+  }
+
+  private BooleanSupplier voters(int least) {
+    return () -> fleet.voters().size() >= least;
+  }
+
+  /** Returns a step that the former release is known not to survive. */
+  private Step upgraded(String name, int weight, BooleanSupplier isPossible, Runnable action) {
+    return new Step(name, weight, () -> fleet.isUpgraded() && isPossible.getAsBoolean(), action);
+  }
+
+  private Step mistake(String name, int weight, BooleanSupplier isPossible, Consumer<Mistakes> it) {
+    return upgraded(name, weight, isPossible, () -> mistakes.make(it));
+  }
+
+  private void restore() {
+    if (journal.chance(0.5)) {
+      foundings.backUp();
+    }
+    nextHistory = foundings::restore;
+  }
+
+  /** Runs the sequence, and returns all verdicts. It ends at the first history with a violation. */
+  List<Verdict> execute() throws IOException {
+    try (fleet;
+        sessions) {
+      faults.delay();
+      foundings.found(size, journal.chance(0.15) && plan.hasFormerRelease());
+      sessions.start(journal);
+      for (record(); nextHistory != null && isClean(); record()) {
+        nextHistory.run();
+        nextHistory = null;
+      }
+    } catch (BrokenPromise e) {
+      verdicts.add(e.verdict());
+    } catch (HarnessException e) {
+      verdicts.add(new Verdict("RUN", Ruling.UNKNOWN, e.toString(), List.of(), Map.of()));
+    }
+    verdicts.addAll(sessions.judge());
+    verdicts.add(MemberLogs.judge(directory, History.of()));
+    return verdicts;
+  }
+
+  /** Takes steps until the run or its current history ends, and checks that history. */
+  private void record() throws IOException {
+    String name = "history-" + ++histories;
+    Recording recording = new Recording(fleet, expect, directory.resolve(name + ".jsonl"), seed);
+    boolean isFinished = false;
+    try (recording) {
+      recording.begin(name);
+      sessions.rest(false);
+      while (taken.size() < plan.steps() && nextHistory == null) {
+        take(draw(), recording);
+      }
+      journal.note("check " + name);
+      recording.duringOutage(expect::wholeCluster);
+      expect.isIdle = false;
+      sessions.requireProgress();
+      // Locks stay held into the next history.
+      if (nextHistory == null) {
+        sessions.rest(true);
+        sessions.requireLocksFree();
+      }
+      recording.finish();
+      isFinished = true;
+    } finally {
+      for (Verdict verdict : recording.judge(plan.bound().dividedBy(4))) {
+        if (isFinished || verdict.ruling() == Ruling.VIOLATED) {
+          verdicts.add(verdict);
+        }
+      }
+    }
+  }
+
+  private Step draw() {
+    return journal.any(lots.stream().filter(step -> step.isPossible().getAsBoolean()).toList());
+  }
+
+  private void take(Step step, Recording recording) {
+    taken.add(step.name());
+    journal.note("%d. %s".formatted(taken.size(), step.name()));
+    if (journal.chance(0.25) && expect.isIdle) {
+      journal.note("  clients write again");
+      expect.isIdle = false;
+    }
+    recording.duringOutage(
+        () -> {
+          step.action().run();
+          if (!fleet.majorityCanTalk()) {
+            // Only the minority can answer clients now; it must not.
+            journal.linger(1500);
+            fleet.heal();
+          }
+          for (Member member : journal.shuffled(fleet.down())) {
+            if (!fleet.majorityCanTalk()) {
+              fleet.start(member);
+            }
+          }
+          expect.service();
+        });
+    if (fleet.isWhole()) {
+      expect.wholeCluster();
+      journal.linger(600);
+    } else {
+      recording.duringOutage(() -> journal.linger(600));
+    }
+  }
+
+  private boolean isClean() {
+    return verdicts.stream().noneMatch(verdict -> verdict.ruling() == Ruling.VIOLATED);
+  }
+
+  /** Returns the names of the steps that were taken. */
+  List<String> taken() {
+    return taken;
+  }
+}

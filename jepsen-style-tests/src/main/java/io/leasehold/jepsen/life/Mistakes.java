@@ -1,0 +1,168 @@
+package io.leasehold.jepsen.life;
+
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.Directories;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Makes an operator's mistakes, one at a time in a healthy cluster, and repairs each. A mistake may
+ * stop only the member that it concerns.
+ */
+final class Mistakes {
+  private final Fleet fleet;
+  private final Journal journal;
+  private final Expectations expect;
+  private final Faults faults;
+  private final Changes changes;
+
+  Mistakes(Fleet fleet, Journal journal, Expectations expect, Faults faults, Changes changes) {
+    this.fleet = fleet;
+    this.journal = journal;
+    this.expect = expect;
+    this.faults = faults;
+    this.changes = changes;
+  }
+
+  /** Makes a mistake once the cluster has all protections of this release. */
+  void make(Consumer<Mistakes> mistake) {
+    expect.wholeCluster();
+    for (Member member : fleet.members) {
+      expect.await(
+          "CHANGE",
+          () -> "the cluster version of " + member + " has not risen",
+          () -> fleet.probe.hasNewestClusterVersion(member));
+    }
+    expect.service();
+    mistake.accept(this);
+  }
+
+  /** Starts a member on an empty directory, often while the others cannot reach it. */
+  void emptyDisk() {
+    Member member = journal.chance(0.5) ? fleet.members.get(0) : fleet.victim(fleet.members);
+    fleet.end(member);
+    Member empty = member.twin(member.machine, fleet.newPath("empty"));
+    if (journal.chance(0.7)) {
+      faults.isolate(member);
+    }
+    fleet.start(empty);
+    // If it founds the cluster again, its log gets entries of its own.
+    Conditions.until(
+        Duration.ofMillis(1000 + journal.below(1500)),
+        () -> {
+          boolean unused = Probe.succeeds(fleet.probe.write(empty, "stray"));
+          return !empty.isRunning();
+        });
+    fleet.heal();
+    expect.servesNoClient(empty, member + " on an empty directory");
+    if (journal.chance(0.5) && member.votes && fleet.voters().size() >= 3) {
+      changes.replaceInPlace(member);
+    } else {
+      fleet.start(member);
+    }
+  }
+
+  /** Starts a copy of a running member elsewhere; by chance again while the member is down. */
+  void copiedDirectory() {
+    Member member = fleet.victim(fleet.members);
+    Member copy = twinElsewhere(member, copyOf(member));
+    fleet.start(copy);
+    expect.stops(copy, "the copy of " + member);
+    if (journal.chance(0.5)) {
+      fleet.end(member);
+      fleet.start(copy);
+      expect.stops(copy, "the copy of " + member + ", started again,");
+      fleet.start(member);
+    }
+  }
+
+  /** Sets a member's directory back in time, as the snapshot of a virtual machine does. */
+  void oldDirectory() {
+    Member member = fleet.victim(fleet.members);
+    Path old = copyOf(member);
+    journal.linger(1500);
+    fleet.end(member);
+    // No promise holds for an entry that only this member and a minority have.
+    List<Member> others = Changes.without(fleet.members, member);
+    expect.serving(others, others.size());
+    member.data = old;
+    fleet.start(member);
+    expect.service();
+  }
+
+  /** Starts a member with a list that has only itself, or strangers. */
+  void wrongList() {
+    Member member = fleet.victim(fleet.members);
+    fleet.end(member);
+    String right = member.initialCluster;
+    member.initialCluster =
+        Member.list(journal.chance(0.5) ? List.of(member) : List.of(member, changes.newcomer()));
+    journal.note("  initial-cluster " + member.initialCluster);
+    member.mayExit = true;
+    fleet.start(member);
+    expect.await(
+        "MISTAKE",
+        () -> member + " neither serves nor stops",
+        () -> !member.isRunning() || Probe.succeeds(fleet.probe.read(member)));
+    // If it serves, the recorded clients find out whether it does so as a member.
+    journal.linger(1000);
+    fleet.end(member);
+    member.mayExit = false;
+    member.initialCluster = right;
+    fleet.start(member);
+  }
+
+  /** Starts a new installation alone, and then with the list of the cluster. */
+  void startedAlone() {
+    Member newcomer = changes.newcomer();
+    Member alone = newcomer.twin(newcomer.machine, newcomer.data);
+    alone.isExisting = false;
+    alone.initialCluster = Member.list(List.of(alone));
+    fleet.start(alone);
+    expect.serving(List.of(alone), 1);
+    fleet.end(alone);
+    alone.initialCluster = newcomer.initialCluster;
+    fleet.start(alone);
+    expect.stops(alone, alone + ", a cluster of its own with the list of another,");
+  }
+
+  /** Starts a replacement for a member that runs. */
+  void replaceLiving() {
+    Member member = fleet.victim(fleet.voters());
+    Member replacement = twinElsewhere(member, fleet.newPath("empty"));
+    replacement.replaces = true;
+    replacement.isExisting = true;
+    fleet.start(replacement);
+    expect.stops(replacement, "the replacement of the living " + member);
+  }
+
+  /** Starts a member that was removed, or one from before a restore or recovery. */
+  void formerMember() {
+    Member former = journal.any(fleet.retired);
+    fleet.kill(former);
+    Machine free = fleet.freeMachine();
+    boolean isTaken = !fleet.those(member -> member.machine.equals(former.machine)).isEmpty();
+    Member stray = former.twin(isTaken ? free : former.machine, former.data);
+    fleet.retired.forEach(fleet::kill);
+    fleet.start(stray);
+    expect.servesNoClient(stray, "the former member " + former);
+  }
+
+  /** Copies a member's directory while it is down, and lets it serve again. */
+  private Path copyOf(Member member) {
+    Path copy = fleet.newPath("copy-of-" + member);
+    fleet.end(member);
+    Directories.copy(member.data, copy);
+    fleet.start(member);
+    expect.service();
+    return copy;
+  }
+
+  private Member twinElsewhere(Member member, Path data) {
+    Member twin = member.twin(fleet.freeMachine(), data);
+    twin.initialCluster = Member.list(Changes.with(Changes.without(fleet.members, member), twin));
+    return twin;
+  }
+}

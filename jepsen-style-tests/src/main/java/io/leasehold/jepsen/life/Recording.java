@@ -1,0 +1,177 @@
+package io.leasehold.jepsen.life;
+
+import io.grpc.StatusRuntimeException;
+import io.leasehold.jepsen.check.Judge;
+import io.leasehold.jepsen.check.RunParameters;
+import io.leasehold.jepsen.check.Verdict;
+import io.leasehold.jepsen.client.Client;
+import io.leasehold.jepsen.client.Connections;
+import io.leasehold.jepsen.client.RepeatingTask;
+import io.leasehold.jepsen.client.RunClock;
+import io.leasehold.jepsen.client.RunnerStallMonitor;
+import io.leasehold.jepsen.client.WatchPlan;
+import io.leasehold.jepsen.history.Entry.FaultWindow;
+import io.leasehold.jepsen.history.Entry.MemberState;
+import io.leasehold.jepsen.history.Entry.Phase;
+import io.leasehold.jepsen.history.HistoryReader;
+import io.leasehold.jepsen.history.Op;
+import io.leasehold.jepsen.history.RecordedKeyRange;
+import io.leasehold.jepsen.history.Recorder;
+import io.leasehold.jepsen.history.Request;
+import io.leasehold.jepsen.workload.CanonicalWatches;
+import io.leasehold.jepsen.workload.LifeCycleLoad;
+import io.leasehold.jepsen.workload.WorkloadContext;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Records one history of a run with the clients of the fault runs, and applies their checkers. */
+final class Recording implements AutoCloseable {
+  /** The one kind of fault window. It delays messages, and may leave no majority. */
+  private static final String OUTAGE = "PARTITION_OR_OUTAGE";
+
+  private static final long POLL_MILLIS = 400;
+
+  /** The longest TTL and an election timeout, which a leader change may add to a lease. */
+  private static final Duration LEADER_CHANGE_MAX = Duration.ofSeconds(5);
+
+  private final Fleet fleet;
+  private final Expectations expect;
+  private final Path file;
+  private final RunClock clock = new RunClock();
+  private final Recorder recorder;
+  private final Connections connections;
+  private final WorkloadContext context;
+  private final List<RepeatingTask> tasks = new ArrayList<>();
+  private @Nullable CanonicalWatches watches;
+
+  Recording(Fleet fleet, Expectations expect, Path file, long seed) throws IOException {
+    this.fleet = fleet;
+    this.expect = expect;
+    this.file = file;
+    recorder = new Recorder(file);
+    connections =
+        new Connections(
+            fleet.machines.stream()
+                .collect(Collectors.toMap(Machine::name, Machine::recordedClient)));
+    context = new WorkloadContext(connections, clock, seed, true, recorder);
+  }
+
+  /** Reads the keys that the history has inherited, and starts the clients. */
+  void begin(String name) {
+    Op inherited = readAll(fleet.members.get(0));
+    context.record(new Phase(Phase.INHERITED, clock.nowNanos()));
+    watches = new CanonicalWatches(context, WatchPlan.everything().from(inherited.revision() + 1));
+    tasks.add(RunnerStallMonitor.start(clock, recorder));
+    for (Machine machine : fleet.machines) {
+      tasks.add(new RepeatingTask("poll-" + machine.name(), round -> poll(machine)));
+    }
+    new LifeCycleLoad(name, () -> expect.isIdle).begin(context);
+  }
+
+  private void poll(Machine machine) throws InterruptedException {
+    String data = fleet.recordedData(machine);
+    try {
+      MemberState state = data == null ? null : fleet.probe.state(machine, data, clock);
+      if (state != null && state.node().equals(fleet.recordedData(machine))) {
+        context.record(state);
+      }
+    } catch (StatusRuntimeException e) {
+      // A member that does not answer has no state to compare.
+    }
+    Thread.sleep(POLL_MILLIS);
+  }
+
+  private Op readAll(Member member) {
+    Client client = context.pinned(member.machine.name());
+    return expect.answer(
+        "a read at " + member,
+        () ->
+            Optional.of(context.record(client.call(Request.Range.of(RecordedKeyRange.all()))))
+                .filter(Op::isOk)
+                .orElseThrow());
+  }
+
+  /** Runs an action during which leases may end late. */
+  void duringOutage(Runnable action) {
+    long fromNanos = clock.nowNanos();
+    try {
+      action.run();
+    } finally {
+      context.record(new FaultWindow(OUTAGE, "", fromNanos, clock.nowNanos()));
+    }
+  }
+
+  /** Stops the clients of a healthy cluster, lets their leases end, and reads every member. */
+  void finish() {
+    context.close();
+    Member first = fleet.members.get(0);
+    expect.await(
+        "L1",
+        () -> "leases that are not renewed still have their keys",
+        () ->
+            fleet.probe.keys(first, "leased/").isEmpty()
+                && fleet.probe.keys(first, "lock/").isEmpty());
+    tasks.forEach(RepeatingTask::close);
+    context.record(new Phase(Phase.FINAL, clock.nowNanos()));
+    List<MemberState> states = new ArrayList<>();
+    expect.await(
+        "P10",
+        () -> "the members have not applied the same entries: " + states,
+        () -> {
+          states.clear();
+          for (Member member : fleet.members) {
+            states.add(
+                fleet.probe.state(member.machine, member.data.getFileName().toString(), clock));
+          }
+          return states.stream().map(MemberState::appliedIndex).distinct().count() == 1
+              && states.stream().noneMatch(state -> state.digest().isEmpty());
+        });
+    states.forEach(context::record);
+    long revision =
+        fleet.members.stream().mapToLong(member -> readAll(member).revision()).max().orElse(0);
+    List<String> watched = fleet.members.stream().map(member -> member.machine.name()).toList();
+    CanonicalWatches open = Objects.requireNonNull(watches);
+    expect.await(
+        "P8",
+        () -> "a watch has not reached revision " + revision,
+        () -> open.awaitRevision(watched, revision, Duration.ZERO));
+  }
+
+  /**
+   * Checks the history, once this is closed.
+   *
+   * @param lateness how late a lease may end
+   */
+  List<Verdict> judge(Duration lateness) throws IOException {
+    recorder.verify();
+    RunParameters parameters =
+        RunParameters.defaults()
+            .withLatenessNanosMax(lateness.toNanos())
+            .withLeaderChangeNanosMax(LEADER_CHANGE_MAX.toNanos())
+            .withQuorumLossFaults(Set.of(OUTAGE))
+            .withMinorityFaultsOnly(false);
+    // SERVICE takes the place of L4, which expects a member at every address.
+    return Judge.judge(HistoryReader.read(file), parameters).each().stream()
+        .filter(verdict -> !verdict.property().equals("L4"))
+        .toList();
+  }
+
+  @Override
+  public void close() throws IOException {
+    context.close();
+    tasks.forEach(RepeatingTask::close);
+    if (watches != null) {
+      watches.close();
+    }
+    connections.close();
+    recorder.close();
+  }
+}

@@ -1,0 +1,163 @@
+package io.leasehold.jepsen.life;
+
+import io.leasehold.client.Bytes;
+import io.leasehold.client.DistributedLock;
+import io.leasehold.client.KeyCache;
+import io.leasehold.client.LeaseClient;
+import io.leasehold.client.LeaseholdException;
+import io.leasehold.client.Session;
+import io.leasehold.jepsen.check.Holds;
+import io.leasehold.jepsen.check.Verdict;
+import io.leasehold.jepsen.client.RepeatingTask;
+import io.leasehold.jepsen.client.RunClock;
+import io.leasehold.jepsen.history.RecordedKeyRange;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs Java clients that live through all histories of a run. Each has a session that takes locks
+ * on a thread of its own, and a cache of the key that the operator writes.
+ */
+final class SessionClients implements AutoCloseable {
+  private static final int CLIENTS = 3;
+  private static final int LOCKS = 2;
+  private static final String LOCK_PREFIX = RecordedKeyRange.UNRECORDED.key() + "lock";
+
+  /** Long enough that a session often survives a restore. */
+  private static final Duration TTL = Duration.ofSeconds(6);
+
+  private static final Duration WAIT_MAX = Duration.ofSeconds(1);
+  private static final long LOOK_MILLIS = 20;
+
+  private final Fleet fleet;
+  private final Expectations expect;
+  private final RunClock clock;
+  private final List<LeaseClient> clients = new ArrayList<>();
+  private final List<KeyCache> caches = new ArrayList<>();
+  private final List<RepeatingTask> holders = new ArrayList<>();
+  private final List<Holds.Hold> holds = new CopyOnWriteArrayList<>();
+  private final List<Holds.Beginning> beginnings = new ArrayList<>();
+  private final Set<String> haveHeld = ConcurrentHashMap.newKeySet();
+  private volatile boolean isResting;
+
+  SessionClients(Fleet fleet, Expectations expect, RunClock clock) {
+    this.fleet = fleet;
+    this.expect = expect;
+    this.clock = clock;
+  }
+
+  /** Starts the clients, with the addresses of all machines. */
+  void start(Journal journal) {
+    for (int i = 1; i <= CLIENTS; i++) {
+      String name = "session-" + i;
+      List<String> endpoints =
+          journal.shuffled(fleet.machines).stream().map(one -> one.client().toString()).toList();
+      LeaseClient client = LeaseClient.builder(endpoints.toArray(String[]::new)).name(name).build();
+      clients.add(client);
+      caches.add(expect.answer("a cache's first read", () -> client.cache(Probe.KEY, keys -> {})));
+      Session session = client.startSession(TTL);
+      Random random = new Random(journal.below(Integer.MAX_VALUE));
+      holders.add(new RepeatingTask(name, round -> takeTurn(name, session, random)));
+    }
+  }
+
+  private void takeTurn(String name, Session session, Random random) throws InterruptedException {
+    Thread.sleep(5 * LOOK_MILLIS);
+    if (isResting || expect.isIdle) {
+      return;
+    }
+    String lockName = LOCK_PREFIX + random.nextInt(LOCKS);
+    DistributedLock lock = session.lock(lockName);
+    try {
+      if (lock.tryLock(WAIT_MAX)) {
+        hold(name, lockName, lock, random.nextInt(random.nextInt(5) == 0 ? 5000 : 400));
+      }
+    } catch (LeaseholdException e) {
+      // The cluster is unavailable, or the session has lost its lease and gets another.
+    }
+  }
+
+  private void hold(String name, String lockName, DistributedLock lock, long millis)
+      throws InterruptedException {
+    long fromNanos = clock.nowNanos();
+    long untilNanos = fromNanos + TimeUnit.MILLISECONDS.toNanos(millis);
+    long heldNanos = -1;
+    try {
+      // The time is read first: the lock was held at that time or later.
+      for (long now = fromNanos; lock.isHeld(); now = clock.nowNanos()) {
+        heldNanos = now;
+        haveHeld.add(name);
+        if (now > untilNanos || isResting) {
+          break;
+        }
+        Thread.sleep(LOOK_MILLIS);
+      }
+    } finally {
+      if (heldNanos >= 0) {
+        holds.add(new Holds.Hold(lockName, name, lock.fencingToken(), fromNanos, heldNanos));
+      }
+      boolean unused = lock.release();
+    }
+  }
+
+  /** Notes that the members of another history are about to start. */
+  void historyBegins(boolean hasPredecessor) {
+    long now = clock.nowNanos();
+    beginnings.add(new Holds.Beginning(now, now + TTL.toNanos(), hasPredecessor));
+  }
+
+  /** Lets the clients release their locks and take no more, or go on. */
+  void rest(boolean rests) {
+    isResting = rests;
+    if (!rests) {
+      haveHeld.clear();
+    }
+  }
+
+  /**
+   * Checks CLIENTS in a healthy cluster: a lock has been taken in it, and each cache follows it.
+   */
+  void requireProgress() {
+    expect.await("CLIENTS", () -> "no session gets a lock", () -> !haveHeld.isEmpty());
+    Member member = fleet.members.get(0);
+    Bytes value = Bytes.of("at " + clock.nowNanos());
+    expect.await(
+        "SERVICE",
+        () -> member + " takes no write",
+        () -> Probe.succeeds(fleet.probe.write(member, value.text())));
+    expect.await(
+        "CLIENTS",
+        () -> "a cache shows an old state: " + caches.stream().map(KeyCache::entries).toList(),
+        () ->
+            caches.stream()
+                .allMatch(
+                    cache -> cache.get(Bytes.of(Probe.KEY)).orElseThrow().value().equals(value)));
+  }
+
+  /** Checks CLIENTS while they rest: no lock stays taken, though the sessions live. */
+  void requireLocksFree() {
+    Member member = fleet.members.get(0);
+    expect.await(
+        "CLIENTS",
+        () -> "a lock that no session holds is still taken",
+        () -> fleet.probe.keys(member, LOCK_PREFIX).isEmpty());
+  }
+
+  /** Returns the verdicts on all holds that have ended. */
+  List<Verdict> judge() {
+    return Holds.judge(holds, beginnings);
+  }
+
+  @Override
+  public void close() {
+    isResting = true;
+    holders.forEach(RepeatingTask::close);
+    clients.parallelStream().forEach(LeaseClient::close);
+  }
+}

@@ -1,0 +1,47 @@
+package io.leasehold.jepsen.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.jepsen.check.Holds.Beginning;
+import io.leasehold.jepsen.check.Holds.Hold;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class HoldsTest {
+  private static final List<Beginning> NONE = List.of();
+  private static final List<Beginning> RESTORE = List.of(new Beginning(100, 200, true));
+  private static final List<Beginning> WIPE = List.of(new Beginning(100, 200, false));
+
+  @Test
+  void holdersOfOneLockTakeTurns() {
+    assertThat(violated(NONE, hold(1, 0, 10), hold(2, 10, 20))).isEmpty();
+    assertThat(violated(NONE, hold(1, 0, 10), new Hold("other", "b", 1, 5, 20))).isEmpty();
+    assertThat(violated(NONE, hold(1, 0, 11), hold(2, 10, 20))).containsExactly("HOLDERS");
+  }
+
+  @Test
+  void aHolderFromBeforeARestoreMayTrustItsLeaseAndNoLonger() {
+    assertThat(violated(RESTORE, hold(1, 90, 200), hold(2, 110, 300))).isEmpty();
+    assertThat(violated(RESTORE, hold(1, 90, 201), hold(2, 110, 300))).containsExactly("HOLDERS");
+    assertThat(violated(RESTORE, hold(1, 101, 150), hold(2, 110, 300))).containsExactly("HOLDERS");
+  }
+
+  @Test
+  void tokensBeginAgainOnlyInAClusterThatBeganEmpty() {
+    assertThat(violated(NONE, hold(2, 0, 10), hold(2, 20, 30))).containsExactly("TOKENS");
+    assertThat(violated(RESTORE, hold(2, 0, 10), hold(1, 110, 120))).containsExactly("TOKENS");
+    assertThat(violated(WIPE, hold(2, 0, 10), hold(1, 110, 120))).isEmpty();
+    assertThat(violated(WIPE, hold(2, 101, 105), hold(1, 110, 120))).containsExactly("TOKENS");
+  }
+
+  private static Hold hold(long token, long from, long to) {
+    return new Hold("lock", "client", token, from, to);
+  }
+
+  private static List<String> violated(List<Beginning> beginnings, Hold... holds) {
+    return Holds.judge(List.of(holds), beginnings).stream()
+        .filter(verdict -> verdict.ruling() == Ruling.VIOLATED)
+        .map(Verdict::property)
+        .toList();
+  }
+}
