@@ -28,7 +28,7 @@ final class Launcher implements AutoCloseable {
 
   /**
    * @param classesFirst class directories that precede the product's
-   * @param directory receives the preloaded library and what shared JVMs log for no member
+   * @param directory receives the preloaded library and the {@link #sharedLog}
    */
   Launcher(boolean usesProcesses, List<Path> classesFirst, Path directory) throws IOException {
     this.usesProcesses = usesProcesses;
@@ -38,6 +38,11 @@ final class Launcher implements AutoCloseable {
         NativeHelpers.reasonMissing() != null
             ? Map.of()
             : Map.of("LD_PRELOAD", NativeHelpers.shim(directory).toString(), "JEPSEN_HANG", "1");
+  }
+
+  /** Returns the file with what a shared JVM logs on threads that belong to no one member. */
+  Path sharedLog() {
+    return directory.resolve("shared-jvm.txt");
   }
 
   boolean canHangDisks() {
@@ -72,10 +77,7 @@ final class Launcher implements AutoCloseable {
       }
     }
     SharedJvm jvm =
-        new SharedJvm(
-            java("io.leasehold.jepsen.host.MemberHost"),
-            environment,
-            directory.resolve("host.log"));
+        new SharedJvm(java("io.leasehold.jepsen.host.MemberHost"), environment, sharedLog());
     jvms.add(jvm);
     return jvm;
   }

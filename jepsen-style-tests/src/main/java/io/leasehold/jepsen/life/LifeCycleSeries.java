@@ -89,6 +89,7 @@ public final class LifeCycleSeries {
   private boolean run(long seed, Launcher launcher) throws IOException {
     Path own = directory.resolve("seed-" + seed);
     RunClock clock = new RunClock();
+    Files.writeString(launcher.sharedLog(), "");
     LifeCycleRun run = new LifeCycleRun(plan, seed, own, launcher);
     List<Verdict> failed =
         run.execute().stream()
@@ -106,6 +107,7 @@ public final class LifeCycleSeries {
         Directories.delete(own);
       } else {
         failures.put(seed, failed);
+        Files.copy(launcher.sharedLog(), own.resolve(launcher.sharedLog().getFileName()));
         report(seed, own, failed);
       }
     }

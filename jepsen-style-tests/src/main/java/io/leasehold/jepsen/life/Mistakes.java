@@ -2,6 +2,7 @@ package io.leasehold.jepsen.life;
 
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Directories;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -78,18 +79,33 @@ final class Mistakes {
     }
   }
 
-  /** Sets a member's directory back in time, as the snapshot of a virtual machine does. */
+  /**
+   * Sets a voter's directory back in time, as the snapshot of a virtual machine does. By chance a
+   * minority misses the same entries, and is left alone with it once it knows what it lacks.
+   */
   void oldDirectory() {
-    Member member = fleet.victim(fleet.members);
+    Member member = fleet.victim(fleet.voters());
     Path old = copyOf(member);
+    List<Member> others = journal.shuffled(Changes.without(fleet.voters(), member));
+    int behind = journal.chance(0.6) ? others.size() / 2 : 0;
+    others.subList(0, behind).forEach(fleet::end);
+    expect.isIdle = false;
+    expect.service();
     journal.linger(1500);
     fleet.end(member);
-    // No promise holds for an entry that only this member and a minority have.
-    List<Member> others = Changes.without(fleet.members, member);
-    expect.serving(others, others.size());
     member.data = old;
     fleet.start(member);
-    expect.service();
+    expect.await(
+        "MISTAKE",
+        () -> member + " has neither noticed its short log nor caught up",
+        () -> Files.exists(old.resolve("short-log")) || Probe.succeeds(fleet.probe.read(member)));
+    if (behind > 0) {
+      others.subList(behind, others.size()).forEach(fleet::kill);
+      others.subList(0, behind).forEach(fleet::start);
+      // Long enough for an election, which would lose acknowledged entries.
+      Conditions.letPass(Duration.ofSeconds(3));
+    }
+    expect.wholeCluster();
   }
 
   /** Starts a member with a list that has only itself, or strangers. */
