@@ -41,7 +41,16 @@ final class Foundings {
     this.sessions = sessions;
   }
 
-  /** Founds a cluster; a second time with the same settings, as after all disks were wiped. */
+  /** Founds the cluster again with the same settings, as after all disks were wiped. */
+  void wipe(int size) {
+    found(size, false);
+    // A client leaves its history for an unrelated one only when all its endpoints answer.
+    List<Machine> unused = fleet.machines.subList(size, fleet.machines.size());
+    unused.forEach(machine -> fleet.network.redirect(machine, fleet.machines.get(0)));
+    sessions.requireCachesFollow();
+    unused.forEach(fleet.network::unplug);
+  }
+
   void found(int size, boolean isFormerRelease) {
     endHistory();
     fleet.retired.clear();

@@ -113,7 +113,7 @@ final class LifeCycleRun {
         new Step("backup", 5, always, foundings::backUp),
         new Step("restore", 9, foundings::hasBackup, this::restore),
         new Step("recover", 2, voters(2), () -> nextHistory = foundings::recover),
-        new Step("wipe", 1, always, () -> nextHistory = () -> foundings.found(size, false)),
+        new Step("wipe", 1, always, () -> nextHistory = () -> foundings.wipe(size)),
         mistake("empty-disk", 6, voters(2), Mistakes::emptyDisk),
         mistake("copied-directory", 3, voters(2), Mistakes::copiedDirectory),
         mistake("old-directory", 2, voters(3), Mistakes::oldDirectory),

@@ -77,6 +77,11 @@ final class RelayNetwork implements AutoCloseable {
     }
   }
 
+  /** Leads the clients of an unused machine to another, until the former is unplugged. */
+  synchronized void redirect(Machine unused, Machine to) {
+    listen(CLIENT, to, unused.client(), to.clientListener());
+  }
+
   /** Closes the ports and all connections of a machine, as the end of its process does. */
   synchronized void unplug(Machine machine) {
     plugged.remove(machine.name());

@@ -15,8 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
@@ -43,7 +41,7 @@ final class SessionClients implements AutoCloseable {
   private final List<RepeatingTask> holders = new ArrayList<>();
   private final List<Holds.Hold> holds = new CopyOnWriteArrayList<>();
   private final List<Holds.Beginning> beginnings = new ArrayList<>();
-  private final Set<String> haveHeld = ConcurrentHashMap.newKeySet();
+  private volatile boolean hasHeld;
   private volatile boolean isResting;
 
   SessionClients(Fleet fleet, Expectations expect, RunClock clock) {
@@ -92,7 +90,7 @@ final class SessionClients implements AutoCloseable {
       // The time is read first: the lock was held at that time or later.
       for (long now = fromNanos; lock.isHeld(); now = clock.nowNanos()) {
         heldNanos = now;
-        haveHeld.add(name);
+        hasHeld = true;
         if (now > untilNanos || isResting) {
           break;
         }
@@ -116,7 +114,7 @@ final class SessionClients implements AutoCloseable {
   void rest(boolean rests) {
     isResting = rests;
     if (!rests) {
-      haveHeld.clear();
+      hasHeld = false;
     }
   }
 
@@ -124,7 +122,11 @@ final class SessionClients implements AutoCloseable {
    * Checks CLIENTS in a healthy cluster: a lock has been taken in it, and each cache follows it.
    */
   void requireProgress() {
-    expect.await("CLIENTS", () -> "no session gets a lock", () -> !haveHeld.isEmpty());
+    expect.await("CLIENTS", () -> "no session gets a lock", () -> hasHeld);
+    requireCachesFollow();
+  }
+
+  void requireCachesFollow() {
     Member member = fleet.members.get(0);
     Bytes value = Bytes.of("at " + clock.nowNanos());
     expect.await(
