@@ -88,7 +88,10 @@ public final class PeerAdmission implements PeerGuard {
               known != null && known.identity().equals(peer.identity())
                   ? known
                   : new Durable(peer.identity(), new AtomicLong()));
-      if (peer.view().durableIdentity().equals(directory.identity())) {
+      // A former leader may attribute the acknowledgements of a replaced member to its successor.
+      if (peer.view().durableIndex() > log.heldIndex()
+          && peer.view().durableIdentity().equals(directory.identity())
+          && !directory.isJoining()) {
         shortLog.wasKnownUpTo(peer.view().durableIndex());
       }
     }

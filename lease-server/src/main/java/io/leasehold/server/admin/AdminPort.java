@@ -6,6 +6,8 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.group.ChannelGroup;
+import io.grpc.netty.shaded.io.netty.channel.group.DefaultChannelGroup;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.ConnectionLimit;
 import io.leasehold.raft.NettyEventLoops;
@@ -32,6 +34,7 @@ public final class AdminPort implements AutoCloseable {
   private final NanoClock clock;
   private final boolean isForProbesOnly;
   private final EventLoopGroup loop = NettyEventLoops.group("admin", 1);
+  private final ChannelGroup connections = new DefaultChannelGroup(loop.next(), true);
   private final List<Channel> listening = new ArrayList<>();
 
   /**
@@ -64,6 +67,7 @@ public final class AdminPort implements AutoCloseable {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
+                    connections.add(channel);
                     HttpConnection.handlers(pages).forEach(channel.pipeline()::addLast);
                     if (isForProbesOnly) {
                       ChannelPipeline pipeline = channel.pipeline();
@@ -95,6 +99,7 @@ public final class AdminPort implements AutoCloseable {
     for (Channel channel : listening) {
       var unused = channel.close().awaitUninterruptibly();
     }
+    var unused = connections.close().awaitUninterruptibly(1, TimeUnit.SECONDS);
     // Another port may take the addresses next, and only the loop releases them.
     var unusedLoop =
         loop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS)

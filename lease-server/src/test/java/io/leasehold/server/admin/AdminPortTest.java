@@ -14,6 +14,7 @@ import io.leasehold.server.StartException;
 import io.leasehold.server.config.ServerConfig;
 import io.leasehold.server.fake.TestCluster;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -22,6 +23,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -81,11 +83,13 @@ final class AdminPortTest {
     assertThatThrownBy(
             () -> LeaseholdServer.start(config, waiting, Environment.ofProcess(), why -> {}))
         .hasMessage("no majority");
-    assertThatThrownBy(() -> get(urls.get(1) + "/livez")).hasCauseInstanceOf(IOException.class);
+    assertThatThrownBy(() -> get(urls.get(1) + "/livez"))
+        .hasCauseInstanceOf(ConnectException.class);
   }
 
   private HttpResponse<String> get(String url) {
-    HttpRequest request = HttpRequest.newBuilder(URI.create(url)).build();
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(url)).timeout(Duration.ofSeconds(20)).build();
     return http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
   }
 
