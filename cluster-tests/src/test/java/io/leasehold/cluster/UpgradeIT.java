@@ -1,10 +1,15 @@
 package io.leasehold.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.leasehold.api.etcdserverpb.ClusterGrpc;
-import io.leasehold.api.etcdserverpb.MemberAddRequest;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
+import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
+import io.leasehold.api.etcdserverpb.StatusRequest;
+import io.leasehold.api.history.ClusterHistory;
+import io.leasehold.api.history.HistoryHeaders;
+import io.leasehold.api.history.HistoryReport;
 import io.leasehold.harness.BulkGrants;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Distribution;
@@ -28,6 +33,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 final class UpgradeIT {
   private static final Duration TTL = Duration.ofSeconds(10);
+  private static final Duration SOON = Duration.ofSeconds(60);
+  private static final int FORMER_VERSION = 3;
+  private static final int NEWEST_VERSION = 4;
   private static final int LEASES = 1000;
   private static final String CLUSTER_VERSION = "leasehold_cluster_version";
 
@@ -45,19 +53,23 @@ final class UpgradeIT {
           BulkGrants.many(cluster.members(), LEASES, TTL.toSeconds(), 64, load::add);
       MemberProcess first = cluster.member(0);
       MemberProcess second = cluster.member(1);
-      double before = MetricsPage.value(first, CLUSTER_VERSION);
+      for (MemberProcess member : cluster.members()) {
+        awaitVersion(member, FORMER_VERSION);
+      }
 
       move(cluster, load, Server.LEASEHOLD, first, second);
-      assertThat(MetricsPage.value(first, CLUSTER_VERSION)).isEqualTo(before);
-      assertThatThrownBy(() -> addMember(first)).hasMessageContaining("once all of them run this");
+      assertThat(MetricsPage.value(first, CLUSTER_VERSION)).isEqualTo(FORMER_VERSION);
+      assertThat(history(first).id()).as("a history ID while a member may go back").isZero();
+
       move(cluster, load, Server.FORMER, second, first);
       move(cluster, load, Server.LEASEHOLD, first, second, cluster.member(2));
 
       for (MemberProcess member : cluster.members()) {
+        awaitVersion(member, NEWEST_VERSION);
         Conditions.await(
-            member.name() + " knows that all have this release",
-            Duration.ofSeconds(60),
-            () -> MetricsPage.value(member, CLUSTER_VERSION) > before);
+            member.name() + " has the history ID",
+            SOON,
+            () -> history(member).id() != 0 && history(member).equals(history(first)));
       }
       MemberRequests requests = new MemberRequests(cluster);
       MemberProcess joiner = cluster.prepare("n4");
@@ -93,8 +105,23 @@ final class UpgradeIT {
     }
   }
 
-  private static void addMember(MemberProcess through) {
-    ClusterGrpc.newBlockingStub(through.channel())
-        .memberAdd(MemberAddRequest.newBuilder().addPeerURLs("http://127.0.0.1:1").build());
+  private static void awaitVersion(MemberProcess member, int version) {
+    Conditions.await(
+        member.name() + " has cluster version " + version,
+        SOON,
+        () -> MetricsPage.value(member, CLUSTER_VERSION) == version);
+  }
+
+  private static ClusterHistory history(MemberProcess member) {
+    StatusRuntimeException refusal =
+        assertThrows(
+            StatusRuntimeException.class,
+            () ->
+                MaintenanceGrpc.newBlockingStub(member.channel())
+                    .withInterceptors(
+                        MetadataUtils.newAttachHeadersInterceptor(
+                            HistoryHeaders.expecting(HistoryHeaders.NONE)))
+                    .status(StatusRequest.getDefaultInstance()));
+    return HistoryReport.of(refusal.getTrailers()).orElseThrow().history();
   }
 }

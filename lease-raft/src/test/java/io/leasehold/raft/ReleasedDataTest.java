@@ -4,6 +4,9 @@ import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
+import io.leasehold.core.auth.AuthMode;
+import io.leasehold.core.auth.AuthState;
+import io.leasehold.core.auth.Limit;
 import io.leasehold.core.command.Alarm;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
@@ -20,6 +23,7 @@ import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.raft.cluster.EarlierMember;
 import io.leasehold.raft.cluster.LinkProbe;
 import io.leasehold.raft.cluster.LocalCluster;
+import io.leasehold.raft.jraft.JraftReplica;
 import io.leasehold.raft.member.ClusterFile;
 import io.leasehold.raft.member.ClusterIdentity;
 import io.leasehold.raft.member.DataDirectory;
@@ -31,33 +35,37 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests the data directories of three members of a release without cluster versions, as generated
- * by {@code scripts/released-data}.
- */
+/** Tests the data directories that three members of earlier releases have left. */
 @Timeout(180)
 class ReleasedDataTest {
-  private static final String ARCHIVE = "/released/without-cluster-version.zip";
+  private static final String UNVERSIONED = "without-cluster-version";
+
+  /** Made by {@code scripts/released-data}: has users, events, an added and a removed member. */
+  private static final String LAST_RELEASE = "0.2.0";
+
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 
   @TempDir Path root;
   private final Properties expected = new Properties();
 
-  @BeforeEach
-  void unpack() throws IOException {
-    try (InputStream in = ReleasedDataTest.class.getResourceAsStream(ARCHIVE)) {
-      assertThat(in).as(ARCHIVE).isNotNull();
+  private void unpack(String release) throws IOException {
+    String archive = "/released/" + release + ".zip";
+    try (InputStream in = ReleasedDataTest.class.getResourceAsStream(archive)) {
+      assertThat(in).as(archive).isNotNull();
       ZipInputStream zip = new ZipInputStream(in);
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
         Path file = root.resolve(entry.getName());
@@ -70,8 +78,10 @@ class ReleasedDataTest {
     }
   }
 
-  @Test
-  void stateOfEachMemberHasTheHashThatItHad() {
+  @ParameterizedTest
+  @CsvSource({UNVERSIONED + "," + ClusterVersion.NONE, LAST_RELEASE + "," + ClusterVersion.EVENTS})
+  void stateOfEachMemberHasTheHashThatItHad(String release, int version) throws IOException {
+    unpack(release);
     for (String name : NAMES) {
       try (RocksStateStore store = RocksStateStore.open(root.resolve(name).resolve("state"))) {
         LeaseStateMachine machine =
@@ -80,22 +90,30 @@ class ReleasedDataTest {
         assertThat(Long.toHexString(machine.stateHash()))
             .as(name)
             .isEqualTo(expected.getProperty("state.hash"));
-        assertThat(machine.clusterVersion()).isEqualTo(ClusterVersion.NONE);
+        assertThat(machine.clusterVersion()).isEqualTo(version);
       }
     }
   }
 
-  @Test
-  void membersHoldWhatTheyHeldAndGoOnWithTheNewestClusterVersion() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {UNVERSIONED, LAST_RELEASE})
+  void membersHoldWhatTheyHeldAndGoOnWithTheNewestClusterVersion(String release) throws Exception {
+    unpack(release);
     try (LocalCluster cluster = new LocalCluster(root, NAMES.size(), 100_000)) {
-      rememberFirstAddresses();
+      if (release.equals(UNVERSIONED)) {
+        rememberFirstAddresses();
+      }
       cluster.startAll();
       for (String name : NAMES) {
         await("the newest cluster version at " + name)
             .until(() -> cluster.replica(name).clusterVersion() == ClusterVersion.NEWEST);
+        await("a history ID at " + name).until(() -> cluster.replica(name).history().isBound());
       }
       cluster.awaitSameState();
       NAMES.forEach(name -> assertHoldsWhatItHeld(cluster.replica(name)));
+      if (release.equals(LAST_RELEASE)) {
+        NAMES.forEach(name -> assertKeepsUsersMembersAndEvents(cluster.member(name)));
+      }
 
       cluster.apply(new Command.SetAlarm(7, Alarm.NO_SPACE, false));
       cluster.assertGrants(6);
@@ -124,6 +142,7 @@ class ReleasedDataTest {
    */
   @Test
   void memberOfTheFormerReleaseIsPutOffUntilTheClusterHasAVersion() throws Exception {
+    unpack(UNVERSIONED);
     try (LocalCluster cluster = new LocalCluster(root, NAMES.size(), 100_000)) {
       rememberFirstAddresses();
       cluster.start("n1");
@@ -181,6 +200,30 @@ class ReleasedDataTest {
       assertThat(value(keys, "ended", 24)).isEqualTo(ByteArray.utf8("e"));
       assertThat(keys.get(ByteArray.utf8("deleted"), revision())).isNull();
     }
+  }
+
+  private void assertKeepsUsersMembersAndEvents(RaftMember member) {
+    Replica replica = member.replica();
+    AuthState auth = replica.auth();
+    assertThat(auth.mode()).isEqualTo(AuthMode.ON);
+    assertThat(auth.user("web").roles()).containsExactly("app");
+    assertThat(auth.role("app").permissions()).hasSize(1);
+    assertThat(auth.limits())
+        .containsExactly(new Limit(Limit.Kind.USER_LEASES, ByteArray.utf8("web"), 9));
+
+    assertThat(Long.toString(member.clusterId())).isEqualTo(expected.getProperty("cluster.id"));
+    assertThat(replica.voters()).isEqualTo(NAMES);
+    assertThat(member.members().list())
+        .extracting(one -> Long.toString(one.id()))
+        .containsExactlyInAnyOrderElementsOf(
+            NAMES.stream().map(name -> expected.getProperty(name + ".id")).toList());
+    assertThat(((JraftReplica) replica).memberships())
+        .filteredOn(one -> !one.isPresent())
+        .hasSize(1);
+
+    assertThat(replica.eventsBefore(Long.MAX_VALUE, Integer.MAX_VALUE))
+        .extracting(events -> events.index() + ":" + Arrays.hashCode(events.record().array()))
+        .endsWith(expected.getProperty("events").split(",", -1));
   }
 
   private long revision() {

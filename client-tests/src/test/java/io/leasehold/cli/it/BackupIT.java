@@ -4,6 +4,7 @@ import static io.leasehold.cli.it.Operator.output;
 import static io.leasehold.cli.it.Operator.refusal;
 import static io.leasehold.cli.it.Operator.restore;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.client.Bytes;
 import io.leasehold.client.KeyRange;
@@ -11,6 +12,7 @@ import io.leasehold.client.LeaseClient;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.Session;
 import io.leasehold.harness.Conditions;
+import io.leasehold.harness.Distribution;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.OptionalPrograms;
@@ -72,6 +74,38 @@ final class BackupIT {
         assertThat(next.lock("other").tryLock()).isTrue();
         assertThat(next.lock("other").fencingToken()).isGreaterThan(lostToken + BUMP_MIN / 2);
       }
+    }
+  }
+
+  /** The file was made by {@code scripts/released-data}. */
+  @Test
+  void backupOfTheLastReleaseIsRestoredWhole() {
+    Path file = Distribution.ROOT.resolve("client-tests/src/test/resources/released/0.2.0.db");
+    try (LoopbackCluster cluster =
+            LoopbackCluster.start(Server.LEASEHOLD, home.resolve("cluster"), "256m", 1);
+        LeaseClient root = LeaseClient.builder(cluster.endpoints()).user("root", "secret").build();
+        LeaseClient web = LeaseClient.builder(cluster.endpoints()).user("web", "secret").build()) {
+      MemberProcess member = cluster.member(0);
+      member.kill();
+      member.wipe();
+      output("", restore(member, file));
+      member.start();
+
+      Conditions.await("its keys are there", SOON, () -> count(web, "attached/") == 2);
+      assertThatThrownBy(() -> count(web, "history")).hasMessageContaining("permission denied");
+      assertThat(root.keys().get(Bytes.of("history")).orElseThrow().value().text())
+          .isEqualTo("value 20");
+      assertThat(root.leases().list()).containsExactlyInAnyOrder(1L, 2L, 3L, -5L);
+      assertThat(root.cluster().members()).hasSize(1);
+      assertThat(root.keys().put(Bytes.of("next"), Bytes.empty())).isGreaterThan(BUMP_MIN);
+      assertThat(
+              output(
+                  member.endpoint(),
+                  "--user=root:secret",
+                  "--command-timeout=20s",
+                  "why",
+                  "nightly"))
+          .contains("holder-2", "holder-4");
     }
   }
 
