@@ -453,7 +453,7 @@ public final class Session implements AutoCloseable {
     lease.close();
     CompletableFuture<Void> revoked =
         isHeld
-            ? work.whenIdle().thenCompose(idle -> core.leases().revoked(id))
+            ? work.whenIdle().thenCompose(idle -> core.revokedLeases().revoke(id))
             : CompletableFuture.completedFuture(null);
     var unused =
         revoked.whenComplete(

@@ -125,6 +125,19 @@ final class HistoryChangeTest {
   }
 
   @Test
+  void locksOfSessionsThatWereClosedAfterTheBackupAreFreeAtOnce() throws Exception {
+    Hold hold = LeasedLocks.take(cluster, "alone", Duration.ZERO, TTL).orElseThrow();
+    first.lock("closed").lock();
+    second.lock("open").lock();
+    Backup backup = cluster.backup();
+    hold.close();
+    first.close();
+    cluster.loseAnswer(Kind.REVOKE);
+    restore(backup);
+    assertThat(cluster.queue("")).extracting(KeyEntry::leaseId).containsExactly(second.leaseId());
+  }
+
+  @Test
   void releasedKeysAreDeletedHoweverManyNamesTheSessionHasUsed() {
     for (int i = 0; i < QueueKeys.PREFIXES_MAX; i++) {
       first.lock("l" + i).lock();

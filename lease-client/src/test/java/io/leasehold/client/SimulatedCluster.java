@@ -5,6 +5,7 @@ import io.leasehold.client.Operation.Read;
 import io.leasehold.client.OperationResult.Found;
 import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.internal.OpenSessions;
+import io.leasehold.client.internal.RevokedLeases;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
 import io.leasehold.client.internal.keepalive.KeepAliveEngine;
 import io.leasehold.client.internal.keepalive.KeptLeases;
@@ -87,6 +88,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
   private long lastLease = 0x100;
   private boolean isSilent;
   private final OpenSessions sessions = new OpenSessions();
+  private final RevokedLeases revokedLeases = new RevokedLeases(this);
   private final Map<String, ClientContext> others = new ConcurrentHashMap<>();
   private volatile Executor leaseEvents = callbacks();
   private volatile boolean isClientClosing;
@@ -116,6 +118,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
             kept,
             new RenewalCounters());
     histories.addListener(engine::historyChanged);
+    histories.addListener(revokedLeases::historyChanged);
   }
 
   private static java.util.concurrent.ThreadFactory daemon(String name) {
@@ -670,6 +673,11 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
   @Override
   public DirectKeys keys() {
     return new SimulatedKeys(this);
+  }
+
+  @Override
+  public RevokedLeases revokedLeases() {
+    return revokedLeases;
   }
 
   @Override

@@ -127,6 +127,8 @@ public interface ClientContext {
 
   Histories histories();
 
+  RevokedLeases revokedLeases();
+
   /** Returns the keys in the client's namespace that are attached to a lease; a direct future. */
   CompletableFuture<List<Bytes>> attachedKeys(long leaseId);
 }

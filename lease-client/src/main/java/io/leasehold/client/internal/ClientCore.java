@@ -57,6 +57,7 @@ public final class ClientCore implements ClientContext, AutoCloseable {
   private final DirectWatch watches;
   private final GrpcCluster cluster;
   private final OpenSessions sessions = new OpenSessions();
+  private final RevokedLeases revokedLeases = new RevokedLeases(this);
   private volatile boolean isClosed;
 
   /** Null for a single-cluster client. Written once, before this object is published. */
@@ -125,6 +126,7 @@ public final class ClientCore implements ClientContext, AutoCloseable {
             counters);
     stream.reportTo(engine);
     histories.addListener(engine::historyChanged);
+    histories.addListener(revokedLeases::historyChanged);
     leases = new GrpcLeases(calls, callbacks, settings.rule(), kept, this::revoked);
     GrpcKeyValue allKeys = new GrpcKeyValue(calls, callbacks);
     allWatches =
@@ -246,6 +248,11 @@ public final class ClientCore implements ClientContext, AutoCloseable {
   @Override
   public DirectWatch watches() {
     return watches;
+  }
+
+  @Override
+  public RevokedLeases revokedLeases() {
+    return revokedLeases;
   }
 
   @Override
