@@ -4,20 +4,25 @@ import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
+import io.leasehold.core.auth.AuthChange;
 import io.leasehold.core.auth.AuthMode;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.auth.Limit;
 import io.leasehold.core.command.Alarm;
+import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LeaseIds;
+import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.Outcome;
+import io.leasehold.core.command.RequestId;
 import io.leasehold.core.command.RevokeCause;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyListener;
 import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.lessor.LessorListener;
+import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.raft.cluster.EarlierMember;
@@ -40,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
@@ -113,6 +119,7 @@ class ReleasedDataTest {
       NAMES.forEach(name -> assertHoldsWhatItHeld(cluster.replica(name)));
       if (release.equals(LAST_RELEASE)) {
         NAMES.forEach(name -> assertKeepsUsersMembersAndEvents(cluster.member(name)));
+        disableAuth(cluster);
       }
 
       cluster.apply(new Command.SetAlarm(7, Alarm.NO_SPACE, false));
@@ -224,6 +231,22 @@ class ReleasedDataTest {
     assertThat(replica.eventsBefore(Long.MAX_VALUE, Integer.MAX_VALUE))
         .extracting(events -> events.index() + ":" + Arrays.hashCode(events.record().array()))
         .endsWith(expected.getProperty("events").split(",", -1));
+  }
+
+  private static void disableAuth(LocalCluster cluster) {
+    LoggedCommand disable =
+        new LoggedCommand(
+            RequestId.NONE,
+            new ClientIdentity("root", ""),
+            new Command.ChangeAuth(new AuthChange.Disable()));
+    await("root has disabled authentication")
+        .until(
+            () -> {
+              Replica leader = cluster.replica(cluster.awaitLeader());
+              CompletableFuture<ProposalResult> result = new CompletableFuture<>();
+              leader.propose(disable, leader.leadership().term(), result::complete);
+              return LocalCluster.resultOf(result) instanceof ProposalResult.Applied;
+            });
   }
 
   private long revision() {
