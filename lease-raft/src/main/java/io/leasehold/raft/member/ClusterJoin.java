@@ -110,9 +110,10 @@ public final class ClusterJoin implements MembershipService.Self {
   @Override
   public @Nullable Boolean isFresh() {
     // A previously admitted member cannot report whether it has data until its log is open.
-    return directory.isFresh() || log.isOpen()
-        ? (Boolean) (log.heldIndex() == 0 && !hasLeader())
-        : null;
+    if (!directory.isFresh() && !log.isOpen()) {
+      return null;
+    }
+    return log.heldIndex() == 0 && !hasLeader();
   }
 
   @Override
