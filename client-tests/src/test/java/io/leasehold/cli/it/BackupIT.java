@@ -159,13 +159,17 @@ final class BackupIT {
     return voters.matcher(member.logText().substring(from)).find();
   }
 
-  @Test
-  @Tag("long")
-  void etcdStateIsImportedAndExported() {
+  private static void assumeEtcd() {
     OptionalPrograms.assume(
         OptionalPrograms.isInstalled("etcd", "--version")
             && OptionalPrograms.isInstalled("etcdutl", "version"),
         "etcd 3.5 or newer is not installed");
+  }
+
+  @Test
+  @Tag("long")
+  void etcdStateIsImportedAndExported() {
+    assumeEtcd();
     Path fromEtcd = home.resolve("etcd.db");
     Path fromUs = home.resolve("leasehold.db");
     try (LoopbackCluster etcd =
@@ -200,6 +204,40 @@ final class BackupIT {
           LeaseClient.builder(theirs.endpoint()).user("root", "secret").build()) {
         Conditions.await("our keys are there", SOON, () -> count(client, "app/") == 3);
       }
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void tokensGrowInAnEtcdThatStartsFromABackupWithoutAWriteSinceItsRestore() {
+    assumeEtcd();
+    Path file = home.resolve("backup.db");
+    try (LoopbackCluster etcd =
+            LoopbackCluster.start(Server.ETCD, home.resolve("etcd"), "256m", 1);
+        LoopbackCluster ours =
+            LoopbackCluster.start(Server.LEASEHOLD, home.resolve("ours"), "256m", 1);
+        LeaseClient before = LeaseClient.connect(ours.endpoints());
+        LeaseClient after = LeaseClient.connect(etcd.endpoints())) {
+      MemberProcess member = ours.member(0);
+      before.keys().put(Bytes.of("app/one"), Bytes.of("1"));
+      output(member.endpoint(), "snapshot", "save", file.toString());
+      member.kill();
+      member.wipe();
+      output("", restore(member, file));
+      member.start();
+      Conditions.await("it is restored", SOON, () -> count(before, "app/") == 1);
+      Path second = home.resolve("second.db");
+      output(member.endpoint(), "snapshot", "save", second.toString());
+      long lastToken = before.keys().put(Bytes.of("app/two"), Bytes.of("2"));
+
+      MemberProcess theirs = etcd.member(0);
+      theirs.kill();
+      theirs.wipe();
+      String[] words = restore(theirs, second, "--bump-revision", "1000", "--mark-compacted");
+      assertThat(OptionalPrograms.isInstalled("etcdutl", words)).isTrue();
+      theirs.start();
+      Conditions.await("etcd has the one key", SOON, () -> count(after, "") == 1);
+      assertThat(after.keys().put(Bytes.of("app/two"), Bytes.of("2"))).isGreaterThan(lastToken);
     }
   }
 

@@ -112,10 +112,9 @@ final class HistoriesIT {
       for (int i = 0; i < 20; i++) {
         client.keys().put(Bytes.of("app/old"), Bytes.of("former"));
       }
+      Watcher unused = client.watches().watch(KeyRange.prefix(Bytes.of("app/")), 0, events::add);
       try (KeyCache cache = client.cache("app/", entries -> {});
           LeaderView view = client.observe("app", leader -> {});
-          Watcher watcher =
-              client.watches().watch(KeyRange.prefix(Bytes.of("app/")), 0, events::add);
           ChildProcess watch =
               LeasectlProcess.start(cluster.endpoints(), PATIENT, "watch", "app/old", "--rev=21");
           ChildProcess listen =
