@@ -30,6 +30,7 @@ import io.leasehold.raft.member.LeaderMemberChanges;
 import io.leasehold.raft.member.LogProgress;
 import io.leasehold.raft.member.MemberChangeService;
 import io.leasehold.raft.member.MemberIdentity;
+import io.leasehold.raft.member.MembershipClient;
 import io.leasehold.raft.member.MembershipService;
 import io.leasehold.raft.member.OtherClusterException;
 import io.leasehold.raft.member.PeerAdmission;
@@ -249,8 +250,13 @@ public final class RaftMember implements AutoCloseable {
             config,
             directory,
             roster,
-            channels::channel,
-            addresses::reported,
+            new MembershipClient(
+                config,
+                roster.own(),
+                directory.identity(),
+                twins,
+                channels::channel,
+                addresses::reported),
             replica,
             log,
             twins,

@@ -174,6 +174,14 @@ public interface Replica extends CommandLog, AutoCloseable {
     return null;
   }
 
+  /**
+   * Returns whether Raft has this member as its leader. Unlike {@link #leadership}, this does not
+   * wait for the apply thread, which may hang.
+   */
+  default boolean leadsInRaft() {
+    return leadership().isLeader();
+  }
+
   /** Returns how many entries this member knows to be committed, and has not applied yet. */
   default long backlog() {
     return 0;

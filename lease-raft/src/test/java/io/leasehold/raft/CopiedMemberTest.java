@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests copies of a data directory: beside their member, and in place of a newer one. */
 @Timeout(180)
@@ -96,6 +98,39 @@ class CopiedMemberTest {
   }
 
   @Test
+  void cloneWithTheSameSettingsStopsBeforeItVotes() {
+    try (LocalCluster cluster = registered()) {
+      cluster.prepareTwin("clone", "n3");
+      cluster.tell("clone", "n3", cluster.addresses().get("n3"));
+      copyThird(cluster, "clone");
+      cluster.stop("n1");
+      cluster.stop("n2");
+
+      assertThatThrownBy(() -> cluster.start("clone")).hasMessageContaining("it is a copy");
+    }
+  }
+
+  @Test
+  void copyFromWhenTheMemberWasAloneStopsWhenItMeetsTheOthers() {
+    try (LocalCluster cluster = LocalCluster.started(root, 1)) {
+      cluster.awaitMembersOnRecord("n1");
+      cluster.stop("n1");
+      cluster.copy("n1", "old");
+      cluster.start("n1");
+      cluster.join("n2", false, null);
+      cluster.join("n3", false, null);
+      cluster.awaitVoters("n1", "n2", "n3");
+      cluster.stop("n1");
+      cluster.copy("old", "n1");
+
+      assertThat(cluster.startUntilItStops("n1", ClusterState.EXISTING, false))
+          .contains("an old copy from when n1 was the only voter");
+
+      cluster.assertGrants(1);
+    }
+  }
+
+  @Test
   void memberThatWasRolledBackElectsNobodyUntilItHasCaughtUp() {
     try (LocalCluster cluster = registered()) {
       copyThird(cluster, "old");
@@ -124,9 +159,11 @@ class CopiedMemberTest {
     }
   }
 
-  @Test
-  void memberThatIsAliveIsNotReplaced() {
+  @ParameterizedTest
+  @ValueSource(strings = {"n1", "n3"})
+  void memberThatIsAliveIsNotReplaced(String leader) {
     try (LocalCluster cluster = registered()) {
+      cluster.makeLeader(leader);
       MemberRecord record = cluster.recordOf("n3", "n1");
       cluster.prepareTwin("empty", "n3");
 

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.core.command.Command;
+import io.leasehold.core.state.MemberRecord;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
 import io.leasehold.raft.cluster.LocalCluster;
+import io.leasehold.raft.storage.RocksStateStore;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -59,10 +62,13 @@ class SecondFoundingTest {
   void twoEmptyFoundersOfThreeStopWhenTheThirdReturns() {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);
-      cluster.grant(1);
-      cluster.awaitSameState();
-      long hash = cluster.replica("n3").stateHash();
+      cluster.names().forEach(cluster::awaitMembershipsOnRecord);
+      // n3 crashes: it keeps only what its state has flushed.
+      await("the records are on disk")
+          .ignoreExceptions()
+          .until(() -> hasFlushedAllRecords(cluster));
       cluster.stopAll();
+      cluster.copy("crashed", "n3");
       cluster.wipe("n1");
       cluster.wipe("n2");
       List.of("n1", "n2").stream()
@@ -76,7 +82,17 @@ class SecondFoundingTest {
       await("both stop").until(() -> cluster.fatalLines().size() == 2);
       assertThat(cluster.fatalLines()).allMatch(line -> line.contains(MISTAKE));
       assertThat(cluster.replica("n1").members()).hasSize(2);
-      assertThat(cluster.replica("n3").stateHash()).isEqualTo(hash);
+      assertThat(cluster.replica("n3").leases().size()).isZero();
+    }
+  }
+
+  private static boolean hasFlushedAllRecords(LocalCluster cluster) {
+    cluster.copy("n3", "crashed");
+    try (RocksStateStore state =
+        RocksStateStore.open(cluster.dataDirectory("crashed").resolve("state"))) {
+      List<MemberRecord> records = new ArrayList<>();
+      state.forEachMember(records::add);
+      return records.size() == 3;
     }
   }
 

@@ -4,14 +4,23 @@ import static io.leasehold.core.Polling.await;
 import static io.leasehold.raft.cluster.LocalCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.ReplicatorGroup;
+import com.alipay.sofa.jraft.core.Replicator;
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
+import com.alipay.sofa.jraft.util.ThreadId;
 import io.leasehold.raft.cluster.LocalCluster;
+import io.leasehold.raft.member.ClusterIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.apache.commons.io.FileUtils;
+import org.apache.commons.lang3.reflect.FieldUtils;
+import org.apache.commons.lang3.reflect.MethodUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,6 +91,50 @@ class VotersOverTimeTest {
 
       assertThat(cluster.awaitLeader()).isEqualTo("n4");
       cluster.assertGrants(100);
+    }
+  }
+
+  @Test
+  void followerGetsAnotherSnapshotAfterJraftHasDiscardedTheAnswerToOne() throws Exception {
+    try (LocalCluster cluster = LocalCluster.started(root, 1, 10)) {
+      cluster.join("n2", true, null);
+      PeerAddress learner = ClusterIdentity.raftAddressOf(cluster.memberId("n2"));
+      cluster.stop("n2");
+      for (int id = 1; cluster.replica("n1").figures().get("snapshots_saved") < 4; id++) {
+        cluster.grant(id);
+      }
+      cluster.link("n1").stall(); // so that the copy takes a while
+      cluster.start("n2");
+      Node leader =
+          NodeManager.getInstance()
+              .get("leasehold", PeerId.parsePeer(cluster.addresses().get("n1").toString()));
+      ReplicatorGroup group =
+          (ReplicatorGroup) FieldUtils.readField(leader, "replicatorGroup", true);
+      await("a snapshot is being sent")
+          .until(() -> discardsAnswer(group.getReplicator(PeerId.parsePeer(learner.toString()))));
+
+      cluster.link("n1").heal();
+
+      cluster.put("after the snapshot");
+      cluster.awaitSameState();
+    }
+  }
+
+  /** Does what JRaft does when a probe fails that it had sent before a snapshot. */
+  private static boolean discardsAnswer(ThreadId id) throws ReflectiveOperationException {
+    Object replicator = id == null ? null : id.lock();
+    if (replicator == null) {
+      return false;
+    }
+    try {
+      boolean isSending =
+          FieldUtils.readField(replicator, "state", true) == Replicator.State.Snapshot;
+      if (isSending) {
+        MethodUtils.invokeMethod(replicator, true, "resetInflights");
+      }
+      return isSending;
+    } finally {
+      id.unlock();
     }
   }
 

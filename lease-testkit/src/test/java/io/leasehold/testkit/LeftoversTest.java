@@ -28,7 +28,7 @@ final class LeftoversTest {
   private static final Set<String> OF_THE_JVM =
       Set.of(
           "Append-Entries-Thread-Send",
-          "JRaft-Group-Default-Executor",
+          "raft-callback",
           "JRaft-Rpc-Closure-Executor",
           "process reaper",
           "Common-Cleaner");

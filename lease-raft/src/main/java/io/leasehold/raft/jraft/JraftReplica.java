@@ -60,7 +60,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,10 +98,7 @@ public final class JraftReplica implements Replica {
   private final ElectionTimeoutTuner electionTuner;
   private final CommitIndexNotifier commitNotices;
   private final LeadershipTransfer transfer;
-  private final StallMonitor stalls;
-  private final WatchedEngine watched;
-  private final PeriodicCheck watchdog;
-  private volatile LongSupplier announcedCommitIndex = () -> 0;
+  private final EngineHealth health;
   private final DiskSpace space;
   private final DiskSpaceGuard spaceGuard;
   private final ExecutorService snapshotWriter =
@@ -173,16 +169,18 @@ public final class JraftReplica implements Replica {
             timer,
             (int) (config.electionTimeoutMillis() * LeadershipTransfer.ANSWER_SHARE),
             this::appliedIndex);
-    this.stalls =
-        new StallMonitor(
+    this.health =
+        new EngineHealth(
+            node,
+            roster,
+            voters,
+            leadership,
+            transfer,
+            commitNotices,
+            this::appliedIndex,
             clock,
             config.electionTimeoutMillis(),
-            node::pendingWrite,
-            () -> node.index(NodeInternals::appliedIndex),
-            this::knownCommitIndex);
-    this.watched =
-        new WatchedEngine(node, roster, voters, leadership, transfer, commitNotices, stalls);
-    this.watchdog = new PeriodicCheck(workers, () -> true, new LeaderWatchdog(watched)::check);
+            workers);
     this.readBarrier =
         new ReadBarrier(
             leadership,
@@ -292,11 +290,7 @@ public final class JraftReplica implements Replica {
     appender.start(started);
     membership.start(timer);
     versionRaiser.start(timer);
-    announcedCommitIndex = links::announcedCommitIndex;
-    links.ignoreWhile(stalls::isDiskHanging);
-    watched.setSenders(links::takeSenders);
-    watchdog.start(
-        timer, Math.max(1, config.electionTimeoutMillis() / LeaderWatchdog.CHECKS_PER_ELECTION));
+    health.start(timer, links);
   }
 
   // ---------------------------------------------------------------- state and leadership
@@ -500,19 +494,17 @@ public final class JraftReplica implements Replica {
 
   @Override
   public @Nullable String stall() {
-    return stalls.check();
+    return health.stall();
   }
 
   @Override
   public long backlog() {
-    return Math.max(
-        0, knownCommitIndex() - Math.max(appliedIndex(), node.index(NodeInternals::appliedIndex)));
+    return health.backlog();
   }
 
-  /** Without a leader, the entries that this log lacks cannot be expected. */
-  private long knownCommitIndex() {
-    long announced = leadership().leader() == null ? 0 : announcedCommitIndex.getAsLong();
-    return Math.max(announced, node.index(NodeInternals::committedIndex));
+  @Override
+  public boolean leadsInRaft() {
+    return node.isLeader();
   }
 
   @Override
@@ -564,7 +556,7 @@ public final class JraftReplica implements Replica {
     spaceGuard.setReplicators(byJraft);
     membership.setReplicators(byJraft);
     versionRaiser.setReplicators(byJraft);
-    watched.setReplicators(byJraft);
+    health.setReplicators(byJraft);
     snapshotTrigger.postponeWhile(byJraft::isSendingSnapshot);
   }
 
@@ -607,7 +599,7 @@ public final class JraftReplica implements Replica {
     spaceGuard.stop();
     membership.stop();
     versionRaiser.stop();
-    watchdog.stop();
+    health.stop();
     node.stop();
     lessors.end("this member stops");
     snapshotWriter.shutdown();

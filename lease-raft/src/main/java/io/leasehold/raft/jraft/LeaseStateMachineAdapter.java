@@ -278,7 +278,13 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
     observableIndex.reaches(index);
     auth = machine.auth();
     store.commit(index, term);
+    Applied before = applied;
     applied = view();
+    if (!applied.members().equals(before.members())
+        || !applied.memberships().equals(before.memberships())) {
+      // After a crash, these records decide who may vote before any leader has the log applied.
+      store.flushSoon();
+    }
     keyChanges.committed();
   }
 

@@ -1,8 +1,5 @@
 package io.leasehold.raft.member;
 
-import io.grpc.Channel;
-import io.grpc.StatusRuntimeException;
-import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.FatalErrorHandler;
@@ -11,17 +8,11 @@ import io.leasehold.raft.RaftMemberConfig.ClusterState;
 import io.leasehold.raft.RaftStartException;
 import io.leasehold.raft.Replica;
 import io.leasehold.raft.proto.v1.HelloReply;
-import io.leasehold.raft.proto.v1.HelloRequest;
 import io.leasehold.raft.proto.v1.KnownMember;
-import io.leasehold.raft.proto.v1.MembershipGrpc;
 import io.leasehold.raft.proto.v1.RegisterReply;
-import io.leasehold.raft.proto.v1.RegisterRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,11 +31,6 @@ import org.slf4j.LoggerFactory;
 public final class ClusterJoin implements MembershipService.Self {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterJoin.class);
 
-  private static final long CALL_MILLIS_MAX = 1000;
-
-  /** A call that adds a voter returns only once the voter has caught up. */
-  private static final long REPLACE_CALL_MILLIS_MAX = 10_000;
-
   private static final long PAUSE_NANOS = 200_000_000;
   private static final long REPORT_NANOS = 3_000_000_000L;
 
@@ -60,8 +46,7 @@ public final class ClusterJoin implements MembershipService.Self {
   private final DataDirectory directory;
   private final Roster roster;
   private final ClusterIdentity cluster;
-  private final Function<String, Channel> channels;
-  private final BiConsumer<String, String> reportedPeerUrls;
+  private final MembershipClient calls;
   private final Replica replica;
   private final LogProgress log;
   private final TwinFinder twins;
@@ -76,17 +61,11 @@ public final class ClusterJoin implements MembershipService.Self {
 
   private volatile boolean isConfirmed;
 
-  /**
-   * @param roster lists the cluster's members
-   * @param reportedPeerUrls receives a member's name and the peer URL that another member reports
-   *     for it
-   */
   public ClusterJoin(
       RaftMemberConfig config,
       DataDirectory directory,
       Roster roster,
-      Function<String, Channel> channels,
-      BiConsumer<String, String> reportedPeerUrls,
+      MembershipClient calls,
       Replica replica,
       LogProgress log,
       TwinFinder twins,
@@ -96,8 +75,7 @@ public final class ClusterJoin implements MembershipService.Self {
     this.directory = directory;
     this.roster = roster;
     this.cluster = roster.own().cluster();
-    this.channels = channels;
-    this.reportedPeerUrls = reportedPeerUrls;
+    this.calls = calls;
     this.replica = replica;
     this.log = log;
     this.twins = twins;
@@ -169,13 +147,14 @@ public final class ClusterJoin implements MembershipService.Self {
     return isFounder;
   }
 
-  /** Fails if the member still runs where this directory was last registered. */
+  /** Fails if another process runs the member where the cluster expects this directory. */
   private void refuseCopy() throws RaftStartException, DataDirectoryException {
-    String url = directory.registeredUrl();
+    String registered = directory.registeredUrl();
+    String url = registered.isEmpty() ? config.ownAddress().url() : registered;
     TwinFinder.Twin twin =
-        url.equals(config.ownAddress().url())
-            ? null
-            : twins.find(url, config.name(), identity(), twins.process(), CALL_MILLIS_MAX).join();
+        twins
+            .find(url, config.name(), identity(), twins.process(), MembershipClient.CALL_MILLIS_MAX)
+            .join();
     if (twin != null) {
       throw new RaftStartException(quarantine.mark(TwinFinder.copyOf(config.name(), twin)));
     }
@@ -259,38 +238,30 @@ public final class ClusterJoin implements MembershipService.Self {
   }
 
   private @Nullable HelloReply hello(String peer, OtherClusters others) throws RaftStartException {
-    try {
-      HelloReply reply =
-          MembershipGrpc.newBlockingStub(channels.apply(peer))
-              .withDeadlineAfter(CALL_MILLIS_MAX, TimeUnit.MILLISECONDS)
-              .hello(
-                  HelloRequest.newBuilder()
-                      .setClusterId(cluster.id())
-                      .setName(config.name())
-                      .build());
-      ClusterIdentity formed = ClusterIdentity.of(reply.getCluster());
-      if (formed != null && formed.hasMembersOf(cluster)) {
-        adopt(MemberIdentity.ofFounder(formed, config.name()));
-      }
-      boolean isOfAnother = reply.getClusterId() != cluster.id();
-      // In an existing cluster, another member may now have the intended member's former address.
-      if (isOfAnother || (reply.getFresh() && !reply.getName().equals(peer))) {
-        others.add(
-            peer,
-            String.format(
-                "%s is member %s of cluster %016x, not member %s of cluster %016x;"
-                    + " check --initial-cluster and --initial-cluster-token",
-                config.initialCluster().get(peer),
-                reply.getName(),
-                reply.getClusterId(),
-                peer,
-                cluster.id()));
-        return null;
-      }
-      return reply;
-    } catch (StatusRuntimeException e) {
+    HelloReply reply = calls.hello(peer);
+    if (reply == null) {
       return null;
     }
+    ClusterIdentity formed = ClusterIdentity.of(reply.getCluster());
+    if (formed != null && formed.hasMembersOf(cluster)) {
+      adopt(MemberIdentity.ofFounder(formed, config.name()));
+    }
+    boolean isOfAnother = reply.getClusterId() != cluster.id();
+    // In an existing cluster, another member may now have the intended member's former address.
+    if (isOfAnother || (reply.getFresh() && !reply.getName().equals(peer))) {
+      others.add(
+          peer,
+          String.format(
+              "%s is member %s of cluster %016x, not member %s of cluster %016x;"
+                  + " check --initial-cluster and --initial-cluster-token",
+              config.initialCluster().get(peer),
+              reply.getName(),
+              reply.getClusterId(),
+              peer,
+              cluster.id()));
+      return null;
+    }
+    return reply;
   }
 
   private void stopIfOdd(OtherClusters others) throws RaftStartException {
@@ -372,7 +343,7 @@ public final class ClusterJoin implements MembershipService.Self {
     List<String> voters = replica.voters();
     OtherClusters others = new OtherClusters(roster.own(), voters.isEmpty() ? named() : voters);
     for (String member : members) {
-      RegisterReply reply = call(member, replace, running);
+      RegisterReply reply = calls.register(member, replace, running);
       if (reply == null) {
         continue;
       }
@@ -452,39 +423,6 @@ public final class ClusterJoin implements MembershipService.Self {
               member.getId(), member.getName(), member.getRaftAddress(), member.getPeerUrl()));
     }
     return members;
-  }
-
-  private @Nullable RegisterReply call(String peer, boolean replace, boolean running) {
-    RegisterRequest request =
-        RegisterRequest.newBuilder()
-            .setClusterId(cluster.id())
-            .setName(config.name())
-            .setIdentity(directory.identity())
-            .addAllClientUrls(config.clientUrls())
-            .setPeerUrl(config.ownAddress().url())
-            .setRunning(running)
-            .setVersion(ClusterVersion.NEWEST)
-            .setMemberId(roster.own().addedId())
-            .setProcess(twins.process())
-            .build();
-    MembershipGrpc.MembershipBlockingStub stub =
-        MembershipGrpc.newBlockingStub(channels.apply(peer))
-            .withDeadlineAfter(
-                replace ? REPLACE_CALL_MILLIS_MAX : CALL_MILLIS_MAX, TimeUnit.MILLISECONDS);
-    try {
-      RegisterReply reply = replace ? stub.replace(request) : stub.register(request);
-      reply
-          .getPeerUrlsMap()
-          .forEach(
-              (name, url) -> {
-                if (!name.equals(config.name())) {
-                  reportedPeerUrls.accept(name, url);
-                }
-              });
-      return reply;
-    } catch (StatusRuntimeException e) {
-      return null;
-    }
   }
 
   /** Returns the names of the other members that have a name. */

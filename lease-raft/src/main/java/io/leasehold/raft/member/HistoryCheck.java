@@ -68,7 +68,7 @@ final class HistoryCheck {
     if (knowsAnother && isStranger && log.isReplayed() && (view.hasLeader() || !isDeliberate())) {
       quarantine.markAndStop(
           String.format(
-              "its cluster was founded by mistake: member %s at %s belongs to"
+              "its history was founded by mistake, from an empty or restored directory: member %s at %s belongs to"
                   + " an older one, which knows %s with another data directory. Move this one"
                   + " aside, and start the member once with --replace-member and the older"
                   + " cluster's members in --initial-cluster",

@@ -143,7 +143,8 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
       return;
     }
     String name = request.getName();
-    MemberRecord known = replica.leadership().isLeader() ? record(name) : null;
+    // Not only the leader checks: it may be the member in question, which the caller does not ask.
+    MemberRecord known = record(name);
     if (known == null || known.identity().equals(request.getIdentity())) {
       whenCertainlyLeading(answers, term -> replace(request, term, answers));
       return;

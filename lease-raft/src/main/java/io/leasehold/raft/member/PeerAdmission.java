@@ -8,6 +8,7 @@ import io.leasehold.raft.jraft.rpc.InboundLinks;
 import io.leasehold.raft.jraft.rpc.Peer;
 import io.leasehold.raft.jraft.rpc.PeerGuard;
 import io.leasehold.raft.proto.v1.RaftFrame;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,8 +19,24 @@ import org.jspecify.annotations.Nullable;
  * and remembers how long each one's durable log was. Any thread; never blocks.
  */
 public final class PeerAdmission implements PeerGuard {
-  /** The highest durable index that a member has reported from one data directory. */
-  private record Durable(String identity, AtomicLong index) {}
+  /** A member as it was last admitted. */
+  private static final class Admitted {
+    private final Peer peer;
+
+    /** The highest durable index that it has reported from its data directory. */
+    private final AtomicLong durableIndex;
+
+    /** The member records against which it was checked last; null before the log was replayed. */
+    private volatile @Nullable List<MemberRecord> checked;
+
+    private volatile boolean isRefused;
+
+    Admitted(Peer peer, AtomicLong durableIndex, @Nullable List<MemberRecord> checked) {
+      this.peer = peer;
+      this.durableIndex = durableIndex;
+      this.checked = checked;
+    }
+  }
 
   private final DataDirectory directory;
   private final Roster roster;
@@ -27,10 +44,11 @@ public final class PeerAdmission implements PeerGuard {
   private final LogProgress log;
   private final InboundLinks links;
   private final HistoryCheck histories;
+  private final Quarantine quarantine;
   private final ShortLog shortLog;
 
-  /** By Raft address, of members that were admitted. */
-  private final Map<PeerAddress, Durable> durable = new ConcurrentHashMap<>();
+  /** By Raft address. */
+  private final Map<PeerAddress, Admitted> admitted = new ConcurrentHashMap<>();
 
   public PeerAdmission(
       DataDirectory directory,
@@ -46,19 +64,22 @@ public final class PeerAdmission implements PeerGuard {
     this.log = log;
     this.links = links;
     this.histories = new HistoryCheck(directory, roster, replica, log, quarantine);
+    this.quarantine = quarantine;
     this.shortLog = shortLog;
   }
 
   @Override
   public Peer.View viewFor(@Nullable PeerAddress peer) {
-    Durable known = peer == null ? null : durable.get(peer);
+    Admitted known = peer == null ? null : admitted.get(peer);
     return new Peer.View(
         log.heldIndex(),
         directory.history(),
         replica.leadership().leader() != null,
         histories.recordedIdentity(peer),
-        known == null || peer == null ? 0 : Math.max(known.index().get(), log.acknowledgedBy(peer)),
-        known == null ? "" : known.identity());
+        known == null || peer == null
+            ? 0
+            : Math.max(known.durableIndex.get(), log.acknowledgedBy(peer)),
+        known == null ? "" : known.peer.identity());
   }
 
   @Override
@@ -79,23 +100,46 @@ public final class PeerAdmission implements PeerGuard {
 
   @Override
   public @Nullable String objection(Peer peer) {
+    List<MemberRecord> records = log.isReplayed() ? replica.members() : null;
     String why = firstObjection(peer);
     PeerAddress address = raftAddressOf(peer);
     if (why == null && address != null) {
-      durable.compute(
+      admitted.compute(
           address,
           (key, known) ->
-              known != null && known.identity().equals(peer.identity())
-                  ? known
-                  : new Durable(peer.identity(), new AtomicLong()));
-      // A former leader may attribute the acknowledgements of a replaced member to its successor.
-      if (peer.view().durableIndex() > log.heldIndex()
-          && peer.view().durableIdentity().equals(directory.identity())
-          && !directory.isJoining()) {
+              new Admitted(
+                  peer,
+                  known != null && known.peer.identity().equals(peer.identity())
+                      ? known.durableIndex
+                      : new AtomicLong(),
+                  records));
+      if (claimsMore(peer)) {
         shortLog.wasKnownUpTo(peer.view().durableIndex());
       }
     }
     return why;
+  }
+
+  /** Returns whether a member has known this member's durable log to be longer than it is. */
+  private boolean claimsMore(Peer peer) {
+    // A former leader may attribute the acknowledgements of a replaced member to its successor.
+    return peer.view().durableIndex() > log.heldIndex()
+        && peer.view().durableIdentity().equals(directory.identity())
+        && !directory.isJoining();
+  }
+
+  /**
+   * Returns whether this directory is an old copy from when its member was the only voter. Such a
+   * member elects itself without asking. An only voter misses no entry, so it knows every member.
+   */
+  private boolean isOutdatedOnlyVoter(Peer peer) {
+    boolean isOfThisHistory =
+        peer.view().recordedIdentity().equals(directory.identity())
+            || (directory.history() != 0 && directory.history() == peer.view().history());
+    return isOfThisHistory
+        && log.isReplayed()
+        && (roster.withId(roster.idOf(peer.name(), peer.addedId())) == null || claimsMore(peer))
+        && replica.voters().equals(List.of(roster.own().name()));
   }
 
   private @Nullable String firstObjection(Peer peer) {
@@ -110,6 +154,15 @@ public final class PeerAdmission implements PeerGuard {
     String foreign = otherHistory(peer);
     if (foreign != null) {
       return foreign;
+    }
+    if (isOutdatedOnlyVoter(peer)) {
+      String why =
+          String.format(
+              "it is an old copy from when %s was the only voter: member %s at %s knows a later log",
+              roster.own().name(), peer.name(), peer.peerUrl());
+      quarantine.markAndStop(
+          why + ". Move it aside, and start the member once with --replace-member");
+      return "the data directory of " + roster.own().name() + " is an old copy";
     }
     if (roster.wasRemoved(roster.idOf(peer.name(), peer.addedId()))) {
       return MembershipService.removed(peer.name());
@@ -149,10 +202,23 @@ public final class PeerAdmission implements PeerGuard {
     if (own != 0 && frame.getHistory() != 0 && frame.getHistory() != own) {
       return false;
     }
-    Durable known = sender == null ? null : durable.get(sender);
-    if (known != null && frame.getDurableIndex() > known.index().get()) {
-      known.index().accumulateAndGet(frame.getDurableIndex(), Math::max);
+    Admitted known = sender == null ? null : admitted.get(sender);
+    if (known == null) {
+      return true;
     }
-    return true;
+    if (frame.getDurableIndex() > known.durableIndex.get()) {
+      known.durableIndex.accumulateAndGet(frame.getDurableIndex(), Math::max);
+    }
+    if (known.checked == null && !log.isReplayed()) {
+      return true;
+    }
+    // The member may have been removed or replaced by entries that were applied since.
+    List<MemberRecord> records = replica.members();
+    if (!records.equals(known.checked)) {
+      known.isRefused = firstObjection(known.peer) != null;
+    }
+    known.checked = records; // the same list compares at no cost
+
+    return !known.isRefused;
   }
 }

@@ -15,6 +15,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -252,6 +253,20 @@ final class Database implements DatabaseView, AutoCloseable {
       throw failure(target, "cannot write a snapshot of the state", e);
     } finally {
       use.readLock().unlock();
+    }
+  }
+
+  /** Starts to write what is committed to disk, without waiting for it. Any thread. */
+  void flushSoon() {
+    try (FlushOptions options =
+        new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
+      var unused =
+          ask(
+              "cannot flush the state",
+              current -> {
+                current.flush(options);
+                return true;
+              });
     }
   }
 

@@ -263,6 +263,11 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
     delete(StateCodec.restorationKey());
   }
 
+  /** As {@link Database#flushSoon}. */
+  public void flushSoon() {
+    database.flushSoon();
+  }
+
   @Override
   public void putHistory(History history) {
     put(StateCodec.historyKey(), StateCodec.history(history));

@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * Sends clients to other members while this one cannot apply what is committed: its disk hangs, or
  * it replays a long log after its start. A waiter here would never learn that it holds the lock.
  *
- * <p>Calls about the cluster itself go on, since repairs need them. A leader refuses nothing: it
- * renews leases from memory, and gives way if another member can lead. Any thread.
+ * <p>Calls about the cluster itself go on, since repairs need them. A stalled leader refuses
+ * nothing: it renews leases from memory, and gives way if another member can lead. Any thread.
  */
 public final class ProgressGuard implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(ProgressGuard.class);
@@ -82,7 +82,7 @@ public final class ProgressGuard implements ServerInterceptor {
       LOG.info("this member makes progress again");
     }
     wasStalled = stall != null;
-    boolean refuses = (wasStalled || isReplaying()) && !replica.leadership().isLeader();
+    boolean refuses = (wasStalled && !replica.leadsInRaft()) || isReplaying();
     if (refuses != wasRefusing) {
       wasRefusing = refuses;
       changed.run();

@@ -146,7 +146,7 @@ record ClusterDiagnosis(
               Severity.PROBLEM,
               member,
               told.getStall(),
-              "check the disk of --data-dir (dmesg, iostat); if it does not recover, leasectl member replace "
+              "unless its log says that it fetches a snapshot, check the disk of --data-dir; if it does not recover, leasectl member replace "
                   + member
                   + " PEER-URL"));
     }

@@ -32,8 +32,8 @@ public interface PeerGuard {
   RaftFrame.Builder stamp(RaftFrame.Builder frame);
 
   /**
-   * Returns whether a frame may be handled, and records its durable index. A link that was opened
-   * before its ends knew their histories must not outlast that.
+   * Returns whether a frame may be handled, and records its durable index. A link must not outlast
+   * what was known when it was opened.
    */
   boolean accepts(@Nullable PeerAddress sender, RaftFrame frame);
 }

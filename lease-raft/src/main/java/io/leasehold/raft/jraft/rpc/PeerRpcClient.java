@@ -41,7 +41,7 @@ final class PeerRpcClient implements RpcClient {
   private volatile @Nullable Replicators replicators;
   private @Nullable ScheduledFuture<?> maintain;
   private volatile boolean stopped;
-  private final SnapshotTransfers transfers = new SnapshotTransfers();
+  private final SnapshotTransfers transfers = new SnapshotTransfers(this::snapshotAnswered);
 
   @Override
   public boolean init(RpcOptions options) {
@@ -205,6 +205,7 @@ final class PeerRpcClient implements RpcClient {
       waitMillis = Math.max(timeoutMs, ours.silenceNanos() / 1_000_000);
     } else if (request instanceof InstallSnapshotRequest) {
       transfers.send(
+          endpoint,
           ours,
           callback,
           observed -> links(endpoint).call((Message) request, false, observed, timeoutMs));
@@ -249,6 +250,13 @@ final class PeerRpcClient implements RpcClient {
       toPeer.close();
     }
     return toPeer;
+  }
+
+  private void snapshotAnswered(Endpoint endpoint) {
+    Replicators byJraft = replicators;
+    if (byJraft != null) {
+      byJraft.restartIfAwaitingSnapshot(endpoint);
+    }
   }
 
   private void replicateTo(Endpoint endpoint) {

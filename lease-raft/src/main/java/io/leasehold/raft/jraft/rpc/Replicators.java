@@ -1,13 +1,18 @@
 package io.leasehold.raft.jraft.rpc;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
+import com.alipay.sofa.jraft.core.Replicator;
 import com.alipay.sofa.jraft.core.ReplicatorType;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.option.ReplicatorOptions;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.util.Endpoint;
+import com.alipay.sofa.jraft.util.ThreadId;
 import io.leasehold.core.command.ClusterVersion;
+import org.apache.commons.lang3.reflect.FieldUtils;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives access to JRaft's replicators, which send this member's log to its followers while it
@@ -115,6 +120,30 @@ public final class Replicators {
         restoring.set(false);
       }
       connected(follower.getEndpoint());
+    }
+  }
+
+  /**
+   * Restarts a replicator that awaits the answer to a snapshot, after that answer has come. If an
+   * earlier probe fails meanwhile, JRaft discards the answer, and sends the follower nothing more.
+   */
+  void restartIfAwaitingSnapshot(Endpoint endpoint) {
+    PeerId peer = new PeerId(endpoint, 0);
+    ThreadId id = group.getReplicator(peer);
+    if (id != null
+        && id.getData() instanceof Replicator replicator
+        && read(replicator, "state") == Replicator.State.Snapshot
+        && read(replicator, "options") instanceof ReplicatorOptions options
+        && group.stopReplicator(peer)) {
+      restore(peer, options.getReplicatorType());
+    }
+  }
+
+  private static @Nullable Object read(Replicator replicator, String field) {
+    try {
+      return FieldUtils.readDeclaredField(replicator, field, true);
+    } catch (IllegalAccessException e) {
+      throw new IllegalStateException("JRaft's replicator hides its " + field, e);
     }
   }
 

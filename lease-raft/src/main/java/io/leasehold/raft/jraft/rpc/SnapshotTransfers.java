@@ -3,8 +3,12 @@ package io.leasehold.raft.jraft.rpc;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotResponse;
+import com.alipay.sofa.jraft.util.Endpoint;
 import io.leasehold.core.time.NanoClock;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,45 +21,70 @@ final class SnapshotTransfers {
     void send(InvokeCallback callback) throws RemotingException;
   }
 
-  private int running;
+  private final Consumer<Endpoint> answered;
+
+  /** The follower of each request that has no answer yet. */
+  private final List<Endpoint> running = new ArrayList<>();
+
   private boolean hasEnded;
   private long untilNanos;
 
+  /**
+   * @param answered receives a follower once JRaft has handled all its answers
+   */
+  SnapshotTransfers(Consumer<Endpoint> answered) {
+    this.answered = answered;
+  }
+
   /** Sends the request to install a snapshot, which is answered when it has been installed. */
-  void send(PeerLinkContext transport, InvokeCallback callback, Call call)
+  void send(Endpoint follower, PeerLinkContext transport, InvokeCallback callback, Call call)
       throws RemotingException {
     long begunNanos = transport.clock().nanoTime();
-    call.send(
+    synchronized (this) {
+      running.add(follower);
+    }
+    InvokeCallback observed =
         new InvokeCallback() {
           @Override
           public void complete(@Nullable Object result, @Nullable Throwable error) {
             long now = transport.clock().nanoTime();
             boolean isInstalled =
                 result instanceof InstallSnapshotResponse response && response.getSuccess();
-            ended(isInstalled ? now + Math.max(now - begunNanos, transport.silenceNanos()) : now);
+            long catchUpNanos = Math.max(now - begunNanos, transport.silenceNanos());
+            ended(follower, isInstalled ? now + catchUpNanos : now);
             callback.complete(result, error);
+            if (!isRunning(follower)) {
+              answered.accept(follower);
+            }
           }
 
           @Override
           public @Nullable Executor executor() {
             return callback.executor();
           }
-        });
-    synchronized (this) {
-      running++; // below 0 for a moment if the answer was quicker
+        };
+    try {
+      call.send(observed);
+    } catch (RemotingException | RuntimeException e) {
+      ended(follower, begunNanos);
+      throw e;
     }
   }
 
-  private synchronized void ended(long catchUpUntilNanos) {
-    running--;
+  private synchronized void ended(Endpoint follower, long catchUpUntilNanos) {
+    running.remove(follower);
     if (!hasEnded || catchUpUntilNanos - untilNanos > 0) {
       hasEnded = true;
       untilNanos = catchUpUntilNanos;
     }
   }
 
+  private synchronized boolean isRunning(Endpoint follower) {
+    return running.contains(follower);
+  }
+
   /** Returns whether a follower copies a snapshot, or has just done so. */
   synchronized boolean isInProgress(NanoClock clock) {
-    return running > 0 || (hasEnded && clock.nanoTime() - untilNanos < 0);
+    return !running.isEmpty() || (hasEnded && clock.nanoTime() - untilNanos < 0);
   }
 }

@@ -3,16 +3,23 @@ package io.leasehold.raft.jraft;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.member.Membership;
+import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.PeerAddress;
+import io.leasehold.raft.jraft.rpc.RaftLinkService;
 import io.leasehold.raft.jraft.rpc.Replicators;
 import io.leasehold.raft.member.Roster;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Connects the {@link LeaderWatchdog} to the parts of this member's engine. */
-final class WatchedEngine implements LeaderWatchdog.Engine {
+/**
+ * Reports whether this member's engine makes progress, and runs the {@link LeaderWatchdog} on it.
+ * Any thread.
+ */
+final class EngineHealth implements LeaderWatchdog.Engine {
   private final RaftNode node;
   private final Roster roster;
   private final Voters voters;
@@ -20,33 +27,81 @@ final class WatchedEngine implements LeaderWatchdog.Engine {
   private final LeadershipTransfer transfer;
   private final CommitIndexNotifier commitNotices;
   private final StallMonitor stalls;
+  private final LongSupplier stateIndex;
+  private final int electionTimeoutMillis;
+  private final PeriodicCheck watchdog;
   private volatile @Nullable Replicators replicators;
-  private volatile Supplier<Set<PeerAddress>> senders = Set::of;
+  private volatile @Nullable RaftLinkService links;
 
-  WatchedEngine(
+  /**
+   * @param stateIndex the applied index of the state
+   * @param workers may wait for JRaft's locks
+   */
+  EngineHealth(
       RaftNode node,
       Roster roster,
       Voters voters,
       LeadershipTracker leadership,
       LeadershipTransfer transfer,
       CommitIndexNotifier commitNotices,
-      StallMonitor stalls) {
+      LongSupplier stateIndex,
+      NanoClock clock,
+      int electionTimeoutMillis,
+      Executor workers) {
     this.node = node;
     this.roster = roster;
     this.voters = voters;
     this.leadership = leadership;
     this.transfer = transfer;
     this.commitNotices = commitNotices;
-    this.stalls = stalls;
+    this.stateIndex = stateIndex;
+    this.electionTimeoutMillis = electionTimeoutMillis;
+    this.stalls =
+        new StallMonitor(
+            clock,
+            electionTimeoutMillis,
+            node::pendingWrite,
+            this::appliedIndex,
+            this::committedIndex);
+    this.watchdog = new PeriodicCheck(workers, () -> true, new LeaderWatchdog(this)::check);
   }
 
   void setReplicators(Replicators by) {
     replicators = by;
   }
 
-  /** Sets the source of the members that have sent a frame since it was last asked. */
-  void setSenders(Supplier<Set<PeerAddress>> source) {
-    senders = source;
+  void start(ScheduledExecutorService timer, RaftLinkService inbound) {
+    links = inbound;
+    inbound.ignoreWhile(stalls::isDiskHanging);
+    watchdog.start(timer, Math.max(1, electionTimeoutMillis / LeaderWatchdog.CHECKS_PER_ELECTION));
+  }
+
+  void stop() {
+    watchdog.stop();
+  }
+
+  /** As {@link io.leasehold.raft.Replica#stall}. */
+  @Nullable String stall() {
+    return stalls.check();
+  }
+
+  /** As {@link io.leasehold.raft.Replica#backlog}. */
+  long backlog() {
+    return Math.max(0, committedIndex() - appliedIndex());
+  }
+
+  /** JRaft's index moves only after a whole replay; the state's omits changes of configuration. */
+  private long appliedIndex() {
+    return Math.max(stateIndex.getAsLong(), node.index(NodeInternals::appliedIndex));
+  }
+
+  /** Without a leader, the entries that this log lacks cannot be expected. */
+  private long committedIndex() {
+    RaftLinkService inbound = links;
+    boolean hasLeader = leadership.leadership().leader() != null;
+    return Math.max(
+        inbound != null && hasLeader ? inbound.announcedCommitIndex() : 0,
+        node.index(NodeInternals::committedIndex));
   }
 
   @Override
@@ -66,7 +121,8 @@ final class WatchedEngine implements LeaderWatchdog.Engine {
 
   @Override
   public List<PeerId> silentMajority() {
-    Set<PeerAddress> heard = senders.get();
+    RaftLinkService inbound = links;
+    Set<PeerAddress> heard = inbound == null ? Set.of() : inbound.takeSenders();
     Replicators by = replicators;
     List<PeerId> others = voters.others();
     // A member of an earlier release sends no pings, and one that is down has no version.
@@ -80,7 +136,7 @@ final class WatchedEngine implements LeaderWatchdog.Engine {
 
   @Override
   public boolean isStalled() {
-    return stalls.check() != null;
+    return stall() != null;
   }
 
   @Override

@@ -1,0 +1,97 @@
+package io.leasehold.raft.member;
+
+import io.grpc.Channel;
+import io.grpc.StatusRuntimeException;
+import io.leasehold.core.command.ClusterVersion;
+import io.leasehold.raft.RaftMemberConfig;
+import io.leasehold.raft.proto.v1.HelloReply;
+import io.leasehold.raft.proto.v1.HelloRequest;
+import io.leasehold.raft.proto.v1.MembershipGrpc;
+import io.leasehold.raft.proto.v1.RegisterReply;
+import io.leasehold.raft.proto.v1.RegisterRequest;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Calls the {@link MembershipService} of other members for a member that joins. Blocks. */
+public final class MembershipClient {
+  static final long CALL_MILLIS_MAX = 1000;
+
+  /** A call that adds a voter returns only once the voter has caught up. */
+  private static final long REPLACE_CALL_MILLIS_MAX = 10_000;
+
+  private final Function<String, Channel> channels;
+  private final BiConsumer<String, String> reportedPeerUrls;
+  private final RegisterRequest own;
+
+  /**
+   * @param identity that of the data directory
+   * @param reportedPeerUrls receives a member's name and the peer URL that another member reports
+   *     for it
+   */
+  public MembershipClient(
+      RaftMemberConfig config,
+      MemberIdentity member,
+      String identity,
+      TwinFinder twins,
+      Function<String, Channel> channels,
+      BiConsumer<String, String> reportedPeerUrls) {
+    this.channels = channels;
+    this.reportedPeerUrls = reportedPeerUrls;
+    this.own =
+        RegisterRequest.newBuilder()
+            .setClusterId(member.cluster().id())
+            .setName(config.name())
+            .setIdentity(identity)
+            .addAllClientUrls(config.clientUrls())
+            .setPeerUrl(config.ownAddress().url())
+            .setVersion(ClusterVersion.NEWEST)
+            .setMemberId(member.addedId())
+            .setProcess(twins.process())
+            .build();
+  }
+
+  /** Asks a member who it is; returns null if it does not answer. */
+  @Nullable HelloReply hello(String peer) {
+    HelloRequest request =
+        HelloRequest.newBuilder().setClusterId(own.getClusterId()).setName(own.getName()).build();
+    try {
+      return stub(peer, CALL_MILLIS_MAX).hello(request);
+    } catch (StatusRuntimeException e) {
+      return null;
+    }
+  }
+
+  /**
+   * Asks a member to register this one; returns null if it does not answer.
+   *
+   * @param replace whether this member replaces its former identity
+   * @param running whether its Raft node runs
+   */
+  @Nullable RegisterReply register(String peer, boolean replace, boolean running) {
+    RegisterRequest request = own.toBuilder().setRunning(running).build();
+    try {
+      RegisterReply reply =
+          replace
+              ? stub(peer, REPLACE_CALL_MILLIS_MAX).replace(request)
+              : stub(peer, CALL_MILLIS_MAX).register(request);
+      reply
+          .getPeerUrlsMap()
+          .forEach(
+              (name, url) -> {
+                if (!name.equals(own.getName())) {
+                  reportedPeerUrls.accept(name, url);
+                }
+              });
+      return reply;
+    } catch (StatusRuntimeException e) {
+      return null;
+    }
+  }
+
+  private MembershipGrpc.MembershipBlockingStub stub(String peer, long timeoutMillis) {
+    return MembershipGrpc.newBlockingStub(channels.apply(peer))
+        .withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
+  }
+}
