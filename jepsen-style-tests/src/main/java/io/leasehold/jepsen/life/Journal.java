@@ -21,14 +21,20 @@ import java.util.SplittableRandom;
 final class Journal {
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");
 
-  private final Random random;
+  private final SplittableRandom seeds;
+  private final Random random = new Random();
   private final Path file;
   private final RunClock clock = new RunClock();
 
   Journal(long seed, Path file) {
-    // The first numbers of a Random hardly differ between neighbouring seeds.
-    this.random = new Random(new SplittableRandom(seed).nextLong());
+    this.seeds = new SplittableRandom(seed);
     this.file = file;
+    beginStep();
+  }
+
+  /** Makes the next choices independent of how many numbers the steps before have used. */
+  void beginStep() {
+    random.setSeed(seeds.nextLong());
   }
 
   RunClock clock() {
@@ -51,7 +57,7 @@ final class Journal {
   }
 
   int below(int bound) {
-    // Uses one number whatever the bound, so that timing changes as few later choices as possible.
+    // Uses one number whatever the bound.
     return (int) (random.nextDouble() * bound);
   }
 

@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -70,12 +72,16 @@ final class LifeCycleRun {
     mistakes = new Mistakes(fleet, journal, expect, faults, changes);
     sessions = new SessionClients(fleet, expect, journal.clock());
     foundings = new Foundings(fleet, journal, expect, changes, sessions);
+    Set<String> unknown = new TreeSet<>(plan.leftOut());
     for (Step step : steps()) {
       // A run that favours a few kinds of steps combines them more often than an even mix does.
       int emphasis = journal.any(List.of(1, 1, 2, 8));
-      if (!plan.leftOut().contains(step.name())) {
+      if (!unknown.remove(step.name())) {
         lots.addAll(Collections.nCopies(step.weight() * emphasis, step));
       }
+    }
+    if (!unknown.isEmpty()) {
+      throw new IllegalArgumentException("--without: there is no step " + unknown);
     }
   }
 
@@ -196,7 +202,11 @@ final class LifeCycleRun {
   }
 
   private Step draw() {
-    return journal.any(lots.stream().filter(step -> step.isPossible().getAsBoolean()).toList());
+    journal.beginStep();
+    return journal.shuffled(lots).stream()
+        .filter(step -> step.isPossible().getAsBoolean())
+        .findFirst()
+        .orElseThrow(() -> new HarnessException("no step is possible"));
   }
 
   private void take(Step step, Recording recording) {
