@@ -54,6 +54,9 @@ final class Changes {
         "--learner=" + isLearner);
     join(joiner);
     complete(joiner, isLearner ? before : with(before, joiner), () -> isLearner || votes(joiner));
+    if (fleet.isUpgraded()) {
+      returnLate(joiner);
+    }
   }
 
   void promote() {
@@ -93,6 +96,18 @@ final class Changes {
     complete(
         joiner, with(staying, joiner), () -> votes(joiner) && !list().containsKey(url(leaver)));
     retire(leaver);
+    returnLate(joiner);
+  }
+
+  /** By chance a voter that has missed a change returns just when one that knows it fails. */
+  private void returnLate(Member joiner) {
+    List<Member> late = fleet.those(member -> member.votes && member.program == null);
+    List<Member> informed =
+        without(fleet.those(member -> member.votes && member.isRunning()), joiner);
+    if (!late.isEmpty() && !informed.isEmpty() && journal.chance(0.7)) {
+      fleet.kill(fleet.victim(informed));
+      fleet.start(journal.any(late));
+    }
   }
 
   /** Replaces a voter whose disk is lost, on the same machine. */
@@ -133,8 +148,15 @@ final class Changes {
     complete(member, fleet.voters(), () -> list().containsKey(url(member)));
   }
 
-  /** Starts one member with this release; by chance one with the former, while another has it. */
+  /** Upgrades some members, one after the other. By chance one goes back while it still can. */
   void upgrade() {
+    do {
+      switchRelease();
+      expect.service();
+    } while (journal.chance(0.7) && !fleet.isUpgraded());
+  }
+
+  private void switchRelease() {
     List<Member> former = fleet.those(member -> member.isFormerRelease);
     List<Member> upgraded = fleet.those(member -> !member.isFormerRelease);
     boolean goesBack = journal.chance(0.25) && !upgraded.isEmpty();

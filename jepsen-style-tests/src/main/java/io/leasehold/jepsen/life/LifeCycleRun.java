@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.life;
 
+import io.leasehold.harness.Conditions;
 import io.leasehold.harness.HarnessException;
 import io.leasehold.jepsen.check.MemberLogs;
 import io.leasehold.jepsen.check.Ruling;
@@ -9,6 +10,7 @@ import io.leasehold.jepsen.nemesis.CutShape;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -25,6 +27,8 @@ final class LifeCycleRun {
   private static final List<CutShape> TWO_WAY = List.of(CutShape.HALF, CutShape.BRIDGE);
   private static final List<CutShape> ONE_WAY =
       List.of(CutShape.DEAF, CutShape.MUTE, CutShape.RING);
+
+  private static final Duration LAST_WRITE_MAX = Duration.ofSeconds(5);
 
   private final LifeCyclePlan plan;
   private final long seed;
@@ -100,7 +104,7 @@ final class LifeCycleRun {
         upgraded("hanging-disk", 4, launcher::canHangDisks, faults::hangDisk),
         new Step("delay", 2, always, faults::delay),
         new Step("transfer-leadership", 3, voters(2), faults::transferLeadership),
-        new Step("idle", 2, () -> !expect.isIdle, () -> expect.isIdle = true),
+        new Step("idle", 2, () -> !expect.isIdle, this::idle),
         new Step("repair", 12, () -> !fleet.isWhole(), expect::wholeCluster),
         new Step("add", 6, hasRoom, () -> changes.add(false)),
         new Step(
@@ -142,8 +146,18 @@ final class LifeCycleRun {
     return upgraded(name, weight, isPossible, () -> mistakes.make(it));
   }
 
+  /** Stops all writes, by chance for so long that a restart finds the log standing still. */
+  private void idle() {
+    expect.isIdle = true;
+    if (journal.chance(0.7) && fleet.isUpgraded()) {
+      journal.note("  the last leases and holds end");
+      Conditions.letPass(LAST_WRITE_MAX);
+      faults.restart();
+    }
+  }
+
   private void restore() {
-    if (journal.chance(0.5)) {
+    if (journal.chance(0.8)) {
       foundings.backUp();
     }
     nextHistory = foundings::restore;
