@@ -13,7 +13,7 @@ import java.util.TreeSet;
  * @param bound how long the cluster may take for anything that it must do
  * @param usesProcesses whether each member and command is a process, or all share a JVM
  * @param hasFormerRelease whether some runs begin with the former release
- * @param leftOut the names of steps that are never drawn
+ * @param only the names of the steps that are drawn; empty for all
  * @param classesFirst class directories that precede the product's
  */
 public record LifeCyclePlan(
@@ -21,14 +21,15 @@ public record LifeCyclePlan(
     Duration bound,
     boolean usesProcesses,
     boolean hasFormerRelease,
-    Set<String> leftOut,
+    Set<String> only,
     List<Path> classesFirst) {
   public static final int STEPS = 12;
   public static final int BOUND_SECONDS = 20;
 
   /** Returns the plan of the fast form, without the former release. */
-  public static LifeCyclePlan fast(int steps, Duration bound, List<Path> classesFirst) {
-    return new LifeCyclePlan(steps, bound, false, false, Set.of(), classesFirst);
+  public static LifeCyclePlan fast(
+      int steps, Duration bound, Set<String> only, List<Path> classesFirst) {
+    return new LifeCyclePlan(steps, bound, false, false, only, classesFirst);
   }
 
   /** Returns the command that takes a seed's steps again. */
@@ -39,6 +40,6 @@ public record LifeCyclePlan(
             steps,
             usesProcesses ? " --processes" : "",
             hasFormerRelease ? "" : " --no-former-release",
-            leftOut.isEmpty() ? "" : " --without " + String.join(",", new TreeSet<>(leftOut)));
+            only.isEmpty() ? "" : " --only " + String.join(",", new TreeSet<>(only)));
   }
 }

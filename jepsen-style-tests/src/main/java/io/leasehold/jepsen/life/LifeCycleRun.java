@@ -76,16 +76,16 @@ final class LifeCycleRun {
     mistakes = new Mistakes(fleet, journal, expect, faults, changes);
     sessions = new SessionClients(fleet, expect, journal.clock());
     foundings = new Foundings(fleet, journal, expect, changes, sessions);
-    Set<String> unknown = new TreeSet<>(plan.leftOut());
+    Set<String> unknown = new TreeSet<>(plan.only());
     for (Step step : steps()) {
       // A run that favours a few kinds of steps combines them more often than an even mix does.
       int emphasis = journal.any(List.of(1, 1, 2, 8));
-      if (!unknown.remove(step.name())) {
+      if (unknown.remove(step.name()) || plan.only().isEmpty()) {
         lots.addAll(Collections.nCopies(step.weight() * emphasis, step));
       }
     }
     if (!unknown.isEmpty()) {
-      throw new IllegalArgumentException("--without: there is no step " + unknown);
+      throw new IllegalArgumentException("--only: there is no step " + unknown);
     }
   }
 

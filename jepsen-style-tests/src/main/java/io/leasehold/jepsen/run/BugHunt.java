@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -76,10 +77,11 @@ final class BugHunt {
   void huntInLifeCycles(Bug bug, long seed, int seconds, Path directory) throws IOException {
     out.println(bug.name() + ": " + bug.what());
     List<Path> classes = List.of(BuggyClasses.compile(bug, directory.resolve("bug")));
+    Set<String> only = bug.faults().equals("all") ? Set.of() : Set.of(bug.faults().split(", ", -1));
     Duration bound = Duration.ofSeconds(LifeCyclePlan.BOUND_SECONDS);
     LifeCycleSeries series =
         new LifeCycleSeries(
-            LifeCyclePlan.fast(LifeCyclePlan.STEPS, bound, classes), directory, out);
+            LifeCyclePlan.fast(LifeCyclePlan.STEPS, bound, only, classes), directory, out);
     Supplier<Optional<String>> catcher =
         () ->
             series.failures().values().stream()

@@ -41,8 +41,12 @@ final class LifeCycleCommand {
   @Option(names = "--no-former-release", description = "no run begins with the former release")
   boolean skipsFormerRelease;
 
-  @Option(names = "--without", paramLabel = "STEP", split = ",", description = "steps to leave out")
-  Set<String> leftOut = new HashSet<>();
+  @Option(
+      names = "--only",
+      paramLabel = "STEP",
+      split = ",",
+      description = "kinds of steps to take")
+  Set<String> only = new HashSet<>();
 
   @Option(names = "--out", paramLabel = "DIRECTORY", description = "where failed runs are kept")
   Path out = Arguments.defaultRuns();
@@ -59,7 +63,7 @@ final class LifeCycleCommand {
             Duration.ofSeconds(boundSeconds),
             usesProcesses,
             isFormerBuilt && !skipsFormerRelease,
-            leftOut,
+            only,
             List.of());
     int runsMax = runs != null ? runs : hours == null ? 10 : Integer.MAX_VALUE;
     double nanosMax = hours == null ? Double.MAX_VALUE : hours * Duration.ofHours(1).toNanos();

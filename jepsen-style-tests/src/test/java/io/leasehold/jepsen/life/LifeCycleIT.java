@@ -1,0 +1,47 @@
+package io.leasehold.jepsen.life;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.harness.Distribution;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(900)
+final class LifeCycleIT {
+  /** Generous, since other tests share the machine. What never happens is found all the same. */
+  private static final Duration BOUND = Duration.ofSeconds(60);
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path home;
+
+  @Test
+  void shortRunsInOneJvmKeepEveryPromise() {
+    assertAllOk(LifeCyclePlan.fast(4, BOUND, Set.of(), List.of()), 3, 2);
+  }
+
+  @Test
+  void sessionsLiveThroughARestore() {
+    assertAllOk(LifeCyclePlan.fast(2, BOUND, Set.of("backup", "restore"), List.of()), 2, 1);
+  }
+
+  @Test
+  @Tag("long")
+  void runsOfProcessesKeepEveryPromise() {
+    boolean hasFormerRelease = Files.isDirectory(Distribution.FORMER);
+    assertAllOk(new LifeCyclePlan(8, BOUND, true, hasFormerRelease, Set.of(), List.of()), 1, 2);
+  }
+
+  private void assertAllOk(LifeCyclePlan plan, long firstSeed, int runs) {
+    LifeCycleSeries series = new LifeCycleSeries(plan, home.resolve("runs"), System.out);
+    series.run(firstSeed, 1, begun -> begun < runs);
+    assertThat(series.failures()).as(series.summary()).isEmpty();
+  }
+}
