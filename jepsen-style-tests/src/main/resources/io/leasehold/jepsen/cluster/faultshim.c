@@ -188,6 +188,11 @@ static size_t path_of(int descriptor, char target[PATH_MAX]) {
 }
 
 static int wait_while_hanging(int descriptor) {
+  /* RocksDB's background threads work for all members of a JVM, so one disk must not block them. */
+  char thread[16];
+  if (pthread_getname_np(pthread_self(), thread, sizeof thread) == 0 && strncmp(thread, "rocksdb:", 8) == 0) {
+    return 0;
+  }
   char target[PATH_MAX + sizeof ".hang"];
   size_t length = path_of(descriptor, target);
   for (size_t end = length; end > 0; end--) {
