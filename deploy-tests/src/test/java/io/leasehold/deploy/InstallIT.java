@@ -96,6 +96,22 @@ final class InstallIT {
   }
 
   @Test
+  @Order(0)
+  void newInstallationStartsByHandAndNotAtBoot() throws Exception {
+    Machine machine = machine(1);
+    machine.put(Packages.debian());
+    machine.run(String.join("\n", Packages.code("apt-get install")));
+    String boot = "systemctl stop multi-user.target; systemctl start multi-user.target";
+
+    machine.run(boot);
+    assertThat(machine.tryToRun("systemctl is-active leasehold").text()).isEqualTo("inactive");
+
+    machine.run("systemctl start leasehold; leasectl --command-timeout 300s lease grant 10");
+    machine.run("systemctl stop leasehold; " + boot + "; systemctl is-active leasehold");
+    machine.run("systemctl stop leasehold; rm -r /var/lib/leasehold/member /root/*.deb");
+  }
+
+  @Test
   @Order(1)
   void threeMachinesServeAfterTheStepsOfThePage() throws Exception {
     for (Machine machine : machines.all()) {
