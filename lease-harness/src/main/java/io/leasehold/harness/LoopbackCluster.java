@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * kills what still runs. Test thread only.
  */
 public final class LoopbackCluster implements AutoCloseable {
+  /** A starting member that has more entries left to apply may refuse calls. */
+  private static final long REPLAY_ENTRIES_MAX = 1000;
+
   private static final Duration READY_MAX = Duration.ofSeconds(60);
   private static final int PORTS_PER_MEMBER = 3;
   private static final String LOOPBACK = "127.0.0.1";
@@ -181,7 +185,7 @@ public final class LoopbackCluster implements AutoCloseable {
     return members.stream().map(MemberProcess::endpoint).collect(Collectors.joining(","));
   }
 
-  /** Waits until all running members follow one leader. */
+  /** Waits until all running members follow one leader, and none still replays a long log. */
   public void awaitReady() {
     try {
       Conditions.await("all running members follow one leader", READY_MAX, this::isReady);
@@ -191,13 +195,14 @@ public final class LoopbackCluster implements AutoCloseable {
   }
 
   private boolean isReady() {
-    Set<Long> leaders = new HashSet<>();
-    for (MemberProcess member : members) {
-      if (member.isRunning()) {
-        leaders.add(member.status().getLeader());
-      }
-    }
-    return leaders.size() == 1 && !leaders.contains(0L);
+    List<StatusResponse> all =
+        members.stream().filter(MemberProcess::isRunning).map(MemberProcess::status).toList();
+    Set<Long> leaders = all.stream().map(StatusResponse::getLeader).collect(Collectors.toSet());
+    LongSummaryStatistics applied =
+        all.stream().mapToLong(StatusResponse::getRaftAppliedIndex).summaryStatistics();
+    return leaders.size() == 1
+        && !leaders.contains(0L)
+        && applied.getMax() - applied.getMin() < REPLAY_ENTRIES_MAX;
   }
 
   /** Checks that query only running members would miss a member that exited unexpectedly. */

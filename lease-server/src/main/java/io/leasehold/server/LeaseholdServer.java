@@ -220,7 +220,8 @@ public final class LeaseholdServer implements AutoCloseable {
     }
     adminPages.started(operatorPages);
     notifier.changed();
-    services.whenCaughtUp(() -> notifier.serves(this::logReady));
+    int port = clientPort.port(); // a member that stops meanwhile has none
+    services.whenCaughtUp(() -> notifier.serves(leader -> logReady(leader, port)));
   }
 
   /** Returns the port on which clients are served, the first if there are several. */
@@ -302,7 +303,7 @@ public final class LeaseholdServer implements AutoCloseable {
     }
   }
 
-  private void logReady(String leader) {
+  private void logReady(String leader, int port) {
     UnsecuredPorts.warn(config, services.checksPermissions());
     if (config.listenClient().stream().anyMatch(HttpUrl::isWildcard)) {
       log.info(
@@ -312,7 +313,7 @@ public final class LeaseholdServer implements AutoCloseable {
     log.info(
         "ready name={} client={} leader={}",
         config.name(),
-        config.listenClient().get(0).withPort(clientPort.port()),
+        config.listenClient().get(0).withPort(port),
         leader);
   }
 

@@ -1,8 +1,19 @@
 package io.leasehold.jepsen.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.leasehold.api.etcdserverpb.KVGrpc;
+import io.leasehold.api.etcdserverpb.PutRequest;
+import io.leasehold.api.etcdserverpb.WatchCreateRequest;
+import io.leasehold.api.etcdserverpb.WatchGrpc;
+import io.leasehold.api.etcdserverpb.WatchRequest;
+import io.leasehold.api.v1.ExamineRequest;
+import io.leasehold.api.v1.InsightGrpc;
 import io.leasehold.jepsen.client.Client;
 import io.leasehold.jepsen.client.Connections;
 import io.leasehold.jepsen.client.MemberChoice;
@@ -12,6 +23,10 @@ import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Op;
 import io.leasehold.jepsen.history.Request;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,11 +34,14 @@ import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the externally visible effects of the fault injection hooks between a member and the
@@ -177,6 +195,72 @@ final class FaultHooksIT {
       cluster.heal();
       cluster.awaitReady(MAX);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMemberWhoseDiskHangsEndsItsStreamsAndIsNamed(boolean isLeader) throws Exception {
+    FaultHooks shim = new FaultHooks(true, false, false, List.of());
+    try (FaultCluster cluster = open(FaultBackend.PROCESS, 3, shim)) {
+      cluster.start();
+      cluster.awaitReady(MAX);
+      String leader = cluster.leader().orElseThrow();
+      String hanging = isLeader ? leader : other(cluster, leader);
+      ManagedChannel toHanging = channel(cluster, hanging);
+      ManagedChannel toOther = channel(cluster, other(cluster, hanging));
+      try {
+        var watch = WatchGrpc.newBlockingV2Stub(toHanging).watch();
+        WatchCreateRequest.Builder key =
+            WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("lock"));
+        watch.write(WatchRequest.newBuilder().setCreateRequest(key).build());
+        assertThat(watch.read().getCreated()).isTrue();
+
+        cluster.syncs(hanging).delay(Duration.ofMinutes(5));
+        PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("other")).build();
+        KVGrpc.newBlockingStub(toOther).put(put);
+
+        assertThatThrownBy(() -> watch.read(MAX.toSeconds(), TimeUnit.SECONDS))
+            .hasMessageContaining("fallen behind");
+        await("the others serve")
+            .atMost(MAX)
+            .ignoreExceptions()
+            .until(() -> KVGrpc.newBlockingStub(toOther).put(put).hasHeader());
+        URI ready = URI.create("http://" + cluster.clientEndpoint(hanging) + "/readyz");
+        assertThat(
+                HttpClient.newHttpClient()
+                    .send(
+                        HttpRequest.newBuilder(ready).build(), HttpResponse.BodyHandlers.ofString())
+                    .body())
+            .contains("the disk hangs");
+        for (ManagedChannel asked : List.of(toOther, toHanging)) {
+          assertThat(
+                  InsightGrpc.newBlockingStub(asked)
+                      .examine(ExamineRequest.getDefaultInstance())
+                      .getFindingsList())
+              .anyMatch(
+                  found ->
+                      found.getMember().equals(hanging)
+                          && found.getText().contains("the disk hangs"));
+        }
+      } finally {
+        toHanging.shutdownNow();
+        toOther.shutdownNow();
+        cluster.kill(hanging);
+      }
+    }
+  }
+
+  private static String other(FaultCluster cluster, String member) {
+    return cluster.members().stream()
+        .filter(name -> !name.equals(member))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static ManagedChannel channel(FaultCluster cluster, String member) {
+    return NettyChannelBuilder.forTarget(cluster.clientEndpoint(member).toString())
+        .usePlaintext()
+        .build();
   }
 
   @Test

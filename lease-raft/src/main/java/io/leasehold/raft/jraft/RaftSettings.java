@@ -99,6 +99,8 @@ final class RaftSettings {
         Math.min(SNAPSHOT_MARGIN_ENTRIES_MAX, config.snapshotEntries() / 2));
     // Changes of membership go through our own service.
     options.setDisableCli(true);
+    // By default a member may lack 1,000 entries when it gets its vote, which can be the whole log.
+    options.setCatchupMargin(REQUESTS_IN_FLIGHT_MAX);
     options.setRpcConnectTimeoutMs(CONNECT_TIMEOUT_MILLIS);
     options.setRpcDefaultTimeout(CALL_TIMEOUT_MILLIS);
     options.setRpcInstallSnapshotTimeout(SNAPSHOT_TIMEOUT_MILLIS);

@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.google.protobuf.Message;
 import java.util.concurrent.Executor;
@@ -30,13 +31,18 @@ final class VoteRequestProcessor extends RequestVoteRequestProcessor {
   public Message processRequest0(
       RaftServerService node, RequestVoteRequest request, RpcRequestClosure done) {
     ConfigurationEntry known = configuration.get();
-    RequestVoteRequest passed = request;
-    if (request.getPreVote()
-        && !known.isEmpty()
-        && !known.contains(PeerId.parsePeer(request.getServerId()))) {
-      passed =
-          request.toBuilder().setServerId(known.getConf().getPeers().get(0).toString()).build();
+    if (!request.getPreVote() || known.contains(PeerId.parsePeer(request.getServerId()))) {
+      return super.processRequest0(node, request, done);
     }
+    if (known.isEmpty()) {
+      // This member has no log yet, so the candidate's is long enough.
+      return RequestVoteResponse.newBuilder()
+          .setTerm(request.getTerm() - 1)
+          .setGranted(true)
+          .build();
+    }
+    RequestVoteRequest passed =
+        request.toBuilder().setServerId(known.getConf().getPeers().get(0).toString()).build();
     return super.processRequest0(node, passed, done);
   }
 }

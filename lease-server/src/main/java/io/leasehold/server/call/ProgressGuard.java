@@ -30,8 +30,11 @@ import org.slf4j.LoggerFactory;
 public final class ProgressGuard implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(ProgressGuard.class);
 
-  /** Calls wait for a starting member that has fewer entries left to apply. */
+  /** Calls wait for a starting member that has fewer entries left to apply, */
   static final long BACKLOG_MAX = 1000;
+
+  /** or that will have applied them after so many checks: two election timeouts. */
+  private static final int REPLAY_CHECKS_MAX = 8;
 
   private static final int CHECKS_PER_ELECTION = 4;
 
@@ -52,7 +55,9 @@ public final class ProgressGuard implements ServerInterceptor {
   /** As of the last check. */
   private volatile boolean wasRefusing;
 
+  private volatile boolean isReplayLong;
   private boolean wasStalled;
+  private long formerBacklog;
 
   /**
    * @param hasCaughtUp whether everything is applied that was committed before the start
@@ -82,6 +87,12 @@ public final class ProgressGuard implements ServerInterceptor {
       LOG.info("this member makes progress again");
     }
     wasStalled = stall != null;
+    long backlog = replica.backlog();
+    if (Math.min(backlog, formerBacklog) > BACKLOG_MAX
+        && backlog > REPLAY_CHECKS_MAX * (formerBacklog - backlog)) {
+      isReplayLong = true;
+    }
+    formerBacklog = backlog;
     boolean refuses = (wasStalled && !replica.leadsInRaft()) || isReplaying();
     if (refuses != wasRefusing) {
       wasRefusing = refuses;
@@ -93,7 +104,7 @@ public final class ProgressGuard implements ServerInterceptor {
   }
 
   private boolean isReplaying() {
-    return !hasCaughtUp.getAsBoolean() && replica.backlog() > BACKLOG_MAX;
+    return isReplayLong && !hasCaughtUp.getAsBoolean() && replica.backlog() > BACKLOG_MAX;
   }
 
   /** Returns whether calls about keys and leases are refused now. */

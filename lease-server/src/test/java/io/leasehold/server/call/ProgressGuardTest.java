@@ -67,6 +67,7 @@ final class ProgressGuardTest {
       replaying.barriersPass(false);
       cluster.elect("n1");
 
+      assertThat(WatchClient.open(cluster.channel("n2")).end().getDescription()).contains("behind");
       assertThatThrownBy(() -> cluster.put("n2", "key", "value"))
           .hasMessage("UNAVAILABLE: there is no connection available");
       assertThat(health(cluster, "n2")).isEqualTo(ServingStatus.NOT_SERVING);
