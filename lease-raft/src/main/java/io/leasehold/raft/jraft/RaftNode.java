@@ -156,9 +156,10 @@ final class RaftNode {
     }
   }
 
-  /** Identifies the writes of the log and the vote that are in progress; 0 if there is none. */
+  /** Identifies the write of the log that is in progress, or else that of the vote; 0 for none. */
   long pendingWrite() {
-    return storages.logWrite().pending() + (terms.write().pending() << Integer.SIZE);
+    long append = storages.logWrite().pending();
+    return append == 0 ? -terms.write().pending() : append;
   }
 
   /** Returns the last entry on disk; its term is 0 if the log is empty or not open. */

@@ -39,7 +39,7 @@ final class StallMonitor {
   private volatile long hangingWrite;
 
   /**
-   * @param pendingWrite identifies the writes in progress; 0 if there is none
+   * @param pendingWrite identifies the write in progress; 0 if there is none
    * @param committedIndex the highest index that this member knows to be committed
    */
   StallMonitor(

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class MembershipClient {
   static final long CALL_MILLIS_MAX = 1000;
 
+  /** The leader may first ask for a twin of this member. */
+  private static final long REGISTER_CALL_MILLIS_MAX = 2000;
+
   /** A call that adds a voter returns only once the voter has caught up. */
   private static final long REPLACE_CALL_MILLIS_MAX = 10_000;
 
@@ -75,7 +78,7 @@ public final class MembershipClient {
       RegisterReply reply =
           replace
               ? stub(peer, REPLACE_CALL_MILLIS_MAX).replace(request)
-              : stub(peer, CALL_MILLIS_MAX).register(request);
+              : stub(peer, REGISTER_CALL_MILLIS_MAX).register(request);
       reply
           .getPeerUrlsMap()
           .forEach(
