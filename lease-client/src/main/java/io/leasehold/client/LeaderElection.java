@@ -223,7 +223,10 @@ public final class LeaderElection implements AutoCloseable {
     try {
       Object unused = CompletableFuture.anyOf(term.ended(), resign, closed).get();
       if (term.isLost()) {
-        reason = "the lease was lost: " + term.reason();
+        reason =
+            term.reason() == LossReason.HISTORY_CHANGED
+                ? "the leadership is not held in the cluster's new history"
+                : "the lease was lost: " + term.reason();
       } else if (resign.isDone()) {
         reason = resign.join();
       }

@@ -22,7 +22,7 @@ public final class HistoryPin {
     CONFIRMED,
     /** The client has moved to another history. */
     MOVED,
-    /** A successor shows a leader; the client's history may still elect one. Survey again soon. */
+    /** One history shows a leader, and another may still elect one. Survey again soon. */
     PENDING,
     /** There is no history that the client may use now. */
     UNDECIDED
@@ -75,6 +75,9 @@ public final class HistoryPin {
     if (own.isEmpty() && led.size() != 1) {
       return Verdict.UNDECIDED;
     }
+    if (own.isEmpty() && survey.hasRival(led.get(0)) && isPending(sinceNanos, nowNanos)) {
+      return Verdict.PENDING;
+    }
     for (Group group : led) {
       if (accept(group.history())) {
         return Verdict.CONFIRMED;
@@ -83,7 +86,10 @@ public final class HistoryPin {
     ClusterHistory left = own.orElseThrow();
     for (Group group : led) {
       if (survey.isUnanimous(group, left)) {
-        return moveTo(group);
+        // A single address may be a load balancer, whose next connection reaches another member.
+        return survey.hasOneEndpoint() && isPending(sinceNanos, nowNanos)
+            ? Verdict.PENDING
+            : moveTo(group);
       }
     }
     List<Group> successors =
@@ -91,11 +97,16 @@ public final class HistoryPin {
     if (successors.size() != 1) {
       return Verdict.UNDECIDED;
     }
+    return isPending(sinceNanos, nowNanos) ? Verdict.PENDING : moveTo(successors.get(0));
+  }
+
+  /** Returns whether the surveys have not been the same for long enough yet. */
+  private boolean isPending(long sinceNanos, long nowNanos) {
     if (nowNanos - sinceNanos >= LEADERLESS_NANOS) {
-      return moveTo(successors.get(0));
+      return false;
     }
     pendingSinceNanos = OptionalLong.of(sinceNanos);
-    return Verdict.PENDING;
+    return true;
   }
 
   private Verdict moveTo(Group group) {

@@ -78,6 +78,22 @@ public final class HistorySurvey {
         && groups.stream().noneMatch(other -> !other.equals(group) && other.history.matches(own));
   }
 
+  /** Returns whether an endpoint reports another history, which is no predecessor of this one. */
+  boolean hasRival(Group group) {
+    return groups.stream()
+        .anyMatch(
+            other -> !other.equals(group) && !group.predecessors.contains(other.history.id()));
+  }
+
+  boolean hasOneEndpoint() {
+    return configured.size() == 1;
+  }
+
+  /** Returns whether the endpoints report several histories. */
+  public boolean isDivided() {
+    return groups.size() > 1;
+  }
+
   /** Returns the history that most likely is the intended one; empty if no endpoint answered. */
   public Optional<ClusterHistory> prevailing() {
     return groups.stream().findFirst().map(Group::history);

@@ -199,7 +199,7 @@ public final class Calls {
       long attemptNanos =
           repeat == Repeat.NEVER ? leftNanos : Math.min(leftNanos, ATTEMPT_MAX.toNanos());
       Endpoint endpoint = endpoints.current();
-      Departure departure = new Departure();
+      Departure departure = new Departure(clock, now);
       ClientCall<Q, A> call =
           endpoint
               .channel()
@@ -210,7 +210,7 @@ public final class Calls {
                       .withStreamTracerFactory(departure));
       boolean isGrant = method.equals(LeaseGrpc.getLeaseGrantMethod());
       call.start(
-          new Answer(call, endpoint, departure, now), isGrant ? holder.metadata() : new Metadata());
+          new Answer(call, endpoint, departure), isGrant ? holder.metadata() : new Metadata());
       call.request(2);
       call.sendMessage(request);
       if (isUnary()) {
@@ -325,14 +325,12 @@ public final class Calls {
       private final ClientCall<Q, A> call;
       private final Endpoint endpoint;
       private final Departure departure;
-      private final long sentNanos;
       private @Nullable A answer;
 
-      Answer(ClientCall<Q, A> call, Endpoint endpoint, Departure departure, long sentNanos) {
+      Answer(ClientCall<Q, A> call, Endpoint endpoint, Departure departure) {
         this.call = call;
         this.endpoint = endpoint;
         this.departure = departure;
-        this.sentNanos = sentNanos;
       }
 
       @Override
@@ -341,7 +339,7 @@ public final class Calls {
         answer = message;
         if (!isUnary()) {
           // Only one response is needed. Closing the stream earlier could prevent it.
-          boolean unused = result.complete(new Answered<>(message, sentNanos));
+          boolean unused = result.complete(new Answered<>(message, departure.sentNanos));
           call.cancel("answered", null);
         }
       }
@@ -350,7 +348,7 @@ public final class Calls {
       public void onClose(Status status, Metadata trailers) {
         if (answer != null) {
           // It is the answer, however the stream ended.
-          boolean unused = result.complete(new Answered<>(answer, sentNanos));
+          boolean unused = result.complete(new Answered<>(answer, departure.sentNanos));
         } else {
           failed(
               status.isOk()
@@ -363,15 +361,29 @@ public final class Calls {
     }
   }
 
-  /** Records whether a request was passed to a connection. */
+  /**
+   * Records whether and when a request was passed to a connection, for which it may have waited.
+   */
   private static final class Departure extends ClientStreamTracer.Factory {
+    private final MonotonicClock clock;
     private volatile boolean hasLeft;
+
+    /** No byte of the request left earlier. */
+    private volatile long sentNanos;
+
+    Departure(MonotonicClock clock, long begunNanos) {
+      this.clock = clock;
+      this.sentNanos = begunNanos;
+    }
 
     @Override
     public ClientStreamTracer newClientStreamTracer(StreamInfo info, Metadata headers) {
       return new ClientStreamTracer() {
         @Override
         public void streamCreated(Attributes transportAttributes, Metadata sent) {
+          if (!hasLeft) {
+            sentNanos = clock.nanoTime();
+          }
           hasLeft = true;
         }
       };

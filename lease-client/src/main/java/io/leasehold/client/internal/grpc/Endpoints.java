@@ -133,7 +133,7 @@ public final class Endpoints implements AutoCloseable {
       builder.sslContext(new NettyTls(tls).context());
     }
     if (login != null) {
-      builder.intercept(login.atMember());
+      builder.intercept(login.atMember(history.pin()));
     }
     String name = member == 0 ? address : address + Endpoint.NUMBER + (member + 1);
     // Added last, so it runs first: a known stranger gets no login either.

@@ -134,7 +134,7 @@ public final class HistoryTracker implements ClientContext.Histories {
     }
   }
 
-  /** Plans a survey, unless there is one. Its result is OK unless a new client finds a conflict. */
+  /** Plans a survey, unless there is one. Its result is OK unless a new client cannot choose. */
   private synchronized CompletableFuture<Status> survey() {
     CompletableFuture<Status> result = surveying;
     if (result == null) {
@@ -181,15 +181,20 @@ public final class HistoryTracker implements ClientContext.Histories {
     if (verdict == Verdict.MOVED || verdict == Verdict.CONFIRMED) {
       endpoints().disconnectUnused();
     }
-    endSurvey(
-        survey
-            .conflict()
-            .filter(conflict -> own.isEmpty())
-            .map(Status.FAILED_PRECONDITION::withDescription)
-            .orElse(Status.OK));
+    endSurvey(own.isEmpty() && survey.isDivided() ? undecided(survey) : Status.OK);
     if (verdict == Verdict.PENDING) {
       var unused = survey();
     }
+  }
+
+  /** Returns the failure of a new client's requests while it cannot choose among histories. */
+  private static Status undecided(HistorySurvey survey) {
+    return survey
+        .conflict()
+        .map(Status.FAILED_PRECONDITION::withDescription)
+        .orElse(
+            Status.UNAVAILABLE.withDescription(
+                "the endpoints belong to different clusters, and one may be electing its leader"));
   }
 
   /** Collects the reports of one survey. Confined to the owner thread. */

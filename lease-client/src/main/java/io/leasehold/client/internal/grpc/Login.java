@@ -15,6 +15,8 @@ import io.leasehold.api.etcdserverpb.AuthGrpc;
 import io.leasehold.api.etcdserverpb.AuthenticateRequest;
 import io.leasehold.api.etcdserverpb.AuthenticateResponse;
 import io.leasehold.api.etcdserverpb.WatchResponse;
+import io.leasehold.api.history.HistoryHeaders;
+import io.leasehold.api.history.HistoryPin;
 import io.leasehold.client.internal.time.MonotonicClock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -73,9 +75,13 @@ public final class Login {
     this.clock = clock;
   }
 
-  /** Returns the interceptor that adds the token to requests to one member. */
-  ClientInterceptor atMember() {
-    return new Member();
+  /**
+   * Returns the interceptor that adds the token to requests to one member.
+   *
+   * @param pin names the history in each login, so that a stranger refuses it as a stranger
+   */
+  ClientInterceptor atMember(HistoryPin pin) {
+    return new Member(pin);
   }
 
   private synchronized void forget(Token refused) {
@@ -93,7 +99,12 @@ public final class Login {
 
   /** Logs in at one member, once for all requests that wait for it. */
   private final class Member implements ClientInterceptor {
+    private final HistoryPin pin;
     private @Nullable CompletableFuture<Token> underWay;
+
+    Member(HistoryPin pin) {
+      this.pin = pin;
+    }
 
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(
@@ -134,7 +145,7 @@ public final class Login {
           channel.newCall(
               AuthGrpc.getAuthenticateMethod(),
               CallOptions.DEFAULT.withDeadlineAfter(ANSWER_SECONDS_MAX, TimeUnit.SECONDS));
-      call.start(new Answer(token, result), new Metadata());
+      call.start(new Answer(token, result), HistoryHeaders.expecting(pin.expected()));
       call.request(2);
       call.sendMessage(request);
       call.halfClose();

@@ -64,6 +64,22 @@ final class HistoryPinTest {
   }
 
   @Test
+  void aNewClientWaitsForAnElectionBeforeItChoosesAnUnrelatedHistory() {
+    assertThat(pin.decide(survey(LEADERLESS, LEADERLESS, STRANGER), 0)).isEqualTo(Verdict.PENDING);
+    assertThat(pin.decide(survey(OWN, OWN, STRANGER), 1)).isEqualTo(Verdict.UNDECIDED);
+    assertThat(pin.own()).isEmpty();
+    assertThat(lasting(LEADERLESS, null, STRANGER)).isEqualTo(Verdict.CONFIRMED);
+  }
+
+  @Test
+  void oneAnswerOfASingleEndpointMovesNoClient() {
+    var unused = lasting(OWN);
+    HistorySurvey balanced = new HistorySurvey(List.of("e0"), Map.of("e0", STRANGER));
+    assertThat(pin.decide(balanced, 0)).isEqualTo(Verdict.PENDING);
+    assertThat(pin.decide(balanced, LATER)).isEqualTo(Verdict.MOVED);
+  }
+
+  @Test
   void aFirstIdIsNoChange() {
     var unused = lasting(report(1, 0, true));
     assertThat(lasting(report(1, 0, true), OWN, OWN)).isEqualTo(Verdict.CONFIRMED);
