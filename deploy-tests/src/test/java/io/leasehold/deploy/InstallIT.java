@@ -108,7 +108,7 @@ final class InstallIT {
 
     machine.run("systemctl start leasehold; leasectl --command-timeout 300s lease grant 10");
     machine.run("systemctl stop leasehold; " + boot + "; systemctl is-active leasehold");
-    machine.run("systemctl stop leasehold; rm -r /var/lib/leasehold/member /root/*.deb");
+    machine.run("systemctl stop leasehold; rm -r /var/lib/leasehold/member ./*.deb");
   }
 
   @Test
