@@ -82,7 +82,7 @@ final class HistoryCheck {
               peer.name(), peer.peerUrl(), roster.own().name()));
     }
     return String.format(
-        "members %s and %s belong to different histories: the cluster was founded twice",
+        "members %s and %s belong to different histories, which were founded or restored apart",
         peer.name(), roster.own().name());
   }
 
