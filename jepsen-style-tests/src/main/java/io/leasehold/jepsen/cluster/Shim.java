@@ -6,12 +6,13 @@ import io.leasehold.jepsen.cluster.FaultCluster.Syncs;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Controls the fault injection library preloaded into one member. Outlives the member's processes.
  */
-final class Shim implements MemberClocks, Syncs, AutoCloseable {
+public final class Shim implements MemberClocks, Syncs, AutoCloseable {
   /** EIO, on every system that this runs on. */
   private static final int DEVICE_ERROR = 5;
 
@@ -22,7 +23,7 @@ final class Shim implements MemberClocks, Syncs, AutoCloseable {
   /**
    * @param data the member's data directory, which need not exist yet
    */
-  Shim(Path library, Path data, Path pageFile) {
+  public Shim(Path library, Path data, Path pageFile) {
     this.library = library;
     this.data = data;
     this.page = ControlPage.make(pageFile);
@@ -30,6 +31,11 @@ final class Shim implements MemberClocks, Syncs, AutoCloseable {
 
   Path library() {
     return library;
+  }
+
+  /** Returns the variables of a process that loads the library and shares this page. */
+  public Map<String, String> preload() {
+    return Map.of("LD_PRELOAD", library.toString(), "JEPSEN_PAGE", page.file().toString());
   }
 
   List<String> variables() {

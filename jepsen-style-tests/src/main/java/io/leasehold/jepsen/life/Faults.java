@@ -6,11 +6,14 @@ import io.leasehold.jepsen.nemesis.CutShape;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 
 /** Injects the faults of a life-cycle run. A fault lasts until a later step ends it. */
 final class Faults {
   private static final List<Integer> DELAYS_MILLIS = List.of(0, 0, 5, 20, 40);
+  private static final List<Integer> CLOCK_OFFSETS_HOURS = List.of(-24, -1, 0, 1, 24);
+  private static final Duration FAILING_MAX = Duration.ofSeconds(2);
 
   private final Fleet fleet;
   private final Journal journal;
@@ -56,6 +59,39 @@ final class Faults {
       journal.note("  the disk of " + member + " hangs");
       fleet.hang(member, true);
     }
+  }
+
+  /** Fails a member's syncs until it has stopped, or for a while, and starts it again. */
+  void failDisk() {
+    Member member = fleet.victim(fleet.members);
+    if (!fleet.isResponsive(member)) {
+      return;
+    }
+    journal.note("  the disk of " + member + " fails");
+    boolean mayExit = member.mayExit;
+    member.mayExit = true;
+    Fleet.mark(member.failMarker(), true);
+    Conditions.until(FAILING_MAX, () -> !member.isRunning());
+    fleet.kill(member);
+    Fleet.mark(member.failMarker(), false);
+    member.mayExit = mayExit;
+    fleet.start(member);
+  }
+
+  /** Kills one member or all, and drops what they have not synced. */
+  void cutPower() {
+    List<Member> hit = journal.chance(0.5) ? fleet.running() : List.of(fleet.victim(fleet.members));
+    Random random = new Random(journal.below(Integer.MAX_VALUE));
+    hit.forEach(fleet::kill);
+    journal.note("  " + hit + " lose what they have not synced");
+    hit.forEach(member -> UnsyncedData.drop(member.data, random));
+    journal.shuffled(hit).forEach(fleet::start);
+  }
+
+  void jumpClocks() {
+    int hours = journal.any(CLOCK_OFFSETS_HOURS);
+    journal.note("  the members' wall clocks are off by " + hours + " h");
+    fleet.moveClocks(Duration.ofHours(hours));
   }
 
   void isolate() {

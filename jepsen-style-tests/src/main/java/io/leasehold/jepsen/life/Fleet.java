@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -83,6 +84,9 @@ final class Fleet implements AutoCloseable {
                 member.isFormerRelease ? ", former release" : ""));
     List<String> flags = new ArrayList<>(commonFlags);
     flags.addAll(member.flags());
+    if (launcher.canCutPower()) {
+      UnsyncedData.flush(member.data);
+    }
     network.plug(member.machine, !member.isStray);
     Program program = launcher.member(member.name, member.isFormerRelease, log(member), flags);
     member.program = program;
@@ -149,15 +153,23 @@ final class Fleet implements AutoCloseable {
   }
 
   void hang(Member member, boolean hangs) {
+    mark(member.hangMarker(), hangs);
+  }
+
+  static void mark(Path marker, boolean exists) {
     try {
-      if (hangs) {
-        Files.writeString(member.hangMarker(), "");
+      if (exists) {
+        Files.writeString(marker, "");
       } else {
-        Files.deleteIfExists(member.hangMarker());
+        Files.deleteIfExists(marker);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  void moveClocks(Duration offset) {
+    launcher.moveClocks(offset);
   }
 
   /** Ends all faults of the network and of running members. */
@@ -272,6 +284,7 @@ final class Fleet implements AutoCloseable {
 
   @Override
   public void close() {
+    moveClocks(Duration.ZERO);
     network.close();
     probe.close();
     Cleanup all = new Cleanup();

@@ -5,15 +5,19 @@ import io.leasehold.harness.Repository;
 import io.leasehold.harness.ServerProcess;
 import io.leasehold.jepsen.cluster.NativeHelpers;
 import io.leasehold.jepsen.cluster.ServerProgram;
+import io.leasehold.jepsen.cluster.Shim;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Starts the members and commands of one run after another, as processes or in a shared JVM. */
 final class Launcher implements AutoCloseable {
@@ -22,7 +26,9 @@ final class Launcher implements AutoCloseable {
   private final boolean usesProcesses;
   private final List<Path> classesFirst;
   private final Path directory;
-  private final Map<String, String> environment;
+  private final Map<String, String> environment = new HashMap<>();
+  private final @Nullable Shim shim;
+  private final boolean canCutPower;
   private final List<SharedJvm> jvms = new ArrayList<>();
   private List<String> memberCommand = List.of();
 
@@ -34,10 +40,14 @@ final class Launcher implements AutoCloseable {
     this.usesProcesses = usesProcesses;
     this.classesFirst = classesFirst;
     this.directory = Files.createDirectories(directory);
-    this.environment =
-        NativeHelpers.reasonMissing() != null
-            ? Map.of()
-            : Map.of("LD_PRELOAD", NativeHelpers.shim(directory).toString(), "JEPSEN_HANG", "1");
+    if (NativeHelpers.reasonMissing() == null) {
+      shim = new Shim(NativeHelpers.shim(directory), directory, directory.resolve("page"));
+      environment.putAll(shim.preload());
+      environment.put("JEPSEN_HANG", "1");
+    } else {
+      shim = null;
+    }
+    canCutPower = shim != null && UnsyncedData.isRecordedIn(directory);
   }
 
   /** Returns the file with what a shared JVM logs on threads that belong to no one member. */
@@ -45,8 +55,20 @@ final class Launcher implements AutoCloseable {
     return directory.resolve("shared-jvm.txt");
   }
 
-  boolean canHangDisks() {
-    return !environment.isEmpty();
+  /** Returns whether members' disks and clocks can be hindered on this machine. */
+  boolean hasShim() {
+    return shim != null;
+  }
+
+  boolean canCutPower() {
+    return canCutPower;
+  }
+
+  /** Sets the wall clock of all members so far from the true time. */
+  void moveClocks(Duration offset) {
+    if (shim != null) {
+      shim.move(offset.toSeconds());
+    }
   }
 
   /** Starts a member. One of the former release always has a process to itself. */
@@ -140,5 +162,8 @@ final class Launcher implements AutoCloseable {
   @Override
   public void close() {
     endJvms();
+    if (shim != null) {
+      shim.close();
+    }
   }
 }

@@ -5,6 +5,7 @@ import io.leasehold.harness.HarnessException;
 import io.leasehold.jepsen.check.MemberLogs;
 import io.leasehold.jepsen.check.Ruling;
 import io.leasehold.jepsen.check.Verdict;
+import io.leasehold.jepsen.history.Entry.FaultWindow;
 import io.leasehold.jepsen.history.History;
 import io.leasehold.jepsen.nemesis.CutShape;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Draws the steps of one life-cycle run from its seed, takes them, and collects the verdicts. */
 final class LifeCycleRun {
+  private static final String FAILING_DISK = "failing-disk";
   private static final List<Integer> SNAPSHOT_COUNTS = List.of(10, 10, 10, 15, 50);
   private static final List<CutShape> TWO_WAY = List.of(CutShape.HALF, CutShape.BRIDGE);
   private static final List<CutShape> ONE_WAY =
@@ -101,7 +103,10 @@ final class LifeCycleRun {
         new Step("isolate", 6, several, faults::isolate),
         new Step("partition", 3, several, () -> faults.partition(TWO_WAY)),
         upgraded("one-way-partition", 5, several, () -> faults.partition(ONE_WAY)),
-        upgraded("hanging-disk", 4, launcher::canHangDisks, faults::hangDisk),
+        upgraded("hanging-disk", 4, launcher::hasShim, faults::hangDisk),
+        upgraded(FAILING_DISK, 2, launcher::hasShim, faults::failDisk),
+        upgraded("power-cut", 4, launcher::canCutPower, faults::cutPower),
+        new Step("clock-jump", 2, launcher::hasShim, faults::jumpClocks),
         new Step("delay", 2, always, faults::delay),
         new Step("transfer-leadership", 3, voters(2), faults::transferLeadership),
         new Step("idle", 2, () -> !expect.isIdle, this::idle),
@@ -180,7 +185,11 @@ final class LifeCycleRun {
       verdicts.add(new Verdict("RUN", Ruling.UNKNOWN, e.toString(), List.of(), Map.of()));
     }
     verdicts.addAll(sessions.judge());
-    verdicts.add(MemberLogs.judge(directory, History.of()));
+    History excuses =
+        taken.contains(FAILING_DISK)
+            ? History.of(new FaultWindow("FAILING_DISK", "", 0, 0))
+            : History.of();
+    verdicts.add(MemberLogs.judge(directory, excuses));
     return verdicts;
   }
 

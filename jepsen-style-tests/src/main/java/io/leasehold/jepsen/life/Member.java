@@ -57,6 +57,11 @@ final class Member {
     return Path.of(data + ".hang");
   }
 
+  /** The file whose existence makes the syncs of this member fail. */
+  Path failMarker() {
+    return Path.of(data + ".fail");
+  }
+
   List<String> flags() {
     return List.of(
         "--name=" + name,

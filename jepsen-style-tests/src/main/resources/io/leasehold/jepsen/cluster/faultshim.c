@@ -5,8 +5,8 @@
  *
  * JEPSEN_PAGE  file of the page
  * JEPSEN_DATA  directory below which syncs are delayed or refused, without links in it
- * JEPSEN_HANG  if set, syncs below any directory D wait while the file D.hang exists, and then do nothing: runs that
- *              cut no power need not wait for a disk. It needs no page
+  * JEPSEN_HANG  if set, syncs below any directory D wait while the file D.hang exists, and fail while D.fail exists.
+ *              Otherwise they only record the file's length in its attribute user.synced, without waiting for a disk
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -19,7 +19,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/time.h>
+#include <sys/xattr.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -187,21 +189,35 @@ static size_t path_of(int descriptor, char target[PATH_MAX]) {
   return strlen(target);
 }
 
-static int wait_while_hanging(int descriptor) {
-  /* RocksDB's background threads work for all members of a JVM, so one disk must not block them. */
-  char thread[16];
-  if (pthread_getname_np(pthread_self(), thread, sizeof thread) == 0 && strncmp(thread, "rocksdb:", 8) == 0) {
-    return 0;
-  }
+static int has_marker(int descriptor, const char *suffix) {
   char target[PATH_MAX + sizeof ".hang"];
   size_t length = path_of(descriptor, target);
   for (size_t end = length; end > 0; end--) {
     if (end == length || target[end] == '/') {
-      strcpy(target + end, ".hang");
-      while (access(target, F_OK) == 0) {
-        usleep(10000);
+      strcpy(target + end, suffix);
+      if (access(target, F_OK) == 0) {
+        return 1;
       }
     }
+  }
+  return 0;
+}
+
+static int simulate_sync(int descriptor) {
+  /* RocksDB's background threads work for all members of a JVM, so one disk must not block them. */
+  char thread[16];
+  int is_shared = pthread_getname_np(pthread_self(), thread, sizeof thread) == 0 && strncmp(thread, "rocksdb:", 8) == 0;
+  while (!is_shared && has_marker(descriptor, ".hang")) {
+    usleep(10000);
+  }
+  if (has_marker(descriptor, ".fail")) {
+    errno = EIO;
+    return -1;
+  }
+  struct stat file;
+  if (fstat(descriptor, &file) == 0 && S_ISREG(file.st_mode)) {
+    int64_t length = file.st_size;
+    fsetxattr(descriptor, "user.synced", &length, sizeof length, 0);
   }
   return 0;
 }
@@ -235,7 +251,7 @@ static int hinder(int descriptor) {
 int fsync(int descriptor) {
   REAL(fsync, NULL)
   if (may_hang) {
-    return wait_while_hanging(descriptor);
+    return simulate_sync(descriptor);
   }
   int error = hinder(descriptor);
   if (error != 0) {
@@ -248,7 +264,7 @@ int fsync(int descriptor) {
 int fdatasync(int descriptor) {
   REAL(fdatasync, NULL)
   if (may_hang) {
-    return wait_while_hanging(descriptor);
+    return simulate_sync(descriptor);
   }
   int error = hinder(descriptor);
   if (error != 0) {
