@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.event.StoredEvents;
+import io.leasehold.raft.RaftMemberConfig.ClusterState;
 import io.leasehold.raft.cluster.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -36,6 +38,23 @@ class RestartTest {
       assertThat(next).isNotEqualTo(former);
       cluster.assertGrants(1);
       assertThat(cluster.fatalLines()).isEmpty();
+    }
+  }
+
+  @Test
+  void aStartThatFailsLeavesTheLogClosed() throws IOException {
+    try (LocalCluster cluster = LocalCluster.started(root, 1)) {
+      cluster.assertGrants(1);
+      cluster.stopAll();
+      Path vote = cluster.dataDirectory("n1").resolve("raft/meta/raft_meta");
+      byte[] sound = Files.readAllBytes(vote);
+      Files.write(vote, Arrays.copyOf(sound, sound.length / 2));
+      assertThat(cluster.startUntilItStops("n1", ClusterState.NEW, false))
+          .contains("Raft does not start");
+
+      Files.write(vote, sound);
+      cluster.start("n1");
+      cluster.assertGrants(2);
     }
   }
 

@@ -59,6 +59,14 @@ final class MemberStorageFactory extends DefaultJRaftServiceFactory {
     return current == null ? 0 : current.syncedIndex();
   }
 
+  /** Closes the log, which JRaft leaves open if its start fails before the state machine's. */
+  void closeLog() {
+    TimedLogStorage current = log;
+    if (current != null) {
+      current.shutdown();
+    }
+  }
+
   /** Returns the appends to the log. */
   DiskWrite logWrite() {
     return logWrite;

@@ -71,6 +71,14 @@ class RaftLogStorage extends RocksDBLogStorage {
     return false;
   }
 
+  /** Closes the log if it is open; JRaft's own method fails otherwise. */
+  @Override
+  public synchronized void shutdown() {
+    if (database() != null) {
+      super.shutdown();
+    }
+  }
+
   @Override
   public boolean reset(long nextLogIndex) {
     last = null;

@@ -79,10 +79,14 @@ final class RaftNode {
     options.setRaftOptions(raftOptions);
     RaftSettings.fill(options, config, directory, initial, stateMachine, storages);
     NodeManager.getInstance().addAddress(self.getEndpoint());
-    Node started;
+    Node started = RaftServiceFactory.createRaftNode(RaftSettings.GROUP, self);
     try {
-      started = RaftServiceFactory.createAndInitRaftNode(RaftSettings.GROUP, self, options);
+      if (!started.init(options)) {
+        throw new IllegalStateException("JRaft's node was not initialised");
+      }
+      logIndexAtStart = started.getLastLogIndex();
     } catch (IllegalStateException e) {
+      shutDown(started);
       throw new RaftStartException(
           directory.root()
               + ": Raft does not start: "
@@ -93,7 +97,6 @@ final class RaftNode {
           e);
     }
     this.links = links;
-    logIndexAtStart = started.getLastLogIndex();
     NodeInternals parts = new NodeInternals((NodeImpl) started);
     parts.correctCommitIndex();
     internals = parts;
@@ -183,13 +186,26 @@ final class RaftNode {
     node = null;
     if (stopped != null && links != null) {
       links.stop();
-      stopped.shutdown();
-      NodeManager.getInstance().removeAddress(stopped.getNodeId().getPeerId().getEndpoint());
+      shutDown(stopped);
+    }
+  }
+
+  /** Waits regardless of interrupts: the state must not be closed under the node's threads. */
+  private void shutDown(Node stopped) {
+    boolean wasInterrupted = Thread.interrupted();
+    stopped.shutdown();
+    NodeManager.getInstance().removeAddress(stopped.getNodeId().getPeerId().getEndpoint());
+    while (true) {
       try {
         stopped.join();
+        break;
       } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
+        wasInterrupted = true;
       }
+    }
+    storages.closeLog();
+    if (wasInterrupted) {
+      Thread.currentThread().interrupt();
     }
   }
 }
