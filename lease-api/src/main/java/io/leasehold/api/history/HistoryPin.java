@@ -109,6 +109,11 @@ public final class HistoryPin {
     return true;
   }
 
+  /** Counts a move that the IDs do not show, because the former history had none. */
+  public synchronized void moveUnderSameName() {
+    moves++;
+  }
+
   private Verdict moveTo(Group group) {
     own = Optional.of(group.history());
     moves++;

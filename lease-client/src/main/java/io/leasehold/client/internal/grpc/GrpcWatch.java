@@ -5,7 +5,6 @@ import io.leasehold.client.Watch;
 import io.leasehold.client.WatchListener;
 import io.leasehold.client.Watcher;
 import io.leasehold.client.internal.ClientContext.DirectWatch;
-import io.leasehold.client.internal.ClientContext.Histories;
 import io.leasehold.client.internal.OwnerThread;
 import io.leasehold.client.internal.time.JitterSource;
 import io.leasehold.client.internal.time.MonotonicClock;
@@ -18,7 +17,7 @@ import java.util.concurrent.Executor;
 /** Implements {@link Watch} over gRPC, with one stream per watch. Any thread. */
 public final class GrpcWatch implements DirectWatch {
   private final Endpoints endpoints;
-  private final Histories histories;
+  private final HistoryTracker histories;
   private final OwnerThread owner;
   private final MonotonicClock clock;
   private final JitterSource random;
@@ -29,7 +28,7 @@ public final class GrpcWatch implements DirectWatch {
 
   public GrpcWatch(
       Endpoints endpoints,
-      Histories histories,
+      HistoryTracker histories,
       OwnerThread owner,
       MonotonicClock clock,
       JitterSource random,

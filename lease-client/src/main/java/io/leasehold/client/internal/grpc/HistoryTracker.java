@@ -118,6 +118,17 @@ public final class HistoryTracker implements ClientContext.Histories {
     var unused = survey();
   }
 
+  /** Moves to the history whose revision is lower than one seen before. On the owner thread. */
+  void revisionFell(long fromRevision, long toRevision) {
+    LOG.warn(
+        "the cluster's revision has fallen from {} to {}, so the cluster was restored or set up again;"
+            + " the client checks its leases, locks and watches",
+        fromRevision,
+        toRevision);
+    pin.moveUnderSameName();
+    List.copyOf(listeners).forEach(Runnable::run);
+  }
+
   /**
    * Looks for a stranger after a failed login, which precedes the member's check of the history.
    */

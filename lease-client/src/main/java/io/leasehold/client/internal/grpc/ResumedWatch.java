@@ -4,6 +4,9 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.leasehold.api.etcdserverpb.KVGrpc;
+import io.leasehold.api.etcdserverpb.RangeRequest;
+import io.leasehold.api.etcdserverpb.RangeResponse;
 import io.leasehold.api.etcdserverpb.WatchCreateRequest;
 import io.leasehold.api.etcdserverpb.WatchGrpc;
 import io.leasehold.api.etcdserverpb.WatchRequest;
@@ -16,13 +19,13 @@ import io.leasehold.client.WatchEvent.Compacted;
 import io.leasehold.client.WatchEvent.Ended;
 import io.leasehold.client.WatchListener;
 import io.leasehold.client.Watcher;
-import io.leasehold.client.internal.ClientContext.Histories;
 import io.leasehold.client.internal.EventQueue;
 import io.leasehold.client.internal.OwnerThread;
 import io.leasehold.client.internal.time.JitterSource;
 import io.leasehold.client.internal.time.MonotonicClock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -43,9 +46,10 @@ final class ResumedWatch implements Watcher {
   private static final Logger LOG = LoggerFactory.getLogger(ResumedWatch.class);
   private static final long PAUSE_FIRST_NANOS = Duration.ofMillis(20).toNanos();
   private static final int PAUSE_DOUBLINGS_MAX = 5;
+  private static final long READ_SECONDS_MAX = 3;
 
   private final Endpoints endpoints;
-  private final Histories histories;
+  private final HistoryTracker histories;
   private final OwnerThread owner;
   private final MonotonicClock clock;
   private final JitterSource random;
@@ -64,6 +68,9 @@ final class ResumedWatch implements Watcher {
   /** The next revision of a history that was left, until the listener is notified; otherwise 0. */
   private long lostFromRevision;
 
+  /** The highest revision that a member has reported in {@link #history}. */
+  private long seenRevision;
+
   private int failures;
   private boolean isClosed;
   private @Nullable Endpoint endpoint;
@@ -74,7 +81,7 @@ final class ResumedWatch implements Watcher {
 
   ResumedWatch(
       Endpoints endpoints,
-      Histories histories,
+      HistoryTracker histories,
       OwnerThread owner,
       MonotonicClock clock,
       JitterSource random,
@@ -142,6 +149,7 @@ final class ResumedWatch implements Watcher {
       history = histories.moves();
       lostFromRevision = lostFromRevision == 0 ? nextRevision : lostFromRevision;
       nextRevision = 0;
+      seenRevision = 0;
     }
     endpoint = endpoints.current();
     ClientCall<WatchRequest, WatchResponse> call =
@@ -163,6 +171,13 @@ final class ResumedWatch implements Watcher {
     if (from != incoming) {
       return;
     }
+    if (message.getCreated()
+        && !message.getCanceled()
+        && message.getHeader().getRevision() < seenRevision) {
+      checkRevision(from);
+      return;
+    }
+    seenRevision = Math.max(seenRevision, message.getHeader().getRevision());
     failures = 0;
     if (message.getCompactRevision() != 0) {
       long lostFrom = nextRevision;
@@ -191,6 +206,50 @@ final class ResumedWatch implements Watcher {
     List<KeyChange> changes = message.getEventsList().stream().map(ClientMessages::change).toList();
     nextRevision = changes.get(changes.size() - 1).entry().modRevision() + 1;
     events.tell(new Told(new Changed(changes), from));
+  }
+
+  /**
+   * Tells a member that lags from a new history, by a linearizable read. Only the revision reveals
+   * a new history if the former one had no ID, as with etcd.
+   */
+  private void checkRevision(Incoming from) {
+    ClientCall<RangeRequest, RangeResponse> read =
+        Objects.requireNonNull(endpoint)
+            .channel()
+            .newCall(
+                KVGrpc.getRangeMethod(),
+                CallOptions.DEFAULT.withDeadlineAfter(READ_SECONDS_MAX, TimeUnit.SECONDS));
+    RangeRequest request =
+        RangeRequest.newBuilder()
+            .setKey(ClientMessages.bytes(range.from()))
+            .setCountOnly(true)
+            .build();
+    read.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onMessage(RangeResponse response) {
+            owner.execute(() -> revisionRead(from, response.getHeader().getRevision()));
+          }
+
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            if (!status.isOk()) {
+              owner.execute(() -> ended(from, status));
+            }
+          }
+        },
+        Headers.requireLeader());
+    read.request(1);
+    read.sendMessage(request);
+    read.halfClose();
+  }
+
+  private void revisionRead(Incoming from, long revision) {
+    if (from == incoming && revision < seenRevision) {
+      histories.revisionFell(seenRevision, revision);
+    } else {
+      from.more();
+    }
   }
 
   private void canceled(String reason) {
