@@ -48,8 +48,8 @@ final class WhyIT {
   private static final Map<String, Cause> CAUSES =
       Map.of(
           "killed", new Cause("its process ended", "CLOSED"),
-          "frozen", new Cause("its process stands still", "SILENT"),
-          "cut-off", new Cause("it is cut off", "UNREACHABLE"));
+          "frozen", new Cause("its process froze", "SILENT"),
+          "cut-off", new Cause("it was cut off", "UNREACHABLE"));
 
   @TempDir Path home;
   @AutoClose private LoopbackCluster cluster;
@@ -87,7 +87,7 @@ final class WhyIT {
 
   /** Members learn a holder's connection from its renewals, not from its grant. */
   private void awaitFirstRenewals() {
-    CAUSES.keySet().forEach(lock -> awaitExplanation(lock, ", and renewed it last at"));
+    CAUSES.keySet().forEach(lock -> awaitExplanation(lock, ", and last renewed its lease at"));
   }
 
   private void awaitCauses() {
@@ -127,7 +127,7 @@ final class WhyIT {
         ChildProcess cutOff = holder("cut-off", link.endpoint());
         ChildProcess frozen = holder("frozen", cluster.endpoints());
         ChildProcess killed = holder("killed", cluster.endpoints())) {
-      assertThat(why("killed")).contains("holds it since");
+      assertThat(why("killed")).contains("has held it since");
       awaitFirstRenewals();
       link.cut();
       frozen.signal("STOP");

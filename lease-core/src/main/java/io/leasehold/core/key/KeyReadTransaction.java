@@ -27,6 +27,11 @@ public interface KeyReadTransaction extends KeyView, AutoCloseable {
     throw new UnsupportedOperationException("this reading knows no attachments");
   }
 
+  /** Returns the recorded details of a key that is attached to a lease. */
+  default Attachment attachment(long leaseId, ByteArray key) {
+    return Attachment.of(key);
+  }
+
   /** Receives a key that is attached to a lease, and returns whether to continue. */
   @FunctionalInterface
   interface AttachmentVisitor {

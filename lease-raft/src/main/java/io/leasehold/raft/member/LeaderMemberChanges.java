@@ -112,7 +112,7 @@ public final class LeaderMemberChanges {
     if (version < ClusterVersion.MEMBER_CHANGES) {
       return reply(
           Result.TOO_EARLY,
-          "members can be changed once all of them run this release; the cluster has version "
+          "members cannot be changed until all of them run this release; the cluster version is "
               + version);
     }
     if (!roster.isRecorded()) {
@@ -202,10 +202,18 @@ public final class LeaderMemberChanges {
       case NOT_FOUND -> reply(Result.NOT_FOUND, "");
       case URL_TAKEN -> reply(Result.URL_TAKEN, "");
       case NOT_A_LEARNER -> reply(Result.NOT_A_LEARNER, "");
-      case LAST_VOTER -> reply(Result.UNHEALTHY, "it is the last member that votes");
-      case BEING_REPLACED -> reply(Result.REFUSED, "another member is taking its place already");
-      case NOT_A_VOTER -> reply(Result.REFUSED, "only a member that votes can be replaced");
-      case ID_TAKEN, NAME_TAKEN -> reply(Result.REFUSED, why.name());
+      case LAST_VOTER -> reply(Result.UNHEALTHY, "the last voter cannot be removed");
+      case BEING_REPLACED ->
+          reply(
+              Result.REFUSED,
+              "this member is already being replaced. To cancel that, find the new member with leasectl member list,"
+                  + " and run leasectl member remove with its ID");
+      case NOT_A_VOTER ->
+          reply(
+              Result.REFUSED,
+              "only a voter can be replaced; remove a learner and add another instead");
+      case ID_TAKEN -> reply(Result.REFUSED, "the new member's ID is already in use; try again");
+      case NAME_TAKEN -> reply(Result.REFUSED, "another member already has this name");
     };
   }
 

@@ -3,6 +3,7 @@ package io.leasehold.raft.member;
 import io.leasehold.core.member.MemberChange;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.member.Membership.Role;
+import io.leasehold.core.text.Words;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -29,9 +30,12 @@ record QuorumCheck(List<Membership> members, Collection<String> answering) {
       return add.replacedId() == 0 ? ofAdding(voters) : ofReplacing(voters, add.replacedId());
     } else if (change instanceof MemberChange.Promote) {
       // The learner counts as responsive, since it has caught up.
-      return objection("one more vote", voters.size() + 1, answering(voters) + 1, voters);
+      return objection("with one more voter", voters.size() + 1, answering(voters) + 1, voters);
     } else if (change instanceof MemberChange.Remove remove && voters.remove(name(remove.id()))) {
-      return objection("without " + name(remove.id()), voters.size(), answering(voters), voters);
+      // The last voter cannot be removed, however healthy it is; the member table reports that.
+      return voters.isEmpty()
+          ? null
+          : objection("without " + name(remove.id()), voters.size(), answering(voters), voters);
     }
     return null;
   }
@@ -46,7 +50,9 @@ record QuorumCheck(List<Membership> members, Collection<String> answering) {
 
   private @Nullable String ofReplacing(List<String> voters, long replacedId) {
     int size = voters.size();
-    boolean unused = voters.remove(name(replacedId));
+    if (!voters.remove(name(replacedId))) {
+      return null;
+    }
     return objection(
         "with another member in place of " + name(replacedId), size, answering(voters) + 1, voters);
   }
@@ -60,14 +66,11 @@ record QuorumCheck(List<Membership> members, Collection<String> answering) {
       return null;
     }
     List<String> silent = voters.stream().filter(name -> !answering.contains(name)).toList();
-    return when
-        + ", "
-        + quorum
-        + " of "
-        + size
-        + " voters must answer, and "
-        + String.join(", ", silent)
-        + (silent.size() == 1 ? " does not" : " do not");
+    if (size == 1) {
+      return "%s, the only voter would be %s, which does not answer".formatted(when, silent.get(0));
+    }
+    return "%s, a majority would need %s of %s voters, but %s %s not answer"
+        .formatted(when, quorum, size, Words.list(silent), silent.size() == 1 ? "does" : "do");
   }
 
   private int answering(List<String> voters) {

@@ -98,6 +98,11 @@ final class SnapshotKeys implements KeyReadTransaction {
     live.forEachAttachment(leaseId, visitor);
   }
 
+  @Override
+  public Attachment attachment(long leaseId, ByteArray key) {
+    return stored.attachment(leaseId, key);
+  }
+
   /** A lease in the list has ended, and its keys with it. */
   @Override
   public void forEachAttachment(AttachmentVisitor visitor) {

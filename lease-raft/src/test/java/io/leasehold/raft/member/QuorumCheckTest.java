@@ -42,12 +42,21 @@ class QuorumCheckTest {
   }
 
   @Test
+  void changesThatAreImpossibleAnywayAreNotBlamedOnTheQuorum() {
+    assertThat(objection(new MemberChange.Remove(1), 1, "n1")).isNull();
+    assertThat(objection(replace(7), 3, "n1")).isNull();
+  }
+
+  @Test
   void changeThatWouldLoseQuorumIsRejectedAndNamesTheMissingMembers() {
     assertThat(objection(ADD, 3, "n1", "n2"))
-        .isEqualTo("with one more member, 3 of 4 voters must answer, and n3 does not");
+        .isEqualTo(
+            "with one more member, a majority would need 3 of 4 voters, but n3 does not answer");
     assertThat(objection(new MemberChange.Remove(2), 3, "n1", "n2"))
-        .isEqualTo("without n2, 2 of 2 voters must answer, and n3 does not");
+        .isEqualTo("without n2, a majority would need 2 of 2 voters, but n3 does not answer");
+    assertThat(objection(new MemberChange.Remove(1), 2, "n1"))
+        .isEqualTo("without n1, the only voter would be n2, which does not answer");
     assertThat(objection(new MemberChange.Remove(1), 5, "n1", "n2", "n3"))
-        .isEqualTo("without n1, 3 of 4 voters must answer, and n4, n5 do not");
+        .isEqualTo("without n1, a majority would need 3 of 4 voters, but n4 and n5 do not answer");
   }
 }

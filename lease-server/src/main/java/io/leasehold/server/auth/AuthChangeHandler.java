@@ -57,6 +57,20 @@ final class AuthChangeHandler {
             }));
   }
 
+  /** Continues if a user exists, and refuses the request otherwise. */
+  void requireUser(String user, UnaryAnswer<?> answer, Runnable next) {
+    // The user may just have been added through another member.
+    router.readBarrier(
+        () -> {
+          if (replica.auth().user(user) == null) {
+            answer.refuse(EtcdError.USER_NOT_FOUND);
+          } else {
+            next.run();
+          }
+        },
+        answer::failed);
+  }
+
   private static @Nullable EtcdError errorOf(AuthResult result) {
     return switch (result) {
       case DONE, UNCHANGED -> null;

@@ -77,13 +77,23 @@ public final class RightsService extends RightsGrpc.RightsImplBase {
       return;
     }
     ByteArray subject = ByteArray.wrap(request.getLimit().getSubject().toByteArray());
-    changes.change(
-        Caller.current(),
+    Caller caller = Caller.current();
+    AuthChange change =
         request.getRemove()
             ? new AuthChange.RemoveLimit(kind, subject)
-            : new AuthChange.SetLimit(new Limit(kind, subject, request.getLimit().getMost())),
-        answer,
-        header -> SetLimitResponse.newBuilder().setHeader(header).build());
+            : new AuthChange.SetLimit(new Limit(kind, subject, request.getLimit().getMost()));
+    Runnable propose =
+        () ->
+            changes.change(
+                caller,
+                change,
+                answer,
+                header -> SetLimitResponse.newBuilder().setHeader(header).build());
+    if (request.getRemove() || kind == Limit.Kind.PREFIX_KEYS || subject.isEmpty()) {
+      propose.run();
+    } else {
+      changes.requireUser(request.getLimit().getSubject().toStringUtf8(), answer, propose);
+    }
   }
 
   private static Limit.@Nullable Kind kind(io.leasehold.api.v1.Limit.Kind kind) {

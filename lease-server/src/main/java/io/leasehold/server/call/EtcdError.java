@@ -42,7 +42,7 @@ public enum EtcdError {
   TOO_MANY_REQUESTS(Code.UNKNOWN, "etcdserver: too many requests"),
   TOO_MANY_SCANS(
       Code.RESOURCE_EXHAUSTED,
-      "leasehold: too many ask this member what is held; try again soon, or ask another member"),
+      "leasehold: too many listings are running on this member; try again shortly, or use another member"),
   NO_LEADER(Code.UNAVAILABLE, "etcdserver: no leader"),
   TIMED_OUT(Code.UNAVAILABLE, "etcdserver: request timed out"),
   UNKNOWN_OUTCOME(

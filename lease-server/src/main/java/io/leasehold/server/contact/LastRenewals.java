@@ -31,6 +31,12 @@ public final class LastRenewals {
   /** Maximum expired leases reported by other members; each takes about 300 bytes. */
   private static final int TOLD_MAX = 1 << 14;
 
+  /** A client that renewed more recently than this is not pinged. */
+  private static final long PROBE_AFTER_MILLIS = 5000;
+
+  /** How long the result of a ping describes a client. */
+  private static final long FINDING_VALID_MILLIS = 15_000;
+
   private final LeaseTable leases;
   private final NanoClock leaseClock;
   private final WallClock wallClock;
@@ -178,8 +184,8 @@ public final class LastRenewals {
   }
 
   /**
-   * Returns the last renewal of a lease known to this member; null if none. If the lease is
-   * overdue, probes its client; the next call includes the result.
+   * Returns the last renewal of a lease known to this member; null if none. Unless it is recent,
+   * probes the client; a call a second later includes the result.
    */
   public @Nullable LastRenewal find(long leaseId) {
     Lease lease = leases.get(leaseId);
@@ -187,15 +193,11 @@ public final class LastRenewals {
     if (lease != null && renewer != null) {
       ClientProber connection = connectionOf(renewer);
       long ageMillis = Renewer.millisSince(lease.renewedAt(), leaseClock.nanoTime());
-      if (connection != null && ageMillis > lease.ttlMillis() / 2) {
+      if (connection != null && ageMillis > Math.min(PROBE_AFTER_MILLIS, lease.ttlMillis() / 2)) {
         var unused = connection.probe();
       }
       return new LastRenewal(
-          leaseId,
-          millisOf(lease),
-          renewer.client(),
-          connection == null ? ClientProber.Finding.NOTHING : connection.finding(),
-          "");
+          leaseId, millisOf(lease), renewer.client(), currentFinding(connection, ageMillis), "");
     }
     Ended latest = null;
     LastRenewal other;
@@ -209,6 +211,40 @@ public final class LastRenewals {
     return latest == null || (other != null && other.millis() > latest.millis())
         ? other
         : latest.renewal();
+  }
+
+  /** Ignores the result of a ping that is old, or older than the last renewal. */
+  private ClientProber.Finding currentFinding(
+      @Nullable ClientProber connection, long renewalAgeMillis) {
+    ClientProber.Finding finding =
+        connection == null ? ClientProber.Finding.NOTHING : connection.finding();
+    boolean isCurrent =
+        finding.state() == ConnectionState.CLOSED
+            || wallClock.millis() - finding.millis()
+                <= Math.min(renewalAgeMillis, FINDING_VALID_MILLIS);
+    return isCurrent ? finding : ClientProber.Finding.NOTHING;
+  }
+
+  /**
+   * Returns live leases whose last renewal through this member came over a connection that is now
+   * closed. Visits all leases.
+   */
+  public List<Long> disconnected(int most) {
+    List<Long> found = new ArrayList<>();
+    long nowNanos = leaseClock.nanoTime();
+    leases.forEach(
+        lease -> {
+          Renewer renewer = lease.renewer();
+          ClientProber connection = renewer == null ? null : connectionOf(renewer);
+          // A lease that has outlived this renewal is renewed through another member.
+          if (found.size() < most
+              && connection != null
+              && connection.finding().state() == ConnectionState.CLOSED
+              && Renewer.millisSince(lease.renewedAt(), nowNanos) < lease.ttlMillis()) {
+            found.add(lease.id());
+          }
+        });
+    return found;
   }
 
   private long millisOf(Lease lease) {

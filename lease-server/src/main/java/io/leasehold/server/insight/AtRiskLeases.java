@@ -11,7 +11,6 @@ import io.leasehold.raft.time.WallClock;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -23,9 +22,6 @@ import java.util.function.Function;
 final class AtRiskLeases {
   /** Maximum leases reported at once. */
   private static final int LEASES_MAX = 100;
-
-  private static final ClusterLastRenewals NOTHING_SEEN =
-      new ClusterLastRenewals(Map.of(), List.of());
 
   private final Replica replica;
   private final NanoClock leaseClock;
@@ -53,23 +49,25 @@ final class AtRiskLeases {
           if (!added.isEmpty()) {
             found.accept(visibility -> events(added, visibility));
           }
-        });
+        },
+        () -> {});
   }
 
   /**
    * Finds the leases that end soonest.
    *
-   * @param done called once, on any thread; with nothing when there is no leader
+   * @param done called once, on any thread
+   * @param noLeader called instead if no leader answers
    */
-  void ask(MemberEndingSoonRequest request, Consumer<MemberEndingSoonResponse> done) {
+  void ask(
+      MemberEndingSoonRequest request, Consumer<MemberEndingSoonResponse> done, Runnable noLeader) {
     String leader = replica.leadership().leader();
     if (replica.lessor() != null) {
       done.accept(ExpiringLeaseFinder.answer(replica.leases(), leaseClock.nanoTime(), request));
     } else if (leader == null || replica.leadership().isLeader()) {
-      done.accept(MemberEndingSoonResponse.getDefaultInstance());
+      noLeader.run();
     } else {
-      StreamObserver<MemberEndingSoonResponse> observer =
-          new Single<>(MemberEndingSoonResponse.getDefaultInstance(), done);
+      StreamObserver<MemberEndingSoonResponse> observer = new Single<>(done, noLeader);
       try {
         peers.stub(leader).endingSoon(request, observer);
       } catch (IllegalArgumentException e) {
@@ -96,36 +94,38 @@ final class AtRiskLeases {
               Event.newBuilder()
                   .setType(Event.Type.LEASE_AT_RISK)
                   .setMillis(wallClock.millis())
-                  .setHold(messages.hold(held, NOTHING_SEEN)));
+                  .setHold(messages.hold(held, ClusterLastRenewals.NONE)));
         }
       }
     }
     return events;
   }
 
-  /** Delivers a call's single response, or a fallback if there is none. */
+  /** Delivers a call's single response, or reports its failure. */
   private static final class Single<A> implements StreamObserver<A> {
     private final Consumer<A> done;
-    private A answer;
+    private final Runnable failed;
+    private boolean isAnswered;
 
-    Single(A otherwise, Consumer<A> done) {
-      this.answer = otherwise;
+    Single(Consumer<A> done, Runnable failed) {
       this.done = done;
+      this.failed = failed;
     }
 
     @Override
-    public void onNext(A next) {
-      answer = next;
+    public void onNext(A answer) {
+      isAnswered = true;
+      done.accept(answer);
     }
 
     @Override
     public void onError(Throwable cause) {
-      done.accept(answer);
+      if (!isAnswered) {
+        failed.run();
+      }
     }
 
     @Override
-    public void onCompleted() {
-      done.accept(answer);
-    }
+    public void onCompleted() {}
   }
 }

@@ -2,6 +2,8 @@ package io.leasehold.server.insight;
 
 import io.leasehold.api.v1.ExamineResponse.Finding;
 import io.leasehold.api.v1.ExamineResponse.Finding.Severity;
+import io.leasehold.core.text.Words;
+import io.leasehold.raft.ClusterMembers;
 import io.leasehold.raft.proto.v1.FactsResponse;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,18 +15,22 @@ import java.util.TreeSet;
 /**
  * Diagnoses cluster problems from members' reports, and suggests fixes. Immutable.
  *
+ * @param ownName the member that ran the examination
  * @param facts of each member that answered
  * @param clockRates how much faster each member's clock runs than this member's, as a fraction
  * @param clockOffsets how far its wall clock is ahead of this member's, in milliseconds
  * @param silent members that did not answer
+ * @param unstarted members that were added and have never started
  * @param voters names of the members that vote
  * @param shortLeases leases with a TTL below three election timeouts
  */
 record ClusterDiagnosis(
+    String ownName,
     Map<String, FactsResponse> facts,
     Map<String, Double> clockRates,
     Map<String, Long> clockOffsets,
     List<String> silent,
+    List<ClusterMembers.Member> unstarted,
     List<String> voters,
     boolean hasLeader,
     List<String> alarms,
@@ -40,48 +46,27 @@ record ClusterDiagnosis(
   private static final long DISK_FREE_MIN_BYTES = 1L << 30;
 
   private static final String CLOSE_PORTS =
-      "leasectl cert init, then https:// URLs with certificates; see docs/security.md";
+      "issue certificates with leasectl cert, and use https:// URLs; see docs/security.md";
 
   /** The checks that the diagnosis runs. */
   static final List<String> EXAMINED =
       List.of(
-          "members that do not answer",
-          "a leader",
-          "rates and times of the members' clocks",
-          "how long disks take for a write of the log",
+          "member availability",
+          "leadership",
+          "clocks",
+          "disk latency",
           "releases",
-          "members that lag",
-          "quota and free disk space",
-          "ports that let in unknown clients, or show tokens",
-          "settings that have to be the same",
-          "leases that are too short for the election timeout",
+          "replication lag",
+          "quota and disk space",
+          "unprotected ports",
+          "election timeouts",
+          "lease TTLs",
           "alarms");
 
   List<Finding> findings() {
     List<Finding> found = new ArrayList<>();
-    long silentVoters = silent.stream().filter(voters::contains).count();
-    for (String member : silent) {
-      found.add(
-          finding(
-              Severity.PROBLEM,
-              member,
-              "it does not answer; the cluster bears "
-                  + Math.max(0, (voters.size() - 1) / 2 - silentVoters)
-                  + " more that fail",
-              "start it again, and look at the end of its log; if its disk is lost,"
-                  + " leasectl member replace"));
-    }
-    if (!hasLeader) {
-      found.add(
-          finding(
-              Severity.PROBLEM,
-              "",
-              "there is no leader: nothing is granted, renewed or ended",
-              "bring back members until a majority runs"));
-    }
-    for (String alarm : alarms) {
-      found.add(finding(Severity.PROBLEM, "", "alarm " + alarm, remedyOf(alarm)));
-    }
+    availability(found);
+    alarms.forEach(alarm -> found.add(ofAlarm(alarm)));
     clocks(found);
     facts.forEach((member, told) -> ofMember(member, told, found));
     differences(found);
@@ -91,20 +76,107 @@ record ClusterDiagnosis(
           finding(
               Severity.WARNING,
               "",
-              shortLeases
-                  + " leases have a TTL below "
-                  + millis
-                  + " ms: their clients may lose them while a leader is elected",
-              "grant them with a TTL of " + (millis + 999) / 1000 + " s or more"));
+              Words.count(shortLeases, "lease has", "leases have")
+                  + " a TTL below "
+                  + HoldExplanation.duration(millis)
+                  + "; a client may consider such a lease lost during an election",
+              "use a TTL of " + (millis + 999) / 1000 + " s or more"));
     }
     found.sort(Comparator.comparing(Finding::getSeverity).reversed());
     return found;
   }
 
-  private static String remedyOf(String alarm) {
+  private List<String> silentVoters() {
+    return silent.stream().filter(voters::contains).toList();
+  }
+
+  /** Returns how many more voters may fail; negative if this member does not reach a majority. */
+  private int tolerance() {
+    return (voters.size() - 1) / 2 - silentVoters().size();
+  }
+
+  private void availability(List<Finding> found) {
+    if (tolerance() < 0) {
+      found.add(
+          finding(
+              Severity.PROBLEM,
+              "",
+              "no majority: %s reaches %s of %s, and a majority is %s. Unless the other members have a majority among themselves, no lease is granted, renewed or expired"
+                  .formatted(
+                      ownName,
+                      voters.size() - silentVoters().size(),
+                      Words.count(voters.size(), "voter"),
+                      voters.size() / 2 + 1),
+              "start or reconnect "
+                  + Words.list(silentVoters())
+                  + "; nothing is lost. Only if a majority has lost its data for good, stop a surviving member and run leasectl recover --data-dir DIR on its machine"));
+    } else if (!hasLeader) {
+      found.add(
+          finding(
+              Severity.PROBLEM,
+              "",
+              ownName
+                  + " knows no leader, although a majority answers; without one, no lease is granted, renewed or expired",
+              "an election may be under way, so run leasectl doctor again; if this persists, check the members' logs and disks"));
+    }
+    for (String member : silent) {
+      String effect =
+          !voters.contains(member)
+              ? "; it has no vote, so the majority is not affected"
+              : tolerance() < 0
+                  ? ""
+                  : tolerance() == 0
+                      ? "; if one more voter fails, the cluster stops"
+                      : "; the cluster can tolerate " + Words.count(tolerance(), "more failure");
+      String ifLost =
+          tolerance() < 0
+              ? ""
+              : voters.contains(member)
+                  ? "; if its data is lost, " + replace(member)
+                  : "; if it is no longer needed, run leasectl member remove " + member;
+      found.add(
+          finding(
+              Severity.PROBLEM,
+              member,
+              "it does not answer" + effect,
+              "check its log and its network, and start it if it has stopped" + ifLost));
+    }
+    for (ClusterMembers.Member member : unstarted) {
+      String id = Long.toHexString(member.id());
+      found.add(
+          finding(
+              Severity.WARNING,
+              id,
+              "it was added at "
+                  + OverviewCollector.address(member)
+                  + (member.replacedId() == 0 ? "" : " as a replacement")
+                  + ", and has not started yet",
+              "start it, or cancel with leasectl member remove " + id));
+    }
+  }
+
+  /** Members can be changed only with a majority. */
+  private String replace(String member) {
+    return (tolerance() < 0 ? "restore the majority, then " : "")
+        + "run leasectl member replace "
+        + member
+        + " PEER-URL";
+  }
+
+  private Finding ofAlarm(String alarm) {
     return alarm.equals("CORRUPT")
-        ? "leasectl alarm list names the member; leasectl member replace NAME PEER-URL, then leasectl alarm disarm"
-        : "leasectl del for keys that are not needed, or raise --quota-backend-bytes; the alarm ends by itself";
+        ? finding(
+            Severity.PROBLEM,
+            "",
+            "alarm CORRUPT: a member's state differs from that of the others",
+            "find the member with leasectl alarm list, "
+                + replace("NAME")
+                + ", and then leasectl alarm disarm")
+        : finding(
+            Severity.PROBLEM,
+            "",
+            "alarm NOSPACE: the cluster refuses writes that add data",
+            "delete keys that are not needed, or raise --quota-backend-bytes; the alarm then clears by itself");
   }
 
   private void clocks(List<Finding> found) {
@@ -117,11 +189,11 @@ record ClusterDiagnosis(
                     member,
                     String.format(
                         Locale.ROOT,
-                        "its clock runs %.1f %% %s than that of the member that was asked:"
-                            + " leases may end early",
+                        "its clock runs %.1f %% %s than %s's, so leases may expire early",
                         Math.abs(rate) * 100,
-                        rate > 0 ? "quicker" : "slower"),
-                    "chronyc tracking; move the member to a machine with a sound clock"));
+                        rate > 0 ? "faster" : "slower",
+                        ownName),
+                    "run chronyc tracking on both machines, and move the member whose clock is faulty"));
           }
         });
     clockOffsets.forEach(
@@ -131,10 +203,12 @@ record ClusterDiagnosis(
                 finding(
                     Severity.NOTE,
                     member,
-                    "its time of day is off by "
+                    "its time of day is "
                         + HoldExplanation.duration(Math.abs(millis))
-                        + ": leases do not mind, but the times of events are wrong",
-                    "chronyc makestep"));
+                        + (millis > 0 ? " ahead of " : " behind ")
+                        + ownName
+                        + "'s; leases are not affected, but event times may be wrong",
+                    "synchronize the clocks, for example with chronyc makestep"));
           }
         });
   }
@@ -146,9 +220,8 @@ record ClusterDiagnosis(
               Severity.PROBLEM,
               member,
               told.getStall(),
-              "unless its log says that it fetches a snapshot, check the disk of --data-dir; if it does not recover, leasectl member replace "
-                  + member
-                  + " PEER-URL"));
+              "unless its log shows that it is fetching a snapshot, check the disk that holds --data-dir; if the member does not recover, "
+                  + replace(member)));
     }
     if (told.getSyncMicros() > SYNC_SLOW_MICROS) {
       found.add(
@@ -157,8 +230,8 @@ record ClusterDiagnosis(
               member,
               "its disk takes "
                   + told.getSyncMicros() / 1000
-                  + " ms for a write of the log, for which every change waits",
-              "move --data-dir to a disk of its own that syncs within 10 ms"));
+                  + " ms to sync the log, which can delay every write",
+              "move --data-dir to a dedicated disk that syncs within 10 ms"));
     }
     long committed =
         facts.values().stream().mapToLong(FactsResponse::getCommittedIndex).max().orElse(0);
@@ -167,37 +240,35 @@ record ClusterDiagnosis(
           finding(
               Severity.WARNING,
               member,
-              "it is " + (committed - told.getAppliedIndex()) + " log entries behind",
-              "check its processor and disk; if it does not catch up, leasectl member replace "
-                  + member
-                  + " PEER-URL"));
+              "it is " + Words.number(committed - told.getAppliedIndex()) + " log entries behind",
+              "check its CPU and disk; if it does not catch up, " + replace(member)));
     }
     if (told.getQuotaBytes() > 0 && told.getStateBytes() > told.getQuotaBytes() * QUOTA_SHARE_MAX) {
       found.add(
           finding(
               Severity.WARNING,
               member,
-              "its state takes "
+              "its state uses "
                   + 100 * told.getStateBytes() / told.getQuotaBytes()
-                  + " % of the quota; when that is used up, nothing can be written",
-              "leasectl compact REVISION, then leasectl defrag; or raise --quota-backend-bytes"));
+                  + " % of the quota; at 100 %, writes that add data are refused",
+              "delete keys that are not needed and run leasectl compact REVISION and leasectl defrag, or raise --quota-backend-bytes"));
     }
     if (told.getDiskFreeBytes() < Math.max(DISK_FREE_MIN_BYTES, 2 * told.getStateBytes())) {
       found.add(
           finding(
               Severity.WARNING,
               member,
-              "its disk has " + (told.getDiskFreeBytes() >> 20) + " MiB left",
-              "make room on the disk of --data-dir"));
+              "its disk has only " + Words.number(told.getDiskFreeBytes() >> 20) + " MiB free",
+              "free up space on the disk that holds --data-dir"));
     }
     if (told.getOpenPortsCount() > 0) {
       found.add(
           finding(
               Severity.PROBLEM,
               member,
-              "whoever reaches "
-                  + String.join(", ", told.getOpenPortsList())
-                  + " may read and change everything",
+              "any client that reaches "
+                  + String.join(" or ", told.getOpenPortsList())
+                  + " can read and change everything",
               CLOSE_PORTS));
     }
     if (told.getReadablePortsCount() > 0) {
@@ -205,9 +276,8 @@ record ClusterDiagnosis(
           finding(
               Severity.WARNING,
               member,
-              "whoever listens in at "
-                  + String.join(", ", told.getReadablePortsList())
-                  + " gets users' tokens",
+              "passwords and tokens are sent unencrypted to "
+                  + Words.list(told.getReadablePortsList()),
               CLOSE_PORTS));
     }
   }
@@ -227,25 +297,26 @@ record ClusterDiagnosis(
           finding(
               Severity.WARNING,
               "",
-              "members run different releases: " + String.join(", ", versions),
-              "leasectl endpoint status --cluster --versions; upgrade each older member, then run leasehold-restart there"));
+              "members run different releases: " + Words.list(List.copyOf(versions)),
+              "find the older members with leasectl endpoint status --cluster --versions, upgrade each, and run leasehold-restart on its machine"));
     }
     if (timeouts.size() > 1) {
       found.add(
           finding(
               Severity.WARNING,
               "",
-              "members have different election timeouts: " + timeouts + " ms",
-              "give all the same --election-timeout"));
+              "members have different election timeouts: "
+                  + Words.list(timeouts.stream().map(millis -> millis + " ms").toList()),
+              "use the same --election-timeout on all members"));
     }
     int members = voters.size();
-    if (members > 0 && members % 2 == 0) {
+    if (members > 0 && members % 2 == 0 && tolerance() >= 0) {
       found.add(
           finding(
               Severity.NOTE,
               "",
-              members + " members with a vote bear no more failures than " + (members - 1),
-              "leasectl member add, or leasectl member remove, for an odd number"));
+              members + " voters tolerate no more failures than " + (members - 1) + " would",
+              "use an odd number of voters: run leasectl member add or leasectl member remove"));
     }
   }
 

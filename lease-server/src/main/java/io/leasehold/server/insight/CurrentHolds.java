@@ -19,8 +19,11 @@ import java.util.function.Predicate;
  * a view of the keys. Any thread.
  */
 final class CurrentHolds {
-  /** Maximum keys scanned for one name. */
+  /** Maximum keys scanned for one name among many. */
   private static final int VISITED_MAX = 10_000;
+
+  /** Maximum reported length of a current value: enough for a URL or a small JSON object. */
+  private static final int VALUE_BYTES_MAX = 256;
 
   private static final Comparator<LeaseHold> BY_TOKEN = Comparator.comparingLong(LeaseHold::token);
 
@@ -30,31 +33,49 @@ final class CurrentHolds {
     this.leases = leases;
   }
 
+  /**
+   * The holders and waiters of a name, in queue order.
+   *
+   * @param isComplete whether all keys below the name were read
+   */
+  record Queue(List<LeaseHold> holds, boolean isComplete) {}
+
   /** Returns the holders and waiters of a name, in queue order. */
   List<LeaseHold> ofName(KeyReadTransaction view, ByteArray name, Predicate<LeaseHold> isVisible) {
+    return ofName(view, name, isVisible, VISITED_MAX).holds();
+  }
+
+  /** Finds the holders and waiters of a name among a limited number of keys. */
+  Queue ofName(
+      KeyReadTransaction view, ByteArray name, Predicate<LeaseHold> isVisible, int keysMax) {
     List<LeaseHold> found = new ArrayList<>();
     VersionedKeyValue self = view.get(name, view.revision());
     if (self != null && self.leaseId() != 0) {
-      found.add(held(self));
+      found.add(held(self, 0));
     }
-    int[] left = {VISITED_MAX};
-    ByteArray below = ByteArray.wrap(Arrays.copyOf(name.array(), name.length() + 1));
-    below.array()[name.length()] = '/';
+    int[] left = {keysMax};
     view.forEach(
-        KeyBounds.prefix(below),
+        below(name),
         view.revision(),
         keyValue -> {
-          if (keyValue.leaseId() != 0) {
-            LeaseHold held = held(keyValue);
+          if (left[0]-- > 0 && keyValue.leaseId() != 0) {
+            LeaseHold held = held(keyValue, 0);
             if (roleOf(held).name().equals(name)) {
               found.add(held);
             }
           }
-          return --left[0] > 0;
+          return left[0] >= 0;
         });
     found.removeIf(isVisible.negate());
     found.sort(BY_TOKEN);
-    return found;
+    return new Queue(found, left[0] >= 0);
+  }
+
+  /** Returns the range of the keys below a name. */
+  static KeyBounds below(ByteArray name) {
+    byte[] prefix = Arrays.copyOf(name.array(), name.length() + 1);
+    prefix[name.length()] = '/';
+    return KeyBounds.prefix(ByteArray.wrap(prefix));
   }
 
   /** Returns the keys of a lease, or the lease itself if it has none. */
@@ -81,27 +102,47 @@ final class CurrentHolds {
     return lease == null ? Holder.UNKNOWN : lease.holder();
   }
 
-  private LeaseHold held(VersionedKeyValue keyValue) {
+  private LeaseHold held(VersionedKeyValue keyValue, long sinceMillis) {
+    ByteArray value = keyValue.value();
+    boolean isCut = value.length() > VALUE_BYTES_MAX;
     return new LeaseHold(
-        keyValue.leaseId(), holderOf(keyValue.leaseId()), Attachment.of(keyValue, 0));
+        keyValue.leaseId(),
+        holderOf(keyValue.leaseId()),
+        new Attachment(
+            keyValue.key(),
+            keyValue.createRevision(),
+            sinceMillis,
+            isCut ? ByteArray.wrap(Arrays.copyOf(value.array(), VALUE_BYTES_MAX)) : value),
+        isCut);
+  }
+
+  /**
+   * Returns the hold with its key's current value; the record has the value at the time of
+   * attachment.
+   */
+  LeaseHold withValue(KeyReadTransaction view, LeaseHold held) {
+    VersionedKeyValue now =
+        held.key().key().isEmpty() ? null : view.get(held.key().key(), view.revision());
+    return now == null ? held : held(now, held.key().sinceMillis());
   }
 
   /** Returns the hold with its start time, if recorded. */
   static LeaseHold withTime(KeyReadTransaction view, LeaseHold held) {
-    Attachment[] found = {held.key()};
-    int[] left = {VISITED_MAX};
-    view.forEachAttachment(
+    Attachment now = held.key();
+    long sinceMillis = view.attachment(held.leaseId(), now.key()).sinceMillis();
+    return new LeaseHold(
         held.leaseId(),
-        attachment -> {
-          boolean isIt = attachment.key().equals(held.key().key());
-          if (isIt) {
-            Attachment now = held.key();
-            found[0] =
-                new Attachment(
-                    now.key(), now.createRevision(), attachment.sinceMillis(), now.value());
-          }
-          return !isIt && --left[0] > 0;
-        });
-    return new LeaseHold(held.leaseId(), held.holder(), found[0]);
+        held.holder(),
+        new Attachment(now.key(), now.createRevision(), sinceMillis, now.value()),
+        held.isValueCut());
+  }
+
+  /**
+   * Returns the hold of an attachment record. A key attached before cluster version 3 has an empty
+   * record, and is read.
+   */
+  LeaseHold recorded(KeyReadTransaction view, long leaseId, Attachment attachment) {
+    LeaseHold held = new LeaseHold(leaseId, holderOf(leaseId), attachment);
+    return attachment.isDescribed() ? held : withValue(view, held);
   }
 }

@@ -116,10 +116,12 @@ final class DiagnosticsCollector {
     List<String> alarms =
         replica.alarms().stream().map(alarm -> alarm.alarm().name()).distinct().toList();
     return new ClusterDiagnosis(
+        ownName,
         facts,
         rates,
         offsets,
         second.silent(),
+        own.members().list().stream().filter(member -> member.name().isEmpty()).toList(),
         replica.voters(),
         replica.leadership().leader() != null,
         alarms,

@@ -16,6 +16,7 @@ final class EndedLeaseCounter {
   static final int INTERVALS = 180;
 
   private final WallClock clock;
+  private final long startedMillis;
 
   /** The number of an interval since 1970, modulo {@link #INTERVALS}, is its index. */
   private final int[] expired = new int[INTERVALS];
@@ -27,6 +28,7 @@ final class EndedLeaseCounter {
 
   EndedLeaseCounter(WallClock clock) {
     this.clock = clock;
+    this.startedMillis = clock.millis();
   }
 
   /** Counts by the time at which the leader proposed the ends: this member may apply them late. */
@@ -54,7 +56,8 @@ final class EndedLeaseCounter {
     ExpiryLoadResponse.Builder response =
         ExpiryLoadResponse.newBuilder()
             .setMillis((newest + 1) * INTERVAL_MILLIS)
-            .setIntervalMillis(INTERVAL_MILLIS);
+            .setIntervalMillis(INTERVAL_MILLIS)
+            .setStartedMillis(startedMillis);
     for (long interval = newest - INTERVALS + 1; interval <= newest; interval++) {
       response.addExpired(expired[index(interval)]).addRevoked(revoked[index(interval)]);
     }

@@ -11,7 +11,6 @@ import io.leasehold.raft.Replica;
 import io.leasehold.server.keys.KeyMessages;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * Reads keys; any thread.
  */
 final class EventFeed {
-  private static final ClusterLastRenewals NOTHING_SEEN =
-      new ClusterLastRenewals(Map.of(), List.of());
 
   private final Replica replica;
   private final RecentEventBuffer journal;
@@ -104,7 +101,7 @@ final class EventFeed {
   private void addLease(
       Event.Builder message, LeaseHold held, Visibility visibility, List<Event> events) {
     if (visibility.isVisible(held) || visibility.isOwn(held.holder())) {
-      events.add(message.setHold(messages.hold(held, NOTHING_SEEN)).build());
+      events.add(message.setHold(messages.hold(held, ClusterLastRenewals.NONE)).build());
     }
   }
 
@@ -124,10 +121,10 @@ final class EventFeed {
                     : now == null ? Event.Type.RELEASED : Event.Type.HANDED_OVER)
             .setName(KeyMessages.field(change.name()));
     if (now != null) {
-      message.setHold(messages.hold(now, NOTHING_SEEN));
+      message.setHold(messages.hold(now, ClusterLastRenewals.NONE));
     }
     if (former != null) {
-      message.setFormer(messages.hold(former, NOTHING_SEEN));
+      message.setFormer(messages.hold(former, ClusterLastRenewals.NONE));
       ended(message, causeOf(timed.event()), byOf(timed.event()));
     }
     events.add(message.build());

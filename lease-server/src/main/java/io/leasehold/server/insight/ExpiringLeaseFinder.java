@@ -6,10 +6,10 @@ import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.raft.proto.v1.MemberEndingSoonRequest;
 import io.leasehold.raft.proto.v1.MemberEndingSoonResponse;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.Set;
 
 /** Finds the leases that expire soonest, in one pass over the leader's lease table. Stateless. */
 final class ExpiringLeaseFinder {
@@ -31,12 +31,7 @@ final class ExpiringLeaseFinder {
       LeaseTable leases, long nowNanos, MemberEndingSoonRequest request) {
     MemberEndingSoonResponse.Builder response = MemberEndingSoonResponse.newBuilder();
     if (request.getLimit() > 0) {
-      find(leases, nowNanos, request)
-          .forEach(
-              ending ->
-                  response
-                      .addLeaseIds(ending.leaseId())
-                      .addRemainingMillis(ending.remainingMillis()));
+      find(leases, nowNanos, request, response);
     }
     if (request.getSeconds() > 0) {
       for (int count : due(leases, nowNanos, Math.min(request.getSeconds(), SECONDS_MAX))) {
@@ -44,6 +39,11 @@ final class ExpiringLeaseFinder {
       }
     }
     return response.build();
+  }
+
+  /** Returns whether a lease has so little time left that it has missed renewals. */
+  static boolean isAtRisk(long remainingMillis, long ttlMillis) {
+    return remainingMillis < ttlMillis / AT_RISK_PART;
   }
 
   /** Counts the leases that end in each of the next seconds. */
@@ -61,32 +61,49 @@ final class ExpiringLeaseFinder {
   }
 
   /**
-   * Finds up to the given number of leases.
+   * Adds the requested leases and their total to a response.
    *
    * @param nowNanos current time on the lease clock
    */
-  private static List<Ending> find(
-      LeaseTable leases, long nowNanos, MemberEndingSoonRequest request) {
+  private static void find(
+      LeaseTable leases,
+      long nowNanos,
+      MemberEndingSoonRequest request,
+      MemberEndingSoonResponse.Builder response) {
     int limit = request.getLimit();
-    long owner = request.getOwner();
+    Set<Long> also = Set.copyOf(request.getAlsoLeaseIdsList());
     PriorityQueue<Ending> soonest = new PriorityQueue<>(SOONEST.reversed());
+    List<Ending> found = new ArrayList<>();
     leases.forEach(
         lease -> {
+          if (request.getOwner() != User.NO_ID && lease.owner() != request.getOwner()) {
+            return;
+          }
+          response.setTotal(response.getTotal() + 1);
           long word = lease.word();
-          if (!Lease.isScheduled(word) || (owner != User.NO_ID && lease.owner() != owner)) {
+          if (!Lease.isScheduled(word)) {
+            // A new leader has not computed all deadlines yet.
+            response.setMore(response.getMore() || Lease.isInherited(word));
             return;
           }
           long left = Math.max(0, Lease.deadlineNanos(word) - nowNanos) / 1_000_000;
-          boolean isWanted = !request.getAtRisk() || left * AT_RISK_PART < lease.ttlMillis();
-          if (isWanted && (soonest.size() < limit || left < soonest.element().remainingMillis())) {
-            soonest.add(new Ending(lease.id(), left));
-            if (soonest.size() > limit) {
+          if (!also.isEmpty() && also.contains(lease.id())) {
+            found.add(new Ending(lease.id(), left));
+          } else if (!request.getAtRisk() || isAtRisk(left, lease.ttlMillis())) {
+            if (soonest.size() == limit) {
+              response.setMore(true);
+              if (left >= soonest.element().remainingMillis()) {
+                return;
+              }
               soonest.remove();
             }
+            soonest.add(new Ending(lease.id(), left));
           }
         });
-    List<Ending> inOrder = new ArrayList<>(soonest);
-    Collections.sort(inOrder, SOONEST);
-    return inOrder;
+    found.addAll(soonest);
+    found.sort(SOONEST);
+    found.forEach(
+        ending ->
+            response.addLeaseIds(ending.leaseId()).addRemainingMillis(ending.remainingMillis()));
   }
 }

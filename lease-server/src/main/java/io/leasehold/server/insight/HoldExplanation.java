@@ -1,9 +1,14 @@
 package io.leasehold.server.insight;
 
 import io.leasehold.api.v1.HoldKind;
+import io.leasehold.api.v1.HolderStatus;
+import io.leasehold.core.text.Words;
+import io.leasehold.raft.proto.v1.ConnectionRecord;
+import io.leasehold.raft.proto.v1.ContactRecord;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -12,17 +17,13 @@ import org.jspecify.annotations.Nullable;
  * Explains in prose who holds a lock, key or lease, and what most likely ended the previous hold.
  * Immutable.
  *
- * @param subject as requested
- * @param holds current holds, in queue order
- * @param ends previous holders, newest first
- * @param remainingMillis remaining time of the first hold's lease; -1 if unknown
+ * @param ttlMillis TTL of the first hold's lease
+ * @param remainingMillis remaining time of that lease; -1 if unknown
  */
 record HoldExplanation(
-    String subject,
-    HoldKind kind,
-    List<LeaseHold> holds,
-    List<LeaseHold.End> ends,
+    SubjectHolds found,
     ClusterLastRenewals seen,
+    long ttlMillis,
     long remainingMillis,
     long nowMillis,
     ZoneId zone) {
@@ -33,112 +34,198 @@ record HoldExplanation(
 
   private static final long SECOND = 1000;
 
-  boolean isQueue() {
-    return KeyRole.isQueue(kind);
-  }
-
   String text() {
-    StringBuilder text = new StringBuilder();
-    if (!ends.isEmpty()) {
-      text.append(end(ends.get(0))).append(' ');
+    List<String> sentences = new ArrayList<>();
+    if (!found.name().equals(found.subject())) {
+      sentences.add(found.subject() + " is a key of " + found.name() + ".");
     }
-    if (holds.isEmpty()) {
-      text.append(
-          ends.isEmpty()
-              ? "Nobody holds " + subject + ", and no end of it is on record."
-              : "Nobody holds it now.");
+    if (found.coverage() != SubjectHolds.Coverage.COMPLETE && !found.isLease()) {
+      // The first key that was found may be a waiter's.
+      sentences.add(
+          found.coverage() == SubjectHolds.Coverage.RESTRICTED
+              ? "You may read only some keys of "
+                  + found.name()
+                  + ", so its holder cannot be determined."
+              : "There are too many keys below "
+                  + found.name()
+                  + " to read them all, so its holder cannot be determined.");
+      return String.join(" ", sentences);
+    }
+    if (!found.ends().isEmpty()) {
+      sentences.add(end(found.ends().get(0)));
+    }
+    if (found.queue().isEmpty()) {
+      sentences.add(absence());
+    } else if (found.kind() == HoldKind.SERVICE && found.queue().size() > 1) {
+      sentences.add(Words.number(found.queue().size()) + " instances are registered.");
     } else {
-      text.append(now());
+      sentences.addAll(List.of(holder(), warning(), others()));
     }
-    return text.toString();
+    sentences.removeIf(String::isEmpty);
+    return String.join(" ", sentences);
   }
 
-  private String now() {
-    LeaseHold first = holds.get(0);
-    StringBuilder text = new StringBuilder();
-    long since = heldSince();
-    text.append(first.name()).append(" holds it");
-    if (since > 0) {
-      text.append(" since ").append(time(since));
+  private String absence() {
+    if (found.isLease()) {
+      return found.isUnknown()
+          ? "Lease " + found.name() + " does not exist, and there is no record of its end."
+          : "";
     }
-    ClusterLastRenewals.Contact contact = seen.latest().get(first.leaseId());
-    if (contact != null) {
-      text.append(", and renewed it last at ")
-          .append(time(contact.record().getRenewedMillis()))
-          .append(" through ")
-          .append(contact.member());
+    if (found.ends().isEmpty()) {
+      return "Nobody holds " + found.name() + ", and no earlier holder is on record.";
     }
-    text.append('.');
-    if (remainingMillis >= 0 && contact != null && isOverdue(contact)) {
-      text.append(" It is overdue")
-          .append(because(contact))
-          .append("; its lease ends in ")
-          .append(duration(remainingMillis))
-          .append(" unless it is renewed.");
-    }
-    int waiting = QueueOrder.waiting(kind, holds);
-    int others = holds.size() - 1 - waiting;
-    if (others > 0) {
-      text.append(kind == HoldKind.SEMAPHORE ? " Others that hold or wait: " : " So do others: ")
-          .append(others)
-          .append('.');
-    }
-    if (waiting > 0) {
-      text.append(" Waiting: ").append(waiting).append('.');
-    }
-    return text.toString();
+    return switch (found.kind()) {
+      case ELECTION -> "There is no leader now.";
+      case SERVICE -> "Nothing is registered now.";
+      default -> "Nobody holds it now.";
+    };
   }
 
-  /** Clients renew a third of the TTL after the last renewal. */
-  private boolean isOverdue(ClusterLastRenewals.Contact contact) {
-    return nowMillis - contact.record().getRenewedMillis() > remainingMillis;
+  private String holder() {
+    long since = found.isLease() ? 0 : heldSince();
+    String state =
+        switch (found.kind()) {
+          case ELECTION -> since > 0 ? " has been the leader" : " is the leader";
+          case SERVICE -> since > 0 ? " has been registered" : " is registered";
+          default ->
+              found.isLease() ? " holds this lease" : since > 0 ? " has held it" : " holds it";
+        };
+    ClusterLastRenewals.Contact contact = contact(first());
+    return first().name()
+        + state
+        + (since > 0 ? " since " + time(since) : "")
+        + (contact == null
+            ? ""
+            : ", and last renewed %s at %s through %s"
+                .formatted(
+                    found.isLease() ? "it" : "its lease",
+                    time(contact.record().getRenewedMillis()),
+                    contact.member()))
+        + ".";
+  }
+
+  private HolderStatus status() {
+    return remainingMillis < 0
+        ? HolderStatus.HOLDER_STATUS_UNSPECIFIED
+        : seen.status(first().leaseId(), ttlMillis, remainingMillis, nowMillis);
+  }
+
+  /** Returns whether the holder is overdue, and the query has only just sent it a ping. */
+  boolean awaitsPing() {
+    ClusterLastRenewals.Contact contact = found.queue().isEmpty() ? null : contact(first());
+    return contact != null
+        && status() == HolderStatus.OVERDUE
+        && contact.record().getConnection() == ConnectionRecord.CONNECTION_UNKNOWN;
+  }
+
+  private String warning() {
+    ClusterLastRenewals.Contact contact = contact(first());
+    ContactRecord last = contact == null ? ContactRecord.getDefaultInstance() : contact.record();
+    String problem =
+        switch (status()) {
+          case DISCONNECTED ->
+              "Its connection closed at "
+                  + time(last.getConnectionMillis())
+                  + ", so its process may have ended.";
+          case UNRESPONSIVE ->
+              last.getConnection() == ConnectionRecord.CONNECTION_SILENT
+                  ? "Its machine responds but its process does not, so the process may be frozen."
+                  : "Nothing responds at its address, so it may be cut off from the network.";
+          case OVERDUE ->
+              contact == null
+                  ? "No renewal is on record."
+                  : last.getConnection() == ConnectionRecord.CONNECTION_ANSWERS
+                      ? "Its next renewal is overdue, although its process responds."
+                      : "Its next renewal is overdue.";
+          case RENEWED, HOLDER_STATUS_UNSPECIFIED, UNRECOGNIZED -> "";
+        };
+    return problem.isEmpty()
+        ? ""
+        : problem + " The lease expires in " + duration(remainingMillis) + " unless it is renewed.";
+  }
+
+  private String others() {
+    int size = found.queue().size();
+    if (found.isLease()) {
+      long keys = first().key().key().isEmpty() ? 0 : size;
+      String count = keys == 0 ? "no keys" : Words.count(keys, "key");
+      return switch (found.coverage()) {
+        case COMPLETE -> "It has " + count + ".";
+        case RESTRICTED -> "It has " + count + " that you may read.";
+        case TOO_MANY_KEYS -> "It has at least " + count + ".";
+      };
+    }
+    int waiting = found.waiting();
+    int sharing = size - 1 - waiting;
+    String shared =
+        sharing == 0
+            ? ""
+            : found.kind() == HoldKind.SEMAPHORE
+                ? Words.count(
+                        sharing, "other client holds or awaits", "other clients hold or await")
+                    + " a permit. "
+                : Words.count(sharing, "other client shares", "other clients share") + " it. ";
+    String queued =
+        waiting == 0
+            ? ""
+            : found.kind() == HoldKind.ELECTION
+                ? Words.count(waiting, "candidate is", "candidates are") + " on standby."
+                : Words.count(waiting, "client is", "clients are") + " waiting.";
+    return (shared + queued).strip();
+  }
+
+  private LeaseHold first() {
+    return found.queue().get(0);
+  }
+
+  private ClusterLastRenewals.@Nullable Contact contact(LeaseHold held) {
+    return seen.latest().get(held.leaseId());
   }
 
   /** Returns when the head of a queue became the holder: it may have waited first. */
   long heldSince() {
-    long since = holds.get(0).key().sinceMillis();
-    return isQueue() && !ends.isEmpty() && since > 0
-        ? Math.max(since, ends.get(0).millis())
+    long since = first().key().sinceMillis();
+    return KeyRole.isQueue(found.kind()) && !found.ends().isEmpty() && since > 0
+        ? Math.max(since, found.ends().get(0).millis())
         : since;
   }
 
   private String end(LeaseHold.End end) {
     String name = end.held().name();
-    ClusterLastRenewals.Contact contact = seen.latest().get(end.held().leaseId());
+    ClusterLastRenewals.Contact contact = contact(end.held());
     String at = time(end.millis());
-    String by = by(end);
+    boolean isOwn = end.isByHolder(contact);
     // Without a renewal to compare with, only the host and the user are known to be the holder's.
-    String doubt =
-        contact == null ? " (or another process on its host did: requested" + by + ")" : "";
-    return switch (end.cause()) {
-      case EXPIRED -> expiry(name, contact, at) + successor(end);
-      case REVOKED ->
-          (end.isByHolder(contact)
-                  ? name + " ended its lease at " + at + doubt
-                  : "The lease of " + name + " was revoked at " + at + by)
-              + successor(end);
-      case DELETED ->
-          (end.isByHolder(contact)
-                  ? name + " gave it back at " + at + doubt
-                  : "It was taken from " + name + " at " + at + by)
-              + successor(end);
-      case OVERWRITTEN ->
-          "The key of " + name + " was written by another at " + at + by + successor(end);
-      case RESTORED ->
-          "The cluster was restored at "
-              + at
-              + ", and leases granted after its backup are gone"
-              + successor(end);
-    };
+    String actor =
+        contact == null
+            ? name + ", or another process on its host (" + end.by().address() + "),"
+            : name;
+    String released =
+        found.isLease() || found.kind() == HoldKind.SERVICE
+            ? " deleted its key at "
+            : found.kind() == HoldKind.ELECTION ? " resigned at " : " released it at ";
+    String what =
+        switch (end.cause()) {
+          case EXPIRED -> expiry(name, contact, at);
+          case REVOKED ->
+              isOwn
+                  ? actor + " revoked its lease at " + at
+                  : name + "'s lease was revoked at " + at + by(end);
+          case DELETED ->
+              isOwn ? actor + released + at : name + "'s key was deleted at " + at + by(end);
+          case OVERWRITTEN -> name + "'s key was overwritten at " + at + by(end);
+          case RESTORED ->
+              "The cluster was restored at "
+                  + at
+                  + ", and leases granted after the backup are gone";
+        };
+    return what + "." + successor(end);
   }
 
   private String expiry(
       String name, ClusterLastRenewals.@Nullable Contact contact, String endedAt) {
     if (contact == null) {
-      return name
-          + " did not renew its lease, which ended at "
-          + endedAt
-          + "; no member that answers remembers a renewal";
+      return name + "'s lease expired at " + endedAt + "; no renewal of it is on record";
     }
     return name
         + " stopped renewing at "
@@ -147,7 +234,7 @@ record HoldExplanation(
         + contact.member()
         + ")"
         + because(contact)
-        + "; the lease ended at "
+        + "; the lease expired at "
         + endedAt;
   }
 
@@ -155,12 +242,12 @@ record HoldExplanation(
   private static String because(ClusterLastRenewals.Contact contact) {
     return switch (contact.record().getConnection()) {
       case CONNECTION_CLOSED ->
-          ", most likely because its process ended: its connection was closed";
+          ", most likely because its process ended (its connection was closed)";
       case CONNECTION_SILENT ->
-          ", most likely because its process stands still: its machine answers, the process does not";
+          ", most likely because its process froze (its machine responded, but the process did not)";
       case CONNECTION_UNREACHABLE ->
-          ", most likely because it is cut off: nothing answers at its address";
-      case CONNECTION_ANSWERS -> ", though its process runs and can be reached";
+          ", most likely because it was cut off (nothing responded at its address)";
+      case CONNECTION_ANSWERS -> ", although its process still responded";
       case CONNECTION_UNKNOWN, UNRECOGNIZED -> "";
     };
   }
@@ -168,25 +255,23 @@ record HoldExplanation(
   private static String by(LeaseHold.End end) {
     String user = end.by().user();
     String address = end.by().address();
-    if (user.isEmpty() && address.isEmpty()) {
-      return "";
-    }
-    return " by " + (user.isEmpty() ? "" : user + " from ") + address;
+    return (user.isEmpty() ? "" : " by " + user)
+        + (address.isEmpty() ? "" : (user.isEmpty() ? " by a client at " : " from ") + address);
   }
 
-  /** Describes the next holder, and how soon it took over. */
+  /** Says how soon the next holder took over. */
   private String successor(LeaseHold.End end) {
-    if (!isQueue() || holds.isEmpty()) {
-      return ".";
+    if (!KeyRole.isQueue(found.kind())
+        || found.queue().isEmpty()
+        || first().key().sinceMillis() == 0) {
+      return "";
     }
-    LeaseHold next = holds.get(0);
-    long since = next.key().sinceMillis();
-    if (since == 0) {
-      return ", and " + next.name() + " has it now.";
-    }
-    return since <= end.millis()
-        ? ", and " + next.name() + ", which waited, took over at once."
-        : ", and " + next.name() + " took it " + duration(since - end.millis()) + " later.";
+    long gap = first().key().sinceMillis() - end.millis();
+    return " "
+        + first().name()
+        + (gap <= 0
+            ? " was next in the queue and took over at once."
+            : " took over " + duration(gap) + " later.");
   }
 
   private String time(long millis) {

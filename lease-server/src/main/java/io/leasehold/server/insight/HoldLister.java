@@ -4,40 +4,26 @@ import io.leasehold.api.v1.Hold;
 import io.leasehold.api.v1.HoldKind;
 import io.leasehold.api.v1.HoldsRequest;
 import io.leasehold.api.v1.HoldsResponse;
-import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyReadTransaction;
-import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.server.keys.KeyMessages;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.SortedMap;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 
 /**
  * Lists the current holders and waiters of locks, elections and other leased keys, a page at a
  * time.
  *
- * <p>Reads the record of each attached key, usually once, and keeps only what the page needs. Any
- * thread.
+ * <p>Keeps only what the page needs. Any thread.
  */
 final class HoldLister {
   private static final int LIMIT = 100;
   private static final int LIMIT_MAX = 1000;
-
-  /** Maximum holds reported per name. */
-  private static final int HOLDS_MAX = 20;
-
-  private static final Comparator<LeaseHold> BY_TOKEN = Comparator.comparingLong(LeaseHold::token);
-  private static final ClusterLastRenewals NOTHING_SEEN =
-      new ClusterLastRenewals(Map.of(), List.of());
 
   private final CurrentHolds present;
   private final PastHolds past;
@@ -49,50 +35,14 @@ final class HoldLister {
     this.messages = messages;
   }
 
-  private static final class Group {
-    private final HoldKind kind;
-
-    /** The first entries of the queue; at most twice as many as are reported. */
-    private final List<LeaseHold> holds = new ArrayList<>();
-
-    private int count;
-
-    Group(HoldKind kind) {
-      this.kind = kind;
-    }
-
-    /** Groups all holds of a name, in queue order. */
-    static Group of(KeyReadTransaction view, List<LeaseHold> holds) {
-      Group group = new Group(CurrentHolds.roleOf(holds.get(0)).kind());
-      group.count = holds.size();
-      holds.stream()
-          .limit(HOLDS_MAX)
-          .forEach(held -> group.holds.add(CurrentHolds.withTime(view, held)));
-      return group;
-    }
-
-    void add(LeaseHold held) {
-      count++;
-      holds.add(held);
-      if (holds.size() > 2 * HOLDS_MAX) {
-        keepFirst();
-      }
-    }
-
-    void keepFirst() {
-      holds.sort(BY_TOKEN);
-      if (holds.size() > HOLDS_MAX) {
-        holds.subList(HOLDS_MAX, holds.size()).clear();
-      }
-    }
-  }
-
   HoldsResponse.Builder list(KeyReadTransaction view, Visibility visibility, HoldsRequest request) {
     int limit = request.getLimit() <= 0 ? LIMIT : Math.min(request.getLimit(), LIMIT_MAX);
+    HoldFilter filter = new HoldFilter(request, visibility);
     HoldsResponse.Builder page =
         HoldNameSelector.isNeeded(request)
-            ? listChosen(view, visibility, request, limit)
-            : listInOrder(view, visibility, request, limit);
+            ? listChosen(view, filter, limit)
+            : listInOrder(view, filter, limit);
+    page.setIsFiltered(!visibility.seesAllKeys());
     if (request.getWithAcquired()) {
       addAcquired(page);
     }
@@ -113,31 +63,18 @@ final class HoldLister {
         earliest = Math.min(earliest, holder.getSinceMillis());
       }
     }
-    Map<ByteArray, Long> handOvers = past.handOvers(tokens, earliest);
+    Map<ByteArray, Long> handOvers = tokens.isEmpty() ? Map.of() : past.handOvers(tokens, earliest);
     holders.forEach(
         (name, holder) ->
             holder.setAcquiredMillis(
                 Math.max(holder.getSinceMillis(), handOvers.getOrDefault(name, 0L))));
   }
 
-  private HoldsResponse.Builder listInOrder(
-      KeyReadTransaction view, Visibility visibility, HoldsRequest request, int limit) {
-    ByteArray after = KeyMessages.bytes(request.getAfter());
-    TreeMap<ByteArray, Group> page = new TreeMap<>();
-    visit(
-        view,
-        visibility,
-        request,
-        name ->
-            name.compareTo(after) > 0
-                && (page.size() <= limit || name.compareTo(page.lastKey()) <= 0),
-        (role, held) -> {
-          add(view, role, held, page);
-          if (page.size() > limit + 1) {
-            page.pollLastEntry();
-          }
-        });
-    return response(List.copyOf(page.keySet()), page, limit);
+  private HoldsResponse.Builder listInOrder(KeyReadTransaction view, HoldFilter filter, int limit) {
+    ByteArray after = KeyMessages.bytes(filter.request().getAfter());
+    SortedMap<ByteArray, HoldGroup> page =
+        new NameOrderScan(view, present, filter, after, limit + 1).run();
+    return response(view, List.copyOf(page.keySet()), page, limit);
   }
 
   /**
@@ -145,21 +82,27 @@ final class HoldLister {
    * if a name has too many keys, or too many other keys lie between them, are all read a second
    * time.
    */
-  private HoldsResponse.Builder listChosen(
-      KeyReadTransaction view, Visibility visibility, HoldsRequest request, int limit) {
-    HoldNameSelector choice = new HoldNameSelector(request);
-    visit(view, visibility, request, name -> true, choice::add);
+  private HoldsResponse.Builder listChosen(KeyReadTransaction view, HoldFilter filter, int limit) {
+    HoldNameSelector choice = new HoldNameSelector(filter.request());
+    HoldTotals totals = new HoldTotals();
+    visit(
+        view,
+        (role, held) -> {
+          if (filter.request().getWithTotals() && filter.visibility().isVisible(held)) {
+            totals.add(role, held);
+          }
+          if (filter.accepts(role, held)) {
+            choice.add(role, held);
+          }
+        });
     List<ByteArray> names = choice.names(limit + 1);
-    Map<ByteArray, Group> page = new HashMap<>();
+    Map<ByteArray, HoldGroup> page = new HashMap<>();
     Set<ByteArray> incomplete = new HashSet<>();
     for (ByteArray name : names.subList(0, Math.min(limit, names.size()))) {
       List<LeaseHold> holds =
-          present.ofName(
-              view,
-              name,
-              held -> isWanted(CurrentHolds.roleOf(held), request) && visibility.isVisible(held));
+          present.ofName(view, name, held -> filter.accepts(CurrentHolds.roleOf(held), held));
       if (holds.size() == choice.count(name)) {
-        page.put(name, Group.of(view, holds));
+        page.put(name, HoldGroup.of(view, holds));
       } else {
         incomplete.add(name);
       }
@@ -167,34 +110,25 @@ final class HoldLister {
     if (!incomplete.isEmpty()) {
       visit(
           view,
-          visibility,
-          request,
-          incomplete::contains,
-          (role, held) -> add(view, role, held, page));
+          (role, held) -> {
+            if (incomplete.contains(role.name()) && filter.accepts(role, held)) {
+              HoldGroup.add(page, role, held);
+            }
+          });
     }
-    return response(names, page, limit);
+    HoldsResponse.Builder response =
+        response(view, names, page, limit).setIsPartial(choice.isPartial());
+    totals.addTo(response);
+    return response;
   }
 
-  private void visit(
-      KeyReadTransaction view,
-      Visibility visibility,
-      HoldsRequest request,
-      Predicate<ByteArray> isOnPage,
-      BiConsumer<KeyRole, LeaseHold> visitor) {
+  private void visit(KeyReadTransaction view, BiConsumer<KeyRole, LeaseHold> visitor) {
     view.forEachAttachment(
         (leaseId, attachment) -> {
-          LeaseHold held = new LeaseHold(leaseId, present.holderOf(leaseId), attachment);
-          KeyRole role = CurrentHolds.roleOf(held);
-          if (isOnPage.test(role.name()) && isWanted(role, request) && visibility.isVisible(held)) {
-            visitor.accept(role, held);
-          }
+          LeaseHold held = present.recorded(view, leaseId, attachment);
+          visitor.accept(CurrentHolds.roleOf(held), held);
           return true;
         });
-  }
-
-  private static void add(
-      KeyReadTransaction view, KeyRole role, LeaseHold held, Map<ByteArray, Group> page) {
-    page.computeIfAbsent(role.name(), name -> new Group(role.kind())).add(withToken(view, held));
   }
 
   /**
@@ -203,41 +137,44 @@ final class HoldLister {
    * @param names in their order; one more than the limit if there are more
    */
   private HoldsResponse.Builder response(
-      List<ByteArray> names, Map<ByteArray, Group> page, int limit) {
+      KeyReadTransaction view, List<ByteArray> names, Map<ByteArray, HoldGroup> page, int limit) {
     HoldsResponse.Builder response = HoldsResponse.newBuilder().setMore(names.size() > limit);
     for (ByteArray name : names.subList(0, Math.min(limit, names.size()))) {
-      Group group = page.get(name);
+      HoldGroup group = page.get(name);
       if (group != null) {
-        response.addGroups(message(name, group));
+        response.addGroups(message(view, name, group));
       }
     }
     return response;
   }
 
-  private static boolean isWanted(KeyRole role, HoldsRequest request) {
-    return (request.getKind() == HoldKind.HOLD_KIND_UNSPECIFIED || request.getKind() == role.kind())
-        && (request.getContains().isEmpty()
-            || new String(role.name().array(), StandardCharsets.UTF_8)
-                .contains(request.getContains()));
-  }
-
-  /** Keys that were attached before cluster version 3 have no record: they are read. */
-  private static LeaseHold withToken(KeyReadTransaction view, LeaseHold held) {
-    if (held.key().isDescribed()) {
-      return held;
-    }
-    VersionedKeyValue now = view.get(held.key().key(), view.revision());
-    return now == null ? held : new LeaseHold(held.leaseId(), held.holder(), Attachment.of(now, 0));
-  }
-
-  private HoldsResponse.Group message(ByteArray name, Group group) {
-    group.keepFirst();
+  private HoldsResponse.Group message(KeyReadTransaction view, ByteArray name, HoldGroup group) {
     HoldsResponse.Group.Builder message =
         HoldsResponse.Group.newBuilder()
             .setName(KeyMessages.field(name))
-            .setKind(group.kind)
-            .setCount(group.count);
-    group.holds.forEach(held -> message.addHolds(messages.hold(held, NOTHING_SEEN)));
+            .setKind(group.kind())
+            .setCount(group.count())
+            .setWaiting(waiting(view, name, group));
+    boolean valuesChange = group.kind() == HoldKind.SERVICE || group.kind() == HoldKind.ELECTION;
+    for (LeaseHold held : group.first()) {
+      message.addHolds(
+          messages.hold(
+              valuesChange ? present.withValue(view, held) : held, ClusterLastRenewals.NONE));
+    }
     return message.build();
+  }
+
+  private int waiting(KeyReadTransaction view, ByteArray name, HoldGroup group) {
+    List<LeaseHold> first = group.first();
+    int waiting = QueueOrder.waiting(group.kind(), first);
+    if (waiting > 0) {
+      return waiting + group.count() - first.size();
+    }
+    // A writer may wait behind more readers than were kept.
+    return group.kind() == HoldKind.READ_WRITE_LOCK && group.count() > first.size()
+        ? Math.min(
+            group.count() - first.size(),
+            QueueOrder.waiting(group.kind(), present.ofName(view, name, any -> true)))
+        : 0;
   }
 }

@@ -9,9 +9,11 @@ import io.leasehold.server.keys.KeyMessages;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -19,17 +21,18 @@ import java.util.stream.Stream;
  * waiters. All attached keys must be scanned before the first name is certain. One thread.
  */
 final class HoldNameSelector {
-  /** Names that are compared. Further ones are ignored, so that memory is bounded. */
-  private static final int NAMES_MAX = 100_000;
 
-  private static final Comparator<Map.Entry<ByteArray, Tally>> BY_NAME = Map.Entry.comparingByKey();
-  private static final Comparator<Map.Entry<ByteArray, Tally>> BY_WAITERS =
-      Comparator.comparingInt(entry -> -entry.getValue().waiters());
+  private static final Comparator<Map.Entry<ByteArray, HoldTally>> BY_NAME =
+      Map.Entry.comparingByKey();
+  private static final Comparator<Map.Entry<ByteArray, HoldTally>> BY_WAITERS =
+      Comparator.comparingInt(entry -> -entry.getValue().contenders());
 
   private final String search;
   private final Order order;
   private final ByteArray after;
-  private final Map<ByteArray, Tally> tallies = new HashMap<>();
+  private final Map<ByteArray, HoldTally> tallies = new HashMap<>();
+  private final Set<ByteArray> found = new HashSet<>();
+  private boolean isPartial;
 
   HoldNameSelector(HoldsRequest request) {
     this.search = request.getSearch().toLowerCase(Locale.ROOT);
@@ -39,35 +42,28 @@ final class HoldNameSelector {
 
   /** Returns whether a request needs this selection. */
   static boolean isNeeded(HoldsRequest request) {
-    return !request.getSearch().isEmpty() || request.getOrder() == Order.BY_WAITERS;
-  }
-
-  /** Counts what is held under one name. */
-  private static final class Tally {
-    private final boolean isQueue;
-    private int holds;
-    private boolean isFound;
-
-    Tally(boolean isQueue) {
-      this.isQueue = isQueue;
-    }
-
-    int waiters() {
-      return isQueue ? holds - 1 : 0;
-    }
+    return !request.getSearch().isEmpty()
+        || request.getOrder() == Order.BY_WAITERS
+        || request.getWithTotals();
   }
 
   void add(KeyRole role, LeaseHold held) {
-    Tally tally = tallies.get(role.name());
-    if (tally == null) {
-      if (tallies.size() >= NAMES_MAX) {
-        return;
-      }
-      tally = new Tally(role.isQueue());
-      tallies.put(role.name(), tally);
+    if (order != Order.BY_WAITERS && role.name().compareTo(after) <= 0) {
+      return;
     }
-    tally.holds++;
-    tally.isFound |= isFound(role, held);
+    if (tallies.size() >= HoldTally.NAMES_MAX && !tallies.containsKey(role.name())) {
+      isPartial = true;
+      return;
+    }
+    tallies.computeIfAbsent(role.name(), any -> new HoldTally()).add(role, held);
+    if (isFound(role, held)) {
+      found.add(role.name());
+    }
+  }
+
+  /** Returns whether names were ignored because there are too many. */
+  boolean isPartial() {
+    return isPartial;
   }
 
   private boolean isFound(KeyRole role, LeaseHold held) {
@@ -86,16 +82,15 @@ final class HoldNameSelector {
 
   /** Returns the number of holders and waiters of a name. */
   int count(ByteArray name) {
-    Tally tally = tallies.get(name);
-    return tally == null ? 0 : tally.holds;
+    HoldTally tally = tallies.get(name);
+    return tally == null ? 0 : tally.holds();
   }
 
   /** Returns the chosen names in the order that was asked for. */
   List<ByteArray> names(int most) {
     boolean isByName = order != Order.BY_WAITERS;
     return tallies.entrySet().stream()
-        .filter(entry -> entry.getValue().isFound)
-        .filter(entry -> !isByName || entry.getKey().compareTo(after) > 0)
+        .filter(entry -> found.contains(entry.getKey()))
         .sorted(isByName ? BY_NAME : BY_WAITERS.thenComparing(BY_NAME))
         .limit(most)
         .map(Map.Entry::getKey)

@@ -1,8 +1,9 @@
 package io.leasehold.server.insight;
 
 import io.grpc.Channel;
+import io.grpc.Status;
+import io.leasehold.api.v1.EndingSoonRequest;
 import io.leasehold.api.v1.EndingSoonResponse;
-import io.leasehold.api.v1.EndingSoonResponse.EndingLease;
 import io.leasehold.api.v1.EventsRequest;
 import io.leasehold.api.v1.ExamineResponse;
 import io.leasehold.api.v1.ExpiryLoadResponse;
@@ -11,10 +12,8 @@ import io.leasehold.api.v1.HoldsResponse;
 import io.leasehold.api.v1.OverviewResponse;
 import io.leasehold.api.v1.WhyResponse;
 import io.leasehold.core.event.EntryEvents;
-import io.leasehold.core.lease.Lease;
 import io.leasehold.raft.Replica;
 import io.leasehold.raft.proto.v1.MemberEndingSoonRequest;
-import io.leasehold.raft.proto.v1.MemberEndingSoonResponse;
 import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
@@ -41,10 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class Insight {
   private static final Logger LOG = LoggerFactory.getLogger(Insight.class);
 
-  private static final int LEASES = 100;
-  private static final int LEASES_MAX = 1000;
-
-  /** How long {@link #why} waits for a leader: without one the question is all the more urgent. */
+  /** How long a query waits for a leader: without one the question is all the more urgent. */
   private static final long BARRIER_MILLIS = 1000;
 
   private final Replica replica;
@@ -58,6 +54,7 @@ public final class Insight {
   private final HoldLister table;
   private final LastRenewalBroadcaster sharing;
   private final AtRiskLeases soonest;
+  private final EndingLeaseQuery ending;
   private final DiagnosticsCollector examiner;
   private final RecentEventBuffer journal;
   private final EventStreams streams;
@@ -89,9 +86,8 @@ public final class Insight {
     this.thread = thread;
     this.counter = counter;
     PeerFanOut peers = new PeerFanOut(name, replica, channels);
-    this.why =
-        new HolderQuery(
-            replica, new LastRenewalQuery(name, renewals, peers), router, facts.wallClock());
+    LastRenewalQuery contacts = new LastRenewalQuery(name, renewals, peers);
+    this.why = new HolderQuery(replica, contacts, router, facts.wallClock());
     this.sharing = new LastRenewalBroadcaster(name, renewals, peers, thread);
     this.table =
         new HoldLister(
@@ -99,6 +95,8 @@ public final class Insight {
             new PastHolds(replica),
             new InsightMessages(replica.leases()));
     this.soonest = new AtRiskLeases(replica, facts.leaseClock(), facts.wallClock(), peers);
+    this.ending =
+        new EndingLeaseQuery(replica.leases(), soonest, contacts, scans, facts.wallClock());
     this.examiner = new DiagnosticsCollector(name, facts, peers, thread);
     this.journal = new RecentEventBuffer(replica.status().appliedIndex());
     this.streams = new EventStreams(new EventFeed(replica, journal), soonest);
@@ -146,18 +144,21 @@ public final class Insight {
       String subject,
       ZoneId zone,
       Consumer<WhyResponse.Builder> answer,
-      Consumer<EtcdError> failed) {
+      Consumer<Status> failed) {
     Visibility visibility = new Visibility(access, caller);
+    afterBarrier(
+        isStale ->
+            keyReads.read(
+                false,
+                view -> why.answer(view, visibility, subject, zone, isStale, answer, failed),
+                error -> failed.accept(error.status())));
+  }
+
+  /** Waits briefly for a read barrier, and passes on whether this member's state may be stale. */
+  private void afterBarrier(Consumer<Boolean> read) {
     CompletableFuture<Boolean> stale = new CompletableFuture<>();
     var unused =
-        stale
-            .completeOnTimeout(true, BARRIER_MILLIS, TimeUnit.MILLISECONDS)
-            .thenAccept(
-                isStale ->
-                    keyReads.read(
-                        false,
-                        view -> why.answer(view, visibility, subject, zone, isStale, answer),
-                        failed));
+        stale.completeOnTimeout(true, BARRIER_MILLIS, TimeUnit.MILLISECONDS).thenAccept(read);
     router.readBarrier(() -> stale.complete(false), failure -> stale.complete(true));
   }
 
@@ -168,38 +169,26 @@ public final class Insight {
       Consumer<HoldsResponse.Builder> answer,
       Consumer<EtcdError> failed) {
     Visibility visibility = new Visibility(access, caller);
-    scans.read(view -> table.list(view, visibility, request), answer, failed);
+    Consumer<Boolean> read =
+        isStale ->
+            scans.read(
+                view -> table.list(view, visibility, request).setIsStale(isStale), answer, failed);
+    if (router.knowsLeader()) {
+      afterBarrier(read);
+    } else {
+      // Otherwise every page of a long list would wait.
+      read.accept(true);
+    }
   }
 
   /** Lists the leases that end soonest. */
-  public void endingSoon(Caller caller, int limit, Consumer<EndingSoonResponse.Builder> answer) {
+  public void endingSoon(
+      Caller caller,
+      EndingSoonRequest request,
+      Consumer<EndingSoonResponse.Builder> answer,
+      Consumer<EtcdError> failed) {
     Visibility visibility = new Visibility(access, caller);
-    int most = limit <= 0 ? LEASES : Math.min(limit, LEASES_MAX);
-    MemberEndingSoonRequest question =
-        MemberEndingSoonRequest.newBuilder()
-            .setLimit(most)
-            .setOwner(visibility.onlyOwner())
-            .build();
-    keyReads.execute(
-        () -> soonest.ask(question, found -> answer.accept(ending(found, visibility))));
-  }
-
-  private EndingSoonResponse.Builder ending(MemberEndingSoonResponse found, Visibility visibility) {
-    EndingSoonResponse.Builder response = EndingSoonResponse.newBuilder();
-    for (int i = 0; i < found.getLeaseIdsCount(); i++) {
-      Lease lease = replica.leases().get(found.getLeaseIds(i));
-      if (lease != null
-          && visibility.isVisible(new LeaseHold(lease.id(), lease.holder(), LeaseHold.NO_KEY))) {
-        response.addLeases(
-            EndingLease.newBuilder()
-                .setLeaseId(lease.id())
-                .setHolder(InsightMessages.holder(lease.holder()))
-                .setDisplayName(new LeaseHold(lease.id(), lease.holder(), LeaseHold.NO_KEY).name())
-                .setTtlMillis(lease.ttlMillis())
-                .setRemainingMillis(found.getRemainingMillis(i)));
-      }
-    }
-    return response;
+    keyReads.execute(() -> ending.answer(visibility, request, keyReads::execute, answer, failed));
   }
 
   /** Examines the cluster, which takes two seconds. The caller has to be an administrator. */
@@ -225,8 +214,8 @@ public final class Insight {
         () ->
             soonest.ask(
                 question,
-                found ->
-                    answer.accept(recentEnds.counts().addAllDue(found.getDuePerSecondList()))));
+                found -> answer.accept(recentEnds.counts().addAllDue(found.getDuePerSecondList())),
+                () -> answer.accept(recentEnds.counts())));
   }
 
   /**

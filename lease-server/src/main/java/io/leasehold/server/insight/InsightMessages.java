@@ -31,7 +31,8 @@ final class InsightMessages {
             .setFencingToken(held.token())
             .setSinceMillis(held.key().sinceMillis())
             .setDisplayName(held.name())
-            .setValue(KeyMessages.field(held.key().value()));
+            .setValue(KeyMessages.field(held.key().value()))
+            .setIsValueCut(held.isValueCut());
     Lease lease = leases.get(held.leaseId());
     if (lease != null) {
       hold.setTtlMillis(lease.ttlMillis());
@@ -70,7 +71,7 @@ final class InsightMessages {
     };
   }
 
-  private static LastRenewal renewal(ClusterLastRenewals.Contact contact) {
+  static LastRenewal renewal(ClusterLastRenewals.Contact contact) {
     ContactRecord record = contact.record();
     return LastRenewal.newBuilder()
         .setMillis(record.getRenewedMillis())

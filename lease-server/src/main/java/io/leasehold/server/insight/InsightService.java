@@ -36,7 +36,7 @@ import java.time.ZoneOffset;
 public final class InsightService extends InsightGrpc.InsightImplBase {
   private static final Status TOO_MANY =
       Status.RESOURCE_EXHAUSTED.withDescription(
-          "leasehold: too many follow the events of this member; ask another");
+          "leasehold: too many clients are following events on this member; use another member");
 
   private final Insight insight;
   private final ResponseHeaders headers;
@@ -57,7 +57,7 @@ public final class InsightService extends InsightGrpc.InsightImplBase {
     } catch (DateTimeException e) {
       answer.fail(
           Status.INVALID_ARGUMENT.withDescription(
-              "leasehold: no time zone: " + request.getTimeZone()));
+              "leasehold: unknown time zone:  " + request.getTimeZone()));
       return;
     }
     insight.why(
@@ -83,8 +83,9 @@ public final class InsightService extends InsightGrpc.InsightImplBase {
     UnaryAnswer<EndingSoonResponse> answer = new UnaryAnswer<>(observer);
     insight.endingSoon(
         Caller.current(),
-        request.getLimit(),
-        response -> answer.send(response.setHeader(headers.current()).build()));
+        request,
+        response -> answer.send(response.setHeader(headers.current()).build()),
+        answer::fail);
   }
 
   @Override

@@ -5,9 +5,12 @@ import io.leasehold.raft.proto.v1.ContactsRequest;
 import io.leasehold.raft.proto.v1.ContactsResponse;
 import io.leasehold.server.contact.LastRenewal;
 import io.leasehold.server.contact.LastRenewals;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Queries all members for the last renewals of leases, and keeps the latest. Any thread. */
@@ -28,11 +31,24 @@ final class LastRenewalQuery {
    * @param done called once, on any thread
    */
   void ask(Collection<Long> leaseIds, Consumer<ClusterLastRenewals> done) {
+    ask(ContactsRequest.newBuilder().addAllLeaseIds(leaseIds).build(), done);
+  }
+
+  /**
+   * Finds leases whose holders have disconnected from a member; they may renew through another.
+   * Visits all leases.
+   */
+  void disconnected(int mostPerMember, Consumer<Set<Long>> done) {
+    ask(
+        ContactsRequest.newBuilder().setDisconnected(mostPerMember).build(),
+        seen -> done.accept(seen.latest().keySet()));
+  }
+
+  private void ask(ContactsRequest request, Consumer<ClusterLastRenewals> done) {
     Map<Long, ClusterLastRenewals.Contact> latest = new HashMap<>();
-    for (ContactRecord record : answer(own, leaseIds).getContactsList()) {
+    for (ContactRecord record : answer(own, request).getContactsList()) {
       latest.put(record.getLeaseId(), contact(ownName, record));
     }
-    ContactsRequest request = ContactsRequest.newBuilder().addAllLeaseIds(leaseIds).build();
     peers.<ContactsResponse>ask(
         (stub, observer) -> stub.contacts(request, observer),
         answers -> {
@@ -65,7 +81,11 @@ final class LastRenewalQuery {
   }
 
   /** Returns what one member remembers. */
-  static ContactsResponse answer(LastRenewals renewals, Collection<Long> leaseIds) {
+  static ContactsResponse answer(LastRenewals renewals, ContactsRequest request) {
+    List<Long> leaseIds = new ArrayList<>(request.getLeaseIdsList());
+    if (request.getDisconnected() > 0) {
+      leaseIds.addAll(renewals.disconnected(request.getDisconnected()));
+    }
     ContactsResponse.Builder response = ContactsResponse.newBuilder();
     for (long leaseId : leaseIds) {
       LastRenewal known = renewals.find(leaseId);

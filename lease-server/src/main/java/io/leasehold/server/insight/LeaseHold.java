@@ -5,6 +5,7 @@ import io.leasehold.core.event.EndCause;
 import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.lease.Holder;
+import io.leasehold.core.text.Words;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -16,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  * lease without keys.
  *
  * @param key empty for a lease without keys
+ * @param isValueCut whether the key's value may be longer than the part in {@code key}
  */
-record LeaseHold(long leaseId, Holder holder, Attachment key) {
+record LeaseHold(long leaseId, Holder holder, Attachment key, boolean isValueCut) {
   static final Attachment NO_KEY = Attachment.of(ByteArray.EMPTY);
 
   /** Placeholder for a hold that was not recorded. */
@@ -25,6 +27,14 @@ record LeaseHold(long leaseId, Holder holder, Attachment key) {
 
   private static final Pattern NAMED = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[0-9:.]+Z (.+)");
   private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}|\uFFFD");
+
+  /** Maximum length of a name that is taken from a value. */
+  private static final int NAME_LENGTH_MAX = 64;
+
+  /** Describes a hold by its record, which keeps only the beginning of a value. */
+  LeaseHold(long leaseId, Holder holder, Attachment key) {
+    this(leaseId, holder, key, key.value().length() >= Attachment.VALUE_BYTES_MAX);
+  }
 
   /**
    * The end of a hold.
@@ -79,7 +89,11 @@ record LeaseHold(long leaseId, Holder holder, Attachment key) {
     String text = new String(key.value().array(), StandardCharsets.UTF_8);
     Matcher named = NAMED.matcher(text);
     String name = named.matches() ? named.group(1) : text;
-    return CONTROL.matcher(name).find() ? "" : name;
+    if (isValueCut) {
+      // The cut may have split a character.
+      name = name.replaceFirst("\uFFFD$", "") + Words.ELLIPSIS;
+    }
+    return CONTROL.matcher(name).find() ? "" : Words.shortened(name, NAME_LENGTH_MAX);
   }
 
   private String hostAndProcess() {

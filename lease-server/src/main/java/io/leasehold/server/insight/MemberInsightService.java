@@ -49,12 +49,9 @@ public final class MemberInsightService extends MemberInsightGrpc.MemberInsightI
     expectCancellation(observer);
     Sources known = sources;
     if (known == null) {
-      refuse(observer, "the member starts");
+      refuse(observer, "the member is starting");
     } else {
-      executor.execute(
-          () ->
-              answer(
-                  observer, LastRenewalQuery.answer(known.renewals(), request.getLeaseIdsList())));
+      executor.execute(() -> answer(observer, LastRenewalQuery.answer(known.renewals(), request)));
     }
   }
 
@@ -63,7 +60,7 @@ public final class MemberInsightService extends MemberInsightGrpc.MemberInsightI
     expectCancellation(observer);
     Sources known = sources;
     if (known == null) {
-      refuse(observer, "the member starts");
+      refuse(observer, "the member is starting");
     } else {
       request
           .getContactsList()
@@ -97,7 +94,7 @@ public final class MemberInsightService extends MemberInsightGrpc.MemberInsightI
     expectCancellation(observer);
     Sources known = sources;
     if (known == null) {
-      refuse(observer, "the member starts");
+      refuse(observer, "the member is starting");
     } else {
       answer(observer, known.facts().now());
     }

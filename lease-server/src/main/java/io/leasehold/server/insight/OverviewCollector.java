@@ -93,6 +93,7 @@ final class OverviewCollector {
     for (ClusterMembers.Member member : unstarted) {
       response.addMembers(
           OverviewResponse.Member.newBuilder()
+              .setId(member.id())
               .setPeerAddress(address(member))
               .setIsLearner(member.isLearner()));
     }
@@ -100,7 +101,7 @@ final class OverviewCollector {
   }
 
   /** Omits the scheme: the stored one does not indicate TLS. */
-  private static String address(ClusterMembers.Member member) {
+  static String address(ClusterMembers.Member member) {
     return member.peerUrl().replaceFirst("^https?://", "");
   }
 

@@ -48,7 +48,8 @@ final class QueueOrder {
     return holders;
   }
 
-  private static boolean isExclusive(HoldKind kind, LeaseHold held) {
+  /** Returns whether a hold excludes all others of its name. */
+  static boolean isExclusive(HoldKind kind, LeaseHold held) {
     return KeyRole.isQueue(kind)
         || (kind == HoldKind.READ_WRITE_LOCK && KeyRole.isOfWriter(held.key().key()));
   }

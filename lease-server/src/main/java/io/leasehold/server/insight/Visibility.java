@@ -2,6 +2,7 @@ package io.leasehold.server.insight;
 
 import io.leasehold.core.auth.RequiredPermission;
 import io.leasehold.core.auth.User;
+import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.lease.Holder;
 import io.leasehold.server.auth.AccessChecker;
@@ -14,18 +15,31 @@ import java.util.List;
  */
 record Visibility(AccessChecker access, Caller caller) {
   boolean isVisible(LeaseHold held) {
-    if (!access.isOn() || isAdmin()) {
+    if (seesAllLeases()) {
       return true;
     }
     return held.key().key().isEmpty()
         ? isOwn(held.holder())
-        : access.readRefusal(caller, KeyBounds.single(held.key().key())) == null;
+        : mayRead(KeyBounds.single(held.key().key()));
+  }
+
+  boolean mayRead(KeyBounds keys) {
+    return access.readRefusal(caller, keys) == null;
+  }
+
+  boolean seesAllLeases() {
+    return !access.isOn() || isAdmin();
+  }
+
+  /** No key is empty, so a permission for all keys starts at the zero byte. */
+  boolean seesAllKeys() {
+    return mayRead(new KeyBounds(ByteArray.EMPTY.successor(), null));
   }
 
   /** Returns the user whose leases alone are visible; {@link User#NO_ID} if all are, or none. */
   long onlyOwner() {
     User user = caller.userIn(access.auth());
-    return user == null || !access.isOn() || isAdmin() ? User.NO_ID : user.id();
+    return user == null || seesAllLeases() ? User.NO_ID : user.id();
   }
 
   boolean isAdmin() {

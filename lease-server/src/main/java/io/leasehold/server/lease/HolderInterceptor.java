@@ -8,8 +8,11 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.core.command.Description;
+import io.leasehold.core.text.Words;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * {@code leasehold-labels} as {@code host=web-3,process=4711}. Non-ASCII characters, commas and
  * equals signs within them are percent-encoded.
  *
- * <p>A description that is too long is truncated, and never a reason to refuse a lease.
+ * <p>A description that is too long is shortened and marked with an ellipsis. It is never a reason
+ * to refuse a lease.
  */
 public final class HolderInterceptor implements ServerInterceptor {
   private static final Metadata.Key<String> NAME =
@@ -53,14 +57,20 @@ public final class HolderInterceptor implements ServerInterceptor {
 
   /** Returns the description that two headers give. */
   static Description read(@Nullable String name, @Nullable String labels) {
-    TreeMap<String, String> byLabel = new TreeMap<>();
-    if (labels != null) {
-      for (String pair : labels.split(",", -1)) {
-        int equals = pair.indexOf('=');
-        if (equals > 0 && byLabel.size() < Description.LABELS_MAX) {
-          byLabel.put(text(pair.substring(0, equals)), text(pair.substring(equals + 1)));
-        }
+    Map<String, String> sent = new LinkedHashMap<>();
+    for (String pair : (labels == null ? "" : labels).split(",", -1)) {
+      int equals = pair.indexOf('=');
+      if (equals > 0) {
+        sent.put(text(pair.substring(0, equals)), text(pair.substring(equals + 1)));
       }
+    }
+    int kept = sent.size() <= Description.LABELS_MAX ? sent.size() : Description.LABELS_MAX - 1;
+    TreeMap<String, String> byLabel = new TreeMap<>();
+    sent.entrySet().stream()
+        .limit(kept)
+        .forEach(label -> byLabel.put(label.getKey(), label.getValue()));
+    if (kept < sent.size()) {
+      byLabel.put(Words.ELLIPSIS, Words.count(sent.size() - kept, "more label"));
     }
     return new Description(name == null ? "" : text(name), byLabel);
   }
@@ -72,8 +82,6 @@ public final class HolderInterceptor implements ServerInterceptor {
     } catch (IllegalArgumentException e) {
       // Not encoded: taken as it is.
     }
-    return text.length() <= Description.LETTERS_MAX
-        ? text
-        : text.substring(0, Description.LETTERS_MAX);
+    return Words.shortened(text, Description.LETTERS_MAX);
   }
 }

@@ -45,6 +45,11 @@ final class FakeKeyReadTransaction extends ForwardingKeyView implements KeyReadT
   }
 
   @Override
+  public Attachment attachment(long leaseId, ByteArray key) {
+    return keys.attachment(leaseId, key);
+  }
+
+  @Override
   public HistoryHash hash(long revision) {
     int[] hash = {0};
     keys.forEach(

@@ -225,7 +225,8 @@ final class GatewayTest {
     String key = "\"key\":\"" + base64("told/abc") + "\"";
     post("n1", "/v3/kv/put", "{" + key + ",\"lease\":" + 0xabc + "}");
     assertThat(post("n1", "/leasehold/v1/why", "{\"subject\":\"told\"}"))
-        .startsWith("200 {\"header\":H,\"kind\":\"LOCK\",\"summary\":\"127.0.0.1 holds it since ")
+        .startsWith(
+            "200 {\"header\":H,\"kind\":\"LOCK\",\"summary\":\"127.0.0.1 has held it since ")
         .contains("\"holds\":[{" + key + ",\"lease_id\":\"2748\"");
   }
 

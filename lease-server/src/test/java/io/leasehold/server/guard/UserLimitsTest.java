@@ -54,6 +54,14 @@ final class UserLimitsTest {
   }
 
   @Test
+  void aLimitNeedsItsUser() {
+    assertRefused(
+        () -> limit(Limit.Kind.USER_LEASES, "anne", 2),
+        Code.FAILED_PRECONDITION,
+        "etcdserver: user name not found");
+  }
+
+  @Test
   void leasesOfAUser() {
     limit(Limit.Kind.USER_LEASES, "ann", 2);
     long first = grant(ann, 0, 60).getID();

@@ -3,9 +3,12 @@ package io.leasehold.server.insight;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.api.v1.ExamineResponse.Finding;
+import io.leasehold.raft.ClusterMembers;
 import io.leasehold.raft.proto.v1.FactsResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class ClusterDiagnosisTest {
@@ -24,9 +27,11 @@ final class ClusterDiagnosisTest {
 
   private static List<Finding> findings(FactsResponse.Builder n2) {
     return new ClusterDiagnosis(
+            "n1",
             Map.of("n1", healthy().build(), "n2", n2.build()),
             Map.of(),
             Map.of(),
+            List.of(),
             List.of(),
             VOTERS,
             true,
@@ -46,30 +51,85 @@ final class ClusterDiagnosisTest {
   void eachProblemOfAMemberIsFoundWithItsRemedy() {
     assertThat(findings(healthy())).isEmpty();
     assertFinds(healthy().setSyncMicros(50_000), "50 ms", "--data-dir");
-    assertFinds(healthy().setAppliedIndex(20_000), "30000 log entries", "member replace n2");
+    assertFinds(healthy().setAppliedIndex(20_000), "30,000 log entries", "member replace n2");
     assertFinds(healthy().setStall("the disk hangs"), "the disk hangs", "--data-dir");
     assertFinds(healthy().setStateBytes(900), "90 %", "--quota-backend-bytes");
     assertFinds(healthy().setDiskFreeBytes(5 << 20), "5 MiB", "--data-dir");
     assertFinds(healthy().addOpenPorts("the client port"), "the client port", "leasectl cert");
-    assertFinds(healthy().setVersion("2"), "releases: 1, 2", "leasehold-restart");
-    assertFinds(healthy().setElectionTimeoutMillis(500), "[500, 1000]", "--election-timeout");
+    assertFinds(healthy().setVersion("2"), "releases: 1 and 2", "leasehold-restart");
+    assertFinds(
+        healthy().setElectionTimeoutMillis(500), "500 ms and 1000 ms", "--election-timeout");
   }
 
   @Test
   void problemsOfTheClusterComeWorstFirst() {
     ClusterDiagnosis all =
         new ClusterDiagnosis(
+            "n1",
             Map.of("n1", healthy().build()),
             Map.of("n2", 0.02),
             Map.of("n2", 5000L),
             List.of("n3"),
+            List.of(),
             VOTERS,
             false,
             List.of("CORRUPT"),
             7);
     assertThat(all.findings().stream().map(Finding::getText).toList().toString())
         .containsSubsequence(
-            "does not answer", "no leader", "CORRUPT", "2.0 %", "7 leases", "off by 5.0 s");
+            "no leader",
+            "does not answer",
+            "CORRUPT",
+            "2.0 % faster than n1's",
+            "7 leases",
+            "5.0 s ahead of n1's");
+  }
+
+  private static String advice(
+      int voters, List<ClusterMembers.Member> unstarted, String... silent) {
+    List<String> names = IntStream.rangeClosed(1, voters).mapToObj(i -> "n" + i).toList();
+    return new ClusterDiagnosis(
+            "n1",
+            Map.of("n1", healthy().build()),
+            Map.of(),
+            Map.of(),
+            List.of(silent),
+            unstarted,
+            names,
+            true,
+            List.of(),
+            0)
+        .findings().stream()
+            .map(finding -> finding.getText() + " -> " + finding.getRemedy())
+            .collect(Collectors.joining("\n"));
+  }
+
+  @Test
+  void adviceDependsOnWhetherAMajorityAnswers() {
+    assertThat(advice(5, List.of(), "n2"))
+        .contains("can tolerate 1 more failure ", "member replace n2");
+    assertThat(advice(3, List.of(), "n2"))
+        .contains("if one more voter fails, the cluster stops")
+        .doesNotContain("recover");
+    assertThat(advice(3, List.of(), "n9"))
+        .contains("it has no vote")
+        .doesNotContain("member replace");
+    for (int voters : List.of(3, 4)) {
+      assertThat(advice(voters, List.of(), "n2", "n3"))
+          .startsWith("no majority: n1 reaches")
+          .contains("start or reconnect n2 and n3", "leasectl recover")
+          .doesNotContain("leasectl member");
+    }
+  }
+
+  @Test
+  void aMistypedMemberIsFoundWithTheCommandThatCancelsIt() {
+    assertThat(
+            advice(
+                3,
+                List.of(
+                    new ClusterMembers.Member(0xab, "", "http://typo:2380", List.of(), true, 2))))
+        .contains("typo:2380 as a replacement", "leasectl member remove ab");
   }
 
   private static DiagnosticsCollector.Report answer(long sent, long readThere, long received) {

@@ -17,6 +17,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 final class HoldExplanationTest {
@@ -46,16 +47,51 @@ final class HoldExplanationTest {
   }
 
   private static String text(List<LeaseHold> holds, LeaseHold.End end, ClusterLastRenewals seen) {
+    return explanation(HoldKind.LOCK, holds, List.of(end), seen, 80_000).text();
+  }
+
+  /** Explains leases with a TTL of 90 s, 53 s after the last renewal. */
+  private static HoldExplanation explanation(
+      HoldKind kind,
+      List<LeaseHold> holds,
+      List<LeaseHold.End> ends,
+      ClusterLastRenewals seen,
+      long remainingMillis) {
+    SubjectHolds found =
+        new SubjectHolds(
+            "nightly", "nightly", kind, false, SubjectHolds.Coverage.COMPLETE, holds, ends);
     return new HoldExplanation(
-            "nightly",
-            HoldKind.LOCK,
-            holds,
-            List.of(end),
-            seen,
-            9000,
-            NIGHT + 60_000,
-            ZoneOffset.UTC)
-        .text();
+        found, seen, 90_000, remainingMillis, NIGHT + 60_000, ZoneOffset.UTC);
+  }
+
+  private static String ofHolder(ClusterLastRenewals seen, long remainingMillis) {
+    return explanation(HoldKind.LOCK, List.of(WEB_3), List.of(), seen, remainingMillis).text();
+  }
+
+  @Test
+  void aHolderIsBlamedOnlyForWhatIsKnown() {
+    ClusterLastRenewals frozen = seen(ConnectionRecord.CONNECTION_SILENT);
+    assertThat(ofHolder(frozen, 37_000)).contains("may be frozen. The lease expires in 37.0 s");
+    assertThat(ofHolder(seen(ConnectionRecord.CONNECTION_UNKNOWN), 37_000))
+        .contains("renewal is overdue.");
+    assertThat(ofHolder(frozen, -1)).as("without a leader").endsWith("through n2.");
+    ClusterLastRenewals withoutN3 = new ClusterLastRenewals(frozen.latest(), List.of("n3"));
+    assertThat(ofHolder(withoutN3, 85_000)).as("renewed through n3").endsWith("through n2.");
+    assertThat(ofHolder(withoutN3, 37_000)).contains("may be frozen");
+  }
+
+  @Test
+  void eachKindIsDescribedInItsOwnWords() {
+    Function<HoldKind, String> text =
+        kind ->
+            explanation(kind, List.of(WEB_3, WEB_1), List.of(), ClusterLastRenewals.NONE, 80_000)
+                .text();
+    assertThat(text.apply(HoldKind.LOCK))
+        .isEqualTo("web-3 has held it since 02:12:30. 1 client is waiting.");
+    assertThat(text.apply(HoldKind.ELECTION))
+        .isEqualTo("web-3 has been the leader since 02:12:30. 1 candidate is on standby.");
+    assertThat(text.apply(HoldKind.SEMAPHORE)).endsWith("1 other client holds or awaits a permit.");
+    assertThat(text.apply(HoldKind.SERVICE)).isEqualTo("2 instances are registered.");
   }
 
   private static LeaseHold.End ended(EndCause cause, String byAddress) {
@@ -66,19 +102,20 @@ final class HoldExplanationTest {
   void theCauseOfAnExpiryIsWhatTheConnectionSays() {
     LeaseHold.End end = ended(EndCause.EXPIRED, "");
     String seenLast = "web-3 stopped renewing at 02:14:07 (last seen through n2)";
-    String after = "; the lease ended at 02:14:17, and web-1, which waited, took over at once.";
+    String after =
+        "; the lease expired at 02:14:17. web-1 was next in the queue and took over at once.";
     assertThat(text(List.of(WEB_1), end, seen(ConnectionRecord.CONNECTION_CLOSED)))
         .startsWith(seenLast + ", most likely because its process ended")
         .contains(after)
-        .endsWith("web-1 holds it since 02:14:17.");
+        .contains("web-1 has held it since 02:14:17.");
     assertThat(text(List.of(WEB_1), end, seen(ConnectionRecord.CONNECTION_SILENT)))
-        .startsWith(seenLast + ", most likely because its process stands still")
+        .startsWith(seenLast + ", most likely because its process froze")
         .contains(after);
     assertThat(text(List.of(WEB_1), end, seen(ConnectionRecord.CONNECTION_UNREACHABLE)))
-        .startsWith(seenLast + ", most likely because it is cut off")
+        .startsWith(seenLast + ", most likely because it was cut off")
         .contains(after);
     assertThat(text(List.of(), end, seen(ConnectionRecord.CONNECTION_UNKNOWN)))
-        .isEqualTo(seenLast + "; the lease ended at 02:14:17. Nobody holds it now.");
+        .isEqualTo(seenLast + "; the lease expired at 02:14:17. Nobody holds it now.");
   }
 
   @Test
@@ -86,19 +123,18 @@ final class HoldExplanationTest {
     ClusterLastRenewals none = new ClusterLastRenewals(Map.of(), List.of());
     assertThat(text(List.of(), ended(EndCause.EXPIRED, ""), none))
         .isEqualTo(
-            "web-3 did not renew its lease, which ended at 02:14:17; no member that answers"
-                + " remembers a renewal. Nobody holds it now.");
+            "web-3's lease expired at 02:14:17; no renewal of it is on record. Nobody holds it now.");
   }
 
   @Test
   void releaseByHolderIsDistinguishedFromRemovalByAnotherClient() {
     ClusterLastRenewals seen = seen(ConnectionRecord.CONNECTION_ANSWERS);
     assertThat(text(List.of(), ended(EndCause.DELETED, "10.0.0.3:4711"), seen))
-        .startsWith("web-3 gave it back at 02:14:17.");
+        .startsWith("web-3 released it at 02:14:17.");
     assertThat(text(List.of(), ended(EndCause.DELETED, "10.0.0.9:99"), seen))
-        .startsWith("It was taken from web-3 at 02:14:17 by 10.0.0.9:99.");
+        .startsWith("web-3's key was deleted at 02:14:17 by a client at 10.0.0.9:99.");
     assertThat(text(List.of(), ended(EndCause.REVOKED, "10.0.0.9:99"), seen))
-        .startsWith("The lease of web-3 was revoked at 02:14:17 by 10.0.0.9:99.");
+        .startsWith("web-3's lease was revoked at 02:14:17 by a client at 10.0.0.9:99.");
   }
 
   @Test
@@ -109,10 +145,10 @@ final class HoldExplanationTest {
     assertThat(restore.isByHolder(null)).isFalse();
     ClusterLastRenewals seen = new ClusterLastRenewals(Map.of(), List.of());
     String restored =
-        "The cluster was restored at 02:14:17, and leases granted after its backup are gone";
+        "The cluster was restored at 02:14:17, and leases granted after the backup are gone";
     assertThat(text(List.of(), restore, seen)).isEqualTo(restored + ". Nobody holds it now.");
     assertThat(text(List.of(held(1, "web-1", 9, NIGHT + 20_000)), restore, seen))
-        .isEqualTo(restored + ", and web-1 took it 3.0 s later. web-1 holds it since 02:14:20.");
+        .isEqualTo(restored + ". web-1 took over 3.0 s later. web-1 has held it since 02:14:20.");
   }
 
   @Test
@@ -123,7 +159,7 @@ final class HoldExplanationTest {
                 List.of(later),
                 ended(EndCause.EXPIRED, ""),
                 seen(ConnectionRecord.CONNECTION_UNKNOWN)))
-        .contains(", and web-1 took it 3 ms later.");
+        .contains(". web-1 took over 3 ms later.");
   }
 
   @Test
@@ -133,6 +169,6 @@ final class HoldExplanationTest {
                 List.of(),
                 ended(EndCause.REVOKED, "10.0.0.3:99"),
                 new ClusterLastRenewals(Map.of(), List.of())))
-        .contains("or another process on its host did: requested by 10.0.0.3:99");
+        .contains("web-3, or another process on its host (10.0.0.3:99), revoked its lease");
   }
 }

@@ -117,7 +117,9 @@ final class InsightServiceTest {
     assertThat(after.getEndsList()).hasSize(1);
     assertThat(after.getEnds(0).getCause()).isEqualTo(EndCause.REVOKED);
     assertThat(after.getEnds(0).getHold().getHolder().getName()).isEqualTo("web-1");
-    assertThat(after.getSummary()).contains("web-1").contains("web-2, which waited, took over");
+    assertThat(after.getSummary())
+        .contains("web-1")
+        .contains("web-2 was next in the queue and took over");
   }
 
   @Test
@@ -168,7 +170,7 @@ final class InsightServiceTest {
         .extracting(ContactRecord::getConnection)
         .containsExactly(ConnectionRecord.CONNECTION_CLOSED, ConnectionRecord.CONNECTION_ANSWERS);
     assertThat(why("n3", "gone").getSummary()).contains("because its process ended");
-    assertThat(why("n3", "alive").getSummary()).contains("though its process runs");
+    assertThat(why("n3", "alive").getSummary()).contains("although its process still responded");
   }
 
   @Test
@@ -409,7 +411,7 @@ final class InsightServiceTest {
     revoke("n1", 0xb);
     WhyResponse answer = why("n1", "doc");
     assertThat(answer.getWaiting()).isEqualTo(2);
-    assertThat(answer.getSummary()).endsWith("So do others: 1. Waiting: 2.");
+    assertThat(answer.getSummary()).endsWith("1 other client shares it. 2 clients are waiting.");
     assertThat(answer.getEndsList()).isEmpty();
   }
 
@@ -419,7 +421,7 @@ final class InsightServiceTest {
       grant("n1", id, "web");
       take("n1", "nightly/" + Long.toHexString(id), id);
     }
-    assertThat(why("n1", "nightly").getSummary()).endsWith("Waiting: 119.");
+    assertThat(why("n1", "nightly").getSummary()).endsWith("119 clients are waiting.");
   }
 
   @Test

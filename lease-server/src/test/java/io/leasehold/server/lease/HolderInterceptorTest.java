@@ -19,10 +19,13 @@ final class HolderInterceptorTest {
   @Test
   void overlongOrMalformedDescriptionCausesNoRefusal() {
     Description read = HolderInterceptor.read("x".repeat(1000), "=1,2,,a=" + "y".repeat(1000));
-    assertThat(read.name()).hasSize(Description.LETTERS_MAX);
+    assertThat(read.name()).hasSize(Description.LETTERS_MAX).endsWith("x…");
+    assertThat(HolderInterceptor.read("%F0%9F%94%92".repeat(100), null).name()).endsWith("🔒…");
     assertThat(read.labels()).containsOnlyKeys("a");
     assertThat(HolderInterceptor.read("100%", null).name()).isEqualTo("100%");
     String many = "a=1,b=1,c=1,d=1,e=1,f=1,g=1,h=1,i=1,j=1";
-    assertThat(HolderInterceptor.read(null, many).labels()).hasSize(Description.LABELS_MAX);
+    assertThat(HolderInterceptor.read(null, many).labels())
+        .hasSize(Description.LABELS_MAX)
+        .containsEntry("…", "3 more labels");
   }
 }
