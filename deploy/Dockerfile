@@ -58,16 +58,17 @@ COPY --from=trained /opt/leasehold/jvm.args /opt/leasehold/start.archive /opt/le
 COPY --from=trained /opt/leasehold/leasectl /opt/leasehold/leasectl
 
 # JRaft takes SIGUSR2, which the JVM would use itself; glibc's pools, one a thread, would count against the memory limit.
-# A member alone needs no settings; one of a cluster is given the address by which the others find it.
+# A member alone needs no settings; one of a cluster is given the address by which the others find it. Every other
+# setting, etcd's variables included, wins over these defaults.
 ENV PATH=/opt/leasehold/bin:$PATH \
     _JAVA_SR_SIGNUM=16 \
     MALLOC_ARENA_MAX=2 \
-    LEASEHOLD_DATA_DIR=/data/member \
-    LEASEHOLD_LISTEN_CLIENT_URLS=http://0.0.0.0:2379 \
-    LEASEHOLD_LISTEN_PEER_URLS=http://0.0.0.0:2380 \
-    LEASEHOLD_INITIAL_ADVERTISE_PEER_URLS=http://localhost:2380 \
-    LEASEHOLD_LISTEN_METRICS_URLS=http://0.0.0.0:2381 \
-    LEASEHOLD_LOG_FORMAT=json
+    LEASEHOLD_DEFAULT_DATA_DIR=/data/member \
+    LEASEHOLD_DEFAULT_LISTEN_CLIENT_URLS=http://0.0.0.0:2379 \
+    LEASEHOLD_DEFAULT_LISTEN_PEER_URLS=http://0.0.0.0:2380 \
+    LEASEHOLD_DEFAULT_INITIAL_ADVERTISE_PEER_URLS=http://localhost:2380 \
+    LEASEHOLD_DEFAULT_LISTEN_METRICS_URLS=http://0.0.0.0:2381 \
+    LEASEHOLD_DEFAULT_LOG_FORMAT=json
 USER 65532:65532
 WORKDIR /data
 VOLUME /data

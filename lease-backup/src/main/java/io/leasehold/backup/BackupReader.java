@@ -4,8 +4,8 @@ import static io.leasehold.backup.BackupException.parseOrThrow;
 
 import io.leasehold.bolt.BoltReader;
 import io.leasehold.core.command.ClusterVersion;
+import io.leasehold.core.key.KeyEvent;
 import io.leasehold.raft.proto.v1.BackupRecord;
-import io.leasehold.raft.proto.v1.EtcdLeaseRecord;
 import io.leasehold.raft.state.StateSource;
 import io.leasehold.raft.storage.AuthRecords;
 import io.leasehold.raft.storage.LeaseRecord;
@@ -16,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,22 +33,33 @@ public final class BackupReader implements StateSource, Closeable {
   private final BoltReader file;
   private final long savedMillis;
 
-  /** The beginning of the file's SHA-256, in hexadecimal. */
+  /** The beginning of the file's SHA-256, or of the digest of etcd's state, in hexadecimal. */
   private final String digest;
+
+  /** Whether the file is from a data directory of etcd, and no snapshot. */
+  private final boolean isDatabase;
+
+  /** Null for a backup of Leasehold. */
+  private final @Nullable EtcdState etcd;
 
   /** Null for a snapshot of an etcd. */
   private final @Nullable BackupRecord description;
 
   private final Summary summary;
 
-  private BackupReader(BoltReader file, long fileMillis, String digest) throws IOException {
+  private BackupReader(BoltReader file, Path path, byte[] fileDigest, @Nullable Path log)
+      throws IOException {
     this.file = file;
-    this.digest = digest;
-    this.description = describe(file);
+    this.isDatabase = !Digest.isExpected(Files.size(path)) && !EtcdDatabase.members(file).isEmpty();
+    this.description = isDatabase ? null : describe(file);
+    byte[] identity = fileDigest;
     if (description == null) {
-      this.savedMillis = fileMillis;
-      this.summary = new Summary(0, etcdRevision(file), 0, ClusterVersion.NONE);
+      this.etcd = EtcdDatabase.read(file, etcdRevision(file), isDatabase ? log : null);
+      this.savedMillis = Files.getLastModifiedTime(path).toMillis();
+      this.summary = new Summary(0, etcd.revision(), 0, ClusterVersion.NONE);
+      identity = isDatabase ? EtcdDatabase.digest(file, etcd) : fileDigest;
     } else {
+      this.etcd = null;
       this.savedMillis = description.getSavedMillis();
       this.summary =
           new Summary(
@@ -55,6 +68,7 @@ public final class BackupReader implements StateSource, Closeable {
               description.getKeysHash(),
               description.getClusterVersion());
     }
+    this.digest = HexFormat.of().formatHex(identity, 0, ORIGIN_BYTES);
   }
 
   /**
@@ -64,16 +78,23 @@ public final class BackupReader implements StateSource, Closeable {
    *     etcd's data directory does not
    */
   public static BackupReader open(Path path, boolean checksDigest) throws IOException {
+    return open(path, checksDigest, null);
+  }
+
+  /**
+   * Opens a backup, or the database of a stopped etcd.
+   *
+   * @param log the directory of that etcd's write-ahead log; null to do without
+   */
+  public static BackupReader open(Path path, boolean checksDigest, @Nullable Path log)
+      throws IOException {
     byte[] digest = checksDigest ? Digest.check(path) : Digest.of(path);
     BoltReader file = BoltReader.open(path);
     try {
       if (!file.buckets().contains(Buckets.KEY)) {
         throw new BackupException("it holds no keys: it is a database of something else than etcd");
       }
-      return new BackupReader(
-          file,
-          Files.getLastModifiedTime(path).toMillis(),
-          HexFormat.of().formatHex(digest, 0, ORIGIN_BYTES));
+      return new BackupReader(file, path, digest, log);
     } catch (IOException | RuntimeException e) {
       file.close();
       throw e;
@@ -128,6 +149,11 @@ public final class BackupReader implements StateSource, Closeable {
     return description == null;
   }
 
+  /** Returns whether the file is from a data directory of etcd, whose log may have more changes. */
+  public boolean isEtcdDatabase() {
+    return isDatabase;
+  }
+
   /**
    * Returns when the backup was made, in milliseconds since 1970. etcd does not record this, so its
    * snapshots use the file's modification time.
@@ -142,9 +168,9 @@ public final class BackupReader implements StateSource, Closeable {
    * @param bump the revision increase; 0 to derive it from the backup's age
    */
   public String origin(long bump) {
-    return "the backup of revision "
+    return (isDatabase ? "etcd's data of revision " : "the backup of revision ")
         + summary.revision()
-        + " with SHA-256 "
+        + (isDatabase ? " with digest " : " with SHA-256 ")
         + digest
         + (bump == 0 ? "" : " and --bump-revision " + bump);
   }
@@ -156,7 +182,7 @@ public final class BackupReader implements StateSource, Closeable {
 
   @Override
   public void forEachRecord(RecordVisitor visitor) throws IOException {
-    if (description != null) {
+    if (etcd == null) {
       file.forEach(
           Buckets.RECORDS,
           (key, value) -> {
@@ -166,25 +192,18 @@ public final class BackupReader implements StateSource, Closeable {
           });
       return;
     }
-    file.forEach(
-        Buckets.LEASE,
-        (key, value) -> {
-          EtcdLeaseRecord lease = parseOrThrow(EtcdLeaseRecord.parser(), value, "a lease");
-          new LeaseRecord(lease.getId(), lease.getTtl() * MILLIS_PER_SECOND).write(visitor);
-        });
+    for (Map.Entry<Long, Long> lease : etcd.ttlSeconds().entrySet()) {
+      new LeaseRecord(lease.getKey(), lease.getValue() * MILLIS_PER_SECOND).write(visitor);
+    }
     AuthRecords.write(EtcdAuth.read(file), visitor);
   }
 
   @Override
   public void forEachChange(ChangeVisitor visitor) throws IOException {
-    file.forEach(
-        Buckets.KEY,
-        (key, value) -> {
-          // An entry without a value only records a revision.
-          if (value.length > 0) {
-            visitor.change(EtcdChange.event(key, value));
-          }
-        });
+    EtcdDatabase.forEachChange(file, visitor);
+    for (KeyEvent event : etcd == null ? List.<KeyEvent>of() : etcd.changes()) {
+      visitor.change(event);
+    }
   }
 
   @Override

@@ -190,15 +190,28 @@ public final class RaftMember implements AutoCloseable {
       ReplicaObserver observer,
       FatalErrorHandler fatal)
       throws RaftStartException {
-    ClusterIdentity configured =
-        ClusterIdentity.ofNew(config.clusterToken(), config.initialCluster());
-    MemberIdentity member = ClusterFile.read(config.dataDirectory(), configured, config.name());
     try {
-      return start(config, member, environment, tls, peerServices, observer, fatal);
+      return start(config, identity(config), environment, tls, peerServices, observer, fatal);
     } catch (OtherClusterException e) {
       LOG.info("the cluster exists under another identity; starting again as one of its members");
       return start(config, e.identity(), environment, tls, peerServices, observer, fatal);
     }
+  }
+
+  /** Returns why {@link #start} would refuse the data directory; null if not. Writes nothing. */
+  public static @Nullable String objection(RaftMemberConfig config) {
+    try {
+      DataDirectory.check(config.dataDirectory(), config.name(), identity(config).cluster().id());
+      return null;
+    } catch (DataDirectoryException e) {
+      return e.getMessage();
+    }
+  }
+
+  private static MemberIdentity identity(RaftMemberConfig config) {
+    ClusterIdentity configured =
+        ClusterIdentity.ofNew(config.clusterToken(), config.initialCluster());
+    return ClusterFile.read(config.dataDirectory(), configured, config.name());
   }
 
   /** Starts a member under its identity. The settings give the members' current addresses. */

@@ -16,6 +16,7 @@ import io.leasehold.server.console.Console;
 import io.leasehold.server.forward.ForwardService;
 import io.leasehold.server.gateway.Gateway;
 import io.leasehold.server.http.BrowserGuard;
+import io.leasehold.server.http.HttpService;
 import io.leasehold.server.http.PageService;
 import io.leasehold.server.http.Pages;
 import io.leasehold.server.insight.MemberInsightService;
@@ -90,7 +91,7 @@ public final class LeaseholdServer implements AutoCloseable {
     LeaseholdServer server;
     try (AdminPort probes = AdminPort.forProbes(tls.client(), environment.clock())) {
       listen(probes, clientAddresses, "--listen-client-urls", config.listenClient());
-      listen(adminPort, adminAddresses, "--listen-metrics-urls", config.listenMetrics());
+      listenForMetrics(adminPort, adminAddresses, config);
       server =
           new LeaseholdServer(config, starter, environment, fatal, tls, clientAddresses, adminPort);
     } catch (StartException | RuntimeException e) {
@@ -104,6 +105,22 @@ public final class LeaseholdServer implements AutoCloseable {
     } catch (StartException | RuntimeException e) {
       server.halt();
       throw e;
+    }
+  }
+
+  /** etcd has no metrics port by default, so several of its members may share a machine. */
+  private static void listenForMetrics(
+      AdminPort port, List<SocketAddress> addresses, ServerConfig config) throws StartException {
+    try {
+      listen(port, addresses, "--listen-metrics-urls", config.listenMetrics());
+    } catch (StartException e) {
+      if (!config.isMetricsPortOptional()) {
+        throw e;
+      }
+      log.warn(
+          "cannot listen on the default metrics URL {}; metrics and health are served on the client"
+              + " port only",
+          config.listenMetrics().get(0));
     }
   }
 
@@ -159,6 +176,7 @@ public final class LeaseholdServer implements AutoCloseable {
           new ClientPort(
               clientAddresses,
               config.requestBytesMax(),
+              config.connections(),
               services.services(),
               services.interceptors(),
               services::connected,
@@ -199,10 +217,11 @@ public final class LeaseholdServer implements AutoCloseable {
     return (grpcServices, messageBytesMax, memory) -> {
       Gateway gateway = new Gateway(grpcServices, messageBytesMax, memory, threads.bulkReads);
       Console console = new Console(services::checksPermissions);
+      HttpService pages = new PageService(statusPages);
       return new BrowserGuard(
           config.browsers().origins(),
           config.browsers().hosts(),
-          gateway.beside(console.beside(new PageService(statusPages))));
+          config.connections().servesJson() ? gateway.beside(console.beside(pages)) : pages);
     };
   }
 

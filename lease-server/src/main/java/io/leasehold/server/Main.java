@@ -2,17 +2,19 @@ package io.leasehold.server;
 
 import io.leasehold.raft.Environment;
 import io.leasehold.raft.FatalErrorHandler;
-import io.leasehold.server.config.ConfigurationException;
 import io.leasehold.server.config.ServerConfig;
+import io.leasehold.server.config.SettingsReport;
 import io.leasehold.server.config.Usage;
 import io.leasehold.server.config.Version;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.Security;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -43,28 +45,69 @@ public final class Main {
   public static void main(String[] arguments) throws InterruptedException {
     shortenDnsCache();
     List<String> all = List.of(arguments);
-    if (all.contains("--help") || all.contains("-h")) {
+    if (all.contains("--help") || all.contains("-help") || all.contains("-h")) {
       System.out.print(Usage.help());
       return;
     }
-    if (all.contains("--version")) {
+    if (all.contains("--version") || all.contains("-version")) {
       System.out.println("leasehold " + Version.leasehold());
       return;
     }
     List<String> settings = all.stream().filter(word -> !word.equals(CHECK)).toList();
-    ServerConfig config;
-    try {
-      config = ServerConfig.of(settings, System.getenv());
-    } catch (ConfigurationException e) {
-      exit(EXIT_USAGE, e.getMessage());
-      return;
+    boolean isCheck = settings.size() < all.size();
+    SettingsReport report = new SettingsReport();
+    ServerConfig config = ServerConfig.read(settings, System.getenv(), report);
+    // The checks load libraries, whose debug output would bury the findings.
+    Logging.configure("error", config.logFormat());
+    List<String> errors = new ArrayList<>(report.errors());
+    errors.addAll(StartCheck.files(config));
+    // With wrong settings, the member's name and cluster are not known.
+    errors.addAll(report.errors().isEmpty() ? StartCheck.data(config) : List.of());
+    if (isCheck) {
+      check(config, report, errors);
+    } else if (errors.isEmpty()) {
+      Logging.configure(config.logLevel(), config.logFormat());
+      log(config, report);
+      run(config);
+    } else {
+      print(report);
+      exit(report.errors().isEmpty() ? EXIT_FAILED : EXIT_USAGE, errors);
     }
-    if (settings.size() < all.size()) {
+  }
+
+  private static void check(ServerConfig config, SettingsReport report, List<String> errors) {
+    print(report);
+    if (report.errors().isEmpty()) {
+      StartCheck.addresses(config).forEach(line -> print("warning: " + line));
+    }
+    List<String> all = new ArrayList<>(report.doubts());
+    all.addAll(StartCheck.expiredCertificates(config));
+    all.addAll(errors);
+    if (all.isEmpty()) {
       System.out.print(Usage.summary(config));
-      return;
+    } else {
+      exit(EXIT_USAGE, all);
     }
-    Logging.configure(config.logLevel(), config.logFormat());
-    run(config);
+  }
+
+  /** Prints what explains a check or an error, whatever the log level. */
+  private static void print(SettingsReport report) {
+    report.remarks().forEach(line -> print("note: " + line));
+    report.warnings().forEach(line -> print("warning: " + line));
+  }
+
+  private static void log(ServerConfig config, SettingsReport report) {
+    Logger log = LoggerFactory.getLogger(Main.class);
+    report.remarks().forEach(log::info);
+    report.warnings().forEach(log::warn);
+    report.doubts().forEach(log::warn);
+    Path etcd = config.data().etcdDirectory();
+    if (etcd != null) {
+      log.info(
+          "this member's data is in {}; etcd's files in {} are not used",
+          config.dataDirectory(),
+          etcd.resolve("member"));
+    }
   }
 
   /**
@@ -132,11 +175,19 @@ public final class Main {
    * Halts rather than exits: after a failure nothing in this process can be trusted, least of all a
    * blocking shutdown hook. The engine's files are crash-safe.
    */
-  private static void exit(int code, @Nullable String line) {
+  private static void exit(int code, List<String> lines) {
     if (isFailing.compareAndSet(false, true)) {
-      System.err.println("leasehold: " + String.valueOf(line).replaceAll("\\s*\\R\\s*", " "));
+      lines.forEach(Main::print);
       System.err.flush();
       Runtime.getRuntime().halt(code);
     }
+  }
+
+  private static void exit(int code, String line) {
+    exit(code, List.of(line));
+  }
+
+  private static void print(String line) {
+    System.err.println("leasehold: " + line.replaceAll("\\s*\\R\\s*", " "));
   }
 }

@@ -9,6 +9,7 @@ import io.leasehold.raft.RaftMember;
 import io.leasehold.raft.RaftMemberConfig;
 import io.leasehold.raft.Replica;
 import io.leasehold.raft.ReplicaObserver;
+import io.leasehold.raft.member.DataDirectory;
 import io.leasehold.raft.tls.PeerTls;
 import io.leasehold.raft.tls.TlsPort;
 import io.leasehold.server.config.HttpUrl;
@@ -16,6 +17,7 @@ import io.leasehold.server.config.ServerConfig;
 import io.leasehold.tls.TlsException;
 import io.leasehold.tls.TlsSettings;
 import io.leasehold.tls.time.SystemInstantSource;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -24,9 +26,13 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Starts this member's Raft engine and peer TLS from the server settings. */
 final class RaftEngineStarter implements MemberEngine.Starter {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftEngineStarter.class);
+
   private final Environment environment;
 
   RaftEngineStarter(Environment environment) {
@@ -43,15 +49,32 @@ final class RaftEngineStarter implements MemberEngine.Starter {
     RaftMemberConfig memberConfig = memberConfig(config);
     PeerTls tls = peerTls(config);
     try {
-      return new RaftEngine(
-          RaftMember.start(memberConfig, environment, tls, peerServices, observer, fatal::accept),
-          tls);
+      RaftMember member =
+          RaftMember.start(memberConfig, environment, tls, peerServices, observer, fatal::accept);
+      markVariables(config);
+      return new RaftEngine(member, tls);
     } catch (io.leasehold.raft.RaftStartException e) {
       tls.close();
       throw new StartException(String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
       tls.close();
       throw e;
+    }
+  }
+
+  /** Returns why the engine would refuse the data directory; null if not. Writes nothing. */
+  static @Nullable String objection(ServerConfig config) {
+    return RaftMember.objection(memberConfig(config));
+  }
+
+  /** Data of release 0.2 stops being an exception once it runs with settings that apply in full. */
+  private static void markVariables(ServerConfig config) {
+    try {
+      if (config.appliesEtcdVariables()) {
+        DataDirectory.markVariables(config.dataDirectory());
+      }
+    } catch (IOException e) {
+      LOG.warn("cannot record that this member applies ETCD_* variables: {}", e.toString());
     }
   }
 
@@ -76,13 +99,9 @@ final class RaftEngineStarter implements MemberEngine.Starter {
     }
   }
 
-  private static RaftMemberConfig memberConfig(ServerConfig config) throws StartException {
+  private static RaftMemberConfig memberConfig(ServerConfig config) {
     SortedMap<String, PeerAddress> members = new TreeMap<>();
     config.initialCluster().forEach((name, url) -> members.put(name, address(url)));
-    if (config.listenPeer().port() == 0) {
-      throw new StartException(
-          "--listen-peer-urls " + config.listenPeer() + ": has port 0; name the port others use");
-    }
     return new RaftMemberConfig(
         config.name(),
         config.dataDirectory(),

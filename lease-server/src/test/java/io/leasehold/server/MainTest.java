@@ -131,8 +131,20 @@ final class MainTest {
         .isEqualTo(
             "name: n1\ndata-dir: " + data + "\nadvertise-client-urls: http://localhost:2379\n");
     assertThat(data).doesNotExist();
-    assertThat(run("--check-config", "--log-level=loud").waitFor()).isEqualTo(2);
-    assertThat(errors()).startsWith("leasehold: --log-level loud: ");
+    String[] wrong = {
+      "--check-config",
+      "--log-level=loud",
+      "--max-wals=1",
+      "--listen-client-urls=https://127.0.0.1:1",
+      "--cert-file=none",
+      "--key-file=none"
+    };
+    assertThat(run(wrong).waitFor()).isEqualTo(2);
+    assertThat(errors().lines())
+        .satisfiesExactly(
+            line -> assertThat(line).startsWith("leasehold: warning: --max-wals has no effect: "),
+            line -> assertThat(line).startsWith("leasehold: --log-level loud: "),
+            line -> assertThat(line).startsWith("leasehold: none: no such file"));
   }
 
   @Test
@@ -155,7 +167,9 @@ final class MainTest {
   @Test
   void memberServesSaysReadyAndStopsGracefullyOnASignal() throws Exception {
     int clientPort = freePort();
-    Process process = run(member(clientPort, freePort()));
+    // Native libraries cannot be loaded from there, as from a directory that is mounted noexec.
+    String uselessTemporary = "-Djava.io.tmpdir=" + directory.resolve("missing");
+    Process process = run(List.of(uselessTemporary), Main.class, member(clientPort, freePort()));
     try {
       await().until(() -> isReady(process));
       ManagedChannel channel =

@@ -143,7 +143,7 @@ final class WholeInterfaceTest {
             MaintenanceGrpc.newBlockingStub(channel)
                 .status(StatusRequest.getDefaultInstance())
                 .getVersion())
-        .isEqualTo("3.5.13");
+        .isEqualTo("3.5.30");
     assertThat(
             MembersGrpc.newBlockingStub(channel)
                 .version(VersionRequest.getDefaultInstance())

@@ -1,6 +1,7 @@
 package io.leasehold.cli.command;
 
 import io.leasehold.backup.BackupReader;
+import io.leasehold.backup.EtcdDatabase;
 import io.leasehold.backup.Restore;
 import io.leasehold.cli.flag.Flag;
 import io.leasehold.cli.flag.Flags;
@@ -14,6 +15,7 @@ import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Implements {@code snapshot restore}, with the flags of {@code etcdutl}. */
 final class RestoreCommand {
@@ -46,6 +48,12 @@ final class RestoreCommand {
             Flag.toggle("mark-compacted", "no effect: older revisions are always compacted"),
             Flag.toggle(
                 "skip-hash-check", "accept a file without a checksum, from etcd's data directory"),
+            Flag.text(
+                "etcd-wal-dir",
+                "",
+                "etcd's write-ahead log, if it is not in member/wal beside the file"),
+            Flag.toggle(
+                "skip-wal", "do without the changes that are only in etcd's write-ahead log"),
             Flag.text("wal-dir", "", "no effect: the log is in the data directory"),
             Flag.number("initial-memory-map-size", "0", "no effect"))
         .withEngine();
@@ -64,7 +72,13 @@ final class RestoreCommand {
     Path target = Path.of(directory.isEmpty() ? name + ".leasehold" : directory);
     SortedMap<String, PeerAddress> members = members(name, flags);
     long revision;
-    try (BackupReader backup = BackupReader.open(file, !flags.isSet("skip-hash-check"))) {
+    Path log = etcdLog(file, flags);
+    try (BackupReader backup = BackupReader.open(file, !flags.isSet("skip-hash-check"), log)) {
+      if (backup.isEtcdDatabase() && log == null) {
+        call.terminal()
+            .err()
+            .println("Warning: changes that are only in etcd's write-ahead log are not restored");
+      }
       Restore.member(
           backup,
           new RestoredMember(target, name, members, token, backup.origin(bump), members.keySet()),
@@ -79,6 +93,14 @@ final class RestoreCommand {
     call.print(
         "Restored revision %d into %s\nStart member %s with --initial-cluster-token %s\n"
             .formatted(revision, target, name, token));
+  }
+
+  private static @Nullable Path etcdLog(Path file, Flags flags) {
+    String given = flags.text("etcd-wal-dir");
+    if (flags.isSet("skip-wal")) {
+      return null;
+    }
+    return given.isEmpty() ? EtcdDatabase.logOf(file) : Path.of(given);
   }
 
   private static SortedMap<String, PeerAddress> members(String name, Flags flags) {

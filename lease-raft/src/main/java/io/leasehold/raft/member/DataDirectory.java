@@ -11,7 +11,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Locks the data directory of one member, and checks that it belongs to this member and cluster.
@@ -32,7 +34,12 @@ public final class DataDirectory implements AutoCloseable {
   /** Exists once a joining member's previous identity has lost its vote. */
   private static final String RECORDED_FILE = "recorded";
 
+  /** Exists unless release 0.2, which ignored etcd's variables, made the directory. */
+  public static final String VARIABLES_MARKER = "reads-etcd-variables";
+
   private static final String CHOOSE_ANOTHER = "; choose another with --data-dir";
+  private static final String NOT_WRITABLE =
+      " not writable; change its owner, or choose another data directory";
   private static final String MOVE_ASIDE =
       "; move the data directory aside and start the member once with --replace-member";
 
@@ -45,12 +52,16 @@ public final class DataDirectory implements AutoCloseable {
   private final RaftFolders raft;
   private final DiskSpace space;
   private volatile IdentityFile identity;
-  private final DirectoryLock lock;
+  private final @Nullable DirectoryLock lock;
   private final boolean fresh;
   private boolean established;
 
   private DataDirectory(
-      Path root, IdentityFile identity, DirectoryLock lock, boolean fresh, boolean established) {
+      Path root,
+      IdentityFile identity,
+      @Nullable DirectoryLock lock,
+      boolean fresh,
+      boolean established) {
     this.root = root;
     this.raft = new RaftFolders(root.resolve("raft"));
     this.space = DiskSpace.of(root, List.of(root, raft.log(), raft.meta(), state(root)));
@@ -81,6 +92,40 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
+  /**
+   * Refuses what {@link #open} would, except a directory that is locked. Writes nothing, so a
+   * member may be running in it.
+   */
+  public static void check(Path dir, String memberName, long clusterId)
+      throws DataDirectoryException {
+    Path root = dir.toAbsolutePath().normalize();
+    Path existing = root;
+    while (!Files.exists(existing) && existing.getParent() != null) {
+      existing = Objects.requireNonNull(existing.getParent());
+    }
+    String subject =
+        root + (existing.equals(root) ? ":" : ": cannot be created, " + existing + " is");
+    if (!Files.isDirectory(existing)) {
+      throw new DataDirectoryException(subject + " not a directory" + CHOOSE_ANOTHER);
+    }
+    if (!Files.isWritable(existing)) {
+      throw new DataDirectoryException(subject + NOT_WRITABLE);
+    }
+    try {
+      open(root, memberName, clusterId, () -> NOT_DRAWN, null).close();
+    } catch (IOException e) {
+      throw new DataDirectoryException(root + ": cannot be read: " + reason(e), e);
+    }
+  }
+
+  /** Records that the member of a directory applies etcd's variables from now on. */
+  public static void markVariables(Path dir) throws IOException {
+    Path marker = dir.resolve(VARIABLES_MARKER);
+    if (!Files.exists(marker)) {
+      IdentityFile.replace(marker, "This member applies ETCD_* environment variables.\n");
+    }
+  }
+
   /** Opens the directory of any member that has run before. */
   public static DataDirectory reopen(Path dir) throws DataDirectoryException {
     Path root = dir.toAbsolutePath().normalize();
@@ -93,7 +138,11 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   private static DataDirectory open(
-      Path root, String memberName, long clusterId, RandomSource random, DirectoryLock lock)
+      Path root,
+      String memberName,
+      long clusterId,
+      RandomSource random,
+      @Nullable DirectoryLock lock)
       throws DataDirectoryException, IOException {
     if (!Files.exists(root.resolve(IdentityFile.FILE))) {
       refuseStrayData(root);
@@ -210,6 +259,7 @@ public final class DataDirectory implements AutoCloseable {
     }
     try {
       raft.mark(identity.identity());
+      markVariables(root);
       identity.write(root);
       established = true;
     } catch (IOException e) {
@@ -341,7 +391,9 @@ public final class DataDirectory implements AutoCloseable {
   /** Releases the lock. */
   @Override
   public void close() {
-    lock.close();
+    if (lock != null) {
+      lock.close();
+    }
   }
 
   private static void create(Path root) throws DataDirectoryException {
@@ -354,8 +406,7 @@ public final class DataDirectory implements AutoCloseable {
           root + ": cannot make the data directory: " + reason(e) + CHOOSE_ANOTHER, e);
     }
     if (!Files.isWritable(root)) {
-      throw new DataDirectoryException(
-          root + ": the data directory is not writable; change its owner or choose another");
+      throw new DataDirectoryException(root + ":" + NOT_WRITABLE);
     }
   }
 

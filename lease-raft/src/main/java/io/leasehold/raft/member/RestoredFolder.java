@@ -23,8 +23,11 @@ public final class RestoredFolder {
   /** Belongs to the file system, where the data directory is its root. */
   public static final String LOST_AND_FOUND = "lost+found";
 
-  /** What is not moved: the folders themselves, and the file that is locked. */
-  private static final Set<String> STAYING = Set.of(RESTORED, FORMER, "lock", LOST_AND_FOUND);
+  /**
+   * What is not moved: the folders themselves, the file that is locked, and how settings are read.
+   */
+  private static final Set<String> STAYING =
+      Set.of(RESTORED, FORMER, "lock", LOST_AND_FOUND, DataDirectory.VARIABLES_MARKER);
 
   /** Exists once all former data have been moved to their folder. */
   private static final String ALL_MOVED = "moved";

@@ -96,9 +96,9 @@ final class Database implements DatabaseView, AutoCloseable {
    */
   static Database open(Path dir) {
     try {
-      RocksDbLoader.load();
+      RocksDbLoader.load(dir);
     } catch (RuntimeException | IOException | UnsatisfiedLinkError e) {
-      throw failure(dir, "RocksDB's library cannot be loaded, see java.io.tmpdir", e);
+      throw failure(dir, "cannot load RocksDB", e);
     }
     RocksSettings settings = new RocksSettings();
     try {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 
@@ -15,26 +16,27 @@ import org.rocksdb.RocksDB;
  * mapped until the process ends.
  */
 public final class RocksDbLoader {
-  /**
-   * RocksDB's own variable for the directory to unpack the library to, for systems that cannot
-   * execute code elsewhere.
-   */
-  private static final String DIRECTORY_VARIABLE = "ROCKSDB_SHAREDLIB_DIR";
+  private static boolean isLoaded;
 
   private RocksDbLoader() {}
+
+  /** As {@link #load(Path)}, where no data directory is known. */
+  public static void load() throws IOException {
+    load(null);
+  }
 
   /**
    * Loads the library unless it is loaded. Any thread.
    *
+   * @param data where it is unpacked if the temporary directory is of no use
    * @throws IOException if it cannot be unpacked
-   * @throws UnsatisfiedLinkError if the system does not load it, as from a directory mounted noexec
+   * @throws UnsatisfiedLinkError if the system does not load it
    */
-  public static synchronized void load() throws IOException {
-    String given = System.getenv(DIRECTORY_VARIABLE);
-    Path unpacked =
-        given == null || given.isEmpty()
-            ? Files.createTempDirectory("leasehold-native")
-            : Files.createTempDirectory(Path.of(given), "leasehold-native");
+  static synchronized void load(@Nullable Path data) throws IOException {
+    if (isLoaded) {
+      return;
+    }
+    Path unpacked = Files.createTempDirectory(NativeLibraries.directory(data), "leasehold-native");
     try {
       NativeLibraryLoader.getInstance().loadLibrary(unpacked.toString());
     } finally {
@@ -42,6 +44,7 @@ public final class RocksDbLoader {
     }
     // Nothing is left for it to unpack.
     RocksDB.loadLibrary();
+    isLoaded = true;
   }
 
   private static void delete(Path directory) {

@@ -5,6 +5,7 @@ import io.leasehold.tls.SelfSignedFiles;
 import io.leasehold.tls.TlsException;
 import io.leasehold.tls.TlsMaterial;
 import io.leasehold.tls.TlsSettings;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.ScheduledExecutorService;
@@ -150,10 +151,11 @@ final class ReloadingTlsContexts {
   }
 
   private String expiry(TlsContexts contexts) {
-    return settings.files().certificate()
-        + ": the certificate has expired on "
-        + notAfter(contexts)
-        + "; replace it";
+    return expiry(settings.files().certificate(), notAfter(contexts));
+  }
+
+  static String expiry(Path certificate, Instant end) {
+    return certificate + ": the certificate expired on " + end + "; replace it";
   }
 
   private static Instant notAfter(TlsContexts contexts) {

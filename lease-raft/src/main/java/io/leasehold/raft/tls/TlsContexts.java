@@ -102,9 +102,9 @@ record TlsContexts(SslContext server, SslContext client, TlsMaterial material) {
       throw new TlsException(
           "the key of "
               + credentials
-              + " is of the kind "
+              + " is of type "
               + credentials.key().getAlgorithm()
-              + "; members need one of RSA or an elliptic curve");
+              + "; members need an RSA or an ECDSA key");
     }
   }
 
@@ -122,6 +122,10 @@ record TlsContexts(SslContext server, SslContext client, TlsMaterial material) {
                 protocols));
   }
 
+  static void requireKnownSuites(TlsSettings settings) throws TlsException {
+    var unused = cipherSuites(settings);
+  }
+
   private static List<String> cipherSuites(TlsSettings settings) throws TlsException {
     if (settings.cipherSuites().isEmpty()) {
       return Http2SecurityUtil.CIPHERS;
@@ -131,7 +135,7 @@ record TlsContexts(SslContext server, SslContext client, TlsMaterial material) {
       String suite = name.endsWith(SHORT_SUFFIX) ? name + "_SHA256" : name;
       if (PROVIDER == SslProvider.OPENSSL && !OpenSsl.isCipherSuiteAvailable(suite)) {
         throw new TlsException(
-            "the cipher suite " + name + " is not known here; there are " + knownSuites());
+            "unknown cipher suite " + name + "; these are supported: " + knownSuites());
       }
       suites.add(suite);
     }
@@ -142,7 +146,12 @@ record TlsContexts(SslContext server, SslContext client, TlsMaterial material) {
   }
 
   private static String knownSuites() {
-    return String.join(", ", OpenSsl.availableJavaCipherSuites().stream().sorted().toList());
+    return String.join(
+        ", ",
+        OpenSsl.availableJavaCipherSuites().stream()
+            .filter(suite -> suite.startsWith("TLS_") && !suite.contains("PSK"))
+            .sorted()
+            .toList());
   }
 
   /** Names the certificate's owner. */

@@ -7,10 +7,16 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.leasehold.core.time.NanoClock;
+import io.leasehold.tls.Credentials;
+import io.leasehold.tls.FileContents;
 import io.leasehold.tls.TlsException;
+import io.leasehold.tls.TlsMaterial;
 import io.leasehold.tls.TlsSettings;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -18,6 +24,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sets up incoming connections on one kind of port with TLS, plain text, or whichever the client
@@ -78,6 +85,39 @@ public final class TlsPort implements AutoCloseable {
     pool.allowCoreThreadTimeOut(true);
     this.checkers = pool;
     live.watch(watcher);
+  }
+
+  /** Returns why a port could not be created with these settings, by file. Writes nothing. */
+  public static List<String> problems(TlsSettings settings) {
+    try {
+      TlsContexts.requireKnownSuites(settings);
+      if (settings.selfSigned() != null) {
+        return List.of();
+      }
+      FileContents contents = FileContents.read(settings.files().all());
+      List<String> problems = TlsMaterial.problems(settings.files(), contents);
+      if (problems.isEmpty()) {
+        var unused = TlsContexts.of(settings, TlsMaterial.of(settings.files(), contents));
+      }
+      return problems;
+    } catch (TlsException e) {
+      return List.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Returns a line about the port's certificate if that has expired; null otherwise. */
+  public static @Nullable String expiry(TlsSettings settings, InstantSource wallClock) {
+    if (settings.selfSigned() != null) {
+      return null;
+    }
+    Path file = settings.files().certificate();
+    try {
+      Instant end =
+          Credentials.read(file, settings.files().key()).certificate().getNotAfter().toInstant();
+      return end.isBefore(wallClock.instant()) ? ReloadingTlsContexts.expiry(file, end) : null;
+    } catch (TlsException e) {
+      return null; // one of the problems
+    }
   }
 
   /**

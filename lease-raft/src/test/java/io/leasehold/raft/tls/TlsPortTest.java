@@ -283,7 +283,7 @@ final class TlsPortTest {
             null);
     assertThatThrownBy(() -> serve(wrong, false))
         .isInstanceOf(TlsException.class)
-        .hasMessageStartingWith("the cipher suite TLS_NULL_WITH_NULL_NULL is not known here");
+        .hasMessageStartingWith("unknown cipher suite TLS_NULL_WITH_NULL_NULL");
     files.write("ca.pem", "nothing");
     assertThatThrownBy(() -> serve(good, false))
         .hasMessage("no certificate in " + home.resolve("ca.pem") + "; check the path");

@@ -29,20 +29,30 @@ public record BrowserAccess(Set<String> origins, Set<String> hosts) {
    *
    * @param urls of the client port, whose hosts are allowed without being listed
    */
-  static BrowserAccess of(Setting cors, Setting hostWhitelist, Collection<HttpUrl> urls)
-      throws ConfigurationException {
+  static BrowserAccess of(
+      Setting cors, Setting hostWhitelist, Collection<HttpUrl> urls, SettingsReport report) {
     Set<String> hosts =
         new LinkedHashSet<>(
-            list(hostWhitelist, HOST, "is not a host", "write a name without http:// and port"));
+            list(
+                hostWhitelist,
+                HOST,
+                "is not a host",
+                "write a name without http:// and port",
+                report));
     urls.forEach(url -> hosts.add(url.host()));
     return new BrowserAccess(
         new LinkedHashSet<>(
-            list(cors, ORIGIN, "is not a site", "write https://HOST without a path, or *")),
+            list(
+                cors,
+                ORIGIN,
+                "is not an origin",
+                "write https://HOST without a path, or *",
+                report)),
         hosts);
   }
 
-  private static List<String> list(Setting setting, Pattern form, String problem, String advice)
-      throws ConfigurationException {
+  private static List<String> list(
+      Setting setting, Pattern form, String problem, String advice, SettingsReport report) {
     List<String> entries =
         Arrays.stream(setting.value().split(",", -1))
             .map(String::strip)
@@ -50,7 +60,7 @@ public record BrowserAccess(Set<String> origins, Set<String> hosts) {
             .toList();
     for (String entry : entries) {
       if (!form.matcher(entry).matches()) {
-        throw ConfigurationReader.wrong(setting, entry + " " + problem, advice);
+        report.error(setting.wrong(entry + " " + problem, advice));
       }
     }
     return entries;

@@ -1,6 +1,6 @@
 package io.leasehold.server.config;
 
-/** Reports settings that cannot be used. The message is one line for the operator. */
+/** Reports settings that cannot be used. The message has one line for each. */
 public final class ConfigurationException extends Exception {
   private static final long serialVersionUID = 1;
 

@@ -22,23 +22,23 @@ final class ForeignVariables {
           "LEASEHOLD_PROMETHEUS_IMAGE",
           "LEASEHOLD_RUNTIME_IMAGE");
 
-  /**
-   * Variables that Kubernetes injects into each container for a service whose name begins with
-   * "leasehold".
-   */
+  /** Variables that Kubernetes injects into each container for a service. */
   private static final Pattern SERVICE =
       Pattern.compile(
-          "LEASEHOLD_(\\w+_)?(SERVICE_HOST|SERVICE_PORT(_\\w+)?"
+          "\\w+_(SERVICE_HOST|SERVICE_PORT(_\\w+)?"
               + "|PORT_\\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)");
 
-  private static final Pattern SERVICE_PORT = Pattern.compile("LEASEHOLD_(\\w+_)?PORT");
+  private static final Pattern SERVICE_PORT = Pattern.compile("\\w+_PORT");
   private static final Pattern SERVICE_URL = Pattern.compile("(tcp|udp|sctp)://.*");
 
   private ForeignVariables() {}
 
   static boolean contains(String name, String value) {
-    return TOOLS.contains(name)
-        || SERVICE.matcher(name).matches()
+    return TOOLS.contains(name) || isOfService(name, value);
+  }
+
+  static boolean isOfService(String name, String value) {
+    return SERVICE.matcher(name).matches()
         || (SERVICE_PORT.matcher(name).matches() && SERVICE_URL.matcher(value).matches());
   }
 }

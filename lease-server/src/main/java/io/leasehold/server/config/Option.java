@@ -1,7 +1,6 @@
 package io.leasehold.server.config;
 
 import io.leasehold.raft.RaftMemberConfig;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +16,11 @@ public enum Option {
       "URL,...",
       "http://localhost:2379",
       "URLs on which this member serves clients. Port 0 selects a free port."),
+  LISTEN_CLIENT_HTTP_URLS(
+      "listen-client-http-urls",
+      "URL,...",
+      "",
+      "More URLs for clients. Unlike in etcd, every client URL serves both gRPC and HTTP."),
   ADVERTISE_CLIENT_URLS(
       "advertise-client-urls",
       "URL,...",
@@ -107,11 +111,32 @@ public enum Option {
       "DURATION",
       "10m",
       "Interval of progress notifications for watchers without events."),
+  MAX_CONCURRENT_STREAMS(
+      "max-concurrent-streams",
+      "N",
+      "100000",
+      "Maximum number of concurrent gRPC calls on a client's connection; clients queue the rest."),
+  GRPC_KEEPALIVE_INTERVAL(
+      "grpc-keepalive-interval",
+      "DURATION",
+      "2h",
+      "Idle time after which a client's connection is pinged; 0 disables pings."),
+  GRPC_KEEPALIVE_TIMEOUT(
+      "grpc-keepalive-timeout",
+      "DURATION",
+      "20s",
+      "Time after which a connection that does not answer a ping is closed; 0 disables pings."),
+  ENABLE_GRPC_GATEWAY(
+      "enable-grpc-gateway",
+      "true|false",
+      "true",
+      "Serves the JSON gateway and the console on the client port."),
   LISTEN_METRICS_URLS(
       "listen-metrics-urls",
       "URL,...",
       "http://localhost:2381",
-      "URLs that serve metrics and health; empty disables them."),
+      "URLs that serve metrics and health; empty disables them. The default is skipped if its port"
+          + " is in use."),
   CORS(
       "cors",
       "ORIGIN,...",
@@ -145,6 +170,11 @@ public enum Option {
       "",
       "Revocation list for client certificates. Open connections of revoked certificates are"
           + " closed."),
+  CLIENT_CERT_ALLOWED_CN(
+      "client-cert-allowed-cn",
+      "NAME,...",
+      "",
+      "If set, client certificates must have one of these common names."),
   CLIENT_CERT_ALLOWED_HOSTNAME(
       "client-cert-allowed-hostname",
       "HOST,...",
@@ -239,18 +269,18 @@ public enum Option {
       "audit-log",
       "FILE",
       "",
-      "File that records each change and each refusal, as one JSON object a line; empty disables"
+      "File that records each change and each refusal, as one JSON object per line; empty disables"
           + " it."),
   AUDIT_LOG_MAX_BYTES(
       "audit-log-max-bytes", "BYTES", "104857600", "Maximum size of an audit log file."),
   AUDIT_LOG_FILES("audit-log-files", "N", "10", "Number of audit log files that are kept."),
   LOG_LEVEL("log-level", "LEVEL", "info", "trace, debug, info, warn or error."),
-  LOG_FORMAT("log-format", "text|json", "text", "text, or json with one object a line."),
+  LOG_FORMAT("log-format", "text|json", "text", "text, or json with one object per line."),
   CONFIG_FILE(
       "config-file",
       "FILE",
       "",
-      "YAML file with these settings. Flags and environment variables take precedence.");
+      "YAML file with these settings, or etcd's. Flags and LEASEHOLD_ variables take precedence.");
 
   static final String ENVIRONMENT_PREFIX = "LEASEHOLD_";
 
@@ -291,7 +321,44 @@ public enum Option {
 
   /** Returns the name of the environment variable. */
   public String environment() {
-    return ENVIRONMENT_PREFIX + flag.replace('-', '_').toUpperCase(Locale.ROOT);
+    return SettingNames.variableOf(ENVIRONMENT_PREFIX, flag);
+  }
+
+  /** Returns whether etcd has this flag too, so that its {@code ETCD_*} variable is read. */
+  boolean isOfEtcd() {
+    return switch (this) {
+      case REPLACE_MEMBER,
+          LEASE_CHECKPOINT_INTERVAL,
+          LEASE_REVOKE_RATE,
+          LEADER_LEASE,
+          MIN_LEASE_TTL,
+          CLIENT_CERT_ALLOWED_CN,
+          METRICS_CLIENT_CERT_AUTH,
+          TLS_MIGRATION,
+          CLIENT_CERT_USER,
+          AUDIT_LOG,
+          AUDIT_LOG_MAX_BYTES,
+          AUDIT_LOG_FILES ->
+          false;
+      default -> true;
+    };
+  }
+
+  /** Translates a lower-case value that etcd or other programs use to this option's word. */
+  String synonym(String value) {
+    return switch (this) {
+      case LOG_LEVEL ->
+          switch (value) {
+            case "warning" -> "warn";
+            case "dpanic", "panic", "fatal" -> "error";
+            default -> value;
+          };
+      case LOG_FORMAT -> value.equals("console") ? "text" : value;
+      case TLS_MIN_VERSION, TLS_MAX_VERSION ->
+          value.isEmpty() ? defaultValue : value.replace("tlsv", "tls");
+      case AUTO_COMPACTION_MODE -> value.isEmpty() ? defaultValue : value;
+      default -> value;
+    };
   }
 
   static @Nullable Option ofFlag(String flag) {
@@ -301,36 +368,5 @@ public enum Option {
       }
     }
     return null;
-  }
-
-  /** Returns the option whose name looks most like the one given, when one does. */
-  static @Nullable Option nearest(String flag) {
-    Option nearest = null;
-    int smallest = Math.max(2, flag.length() / 3) + 1;
-    for (Option option : values()) {
-      int distance = editDistance(flag, option.flag);
-      if (distance < smallest) {
-        smallest = distance;
-        nearest = option;
-      }
-    }
-    return nearest;
-  }
-
-  private static int editDistance(String a, String b) {
-    int[] row = new int[b.length() + 1];
-    for (int j = 0; j <= b.length(); j++) {
-      row[j] = j;
-    }
-    for (int i = 1; i <= a.length(); i++) {
-      int diagonal = row[0];
-      row[0] = i;
-      for (int j = 1; j <= b.length(); j++) {
-        int change = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-        diagonal = row[j];
-        row[j] = Math.min(change, 1 + Math.min(row[j], row[j - 1]));
-      }
-    }
-    return row[b.length()];
   }
 }

@@ -1,5 +1,7 @@
 package io.leasehold.server.config;
 
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
@@ -7,21 +9,30 @@ import java.util.regex.Pattern;
 
 /** Parses the numbers, sizes and durations in option values, such as 512MB or 1m30s. */
 final class Quantities {
-  private static final Pattern TIME_PART = Pattern.compile("(\\d{1,12})\\s*(ms|s|m|h)\\s*");
+  private static final Pattern TIME_PART =
+      Pattern.compile("(\\d{1,18}(?:\\.\\d{0,9})?|\\.\\d{1,9})\\s*(ns|us|\u00b5s|ms|s|m|h)\\s*");
+
+  /** YAML and Helm write large numbers with an exponent. */
+  private static final Pattern DECIMAL =
+      Pattern.compile("-?\\d{1,19}(\\.\\d{1,19})?[eE]\\+?\\d{1,2}");
+
   private static final Pattern SIZE = Pattern.compile("(-?\\d{1,18})\\s*(?:([kmgt])i?)?b?");
   private static final String SIZE_UNITS = "kmgt";
   private static final int BITS_PER_UNIT = 10;
 
-  /** Beyond every bound, and still far from an overflow when one more part is added. */
-  private static final long MILLIS_MAX = Long.MAX_VALUE / 2;
+  /** Beyond every bound, and still far from an overflow. */
+  private static final BigDecimal MILLIS_MAX = BigDecimal.valueOf(Long.MAX_VALUE / 2);
 
   private Quantities() {}
 
-  /** Reads a whole number, which may have underscores between its digits. */
+  /** Reads a whole number, which may have an exponent, or underscores between its digits. */
   static OptionalLong number(String text) {
     try {
-      return OptionalLong.of(Long.parseLong(text.replaceAll("(?<=\\d)_(?=\\d)", "")));
-    } catch (NumberFormatException e) {
+      return OptionalLong.of(
+          DECIMAL.matcher(text).matches()
+              ? new BigDecimal(text).longValueExact()
+              : Long.parseLong(text.replaceAll("(?<=\\d)_(?=\\d)", "")));
+    } catch (NumberFormatException | ArithmeticException e) {
       return OptionalLong.empty();
     }
   }
@@ -43,26 +54,30 @@ final class Quantities {
     }
   }
 
-  /** Reads a time in milliseconds, with its unit: 500ms, 5s or 1m30s. */
+  /** Reads a time in milliseconds, rounded up, from Go's syntax: 500ms, 1.5s or 1m30s. */
   static OptionalLong millis(String text) {
     String lower = text.toLowerCase(Locale.ROOT);
     Matcher part = TIME_PART.matcher(lower);
-    long millis = 0;
+    BigDecimal millis = BigDecimal.ZERO;
     int end = 0;
-    while (end < lower.length() && part.find(end) && part.start() == end) {
-      long more = Long.parseLong(part.group(1)) * unitMillis(part.group(2));
-      millis = Math.min(MILLIS_MAX, millis + more);
+    while (end < lower.length() && part.region(end, lower.length()).lookingAt()) {
+      millis = millis.add(new BigDecimal(part.group(1)).multiply(unitMillis(part.group(2))));
       end = part.end();
     }
-    return end > 0 && end == lower.length() ? OptionalLong.of(millis) : OptionalLong.empty();
+    return end > 0 && end == lower.length()
+        ? OptionalLong.of(millis.min(MILLIS_MAX).setScale(0, RoundingMode.UP).longValue())
+        : OptionalLong.empty();
   }
 
-  private static long unitMillis(String unit) {
-    return switch (unit) {
-      case "ms" -> 1;
-      case "s" -> 1000;
-      case "m" -> 60_000;
-      default -> 3_600_000;
-    };
+  private static BigDecimal unitMillis(String unit) {
+    return new BigDecimal(
+        switch (unit) {
+          case "ns" -> "0.000001";
+          case "ms" -> "1";
+          case "s" -> "1000";
+          case "m" -> "60000";
+          case "h" -> "3600000";
+          default -> "0.001";
+        });
   }
 }

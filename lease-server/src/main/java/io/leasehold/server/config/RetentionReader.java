@@ -2,18 +2,12 @@ package io.leasehold.server.config;
 
 import io.leasehold.core.command.Command;
 import io.leasehold.server.config.Settings.Setting;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Parses the auto-compaction retention in etcd's syntax: hours, a duration, or revisions. */
 final class RetentionReader {
   private static final Pattern NUMBER = Pattern.compile("\\d{1,12}");
-
-  /** One part of a duration such as 1h30m, as Go writes it. */
-  private static final Pattern PART = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,9})?)(ms|s|m|h)");
-
-  private static final Pattern DURATION = Pattern.compile("(?:" + PART.pattern() + ")+");
 
   private static final long HOUR_MILLIS = 3_600_000;
 
@@ -26,14 +20,13 @@ final class RetentionReader {
    */
   static HistoryRetention read(boolean isByRevision, @Nullable Setting setting)
       throws ConfigurationException {
-    if (setting == null) {
+    if (setting == null || setting.value().isEmpty()) {
       return isByRevision ? HistoryRetention.standardRevisions() : HistoryRetention.STANDARD;
     }
     boolean isNumber = NUMBER.matcher(setting.value()).matches();
     if (isByRevision) {
       if (!isNumber) {
-        throw ConfigurationReader.wrong(
-            setting,
+        throw setting.wrong(
             "not a number of revisions",
             "write one such as 1000, or set --"
                 + Option.AUTO_COMPACTION_MODE.flag()
@@ -44,28 +37,14 @@ final class RetentionReader {
     long millis =
         isNumber ? Long.parseLong(setting.value()) * HOUR_MILLIS : durationMillis(setting);
     if (millis > Command.TTL_MAX_MILLIS) {
-      throw ConfigurationReader.wrong(setting, "out of range", "give a shorter time");
+      throw setting.wrong("out of range", "give a shorter time");
     }
     return HistoryRetention.ofMillis(millis);
   }
 
   private static long durationMillis(Setting setting) throws ConfigurationException {
-    if (!DURATION.matcher(setting.value()).matches()) {
-      throw ConfigurationReader.wrong(
-          setting, "not a duration", "write 30m, 1h or 1h30m, or a number of hours");
-    }
-    double millis = 0;
-    Matcher parts = PART.matcher(setting.value());
-    while (parts.find()) {
-      double unitMillis =
-          switch (parts.group(2)) {
-            case "ms" -> 1;
-            case "s" -> 1000;
-            case "m" -> 60_000;
-            default -> HOUR_MILLIS;
-          };
-      millis += Double.parseDouble(parts.group(1)) * unitMillis;
-    }
-    return Math.round(millis);
+    return Quantities.millis(setting.value())
+        .orElseThrow(
+            () -> setting.wrong("not a duration", "write 30m, 1h or 1h30m, or a number of hours"));
   }
 }

@@ -6,10 +6,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the checked settings of a member.
  *
+ * @param appliesEtcdVariables false for a member of release 0.2 that ignores {@code ETCD_*}
+ * @param etcdWalDirectory where etcd kept its log, if not in its data directory
  * @param listenClient where clients are served, at least one
  * @param advertiseClientUrls URLs advertised to clients
  * @param initialCluster peer addresses of all members by name, this one among them
@@ -21,6 +24,7 @@ import java.util.TreeMap;
  * @param watchProgressMillis idle time before a progress notification, for watchers that request
  *     them
  * @param listenMetrics where metrics and health are served; may be empty
+ * @param isMetricsPortOptional whether the member starts even if it cannot listen there
  * @param browsers what web pages may do on the client port
  * @param security how the ports speak TLS
  * @param auth authentication settings
@@ -30,7 +34,9 @@ import java.util.TreeMap;
  */
 public record ServerConfig(
     String name,
-    Path dataDirectory,
+    DataLocation data,
+    boolean appliesEtcdVariables,
+    @Nullable Path etcdWalDirectory,
     List<HttpUrl> listenClient,
     List<HttpUrl> advertiseClientUrls,
     HttpUrl listenPeer,
@@ -50,7 +56,9 @@ public record ServerConfig(
     boolean usesLeaderLease,
     TtlBounds minTtl,
     long watchProgressMillis,
+    ClientConnections connections,
     List<HttpUrl> listenMetrics,
+    boolean isMetricsPortOptional,
     BrowserAccess browsers,
     PortSecurity security,
     AuthSettings auth,
@@ -70,13 +78,31 @@ public record ServerConfig(
     JSON
   }
 
+  public Path dataDirectory() {
+    return data.directory();
+  }
+
   /**
    * Reads the settings from command line, environment and the file that these name.
    *
-   * @throws ConfigurationException with one line that names the option and the value
+   * @throws ConfigurationException with a line for each wrong setting, which names it and its value
    */
   public static ServerConfig of(List<String> arguments, Map<String, String> environment)
       throws ConfigurationException {
-    return new ConfigurationReader(Settings.of(arguments, environment)).read();
+    SettingsReport report = new SettingsReport();
+    ServerConfig config = read(arguments, environment, report);
+    if (!report.errors().isEmpty()) {
+      throw new ConfigurationException(String.join("\n", report.errors()));
+    }
+    return config;
+  }
+
+  /**
+   * Reads the settings as far as they are right. If the report has errors, the result contains
+   * substitutes, and serves only to find further errors.
+   */
+  public static ServerConfig read(
+      List<String> arguments, Map<String, String> environment, SettingsReport report) {
+    return new ConfigurationReader(Settings.of(arguments, environment, report), report).read();
   }
 }

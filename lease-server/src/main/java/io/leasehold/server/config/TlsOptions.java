@@ -70,6 +70,10 @@ enum TlsOptions {
     return hosts;
   }
 
+  Option commonNames() {
+    return this == PEER ? Option.PEER_CERT_ALLOWED_CN : Option.CLIENT_CERT_ALLOWED_CN;
+  }
+
   Option isAutomatic() {
     return isAutomatic;
   }
@@ -83,6 +87,9 @@ enum TlsOptions {
             Option.PEER_CERT_ALLOWED_CN,
             Option.PEER_CERT_ALLOWED_HOSTNAME)
         : List.of(
-            Option.CLIENT_CERT_AUTH, Option.CLIENT_CRL_FILE, Option.CLIENT_CERT_ALLOWED_HOSTNAME);
+            Option.CLIENT_CERT_AUTH,
+            Option.CLIENT_CRL_FILE,
+            Option.CLIENT_CERT_ALLOWED_CN,
+            Option.CLIENT_CERT_ALLOWED_HOSTNAME);
   }
 }

@@ -1,21 +1,16 @@
 package io.leasehold.server.config;
 
-import static io.leasehold.server.config.ConfigurationReader.wrong;
-
+import io.leasehold.server.config.AddressReader.Addresses;
 import io.leasehold.server.config.Settings.Setting;
 import io.leasehold.tls.SelfSignedFiles;
 import io.leasehold.tls.TlsFiles;
 import io.leasehold.tls.TlsSettings;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +23,13 @@ final class TlsReader {
   private static final List<String> VERSIONS_OF_JDK =
       List.of(TlsSettings.TLS_1_2, TlsSettings.TLS_1_3);
 
+  /** The suites of Go that BoringSSL has dropped. */
+  private static final Pattern WEAK_SUITE =
+      Pattern.compile("TLS_\\w+_WITH_(RC4_128_SHA|3DES_EDE_CBC_SHA|AES_128_CBC_SHA256)");
+
+  private static final String NO_HTTPS = "protects nothing without an https URL";
+  private static final String NO_CA = "needs a certificate authority to verify certificates with";
+
   private static final int VALIDITY_YEARS_MAX = 100;
   private static final int DAYS_OF_YEAR = 365;
 
@@ -35,39 +37,45 @@ final class TlsReader {
   private static final String SELF_SIGNED_DIRECTORY = "tls";
 
   private final Settings settings;
+  private final SettingsReport report;
+  private final Values values;
   private final String name;
-  private final Path dataDirectory;
+  private final DataLocation data;
 
-  TlsReader(Settings settings, String name, Path dataDirectory) {
+  TlsReader(Settings settings, SettingsReport report, String name, DataLocation data) {
     this.settings = settings;
+    this.report = report;
+    this.values = new Values(settings, report);
     this.name = name;
-    this.dataDirectory = dataDirectory;
+    this.data = data;
   }
 
-  PortSecurity read(
-      List<HttpUrl> listenClient,
-      List<HttpUrl> listenMetrics,
-      HttpUrl listenPeer,
-      HttpUrl advertisedPeer,
-      Map<String, HttpUrl> members)
-      throws ConfigurationException {
-    boolean isMigration = isSet(Option.TLS_MIGRATION);
-    if (!isMigration) {
-      requirePortsApart(Option.LISTEN_CLIENT_URLS, listenClient);
-      requirePortsApart(Option.LISTEN_METRICS_URLS, listenMetrics);
-      requireOneWay(listenPeer, advertisedPeer, members);
+  PortSecurity read(Addresses urls) {
+    boolean isMigration = values.isSet(Option.TLS_MIGRATION);
+    if (!isMigration && urls.isComplete()) {
+      requirePortsApart(Option.LISTEN_CLIENT_URLS, urls.listenClient());
+      requirePortsApart(Option.LISTEN_METRICS_URLS, urls.listenMetrics());
+      requireOneScheme(urls);
     }
-    List<HttpUrl> served = Stream.of(listenClient, listenMetrics).flatMap(List::stream).toList();
-    TlsSettings client = settings(TlsOptions.CLIENT, served, isMigration);
-    TlsSettings peer = settings(TlsOptions.PEER, List.of(listenPeer, advertisedPeer), isMigration);
+    List<HttpUrl> served =
+        Stream.concat(urls.listenClient().stream(), urls.listenMetrics().stream()).toList();
+    List<HttpUrl> peers = List.of(urls.listenPeer(), urls.advertisedPeer());
+    // A URL that could not be read may be https.
+    boolean mayBeSecured = isMigration || !urls.isComplete();
+    List<String> versions = versions();
+    TlsSettings client = settings(TlsOptions.CLIENT, served, mayBeSecured, versions);
+    TlsSettings peer = settings(TlsOptions.PEER, peers, mayBeSecured, versions);
     if (isMigration && client == null && peer == null) {
-      throw new ConfigurationException(
+      report.error(
           "--tls-migration: there is no certificate to change to; give --cert-file and --key-file,"
               + " --peer-cert-file and --peer-key-file, or both pairs");
     }
+    if (!mayBeSecured && client != null && !hasTls(urls.listenClient())) {
+      refuseUnenforced(List.of(Option.CLIENT_CERT_AUTH), NO_HTTPS, httpsAdvice(TlsOptions.CLIENT));
+    }
     return new PortSecurity(
-        isMigration || hasTls(listenClient) ? client : null,
-        isMigration || hasTls(listenMetrics) ? metrics(client) : null,
+        isMigration || hasTls(urls.listenClient()) ? client : null,
+        isMigration || hasTls(urls.listenMetrics()) ? metrics(client) : null,
         peer,
         isMigration);
   }
@@ -76,88 +84,106 @@ final class TlsReader {
     return urls.stream().anyMatch(HttpUrl::isTls);
   }
 
-  private @Nullable TlsSettings metrics(@Nullable TlsSettings client)
-      throws ConfigurationException {
-    boolean needsCertificate = isSet(Option.METRICS_CLIENT_CERT_AUTH);
+  private @Nullable TlsSettings metrics(@Nullable TlsSettings client) {
+    boolean needsCertificate = values.isSet(Option.METRICS_CLIENT_CERT_AUTH);
     if (needsCertificate && client != null && !client.needsCertificate()) {
-      throw wrong(
-          given(Option.METRICS_CLIENT_CERT_AUTH),
-          "nobody says whose certificates count",
-          "add --trusted-ca-file FILE");
+      error(Option.METRICS_CLIENT_CERT_AUTH, NO_CA, "add --trusted-ca-file FILE");
     }
     return client == null || needsCertificate ? client : client.withoutClientCertificates();
   }
 
   /** Returns how ports speak TLS; null if all of them speak plain text alone. */
-  private @Nullable TlsSettings settings(TlsOptions side, List<HttpUrl> urls, boolean isMigration)
-      throws ConfigurationException {
-    Path certificate = file(side.certificate());
-    Path key = file(side.key());
-    boolean isAutomatic = isSet(side.isAutomatic());
-    HttpUrl secured = urls.stream().filter(HttpUrl::isTls).findFirst().orElse(null);
-    if ((certificate == null) != (key == null)) {
-      Option there = certificate == null ? side.key() : side.certificate();
-      Option missing = certificate == null ? side.certificate() : side.key();
-      throw wrong(given(there), "is one of a pair", "add --" + missing.flag() + " FILE");
-    }
-    if (secured == null && !isMigration) {
-      refuseUselessFiles(side);
+  private @Nullable TlsSettings settings(
+      TlsOptions side, List<HttpUrl> urls, boolean mayBeSecured, List<String> versions) {
+    Path certificate = values.file(side.certificate());
+    Path key = values.file(side.key());
+    boolean isAutomatic = values.isSet(side.isAutomatic());
+    if (!isPair(side.certificate(), side.key())) {
       return null;
     }
-    if (certificate == null && !isAutomatic) {
-      if (secured == null) {
-        return null;
-      }
-      throw new ConfigurationException(
-          secured
-              + ": TLS needs a certificate; give --"
-              + side.certificate().flag()
-              + " and --"
-              + side.key().flag()
-              + ", or --"
-              + side.isAutomatic().flag());
+    HttpUrl secured = urls.stream().filter(HttpUrl::isTls).findFirst().orElse(null);
+    if (secured == null && !mayBeSecured) {
+      refuseUselessSettings(side);
+      return null;
     }
-    return certificate != null && key != null
-        ? ofFiles(side, certificate, key)
-        : selfSigned(side, urls);
+    if (certificate != null && key != null) {
+      return ofFiles(side, certificate, key, versions);
+    }
+    if (isAutomatic) {
+      refuseUnenforced(
+          Stream.concat(Stream.of(side.trustedCa()), side.restrictions().stream()).toList(),
+          "not enforced with --" + side.isAutomatic().flag(),
+          "give --" + side.certificate().flag() + " and --" + side.key().flag() + ", or remove it");
+      return selfSigned(side, urls, versions);
+    }
+    if (secured != null) {
+      report.error(
+          "%s: TLS needs a certificate; give --%s and --%s, or --%s"
+              .formatted(
+                  secured,
+                  side.certificate().flag(),
+                  side.key().flag(),
+                  side.isAutomatic().flag()));
+    }
+    return null;
   }
 
-  /** An operator who configures TLS files expects them to protect something. */
-  private void refuseUselessFiles(TlsOptions side) throws ConfigurationException {
-    for (Option option :
-        List.of(side.certificate(), side.trustedCa(), side.revocations(), side.isAutomatic())) {
-      Setting setting = settings.get(option);
-      boolean isThere =
-          option.isSwitch() ? isSet(option) : setting != null && !setting.value().isEmpty();
-      if (isThere) {
-        throw wrong(
-            given(option),
-            "protects nothing, since no URL is https",
-            "write https:// in --" + side.urls().flag() + ", or set --tls-migration");
+  /** Returns whether both options are set, or neither is. */
+  private boolean isPair(Option certificate, Option key) {
+    boolean hasCertificate = values.isGiven(certificate);
+    if (hasCertificate == values.isGiven(key)) {
+      return true;
+    }
+    error(
+        hasCertificate ? certificate : key,
+        hasCertificate ? "has no key" : "has no certificate",
+        "add --" + (hasCertificate ? key : certificate).flag() + " FILE");
+    return false;
+  }
+
+  /** An operator who configures TLS expects it to protect something. */
+  private void refuseUselessSettings(TlsOptions side) {
+    Stream.of(side.certificate(), side.trustedCa(), side.revocations(), side.isAutomatic())
+        .filter(values::isGiven)
+        .findFirst()
+        .ifPresentOrElse(
+            option -> error(option, NO_HTTPS, httpsAdvice(side)),
+            () -> refuseUnenforced(side.restrictions(), NO_HTTPS, httpsAdvice(side)));
+  }
+
+  private static String httpsAdvice(TlsOptions side) {
+    return "write https:// in --" + side.urls().flag() + ", or set --tls-migration";
+  }
+
+  /**
+   * Refuses restrictions that would not be enforced. Release 0.2 ignored them, so a member that has
+   * run only warns, unless they come from a source that the release did not read.
+   */
+  private void refuseUnenforced(List<Option> options, String what, String advice) {
+    for (Option option : options) {
+      if (values.isGiven(option)) {
+        Setting setting = settings.given(option);
+        if (data.hasRun() && !setting.origin().startsWith(Variables.ETCD_PREFIX)) {
+          report.doubt(setting.complaint(what, advice));
+        } else {
+          report.error(setting.complaint(what, advice));
+        }
       }
     }
   }
 
-  private TlsSettings ofFiles(TlsOptions side, Path certificate, Path key)
-      throws ConfigurationException {
-    Path trustedCa = file(side.trustedCa());
+  private TlsSettings ofFiles(TlsOptions side, Path certificate, Path key, List<String> versions) {
+    Path trustedCa = values.file(side.trustedCa());
     for (Option option : side.restrictions()) {
-      boolean isThere = option.isSwitch() ? isSet(option) : !list(option).isEmpty();
-      if (isThere && trustedCa == null) {
-        throw wrong(
-            given(option),
-            "nobody says whose certificates count",
-            "add --" + side.trustedCa().flag() + " FILE");
+      if (values.isGiven(option) && trustedCa == null) {
+        error(option, NO_CA, "add --" + side.trustedCa().flag() + " FILE");
       }
     }
-    Path dialCertificate = side == TlsOptions.PEER ? file(Option.PEER_CLIENT_CERT_FILE) : null;
-    Path dialKey = side == TlsOptions.PEER ? file(Option.PEER_CLIENT_KEY_FILE) : null;
-    if ((dialCertificate == null) != (dialKey == null)) {
-      throw wrong(
-          given(dialKey == null ? Option.PEER_CLIENT_CERT_FILE : Option.PEER_CLIENT_KEY_FILE),
-          "is one of a pair",
-          "give --peer-client-cert-file and --peer-client-key-file together");
-    }
+    boolean hasDialPair =
+        side == TlsOptions.PEER
+            && isPair(Option.PEER_CLIENT_CERT_FILE, Option.PEER_CLIENT_KEY_FILE);
+    Path dialCertificate = hasDialPair ? values.file(Option.PEER_CLIENT_CERT_FILE) : null;
+    Path dialKey = hasDialPair ? values.file(Option.PEER_CLIENT_KEY_FILE) : null;
     return new TlsSettings(
         new TlsFiles(
             certificate,
@@ -165,27 +191,28 @@ final class TlsReader {
             dialCertificate == null ? certificate : dialCertificate,
             dialKey == null ? key : dialKey,
             trustedCa,
-            file(side.revocations())),
+            values.file(side.revocations())),
         trustedCa != null,
-        side == TlsOptions.PEER ? list(Option.PEER_CERT_ALLOWED_CN) : List.of(),
-        list(side.hosts()),
+        values.list(side.commonNames()),
+        values.list(side.hosts()),
         cipherSuites(),
-        versions(),
+        versions,
         null);
   }
 
-  private TlsSettings selfSigned(TlsOptions side, List<HttpUrl> urls)
-      throws ConfigurationException {
+  private TlsSettings selfSigned(TlsOptions side, List<HttpUrl> urls, List<String> versions) {
     Set<String> hosts = new LinkedHashSet<>(List.of("localhost", "127.0.0.1"));
     urls.stream().map(AdvertisedHost::connectable).map(HttpUrl::host).forEach(hosts::add);
+    Option validity = Option.SELF_SIGNED_CERT_VALIDITY;
+    long years = values.number(validity, 1, Long.MAX_VALUE);
     SelfSignedFiles files =
         new SelfSignedFiles(
-            dataDirectory
+            data.directory()
                 .resolve(SELF_SIGNED_DIRECTORY)
                 .resolve(side == TlsOptions.PEER ? "peer" : "client"),
             name,
             List.copyOf(hosts),
-            Duration.ofDays((long) DAYS_OF_YEAR * validityYears()));
+            Duration.ofDays(DAYS_OF_YEAR * values.limited(validity, years, 1, VALIDITY_YEARS_MAX)));
     return new TlsSettings(
         new TlsFiles(
             files.certificate(), files.key(), files.certificate(), files.key(), null, null),
@@ -193,115 +220,78 @@ final class TlsReader {
         List.of(),
         List.of(),
         cipherSuites(),
-        versions(),
+        versions,
         files);
   }
 
   /** Two URLs with the same port number are indistinguishable once a client has connected. */
-  private void requirePortsApart(Option option, List<HttpUrl> urls) throws ConfigurationException {
+  private void requirePortsApart(Option option, List<HttpUrl> urls) {
     for (HttpUrl one : urls) {
       for (HttpUrl other : urls) {
         if (one.isTls()
             && !other.isTls()
             && (one.port() == other.port() || one.port() == 0 || other.port() == 0)) {
-          throw wrong(
-              given(option),
-              one + " and " + other + " have the same port, or any",
-              "give http and https ports of their own");
+          error(
+              option,
+              one + " and " + other + " cannot be told apart",
+              "give http and https different ports, other than 0");
         }
       }
     }
   }
 
   /** Members all speak TLS to each other, or none does. */
-  private void requireOneWay(
-      HttpUrl listenPeer, HttpUrl advertisedPeer, Map<String, HttpUrl> members)
-      throws ConfigurationException {
-    Collection<HttpUrl> others = members.values();
-    for (HttpUrl url : Stream.concat(Stream.of(advertisedPeer), others.stream()).toList()) {
-      if (url.isTls() != listenPeer.isTls()) {
-        throw new ConfigurationException(
-            "--listen-peer-urls "
-                + listenPeer
-                + ": "
-                + url
-                + " is not spoken to in the same way; write http or https in all peer URLs, or set"
-                + " --tls-migration while the cluster changes from one to the other");
-      }
-    }
+  private void requireOneScheme(Addresses urls) {
+    Stream.concat(Stream.of(urls.advertisedPeer()), urls.members().values().stream())
+        .filter(url -> url.isTls() != urls.listenPeer().isTls())
+        .findFirst()
+        .ifPresent(
+            url ->
+                error(
+                    Option.LISTEN_PEER_URLS,
+                    "the peer URL " + url + " has another scheme",
+                    "use either http or https in all peer URLs, or set --tls-migration while the"
+                        + " cluster changes from one to the other"));
   }
 
-  private List<String> versions() throws ConfigurationException {
-    int oldest = version(Option.TLS_MIN_VERSION, 0);
-    int newest = version(Option.TLS_MAX_VERSION, VERSIONS.size() - 1);
+  private List<String> versions() {
+    int oldest = version(Option.TLS_MIN_VERSION);
+    int newest = version(Option.TLS_MAX_VERSION);
     if (oldest > newest) {
-      throw wrong(
-          given(Option.TLS_MIN_VERSION),
+      error(
+          Option.TLS_MIN_VERSION,
           "newer than --tls-max-version " + VERSIONS.get(newest),
           "correct one of them");
+      return VERSIONS_OF_JDK;
     }
-    if (oldest == VERSIONS.size() - 1 && !list(Option.CIPHER_SUITES).isEmpty()) {
-      throw wrong(
-          given(Option.CIPHER_SUITES),
-          "of TLS 1.2, which --tls-min-version rules out",
-          "leave one of them out");
+    if (oldest == VERSIONS.size() - 1 && values.isGiven(Option.CIPHER_SUITES)) {
+      error(
+          Option.CIPHER_SUITES,
+          "applies to TLS 1.2, which --tls-min-version excludes",
+          "remove one of them");
     }
     return VERSIONS_OF_JDK.subList(oldest, newest + 1);
   }
 
-  private int version(Option option, int whenMissing) throws ConfigurationException {
-    Setting setting = settings.get(option);
-    if (setting == null || setting.value().isEmpty()) {
-      return whenMissing;
-    }
-    int version = VERSIONS.indexOf(setting.value());
-    if (version < 0) {
-      throw wrong(setting, "not one of " + String.join(", ", VERSIONS), "choose one of them");
-    }
-    return version;
-  }
-
+  /** Hardening guides for etcd list weak suites among others; fewer suites are never less safe. */
   private List<String> cipherSuites() {
-    return list(Option.CIPHER_SUITES);
-  }
-
-  private int validityYears() throws ConfigurationException {
-    Setting setting = given(Option.SELF_SIGNED_CERT_VALIDITY);
-    OptionalLong years = Quantities.number(setting.value());
-    if (years.isEmpty() || years.getAsLong() < 1 || years.getAsLong() > VALIDITY_YEARS_MAX) {
-      throw wrong(setting, "not a number of years", "give one from 1 to " + VALIDITY_YEARS_MAX);
+    List<String> all = values.list(Option.CIPHER_SUITES);
+    List<String> weak = all.stream().filter(WEAK_SUITE.asMatchPredicate()).toList();
+    if (weak.isEmpty() || weak.size() == all.size()) {
+      return all;
     }
-    return (int) years.getAsLong();
+    report.warn(
+        settings.given(Option.CIPHER_SUITES).origin()
+            + ": skipping obsolete cipher suites: "
+            + String.join(", ", weak));
+    return all.stream().filter(suite -> !weak.contains(suite)).toList();
   }
 
-  private Setting given(Option option) {
-    Setting setting = settings.get(option);
-    return setting == null ? new Setting(option.defaultValue(), "--" + option.flag()) : setting;
+  private int version(Option option) {
+    return VERSIONS.indexOf(values.oneOf(option, VERSIONS.toArray(String[]::new)));
   }
 
-  private @Nullable Path file(Option option) throws ConfigurationException {
-    Setting setting = settings.get(option);
-    if (setting == null || setting.value().isEmpty()) {
-      return null;
-    }
-    try {
-      return Path.of(setting.value());
-    } catch (InvalidPathException e) {
-      throw wrong(setting, "not a path", "name a file");
-    }
-  }
-
-  private List<String> list(Option option) {
-    Setting setting = settings.get(option);
-    return setting == null
-        ? List.of()
-        : Arrays.stream(setting.value().split(",", -1))
-            .map(String::strip)
-            .filter(part -> !part.isEmpty())
-            .toList();
-  }
-
-  private boolean isSet(Option option) throws ConfigurationException {
-    return ConfigurationReader.isSet(given(option));
+  private void error(Option option, String what, String advice) {
+    report.error(settings.given(option).wrong(what, advice));
   }
 }

@@ -11,7 +11,9 @@ public final class Usage {
     StringBuilder text = new StringBuilder(4096);
     text.append("Usage: leasehold-server [OPTION]...\n\n")
         .append("Runs one member of a Leasehold cluster. Every option can also be set in the file")
-        .append(" named by\n--config-file, or as an environment variable LEASEHOLD_<OPTION>.\n\n");
+        .append(" named by\n--config-file, or as an environment variable LEASEHOLD_<OPTION>.")
+        .append(
+            " The flags, the file and the\nETCD_<OPTION> variables of etcd 3.5 and 3.6 are read too.\n\n");
     for (Option option : Option.values()) {
       text.append("  --").append(option.flag()).append(' ').append(option.valueName()).append('\n');
       text.append("        ").append(option.purpose()).append('\n');
@@ -21,7 +23,7 @@ public final class Usage {
     }
     return text.append("  --help\n        Print this and exit.\n")
         .append(
-            "  --check-config\n        Check the settings, print where this member is, and exit.\n")
+            "  --check-config\n        Check the settings, the files that they name and the data directory, and exit.\n")
         .append("  --version\n        Print the version and exit.\n")
         .toString();
   }
@@ -41,6 +43,22 @@ public final class Usage {
 
   private static String line(Option option, String value) {
     return option.flag() + ": " + value + "\n";
+  }
+
+  /** Returns the table of etcd's other flags in {@code docs/in-place-of-etcd.md}. */
+  static String etcdTable() {
+    StringBuilder table = new StringBuilder("| flags | treatment | reason |\n|---|---|---|\n");
+    for (EtcdFlag group : EtcdFlag.values()) {
+      table.append(
+          "| %s | %s | %s |\n"
+              .formatted(
+                  group.names().stream()
+                      .map(name -> "`" + name.flag() + "`")
+                      .collect(Collectors.joining(", ")),
+                  group.isRefused() ? "refused" : "no effect",
+                  group.reason()));
+    }
+    return table.toString();
   }
 
   /** Returns the table of {@code docs/configuration.md}. */

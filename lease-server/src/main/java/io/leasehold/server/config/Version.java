@@ -7,10 +7,10 @@ import java.util.Properties;
 /** Holds this member's release version and the etcd API version that it matches. */
 public final class Version {
   /**
-   * The etcd version reported to clients. They enable features based on it: Kubernetes asks for
-   * progress notifications of watches from 3.5.13 on.
+   * The etcd version reported to clients. It is the release that tests compare answers with.
+   * Clients act on it: kubeadm refuses an etcd below 3.5.24.
    */
-  public static final String ETCD = "3.5.13";
+  public static final String ETCD = "3.5.30";
 
   /** The version shared by all members of a cluster, in etcd's format. */
   public static final String ETCD_CLUSTER = "3.5.0";

@@ -19,6 +19,7 @@ import io.leasehold.raft.NettyEventLoops;
 import io.leasehold.raft.tls.TlsPort;
 import io.leasehold.server.call.ExceptionInterceptor;
 import io.leasehold.server.call.ServerEventLoops;
+import io.leasehold.server.config.ClientConnections;
 import io.leasehold.server.http.BodyMemory;
 import io.leasehold.server.http.HttpService;
 import java.io.IOException;
@@ -45,12 +46,6 @@ public final class ClientPort implements AutoCloseable {
   /** etcd's allowance on top of the largest request for what gRPC and the envelope add. */
   private static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
 
-  /**
-   * Set far above normal use: clients silently queue calls beyond it, and some use one call per
-   * watcher or lock.
-   */
-  private static final int CALLS_PER_CONNECTION_MAX = 100_000;
-
   /** Allows for long tokens and tracing headers; clients refuse to exceed the advertised limit. */
   private static final int HEADER_BYTES_MAX = 128 * 1024;
 
@@ -59,11 +54,6 @@ public final class ClientPort implements AutoCloseable {
    * closed when 10,000 answers wait for a client that does not read them.
    */
   private static final long PING_INTERVAL_MIN_SECONDS = 0;
-
-  /** etcd's interval for pinging silent clients. */
-  private static final long PING_SECONDS = 2 * 60 * 60;
-
-  private static final long PING_TIMEOUT_SECONDS = 20;
 
   /**
    * grpc-java's own timer would end connections over HTTP/1.1; {@link ProtocolDetector} has one.
@@ -89,6 +79,7 @@ public final class ClientPort implements AutoCloseable {
   public ClientPort(
       List<SocketAddress> addresses,
       int requestBytesMax,
+      ClientConnections connections,
       List<BindableService> services,
       List<ServerInterceptor> interceptors,
       ObjIntConsumer<GrpcHttp2ConnectionHandler> connected,
@@ -117,6 +108,7 @@ public final class ClientPort implements AutoCloseable {
             http1.over(intercepted(services, interceptors), messageBytesMax, memory),
             new LogThrottle(clock),
             tls);
+    boolean pings = connections.pingMillis() > 0;
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(addresses.get(0), credentials)
             .channelFactory(
@@ -129,11 +121,11 @@ public final class ClientPort implements AutoCloseable {
             .directExecutor()
             .maxInboundMessageSize(messageBytesMax)
             .maxInboundMetadataSize(HEADER_BYTES_MAX)
-            .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
+            .maxConcurrentCallsPerConnection(connections.callsMax())
             .permitKeepAliveTime(PING_INTERVAL_MIN_SECONDS, TimeUnit.SECONDS)
             .permitKeepAliveWithoutCalls(true)
-            .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
-            .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+            .keepAliveTime(pings ? connections.pingMillis() : Long.MAX_VALUE, TimeUnit.MILLISECONDS)
+            .keepAliveTimeout(pings ? connections.pingTimeoutMillis() : 1, TimeUnit.MILLISECONDS)
             .handshakeTimeout(HANDSHAKE_MILLIS, TimeUnit.MILLISECONDS);
     addresses.stream().skip(1).forEach(builder::addListenAddress);
     services.forEach(builder::addService);

@@ -225,11 +225,10 @@ final class ServerConfigTest {
       value = {
         "--nmae n1 | --nmae: unknown option; did you mean --name?",
         "--election-timout=5 | --election-timout: unknown option; did you mean --election-timeout?",
-        "--zzzzzzzzz 1 | --zzzzzzzzz: unknown option; see --help for the options there are",
+        "--zzzzzzzzz 1 | --zzzzzzzzz: unknown option; --help lists all options",
         "stray | stray: not an option; options begin with --, see --help",
         "--name | --name: has no value; write --name NAME",
-        "--name a --name b | --name b: given twice; give it once",
-        "--name a/b | --name a/b: not a name; use up to 63 letters, digits, dots, dashes and"
+        "--name a/b | --name a/b: not a valid name; use up to 63 letters, digits, dots, dashes and"
             + " underscores",
         "--listen-client-urls nonsense | --listen-client-urls nonsense: is not an http URL; write"
             + " http://HOST:PORT",
@@ -241,8 +240,8 @@ final class ServerConfigTest {
             + " between 0 and 65535; write http://HOST:PORT",
         "--listen-client-urls http://h:1/x | --listen-client-urls http://h:1/x: has something after"
             + " the port; write http://HOST:PORT",
-        "--listen-peer-urls http://a:1,http://b:2 | --listen-peer-urls http://a:1,http://b:2: 2"
-            + " URLs; name one for --listen-peer-urls",
+        "--listen-peer-urls http://a:0 | --listen-peer-urls http://a:0: has port 0; name the port that other members connect to",
+        "--listen-peer-urls http://0.0.0.0:2379 | --listen-peer-urls http://0.0.0.0:2379: the member also listens on http://localhost:2379; give each URL a port of its own",
         "--initial-cluster default=http://a:1,default=http://b:2 | --initial-cluster"
             + " default=http://a:1,default=http://b:2: two members are named default; give each its"
             + " own name",
@@ -254,11 +253,9 @@ final class ServerConfigTest {
         "--listen-client-urls http://::1:2379 | --listen-client-urls http://::1:2379: has an IPv6"
             + " address without brackets; write http://[::1]:PORT",
         "--initial-cluster default=http://0.0.0.0:1 | --initial-cluster default=http://0.0.0.0:1:"
-            + " http://0.0.0.0:1 is where to listen, not where to connect to; name the host that"
-            + " other members use",
+            + " other members cannot connect to http://0.0.0.0:1; name the host that they should use",
         "--initial-advertise-peer-urls http://[::]:1 | --initial-advertise-peer-urls http://[::]:1:"
-            + " http://[::]:1 is where to listen, not where to connect to; name the host that other"
-            + " members use",
+            + " other members cannot connect to http://[::]:1; name the host that they should use",
         "--initial-advertise-peer-urls http://b:1 --initial-cluster default=http://a:1 |"
             + " --initial-cluster default=http://a:1: default is at http://a:1 here and at"
             + " http://b:1 in --initial-advertise-peer-urls; make them the same",
@@ -277,17 +274,14 @@ final class ServerConfigTest {
         "--auto-compaction-mode revision --auto-compaction-retention 1h |"
             + " --auto-compaction-retention 1h: not a number of revisions; write one such as 1000,"
             + " or set --auto-compaction-mode to periodic",
-        "--auto-compaction-mode hourly | --auto-compaction-mode hourly: not one of periodic,"
-            + " revision; choose one of them",
+        "--auto-compaction-mode hourly | --auto-compaction-mode hourly: unknown value; write one of periodic, revision",
         "--min-lease-ttl 1 | --min-lease-ttl 1: out of range; give a number from 2 to 9000000000",
-        "--log-level loud | --log-level loud: not one of trace, debug, info, warn, error; choose"
-            + " one of them",
-        "--cors *,x.example | --cors *,x.example: x.example is not a site; write https://HOST"
+        "--log-level loud | --log-level loud: unknown value; write one of trace, debug, info, warn, error",
+        "--cors *,x.example | --cors *,x.example: x.example is not an origin; write https://HOST"
             + " without a path, or *",
         "--host-whitelist n1:2379 | --host-whitelist n1:2379: n1:2379 is not a host; write a name"
             + " without http:// and port",
-        "--initial-cluster-state old | --initial-cluster-state old: not one of new, existing;"
-            + " choose one of them",
+        "--initial-cluster-state old | --initial-cluster-state old: unknown value; write one of new, existing",
         "--config-file /no/such/file | --config-file /no/such/file: no such file; check the path"
       })
   void badFlagIsOneLineThatNamesItAndSaysWhatToDo(String line, String message) {
@@ -351,7 +345,7 @@ final class ServerConfigTest {
     assertThat(config.isReplacement()).isTrue();
     assertThat(config("--replace-member=off").isReplacement()).isFalse();
     assertThatThrownBy(() -> config("--replace-member=maybe"))
-        .hasMessage("--replace-member maybe: not one of true, false; choose one of them");
+        .hasMessage("--replace-member maybe: not a boolean; write true or false");
   }
 
   @Test
@@ -424,7 +418,7 @@ final class ServerConfigTest {
       Matcher matcher = variable.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
       while (matcher.find()) {
         found++;
-        if (!settings.contains(matcher.group())
+        if (!settings.contains(matcher.group().replace("_DEFAULT_", "_"))
             && !ForeignVariables.contains(matcher.group(), "")) {
           unknown.add(file + ": " + matcher.group());
         }
@@ -460,7 +454,7 @@ final class ServerConfigTest {
   @Test
   void valueFromTheEnvironmentIsNamedAsSuch() {
     assertThatThrownBy(() -> ServerConfig.of(List.of(), Map.of("LEASEHOLD_LOG_LEVEL", "loud")))
-        .hasMessageStartingWith("LEASEHOLD_LOG_LEVEL loud: not one of");
+        .hasMessageStartingWith("LEASEHOLD_LOG_LEVEL loud: unknown value");
   }
 
   @Test

@@ -52,7 +52,7 @@ final class FirstBytesTest {
         .endsWith("\r\n\r\n{\"health\":\"true\",\"reason\":\"\"}");
     assertThat(page("/version"))
         .contains("content-type: application/json\r\n")
-        .endsWith("\r\n\r\n{\"etcdserver\":\"3.5.13\",\"etcdcluster\":\"3.5.0\"}");
+        .endsWith("\r\n\r\n{\"etcdserver\":\"3.5.30\",\"etcdcluster\":\"3.5.0\"}");
     assertThat(page("/metrics")).contains("leasehold_leases 0.0\n");
     assertThat(page("/readyz?verbose")).endsWith("[+]linearizable_read ok\nok\n");
   }

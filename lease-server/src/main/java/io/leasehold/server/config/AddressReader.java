@@ -1,0 +1,276 @@
+package io.leasehold.server.config;
+
+import io.leasehold.server.config.Settings.Setting;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Parses the URLs of a member and the list of its cluster, and checks that they agree. */
+final class AddressReader {
+  static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
+  static final String NAME_ADVICE = "use up to 63 letters, digits, dots, dashes and underscores";
+
+  /**
+   * The URLs of a member.
+   *
+   * @param members the peer URLs of all members by name, this one among them
+   * @param isComplete false if a wrong URL was replaced by a substitute
+   */
+  record Addresses(
+      List<HttpUrl> listenClient,
+      List<HttpUrl> advertisedClient,
+      List<HttpUrl> listenMetrics,
+      HttpUrl listenPeer,
+      HttpUrl advertisedPeer,
+      SortedMap<String, HttpUrl> members,
+      boolean isComplete) {}
+
+  private final Settings settings;
+  private final SettingsReport report;
+  private final String name;
+  private boolean isComplete = true;
+
+  AddressReader(Settings settings, SettingsReport report, String name) {
+    this.settings = settings;
+    this.report = report;
+    this.name = name;
+  }
+
+  /**
+   * @param hasRun whether this member already exists. If so, it may have moved, and its advertised
+   *     address overrides the list. The list need not name it, since it knows the membership
+   */
+  Addresses read(boolean hasRun) {
+    List<HttpUrl> listenPeers =
+        atLeastOne(Option.LISTEN_PEER_URLS, defaults(Option.LISTEN_PEER_URLS));
+    List<HttpUrl> advertisedPeers =
+        atLeastOne(
+            Option.INITIAL_ADVERTISE_PEER_URLS,
+            List.of(AdvertisedHost.connectable(listenPeer(listenPeers, listenPeers.get(0)))));
+    HttpUrl advertisedPeer = advertisedPeers.get(0);
+    HttpUrl listenPeer = listenPeer(listenPeers, advertisedPeer);
+    checkPeerPort(listenPeers, listenPeer, advertisedPeers);
+    SortedMap<String, HttpUrl> members = members(advertisedPeers, hasRun);
+
+    List<HttpUrl> listenClient =
+        atLeastOne(Option.LISTEN_CLIENT_URLS, defaults(Option.LISTEN_CLIENT_URLS));
+    List<HttpUrl> advertisedClient = atLeastOne(Option.ADVERTISE_CLIENT_URLS, listenClient);
+    List<HttpUrl> served =
+        Stream.concat(listenClient.stream(), urls(Option.LISTEN_CLIENT_HTTP_URLS).stream())
+            .distinct()
+            .toList();
+    List<HttpUrl> listenMetrics = listenMetrics(served, listenPeer);
+    if (isComplete) {
+      requirePortsApart(served, listenPeer, listenMetrics);
+    }
+    return new Addresses(
+        served, advertisedClient, listenMetrics, listenPeer, advertisedPeer, members, isComplete);
+  }
+
+  private List<HttpUrl> defaults(Option option) {
+    return report.read(() -> HttpUrl.listOf(new Setting(option.defaultValue(), "")), List.of());
+  }
+
+  private List<HttpUrl> urls(Option option) {
+    try {
+      return HttpUrl.listOf(settings.given(option)).stream().distinct().toList();
+    } catch (ConfigurationException e) {
+      error(e);
+      return List.of();
+    }
+  }
+
+  private List<HttpUrl> atLeastOne(Option option, List<HttpUrl> otherwise) {
+    Setting setting = settings.get(option);
+    if (setting == null) {
+      return otherwise;
+    }
+    if (setting.value().replace(",", "").isBlank()) {
+      error(setting.wrong("names no URL", "write http://HOST:PORT"));
+    }
+    List<HttpUrl> urls = urls(option);
+    return urls.isEmpty() ? otherwise : urls;
+  }
+
+  /** Of several URLs, which etcd allows, selects the one that other members connect to. */
+  private static HttpUrl listenPeer(List<HttpUrl> urls, HttpUrl advertised) {
+    return Stream.of(
+            urls.stream().filter(url -> url.equals(advertised) && !url.isLoopback()),
+            urls.stream().filter(url -> url.port() == advertised.port() && !url.isLoopback()),
+            urls.stream().filter(url -> url.equals(advertised)),
+            urls.stream())
+        .flatMap(candidates -> candidates)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private void checkPeerPort(List<HttpUrl> listened, HttpUrl listen, List<HttpUrl> advertised) {
+    Setting listenSetting = settings.given(Option.LISTEN_PEER_URLS);
+    Setting advertiseSetting = settings.given(Option.INITIAL_ADVERTISE_PEER_URLS);
+    if (listened.size() > 1) {
+      report.warn(listenSetting.complaint("a member has one peer URL", "using " + listen));
+    }
+    if (advertised.size() > 1) {
+      report.warn(
+          advertiseSetting.complaint("a member has one peer URL", "using " + advertised.get(0)));
+    }
+    if (listen.port() == 0) {
+      error(listenSetting.wrong("has port 0", "name the port that other members connect to"));
+    }
+    if (advertised.get(0).isWildcard()) {
+      error(notConnectable(advertiseSetting, advertised.get(0)));
+    } else if (settings.get(Option.LISTEN_PEER_URLS) == null && !advertised.get(0).equals(listen)) {
+      HttpUrl told = advertised.get(0);
+      if (!told.isLoopback() || told.port() != listen.port()) {
+        report.warn(
+            advertiseSetting.complaint(
+                "this member listens for other members on " + listen + " only",
+                "set --listen-peer-urls"));
+      }
+    }
+  }
+
+  /** etcd has no metrics port by default, so its settings may use that port for something else. */
+  private List<HttpUrl> listenMetrics(List<HttpUrl> listenClient, HttpUrl listenPeer) {
+    List<HttpUrl> urls = urls(Option.LISTEN_METRICS_URLS);
+    boolean isTaken =
+        settings.get(Option.LISTEN_METRICS_URLS) == null
+            && Stream.concat(listenClient.stream(), Stream.of(listenPeer))
+                .anyMatch(url -> url.port() == urls.get(0).port());
+    return isTaken ? List.of() : urls;
+  }
+
+  private void requirePortsApart(List<HttpUrl> client, HttpUrl peer, List<HttpUrl> metrics) {
+    Map<Option, List<HttpUrl>> ports = new TreeMap<>();
+    ports.put(Option.LISTEN_CLIENT_URLS, client);
+    ports.put(Option.LISTEN_PEER_URLS, List.of(peer));
+    ports.put(Option.LISTEN_METRICS_URLS, metrics);
+    List<HttpUrl> taken = new ArrayList<>();
+    ports.forEach(
+        (option, urls) -> {
+          for (HttpUrl url : urls) {
+            taken.stream()
+                .filter(other -> overlap(url, other))
+                .findFirst()
+                .ifPresent(
+                    other ->
+                        report.error(
+                            settings
+                                .given(option)
+                                .wrong(
+                                    "the member also listens on " + other,
+                                    "give each URL a port of its own")));
+            taken.add(url);
+          }
+        });
+  }
+
+  private static boolean overlap(HttpUrl one, HttpUrl other) {
+    return one.port() != 0
+        && one.port() == other.port()
+        && one.host().contains(":") == other.host().contains(":")
+        && (one.host().equals(other.host()) || one.isWildcard() || other.isWildcard());
+  }
+
+  private SortedMap<String, HttpUrl> members(List<HttpUrl> advertisedPeers, boolean hasRun) {
+    HttpUrl advertisedPeer = advertisedPeers.get(0);
+    SortedMap<String, HttpUrl> alone = new TreeMap<>(Map.of(name, advertisedPeer));
+    Setting setting = settings.get(Option.INITIAL_CLUSTER);
+    try {
+      if (setting == null) {
+        if (isComplete && advertisedPeer.port() == 0) {
+          throw portZero(settings.given(Option.INITIAL_ADVERTISE_PEER_URLS), advertisedPeer);
+        }
+        return alone;
+      }
+      SortedMap<String, HttpUrl> members = list(setting, advertisedPeers.size() > 1);
+      if (!isComplete) {
+        return alone;
+      }
+      boolean isAdvertised = settings.get(Option.INITIAL_ADVERTISE_PEER_URLS) != null;
+      if (hasRun && (isAdvertised || !members.containsKey(name))) {
+        members.values().removeIf(url -> url.address().equals(advertisedPeer.address()));
+        members.put(name, advertisedPeer);
+      }
+      checkCluster(setting, members, advertisedPeer);
+      return members;
+    } catch (ConfigurationException e) {
+      error(e);
+      return alone;
+    }
+  }
+
+  /**
+   * @param allowsSeveralUrls whether a name may be repeated, as etcd's members with several peer
+   *     URLs are; its first URL counts
+   */
+  private static SortedMap<String, HttpUrl> list(Setting setting, boolean allowsSeveralUrls)
+      throws ConfigurationException {
+    SortedMap<String, HttpUrl> members = new TreeMap<>();
+    for (String part : setting.value().split(",", -1)) {
+      int equals = part.indexOf('=');
+      if (equals <= 0) {
+        throw setting.wrong(
+            part.isBlank() ? "has an empty entry" : part.strip() + " is not NAME=URL",
+            "write NAME=http://HOST:PORT for each member");
+      }
+      String member = part.substring(0, equals).strip();
+      if (!NAME.matcher(member).matches()) {
+        throw setting.wrong(member + " is not a valid name", NAME_ADVICE);
+      }
+      HttpUrl url = HttpUrl.of(part.substring(equals + 1).strip(), setting);
+      if (url.isWildcard()) {
+        throw notConnectable(setting, url);
+      }
+      if (members.putIfAbsent(member, url) != null && !allowsSeveralUrls) {
+        throw setting.wrong("two members are named " + member, "give each its own name");
+      }
+    }
+    return members;
+  }
+
+  private void checkCluster(Setting setting, Map<String, HttpUrl> members, HttpUrl advertisedPeer)
+      throws ConfigurationException {
+    HttpUrl own = members.get(name);
+    if (own == null) {
+      throw setting.wrong(
+          "does not name this member, " + name,
+          "add " + name + "=" + advertisedPeer + ", or correct --name");
+    }
+    Set<String> addresses = new HashSet<>();
+    for (HttpUrl url : members.values()) {
+      if (!addresses.add(url.address())) {
+        throw setting.wrong("two members have " + url, "give each its own URL");
+      }
+      if (url.port() == 0) {
+        throw portZero(setting, url);
+      }
+    }
+    Setting advertised = settings.get(Option.INITIAL_ADVERTISE_PEER_URLS);
+    if (advertised != null && !own.equals(advertisedPeer)) {
+      throw setting.wrong(
+          name + " is at " + own + " here and at " + advertisedPeer + " in " + advertised.origin(),
+          "make them the same");
+    }
+  }
+
+  private static ConfigurationException portZero(Setting setting, HttpUrl url) {
+    return setting.wrong(url + " has port 0", "name the port that other members connect to");
+  }
+
+  private static ConfigurationException notConnectable(Setting setting, HttpUrl url) {
+    return setting.wrong(
+        "other members cannot connect to " + url, "name the host that they should use");
+  }
+
+  private void error(ConfigurationException wrong) {
+    isComplete = false;
+    report.error(wrong);
+  }
+}
