@@ -165,7 +165,12 @@ final class Lateness implements Checker {
       RunParameters parameters,
       Promise last,
       long endNanos) {
-    long allowed = parameters.latenessNanosMax();
+    // Rule S2: each leader change since the last renewal may add its share.
+    long survived =
+        leaderChanges.stream()
+            .filter(at -> at >= last.op().invokedNanos() && at <= endNanos)
+            .count();
+    long allowed = parameters.latenessNanosMax() + survived * parameters.leaderChangeNanosMax();
     for (long change : leaderChanges) {
       // A new leader extends every lease, even without a fault. A lease renewed soon afterwards
       // keeps that extension.

@@ -249,6 +249,26 @@ class LatenessTest {
   }
 
   @Test
+  void eachLeaderChangeMayAddItsShare() {
+    RunParameters parameters =
+        RunParameters.defaults().withLeaderChangeNanosMax(TimeUnit.SECONDS.toNanos(3));
+    MemberState third = leader(3, 6000);
+
+    assertThat(
+            ofNewLeader(100, 3000)
+                .with(third)
+                .gone(1, 10_990, 11_010)
+                .rulingOf(checker, parameters))
+        .isEqualTo(Ruling.OK);
+    assertThat(
+            ofNewLeader(100, 3000)
+                .with(third)
+                .gone(1, 10_990, 11_011)
+                .rulingOf(checker, parameters))
+        .isEqualTo(Ruling.VIOLATED);
+  }
+
+  @Test
   void aRenewalSoonAfterALeaderChangeLeavesWhatIsLeftOfItsGift() {
     RunParameters parameters =
         RunParameters.defaults().withLeaderChangeNanosMax(TimeUnit.SECONDS.toNanos(6));
