@@ -69,9 +69,9 @@ public record RestoredMember(
   public void create(StateSource source, RestoreMarker restoration, RandomSource random)
       throws RaftStartException {
     Path root = dataDirectory.toAbsolutePath().normalize();
-    ClusterIdentity cluster = ClusterIdentity.ofRestored(token, members, origin);
     requireEmpty(root);
     try {
+      ClusterIdentity cluster = ClusterIdentity.ofRestored(token, members, fullOrigin(source));
       try (DataDirectory directory = DataDirectory.open(root, name, cluster.id(), random)) {
         RestoredRaftFiles.write(
             directory,
@@ -101,6 +101,14 @@ public record RestoredMember(
       empty(root);
       throw e;
     }
+  }
+
+  /** Clients know a history without an ID by its cluster ID, and follow it to its successor. */
+  private String fullOrigin(StateSource source) throws IOException {
+    long formerCluster = source.summary().clusterId();
+    return formerCluster == 0 || RestoredStateWriter.hasHistoryId(source)
+        ? origin
+        : ClusterIdentity.originInCluster(origin, formerCluster);
   }
 
   private static void requireEmpty(Path root) throws RaftStartException {

@@ -92,8 +92,7 @@ public final class HistoryPin {
             : moveTo(group);
       }
     }
-    List<Group> successors =
-        led.stream().filter(group -> group.predecessors().contains(left.id())).toList();
+    List<Group> successors = led.stream().filter(group -> group.succeeds(left)).toList();
     if (successors.size() != 1) {
       return Verdict.UNDECIDED;
     }

@@ -10,7 +10,8 @@ import java.util.stream.Collectors;
 /**
  * Describes the history of one member.
  *
- * @param predecessors the IDs of the histories from which it was restored or recovered
+ * @param predecessors the IDs of the histories from which it was restored or recovered; the cluster
+ *     ID for one that had none
  * @param hasLeader whether the member knows a leader
  */
 public record HistoryReport(ClusterHistory history, List<Long> predecessors, boolean hasLeader) {

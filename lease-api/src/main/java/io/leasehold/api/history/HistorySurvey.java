@@ -22,6 +22,11 @@ public final class HistorySurvey {
           hasLeader || other.hasLeader);
     }
 
+    /** Returns whether this was restored or recovered from a history. */
+    boolean succeeds(ClusterHistory other) {
+      return predecessors.contains(other.id()) || predecessors.contains(other.clusterId());
+    }
+
     @Override
     public String toString() {
       return history + " at " + String.join(", ", endpoints);
@@ -81,8 +86,7 @@ public final class HistorySurvey {
   /** Returns whether an endpoint reports another history, which is no predecessor of this one. */
   boolean hasRival(Group group) {
     return groups.stream()
-        .anyMatch(
-            other -> !other.equals(group) && !group.predecessors.contains(other.history.id()));
+        .anyMatch(other -> !other.equals(group) && !group.succeeds(other.history));
   }
 
   boolean hasOneEndpoint() {

@@ -1,6 +1,7 @@
 package io.leasehold.core.state;
 
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
@@ -33,5 +34,11 @@ public record History(long id, List<Long> predecessors) {
         ? new History(
             0, Stream.concat(Stream.of(id), predecessors.stream()).limit(PREDECESSORS_MAX).toList())
         : this;
+  }
+
+  /** Adds the cluster ID, if any, that stands for a predecessor without a history ID. */
+  public History after(OptionalLong formerClusterId) {
+    return new History(
+        id, Stream.concat(formerClusterId.stream().boxed(), predecessors.stream()).toList());
   }
 }

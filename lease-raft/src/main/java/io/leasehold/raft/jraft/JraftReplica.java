@@ -437,7 +437,8 @@ public final class JraftReplica implements Replica {
   public History history() {
     History history = applied().history();
     // After a crash, the state may lack the entry that the directory has seen applied.
-    return history.isBound() ? history : new History(directory.history(), history.predecessors());
+    long id = history.isBound() ? history.id() : directory.history();
+    return new History(id, history.predecessors()).after(roster.own().cluster().formerClusterId());
   }
 
   @Override

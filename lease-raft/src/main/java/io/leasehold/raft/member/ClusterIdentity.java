@@ -7,10 +7,14 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +38,9 @@ public record ClusterIdentity(
 
   private static final int ADDED_PORT = 1;
 
+  private static final String OF_CLUSTER = ", of cluster ";
+  private static final Pattern FORMER_CLUSTER = Pattern.compile(OF_CLUSTER + "([0-9a-f]{1,16})$");
+
   public ClusterIdentity {
     raftAddresses = Collections.unmodifiableSortedMap(new TreeMap<>(raftAddresses));
   }
@@ -49,6 +56,19 @@ public record ClusterIdentity(
     SortedMap<String, PeerAddress> raftAddresses = new TreeMap<>();
     members.forEach((name, address) -> raftAddresses.put(name, raftAddress(address)));
     return new ClusterIdentity(token, raftAddresses, origin);
+  }
+
+  /** Returns an origin that names the cluster of a backup without a history ID. */
+  public static String originInCluster(String origin, long clusterId) {
+    return origin + OF_CLUSTER + Long.toHexString(clusterId);
+  }
+
+  /** Returns the cluster ID of {@link #originInCluster}; empty for any other origin. */
+  public OptionalLong formerClusterId() {
+    Matcher named = FORMER_CLUSTER.matcher(origin);
+    return named.find()
+        ? OptionalLong.of(HexFormat.fromHexDigitsToLong(named.group(1)))
+        : OptionalLong.empty();
   }
 
   /**

@@ -74,6 +74,18 @@ public final class RestoredStateWriter {
     StateFiles.syncTree(dir);
   }
 
+  /** Returns whether a state was saved after its history had got an ID. */
+  public static boolean hasHistoryId(StateSource source) throws IOException {
+    boolean[] isBound = {false};
+    source.forEachRecord(
+        (key, value) ->
+            isBound[0] |=
+                key.length > 0
+                    && key[0] == StateCodec.KIND_HISTORY_ID
+                    && StateCodec.history(value).isBound());
+    return isBound[0];
+  }
+
   private void putRecord(byte[] key, byte[] value) {
     byte kind = key.length == 0 ? 0 : key[0];
     switch (kind) {

@@ -99,6 +99,12 @@ final class HistoryPinTest {
   }
 
   @Test
+  void aSuccessorMayNameItsPredecessorByTheClusterId() {
+    var unused = lasting(OWN);
+    assertThat(lasting(report(2, 20, true, 1L), null, null)).isEqualTo(Verdict.MOVED);
+  }
+
+  @Test
   void anElectionIsNoReasonToMove() {
     var unused = lasting(OWN);
     assertThat(pin.decide(survey(SUCCESSOR, LEADERLESS), 0)).isEqualTo(Verdict.PENDING);
