@@ -10,9 +10,13 @@
   </parent>
   <artifactId>lease-tls</artifactId>
   <name>Leasehold TLS</name>
-  <description>Certificates, keys and revocation lists: read from PEM files, checked, and issued</description>
+  <description>Members' addresses, and the certificates, keys and revocation lists that secure them</description>
 
   <dependencies>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-api</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>

@@ -54,6 +54,8 @@ final class ModuleLayersTest {
     classes()
         .that()
         .resideInAPackage("io.leasehold.tls..")
+        .and()
+        .resideOutsideOfPackage("io.leasehold.tls.net")
         .should()
         .onlyDependOnClassesThat()
         .resideInAnyPackage("io.leasehold.tls..", "java..", "javax..", "org.jspecify..")

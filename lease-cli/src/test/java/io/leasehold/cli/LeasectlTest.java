@@ -115,7 +115,7 @@ final class LeasectlTest {
     assertFails(
         "get a --endpoints=nowhere",
         128,
-        "--endpoints nowhere: a member is host:port, or a URL with a port");
+        "--endpoints nowhere: \"nowhere\" has no port between 0 and 65535; write host:port, or a URL with a port");
     assertFails("get a --cacert=/no/such", 128, "/no/such: no such file; check the path");
   }
 

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import javax.net.ssl.SNIHostName;
 import org.jspecify.annotations.Nullable;
 
 /** Matches hosts against the names in a certificate, without DNS look-ups. Stateless. */
@@ -55,6 +56,16 @@ final class HostNames {
       }
     }
     return false;
+  }
+
+  /** Returns whether a host is a name that the JDK's check of certificates takes for illegal. */
+  static boolean isRefusedByJdk(String host) {
+    try {
+      var unused = new SNIHostName(host);
+      return false;
+    } catch (IllegalArgumentException e) {
+      return host.indexOf(':') < 0;
+    }
   }
 
   private static boolean isSameName(String pattern, String host) {

@@ -9,6 +9,8 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -20,7 +22,8 @@ public final class TrustManagers {
 
   /** Returns a trust manager for the CAs that the JDK trusts. */
   public static X509ExtendedTrustManager ofJdk() {
-    return of((KeyStore) null);
+    X509ExtendedTrustManager trust = of((KeyStore) null);
+    return current(() -> trust);
   }
 
   /**
@@ -111,6 +114,10 @@ public final class TrustManagers {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, @Nullable Socket socket)
         throws CertificateException {
+      if (socket instanceof SSLSocket secured
+          && checkOddHost(chain, type, secured.getHandshakeSession())) {
+        return;
+      }
       trust.get().checkServerTrusted(chain, type, socket);
       rules.check(List.of(chain));
     }
@@ -118,8 +125,30 @@ public final class TrustManagers {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, @Nullable SSLEngine engine)
         throws CertificateException {
+      if (engine != null && checkOddHost(chain, type, engine.getHandshakeSession())) {
+        return;
+      }
       trust.get().checkServerTrusted(chain, type, engine);
       rules.check(List.of(chain));
+    }
+
+    /**
+     * Checks a server whose name the JDK refuses to compare, such as one with an underscore.
+     *
+     * @return false, without a check, for any other server
+     */
+    private boolean checkOddHost(X509Certificate[] chain, String type, @Nullable SSLSession session)
+        throws CertificateException {
+      String host = session == null ? null : session.getPeerHost();
+      if (host == null || !HostNames.isRefusedByJdk(host)) {
+        return false;
+      }
+      checkServerTrusted(chain, type);
+      if (!HostNames.matches(chain[0], host)) {
+        throw new CertificateException(
+            "No subject alternative DNS name matching " + host + " found.");
+      }
+      return true;
     }
 
     @Override

@@ -30,6 +30,11 @@ final class LeasectlProcess {
 
   /** Starts it so that it reads what is typed. */
   static ChildProcess startTyping(String endpoints, String... words) {
+    return start(Map.of("LEASECTL_ENDPOINTS", endpoints), words);
+  }
+
+  /** Starts it with further environment variables. */
+  static ChildProcess start(Map<String, String> environment, String... words) {
     List<String> command = new ArrayList<>(RESET_SIGNALS);
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     // Without it, JDK 24 and newer print a warning into the output.
@@ -37,6 +42,6 @@ final class LeasectlProcess {
     command.addAll(List.of("-XX:TieredStopAtLevel=1", "-Xmx128m", "-cp"));
     command.add(Distribution.ROOT.resolve("lease-cli/target/dist/lib") + "/*");
     command.add("io.leasehold.cli.Main");
-    return ChildProcess.start(Map.of("LEASECTL_ENDPOINTS", endpoints), command, words);
+    return ChildProcess.start(environment, command, words);
   }
 }

@@ -9,9 +9,8 @@ import io.leasehold.raft.PeerAddress;
 import io.leasehold.raft.RaftStartException;
 import io.leasehold.raft.RestoredMember;
 import io.leasehold.raft.time.SecureRandomSource;
+import io.leasehold.tls.net.Address;
 import java.io.IOException;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -135,15 +134,11 @@ final class RestoreCommand {
 
   private static PeerAddress address(String url) {
     try {
-      URI parsed = new URI(url);
-      String host = parsed.getHost();
-      if (host != null
-          && ("http".equals(parsed.getScheme()) || "https".equals(parsed.getScheme()))) {
-        return new PeerAddress(host, parsed.getPort());
-      }
-    } catch (URISyntaxException | IllegalArgumentException e) {
-      // Said below.
+      Address address = Address.parseUrl(url);
+      return new PeerAddress(address.host(), address.port());
+    } catch (IllegalArgumentException e) {
+      throw CommandException.badArguments(
+          "the peer URL " + url + " " + e.getMessage() + "; write http://HOST:PORT");
     }
-    throw CommandException.badArguments(url + " is not the URL of a peer port: http://HOST:PORT");
   }
 }

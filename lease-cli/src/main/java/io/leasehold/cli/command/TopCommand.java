@@ -28,7 +28,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
-import java.util.OptionalInt;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -176,7 +175,7 @@ final class TopCommand {
 
   private static boolean isSame(String one, String other) {
     return EndpointList.host(one).equals(EndpointList.host(other))
-        && EndpointList.port(one).equals(EndpointList.port(other));
+        && EndpointList.port(one) == EndpointList.port(other);
   }
 
   private MemberLine line(int index, @Nullable StatusResponse status, long newest, String problem) {
@@ -200,10 +199,8 @@ final class TopCommand {
     if (index < pages.size()) {
       return pages.get(index);
     }
-    OptionalInt port = EndpointList.port(endpoints.get(index));
-    return port.isPresent()
-        ? EndpointList.host(endpoints.get(index)) + ":" + (port.getAsInt() + METRICS_OFFSET)
-        : "";
+    String endpoint = endpoints.get(index);
+    return EndpointList.host(endpoint) + ":" + (EndpointList.port(endpoint) + METRICS_OFFSET);
   }
 
   /** Fetches metrics from a URL, or from host and port, where TLS is tried first if configured. */

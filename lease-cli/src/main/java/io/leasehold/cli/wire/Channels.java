@@ -15,6 +15,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.grpc.netty.shaded.io.netty.handler.ssl.JdkSslContext;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.leasehold.tls.net.HostResolver;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -48,9 +49,11 @@ final class Channels implements AutoCloseable {
     return channel;
   }
 
+  @SuppressWarnings("deprecation") // its replacement, the registry, is JVM-wide
   private ManagedChannel connect(String endpoint) {
     NettyChannelBuilder builder =
-        NettyChannelBuilder.forTarget(EndpointList.target(endpoint))
+        NettyChannelBuilder.forTarget(HostResolver.target(EndpointList.address(endpoint)))
+            .nameResolverFactory(new HostResolver())
             .channelType(NioSocketChannel.class)
             .eventLoopGroup(eventLoop)
             .withOption(

@@ -1,8 +1,7 @@
 package io.leasehold.server.cluster;
 
 import io.leasehold.raft.PeerAddress;
-import java.net.URI;
-import java.net.URISyntaxException;
+import io.leasehold.tls.net.Address;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,16 +21,9 @@ final class PeerUrls {
   /** Returns the URL in stored form; null if it is not a peer URL. */
   static @Nullable String recorded(String url) {
     try {
-      URI uri = new URI(url);
-      boolean isHttp = "http".equalsIgnoreCase(uri.getScheme());
-      boolean isPlain = uri.getRawPath() == null || uri.getRawPath().isEmpty();
-      if ((!isHttp && !"https".equalsIgnoreCase(uri.getScheme()))
-          || !isPlain
-          || uri.getHost() == null) {
-        return null;
-      }
-      return new PeerAddress(uri.getHost(), uri.getPort()).url();
-    } catch (URISyntaxException | IllegalArgumentException e) {
+      Address address = Address.parseUrl(url);
+      return new PeerAddress(address.host(), address.port()).url();
+    } catch (IllegalArgumentException e) {
       return null;
     }
   }

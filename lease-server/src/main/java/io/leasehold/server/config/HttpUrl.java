@@ -1,8 +1,7 @@
 package io.leasehold.server.config;
 
 import io.leasehold.server.config.Settings.Setting;
-import java.net.URI;
-import java.net.URISyntaxException;
+import io.leasehold.tls.net.Address;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,7 +13,6 @@ import java.util.List;
  * @param port 0 for any free port
  */
 public record HttpUrl(String host, int port, boolean isTls) {
-  private static final int PORT_MAX = 65_535;
 
   /** Creates a plain-text URL for an address. */
   public HttpUrl(String host, int port) {
@@ -58,32 +56,12 @@ public record HttpUrl(String host, int port, boolean isTls) {
   }
 
   static HttpUrl of(String text, Setting setting) throws ConfigurationException {
-    URI uri;
     try {
-      uri = new URI(text);
-    } catch (URISyntaxException e) {
-      throw wrong(setting, text, "is not a URL", "write http://HOST:PORT");
+      Address address = Address.parseUrl(text);
+      return new HttpUrl(address.host(), address.port(), address.isTls());
+    } catch (IllegalArgumentException e) {
+      throw wrong(setting, text, String.valueOf(e.getMessage()), "write http://HOST:PORT");
     }
-    boolean isTls = "https".equalsIgnoreCase(uri.getScheme());
-    if (!isTls && !"http".equalsIgnoreCase(uri.getScheme())) {
-      throw wrong(setting, text, "is not an http URL", "write http://HOST:PORT");
-    }
-    String host = uri.getHost();
-    if (host == null || host.isEmpty() || uri.getUserInfo() != null) {
-      throw text.indexOf("::") >= 0 && text.indexOf('[') < 0
-          ? wrong(setting, text, "has an IPv6 address without brackets", "write http://[::1]:PORT")
-          : wrong(setting, text, "names no host", "write http://HOST:PORT");
-    }
-    if (uri.getPort() < 0 || uri.getPort() > PORT_MAX) {
-      throw wrong(setting, text, "has no port between 0 and 65535", "write http://HOST:PORT");
-    }
-    boolean hasPath =
-        uri.getPath() != null && !uri.getPath().isEmpty() && !uri.getPath().equals("/");
-    if (hasPath || uri.getQuery() != null || uri.getFragment() != null) {
-      throw wrong(setting, text, "has something after the port", "write http://HOST:PORT");
-    }
-    return new HttpUrl(
-        host.startsWith("[") ? host.substring(1, host.length() - 1) : host, uri.getPort(), isTls);
   }
 
   private static ConfigurationException wrong(

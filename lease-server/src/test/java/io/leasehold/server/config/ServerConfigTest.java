@@ -238,8 +238,8 @@ final class ServerConfigTest {
             + " 65535; write http://HOST:PORT",
         "--listen-client-urls http://h:70000 | --listen-client-urls http://h:70000: has no port"
             + " between 0 and 65535; write http://HOST:PORT",
-        "--listen-client-urls http://h:1/x | --listen-client-urls http://h:1/x: has something after"
-            + " the port; write http://HOST:PORT",
+        "--listen-client-urls http://h:1/x | --listen-client-urls http://h:1/x: has a path or"
+            + " query; write http://HOST:PORT",
         "--listen-peer-urls http://a:0 | --listen-peer-urls http://a:0: has port 0; name the port that other members connect to",
         "--listen-peer-urls http://0.0.0.0:2379 | --listen-peer-urls http://0.0.0.0:2379: the member also listens on http://localhost:2379; give each URL a port of its own",
         "--initial-cluster default=http://a:1,default=http://b:2 | --initial-cluster"
@@ -251,7 +251,7 @@ final class ServerConfigTest {
         "--name c --initial-cluster a=http://a:1 | --initial-cluster a=http://a:1: does not name"
             + " this member, c; add c=http://localhost:2380, or correct --name",
         "--listen-client-urls http://::1:2379 | --listen-client-urls http://::1:2379: has an IPv6"
-            + " address without brackets; write http://[::1]:PORT",
+            + " address without brackets, as in [::1]:2379; write http://HOST:PORT",
         "--initial-cluster default=http://0.0.0.0:1 | --initial-cluster default=http://0.0.0.0:1:"
             + " other members cannot connect to http://0.0.0.0:1; name the host that they should use",
         "--initial-advertise-peer-urls http://[::]:1 | --initial-advertise-peer-urls http://[::]:1:"

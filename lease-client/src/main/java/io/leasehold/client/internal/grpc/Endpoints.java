@@ -16,6 +16,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.JdkSslContext;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.leasehold.client.internal.time.JitterSource;
 import io.leasehold.client.internal.time.MonotonicClock;
+import io.leasehold.tls.net.HostResolver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -113,7 +114,7 @@ public final class Endpoints implements AutoCloseable {
   @SuppressWarnings("deprecation") // its replacement, the registry, is JVM-wide
   private Endpoint connect(String address, int member, IntConsumer counted) {
     NettyChannelBuilder builder =
-        NettyChannelBuilder.forTarget(MemberResolver.target(address))
+        NettyChannelBuilder.forTarget(HostResolver.target(address))
             .nameResolverFactory(new MemberResolver(firstMember + member, counted))
             .channelType(NioSocketChannel.class)
             .eventLoopGroup(eventLoop)

@@ -8,9 +8,9 @@ import io.leasehold.api.etcdserverpb.MemberListResponse;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.api.etcdserverpb.StatusRequest;
 import io.leasehold.client.internal.ClientContext;
-import io.leasehold.client.internal.EndpointAddress;
 import io.leasehold.client.internal.time.JitterSource;
 import io.leasehold.client.internal.time.MonotonicClock;
+import io.leasehold.tls.net.Address;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -120,11 +120,8 @@ public final class MemberDiscovery {
 
   /** Returns the host and port of a URL; null if it has none. */
   private static @Nullable String address(String url) {
-    int scheme = url.indexOf("://");
-    String address = scheme < 0 ? url : url.substring(scheme + "://".length());
     try {
-      return EndpointAddress.parse(
-          address.endsWith("/") ? address.substring(0, address.length() - 1) : address);
+      return Address.parseEndpoint(url).hostAndPort();
     } catch (IllegalArgumentException e) {
       return null;
     }

@@ -4,10 +4,9 @@ import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.NameResolver.Listener2;
 import io.grpc.NameResolver.ResolutionResult;
-import io.grpc.NameResolverProvider;
-import io.grpc.NameResolverRegistry;
 import io.grpc.Status;
 import io.grpc.StatusOr;
+import io.leasehold.tls.net.HostResolver;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,7 +15,6 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,13 +23,7 @@ import org.jspecify.annotations.Nullable;
  * member while the DNS records are unchanged. gRPC asks again whenever a connection fails. Any
  * thread.
  */
-final class MemberResolver extends NameResolverProvider {
-  private static final String SCHEME = "dns";
-  private static final int PRIORITY = 5;
-
-  private final NameResolverProvider dns =
-      Objects.requireNonNull(
-          NameResolverRegistry.getDefaultRegistry().getProviderForScheme(SCHEME));
+final class MemberResolver extends HostResolver {
   private final int number;
   private final IntConsumer counted;
 
@@ -45,30 +37,9 @@ final class MemberResolver extends NameResolverProvider {
     this.counted = counted;
   }
 
-  /** Returns the target of a channel to a host and port. */
-  static String target(String address) {
-    // The brackets of an IPv6 address are not allowed in a URI path.
-    return SCHEME + ":///" + address.replace("%", "%25").replace("[", "%5B").replace("]", "%5D");
-  }
-
-  @Override
-  protected boolean isAvailable() {
-    return true;
-  }
-
-  @Override
-  protected int priority() {
-    return PRIORITY;
-  }
-
-  @Override
-  public String getDefaultScheme() {
-    return SCHEME;
-  }
-
   @Override
   public NameResolver newNameResolver(URI target, NameResolver.Args args) {
-    NameResolver all = dns.newNameResolver(target, args);
+    NameResolver all = super.newNameResolver(target, args);
     return new NameResolver() {
       @Override
       public String getServiceAuthority() {

@@ -9,6 +9,7 @@ import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.leasehold.raft.NettyEventLoops;
 import io.leasehold.raft.PeerAddress;
 import io.leasehold.raft.tls.PeerTls;
+import io.leasehold.tls.net.HostResolver;
 import java.util.concurrent.TimeUnit;
 
 /** Opens gRPC channels to peer ports with common settings. */
@@ -34,9 +35,12 @@ public final class PeerChannel {
         .build();
   }
 
+  @SuppressWarnings("deprecation") // its replacement, the registry, is JVM-wide
   private static NettyChannelBuilder builder(
       PeerAddress address, ClientInterceptor identity, PeerTls tls) {
-    return NettyChannelBuilder.forAddress(address.host(), address.port(), tls.toward(address))
+    return NettyChannelBuilder.forTarget(
+            HostResolver.target(address.toString()), tls.toward(address))
+        .nameResolverFactory(new HostResolver())
         .directExecutor()
         .intercept(identity)
         .withOption(ChannelOption.TCP_NODELAY, true)
