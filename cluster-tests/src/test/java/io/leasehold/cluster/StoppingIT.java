@@ -8,13 +8,17 @@ import io.grpc.Status;
 import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.api.etcdserverpb.LeaseGrantResponse;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
+import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
+import io.leasehold.harness.Etcdctl;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +53,31 @@ final class StoppingIT {
               failure ->
                   assertThat(Status.fromThrowable(failure).getCode())
                       .isEqualTo(Status.Code.UNAVAILABLE));
+    }
+  }
+
+  @Test
+  @Tag("tools")
+  void watchesOfEtcdctlSurviveAnOrderlyRestartOfEachMember() {
+    Etcdctl.assumeInstalled();
+    try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
+      String from = "--rev=" + Keys.put(cluster.leader(), "k", "before");
+      // etcdctl's watches require a leader.
+      List<ChildProcess> watches =
+          Stream.generate(() -> Etcdctl.start(cluster.endpoints(), "watch", from, "k"))
+              .limit(12)
+              .toList();
+      try {
+        watches.forEach(watch -> watch.awaitOutput("before"));
+        for (MemberProcess member : cluster.members()) {
+          assertThat(member.stop()).isZero();
+          cluster.startAgain(member);
+        }
+        Keys.put(cluster.leader(), "k", "after");
+        watches.forEach(watch -> watch.awaitOutput("after"));
+      } finally {
+        watches.forEach(ChildProcess::close);
+      }
     }
   }
 }

@@ -130,14 +130,15 @@ public final class BackupReader implements StateSource, Closeable {
     return description;
   }
 
-  /** The last revision may have no entry any more, when it is compacted. */
+  /** The last revision has no entry if it was compacted. etcd also records a compaction at 0. */
   private static long etcdRevision(BoltReader file) throws IOException {
     long[] revision = {1};
     file.forEach(Buckets.KEY, (key, value) -> revision[0] = EtcdChange.revisionOf(key));
     file.forEach(
         Buckets.META,
         (key, value) -> {
-          if (new String(key, StandardCharsets.US_ASCII).endsWith("CompactRev")) {
+          if (new String(key, StandardCharsets.US_ASCII).endsWith("CompactRev")
+              && !Arrays.equals(value, EtcdChange.revision(0, 0))) {
             revision[0] = Math.max(revision[0], EtcdChange.revisionOf(value));
           }
         });

@@ -137,10 +137,17 @@ final class EtcdAuth {
     var message = parseOrThrow(io.leasehold.api.authpb.User.parser(), value, "a user");
     return new User(
         message.getName().toStringUtf8(),
-        message.getPassword().toStringUtf8(),
+        passwordHash(message),
         message.getRolesList().stream().sorted().toList(),
         revision,
         id);
+  }
+
+  private static String passwordHash(io.leasehold.api.authpb.User user) {
+    if (user.getOptions().getNoPassword()) {
+      return "";
+    }
+    return user.getPassword().isEmpty() ? User.PASSWORD_UNSET : user.getPassword().toStringUtf8();
   }
 
   private static Role role(byte[] value) throws BackupException {

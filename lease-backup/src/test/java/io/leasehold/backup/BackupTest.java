@@ -197,6 +197,23 @@ class BackupTest {
     return new String(bytes.array(), StandardCharsets.UTF_8);
   }
 
+  @Test
+  void snapshotOfAnEtcdThatWasCompactedAtZeroIsSound() throws IOException {
+    Path file = temp.resolve("compacted.db");
+    byte[] name = "finishedCompactRev".getBytes(StandardCharsets.US_ASCII);
+    try (OutputStream out = Files.newOutputStream(file)) {
+      new BoltWriter(
+              List.of(
+                  new Bucket(Buckets.KEY, visitor -> {}),
+                  new Bucket(
+                      Buckets.META, visitor -> visitor.entry(name, EtcdChange.revision(0, 0)))))
+          .writeTo(out);
+    }
+    try (BackupReader backup = BackupReader.open(file, false)) {
+      assertThat(backup.summary().revision()).isOne();
+    }
+  }
+
   /** An etcd that was restored from a backup keeps our bucket, and never changes it. */
   @Test
   void backupThatAnEtcdHasRunOnIsTheEtcds() throws IOException {

@@ -169,7 +169,7 @@ final class ClientServices {
             auth.renewals(),
             headers,
             openStreams,
-            new RequireLeader(replica),
+            new RequireLeader(replica, openStreams),
             new HistoryInterceptor(engine.clusterId(), replica),
             progress,
             lastRenewals,
@@ -310,6 +310,7 @@ final class ClientServices {
   /** Returns the interceptors of all calls; the last runs first. */
   List<ServerInterceptor> interceptors() {
     return List.of(
+        auth.watcherLimit(),
         progress,
         keepAlives.requireLeader(),
         new HolderInterceptor(),

@@ -280,9 +280,15 @@ public final class LeaseholdServer implements AutoCloseable {
     log.info("stopping");
     clientPort.stopServing();
     handOver(handOver);
+    clientPort.stopAccepting();
     services.endStreams();
     // Fail requests that still wait for the engine while their connections are open.
-    clientPort.close(callsGraceMillis, services.router()::close);
+    clientPort.close(
+        callsGraceMillis,
+        () -> {
+          services.endStreams();
+          services.router().close();
+        });
     services.releaseEngine();
     engine.close(handOver);
     adminPort.close();

@@ -18,6 +18,7 @@ import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.call.ServerEventLoops;
 import io.leasehold.server.config.AuthSettings;
 import io.leasehold.server.guard.AccessInterceptor;
+import io.leasehold.server.guard.WatcherLimitInterceptor;
 import io.leasehold.server.keys.KeyReads;
 import io.leasehold.server.route.RequestRouter;
 import io.leasehold.server.watch.WatchAccess;
@@ -50,6 +51,7 @@ final class MemberAuth implements AutoCloseable {
   private final RenewalAuthorizer renewals;
   private final WatchAccess watches;
   private final AccessInterceptor interceptor;
+  private final WatcherLimitInterceptor watcherLimit;
   private final List<BindableService> services;
 
   /**
@@ -97,6 +99,7 @@ final class MemberAuth implements AutoCloseable {
         new RenewalAuthorizer(
             access, replica.leases(), views, router, reports, audit, environment.clock());
     this.watches = new WatchAccess(access, reporter, rates, audit);
+    this.watcherLimit = new WatcherLimitInterceptor(access, rates);
     this.interceptor =
         new AccessInterceptor(callers, access, rates, reporter, audit, router, loops);
     this.services =
@@ -157,6 +160,10 @@ final class MemberAuth implements AutoCloseable {
 
   AccessInterceptor interceptor() {
     return interceptor;
+  }
+
+  WatcherLimitInterceptor watcherLimit() {
+    return watcherLimit;
   }
 
   List<BindableService> services() {

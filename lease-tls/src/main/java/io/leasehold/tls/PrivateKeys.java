@@ -15,7 +15,7 @@ import java.util.List;
  * (RSA) and SEC 1 (elliptic curves). Stateless.
  */
 final class PrivateKeys {
-  private static final String RSA = "1.2.840.113549.1.1.1";
+  static final String RSA = "1.2.840.113549.1.1.1";
   private static final String ELLIPTIC_CURVE = "1.2.840.10045.2.1";
 
   /** The field of an EC key that names its curve. */

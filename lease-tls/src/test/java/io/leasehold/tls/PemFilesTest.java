@@ -14,6 +14,7 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.interfaces.ECPrivateKey;
+import java.security.interfaces.RSAPublicKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -23,6 +24,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,6 +57,28 @@ final class PemFilesTest {
     return Credentials.read(
         Files.write(home.resolve("cert.pem"), certificateText.getBytes(encoding)),
         Files.write(home.resolve("key.pem"), keyText.getBytes(encoding)));
+  }
+
+  @Test
+  void keysForTokensMayBeCertificatesOrPkcs1() throws Exception {
+    assertThat(SigningKeys.publicKey(Files.writeString(home.resolve("cert.pem"), certificates)))
+        .isEqualTo(member.chain().get(0).getPublicKey());
+
+    KeyPair pair = KeyPairGenerator.getInstance("RSA").generateKeyPair();
+    RSAPublicKey rsa = (RSAPublicKey) pair.getPublic();
+    byte[] open = Der.sequence(Der.integer(rsa.getModulus()), Der.integer(rsa.getPublicExponent()));
+    byte[] secret = Der.content(Der.part(pair.getPrivate().getEncoded(), Der.OCTET_STRING));
+    Path publicFile = Files.writeString(home.resolve("pub"), PemText.of("RSA PUBLIC KEY", open));
+    Path privateFile =
+        Files.writeString(home.resolve("priv"), PemText.of("RSA PRIVATE KEY", secret));
+    assertThat(SigningKeys.publicKey(publicFile)).isEqualTo(rsa);
+    assertThat(SigningKeys.publicKeyOf(privateFile)).isEqualTo(rsa);
+  }
+
+  @RepeatedTest(8) // either of two points may be the right one
+  void thePublicKeyOfAnEcKeyIsDerived() throws Exception {
+    assertThat(SigningKeys.publicKeyOf(Files.writeString(home.resolve("key.pem"), key)))
+        .isEqualTo(member.chain().get(0).getPublicKey());
   }
 
   @Test

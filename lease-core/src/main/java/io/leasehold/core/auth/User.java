@@ -5,7 +5,8 @@ import java.util.List;
 /**
  * Describes a user: its name, password hash and roles.
  *
- * @param passwordHash bcrypt hash; empty if the user cannot log in with a password
+ * @param passwordHash bcrypt hash; {@link #PASSWORD_UNSET}; or empty if the user can never have a
+ *     password
  * @param roles names of roles, in order
  * @param passwordRevision the auth revision at which the user was added or got this password: older
  *     tokens are invalid
@@ -14,6 +15,9 @@ import java.util.List;
  */
 public record User(
     String name, String passwordHash, List<String> roles, long passwordRevision, long id) {
+  /** Stands for the hash of a user who has no password yet. It matches none. */
+  public static final String PASSWORD_UNSET = "!";
+
   /** The user that must exist before permission checks can be enabled. */
   public static final String ROOT = "root";
 

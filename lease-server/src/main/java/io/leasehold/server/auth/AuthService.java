@@ -54,12 +54,16 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Serves etcd's Auth service: users, roles and their permissions. Runs on event loops; passwords
  * are hashed elsewhere.
  */
 public final class AuthService extends AuthGrpc.AuthImplBase {
+  private static final Logger LOG = LoggerFactory.getLogger(AuthService.class);
+
   private static final int TOKEN_KEY_LONGS = 4;
 
   /** The root role's permission, as etcd reports it. */
@@ -158,21 +162,24 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
       answer.refuse(EtcdError.EMPTY_USER_NAME);
       return;
     }
-    hashed(
-        request.getOptions().getNoPassword() ? "" : request.getPassword(),
-        answer,
+    Consumer<String> add =
         hash ->
             changes.change(
                 caller,
                 new AuthChange.AddUser(request.getName(), hash),
                 answer,
-                header -> AuthUserAddResponse.newBuilder().setHeader(header).build()));
+                header -> AuthUserAddResponse.newBuilder().setHeader(header).build());
+    if (request.getOptions().getNoPassword()) {
+      add.accept("");
+    } else {
+      hashed(request.getPassword(), answer, add);
+    }
   }
 
   /** Hashes a password. A missing password stays missing, so that an empty one cannot log in. */
   private void hashed(String password, UnaryAnswer<?> answer, Consumer<String> then) {
     if (password.isEmpty()) {
-      then.accept("");
+      then.accept(User.PASSWORD_UNSET);
     } else if (Passwords.isTooLong(password)) {
       answer.refuse(EtcdError.PASSWORD_TOO_LONG);
     } else {
@@ -232,15 +239,27 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
       StreamObserver<AuthUserChangePasswordResponse> observer) {
     UnaryAnswer<AuthUserChangePasswordResponse> answer = new UnaryAnswer<>(observer);
     Caller caller = Caller.current();
-    hashed(
-        request.getPassword(),
-        answer,
+    Consumer<String> change =
         hash ->
             changes.change(
                 caller,
                 new AuthChange.ChangePassword(request.getName(), hash),
                 answer,
-                header -> AuthUserChangePasswordResponse.newBuilder().setHeader(header).build()));
+                header -> AuthUserChangePasswordResponse.newBuilder().setHeader(header).build());
+    read(
+        answer,
+        state -> {
+          User user = state.user(request.getName());
+          if (user != null && user.passwordHash().isEmpty()) {
+            // etcd answers with success too.
+            LOG.warn(
+                "a new password is ignored, since its user was added with --no-password; delete the"
+                    + " user and add it again with a password");
+            change.accept("");
+          } else {
+            hashed(request.getPassword(), answer, change);
+          }
+        });
   }
 
   @Override

@@ -1,49 +1,57 @@
 package io.leasehold.server.auth;
 
 import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.jwk.Curve;
+import io.leasehold.tls.SigningKeys;
+import io.leasehold.tls.TlsException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.Key;
-import java.security.KeyFactory;
+import java.security.KeyPair;
 import java.security.PrivateKey;
 import java.security.PublicKey;
-import java.security.spec.PKCS8EncodedKeySpec;
-import java.security.spec.X509EncodedKeySpec;
-import java.util.Base64;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.RSAPublicKey;
 import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the keys of JSON web tokens from files. Stateless. */
 final class JwtKeyFiles {
-  private static final Pattern PEM =
-      Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]+)-----END \\1-----");
-
   private JwtKeyFiles() {}
 
-  static PrivateKey privateKey(Path file, JWSAlgorithm algorithm) throws KeyFileException {
-    byte[] encoded =
-        pem(
-            file,
-            "PRIVATE KEY",
-            "openssl pkcs8 -topk8 -nocrypt makes one of a key in another form");
+  /**
+   * Returns the keys for a signature algorithm. The private key is null without its file.
+   *
+   * @param publicFile null to derive the public key
+   */
+  static KeyPair pair(@Nullable Path privateFile, @Nullable Path publicFile, JWSAlgorithm algorithm)
+      throws KeyFileException {
+    Path file = publicFile == null ? privateFile : publicFile;
+    if (file == null) {
+      throw new KeyFileException(Path.of("pub-key"), algorithm + " needs pub-key or priv-key");
+    }
     try {
-      return factory(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
-    } catch (GeneralSecurityException e) {
-      throw new KeyFileException(file, "not a private key for " + algorithm);
+      PrivateKey signing = privateFile == null ? null : SigningKeys.privateKey(privateFile);
+      PublicKey verifying =
+          publicFile == null ? SigningKeys.publicKeyOf(file) : SigningKeys.publicKey(file);
+      if (!fits(verifying, algorithm)) {
+        throw new KeyFileException(file, "not a key for " + algorithm);
+      }
+      if (signing != null && !SigningKeys.match(signing, verifying)) {
+        throw new KeyFileException(file, "not the public key of " + privateFile);
+      }
+      return new KeyPair(verifying, signing);
+    } catch (TlsException e) {
+      throw new KeyFileException(e);
     }
   }
 
-  static PublicKey publicKey(Path file, JWSAlgorithm algorithm) throws KeyFileException {
-    byte[] encoded = pem(file, "PUBLIC KEY", "openssl pkey -pubout makes one of a private key");
-    try {
-      return factory(algorithm).generatePublic(new X509EncodedKeySpec(encoded));
-    } catch (GeneralSecurityException e) {
-      throw new KeyFileException(file, "not a public key for " + algorithm);
-    }
+  private static boolean fits(PublicKey key, JWSAlgorithm algorithm) {
+    return key instanceof ECPublicKey ec
+        ? JWSAlgorithm.Family.EC.contains(algorithm)
+            && Curve.forJWSAlgorithm(algorithm).contains(Curve.forECParameterSpec(ec.getParams()))
+        : key instanceof RSAPublicKey && JWSAlgorithm.Family.RSA.contains(algorithm);
   }
 
   /** Returns an HMAC secret: the raw bytes of the file, as in etcd. */
@@ -61,23 +69,5 @@ final class JwtKeyFiles {
     } catch (IOException e) {
       throw new KeyFileException(file, "cannot be read: " + e.getMessage());
     }
-  }
-
-  private static KeyFactory factory(JWSAlgorithm algorithm) throws GeneralSecurityException {
-    return KeyFactory.getInstance(JWSAlgorithm.Family.EC.contains(algorithm) ? "EC" : "RSA");
-  }
-
-  private static byte[] pem(Path file, String kind, String advice) throws KeyFileException {
-    Matcher blocks = PEM.matcher(new String(bytes(file), StandardCharsets.ISO_8859_1));
-    while (blocks.find()) {
-      if (blocks.group(1).equals(kind)) {
-        try {
-          return Base64.getMimeDecoder().decode(blocks.group(2));
-        } catch (IllegalArgumentException e) {
-          throw new KeyFileException(file, "the " + kind + " is damaged");
-        }
-      }
-    }
-    throw new KeyFileException(file, "has no " + kind + "; " + advice);
   }
 }

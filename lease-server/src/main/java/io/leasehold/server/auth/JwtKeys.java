@@ -15,6 +15,7 @@ import io.leasehold.server.config.TokenSettings;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.Key;
+import java.security.KeyPair;
 import java.security.PrivateKey;
 import java.security.interfaces.ECPrivateKey;
 import java.text.ParseException;
@@ -63,14 +64,9 @@ final class JwtKeys {
       this.verifying = secret;
       this.signer = signer(privateFile, secret);
     } else {
-      if (publicFile == null) {
-        throw new KeyFileException(Path.of("pub-key"), method + " needs a file to verify with");
-      }
-      this.verifying = JwtKeyFiles.publicKey(publicFile, own);
-      this.signer =
-          privateFile == null
-              ? null
-              : signer(privateFile, JwtKeyFiles.privateKey(privateFile, own));
+      KeyPair pair = JwtKeyFiles.pair(privateFile, publicFile, own);
+      this.verifying = pair.getPublic();
+      this.signer = privateFile == null ? null : signer(privateFile, pair.getPrivate());
     }
   }
 
@@ -82,7 +78,7 @@ final class JwtKeys {
         return new RSASSASigner(rsa);
       }
       return new MACSigner(key.getEncoded());
-    } catch (JOSEException e) {
+    } catch (JOSEException | IllegalArgumentException e) {
       throw new KeyFileException(file, "cannot sign tokens: " + e.getMessage());
     }
   }

@@ -1,5 +1,6 @@
 package io.leasehold.server.auth;
 
+import io.leasehold.tls.TlsException;
 import java.nio.file.Path;
 
 /** Reports a file that lacks the expected keys for JSON web tokens, and how to fix it. */
@@ -8,5 +9,9 @@ public final class KeyFileException extends Exception {
 
   KeyFileException(Path file, String what) {
     super(file + ": " + what);
+  }
+
+  KeyFileException(TlsException cause) {
+    super(cause.getMessage(), cause);
   }
 }

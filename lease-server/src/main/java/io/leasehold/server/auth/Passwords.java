@@ -7,6 +7,7 @@ import io.leasehold.core.time.RandomSource;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.Arrays;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Passwords {
   /** The longest password that bcrypt takes, in bytes of UTF-8. */
-  static final int BYTES_MAX = 71;
+  static final int BYTES_MAX = 72;
 
   private static final long RECOGNISED_NANOS = TimeUnit.MINUTES.toNanos(10);
   private static final int RECOGNISED_MAX = 100_000;
@@ -135,9 +136,14 @@ final class Passwords {
 
   private boolean isRight(@Nullable User user, String password) {
     String stored = user == null ? "" : user.passwordHash();
-    boolean hasPassword = !stored.isEmpty();
+    boolean hasPassword = !stored.isEmpty() && !stored.equals(User.PASSWORD_UNSET);
     byte[] hash = hasPassword ? bytes(stored) : dummyHash();
-    boolean fits = !isTooLong(password) && BCrypt.verifyer().verify(bytes(password), hash).verified;
+    // Older releases of etcd took longer passwords, and hashed their beginning.
+    byte[] given = bytes(password);
+    boolean fits =
+        BCrypt.verifyer()
+            .verify(Arrays.copyOf(given, Math.min(given.length, BYTES_MAX)), hash)
+            .verified;
     return hasPassword && fits;
   }
 

@@ -7,15 +7,23 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks open client streams, and closes all of them on shutdown, or those that require a leader
  * after three election timeouts without one. Any thread.
+ *
+ * <p>etcd's Go client never reopens a stream that has ended with "no leader". So a new stream gets
+ * that answer only after one election timeout without a leader, which a planned restart never
+ * takes.
  */
 public final class OpenStreams {
   private static final int ELECTION_TIMEOUTS_WITHOUT_LEADER = 3;
 
-  private final long leaderlessMillis;
+  /** How long a member that starts may take to find the leader; etcd is not listening meanwhile. */
+  private static final int ELECTION_TIMEOUTS_AT_START = 10;
+
+  private final long electionMillis;
   private final ScheduledExecutorService scheduler;
   private final Set<OpenStream> all = ConcurrentHashMap.newKeySet();
   private final Set<OpenStream> requiringLeader = ConcurrentHashMap.newKeySet();
@@ -23,10 +31,14 @@ public final class OpenStreams {
   /** Counts changes between having and not having a leader. */
   private final AtomicLong leaderEpoch = new AtomicLong();
 
+  /** The streams that require a leader and were opened while there was none. */
+  private final Set<OpenStream> awaitingLeader = ConcurrentHashMap.newKeySet();
+
   private volatile boolean hasLeader;
+  private volatile @Nullable EtcdError refusal = EtcdError.BEHIND;
 
   public OpenStreams(long electionTimeoutMillis, ScheduledExecutorService scheduler) {
-    this.leaderlessMillis = electionTimeoutMillis * ELECTION_TIMEOUTS_WITHOUT_LEADER;
+    this.electionMillis = electionTimeoutMillis;
     this.scheduler = scheduler;
   }
 
@@ -34,12 +46,16 @@ public final class OpenStreams {
     all.add(stream);
     if (requiresLeader) {
       requiringLeader.add(stream);
+      if (!hasLeader) {
+        awaitingLeader.add(stream);
+      }
     }
   }
 
   public void remove(OpenStream stream) {
     all.remove(stream);
     requiringLeader.remove(stream);
+    awaitingLeader.remove(stream);
   }
 
   /** Returns how many streams are open. */
@@ -47,34 +63,58 @@ public final class OpenStreams {
     return all.size();
   }
 
-  /** Call after each change of leadership. */
+  /** Returns why a new stream that requires a leader is refused; null if it may wait for one. */
+  @Nullable EtcdError refusalWithoutLeader() {
+    return refusal;
+  }
+
+  /** Call at the start, and after each change of leadership. */
   public synchronized void leadershipChanged(Replica.Leadership leadership) {
     boolean hasLeaderNow = leadership.leader() != null;
-    if (hasLeaderNow == hasLeader) {
+    boolean isFirst = leaderEpoch.get() == 0;
+    if (hasLeaderNow == hasLeader && !isFirst) {
       return;
     }
     hasLeader = hasLeaderNow;
     long epoch = leaderEpoch.incrementAndGet();
-    if (!hasLeaderNow) {
-      try {
-        var unused =
-            scheduler.schedule(() -> cutLeaderless(epoch), leaderlessMillis, TimeUnit.MILLISECONDS);
-      } catch (RejectedExecutionException e) {
-        // The member stops and cuts every stream anyway.
-        cutAll(EtcdError.STOPPED);
-      }
+    if (hasLeaderNow) {
+      refusal = null;
+      awaitingLeader.clear();
+    } else if (isFirst) {
+      cutIfLeaderless(epoch, ELECTION_TIMEOUTS_AT_START, requiringLeader);
+    } else {
+      cutIfLeaderless(epoch, 1, awaitingLeader);
+      cutIfLeaderless(epoch, ELECTION_TIMEOUTS_WITHOUT_LEADER, requiringLeader);
     }
+  }
+
+  private void cutIfLeaderless(long epoch, int electionTimeouts, Set<OpenStream> streams) {
+    Runnable cut =
+        () -> {
+          if (beginsToRefuse(epoch)) {
+            streams.forEach(stream -> stream.cut(EtcdError.NO_LEADER));
+          }
+        };
+    try {
+      var unused =
+          scheduler.schedule(cut, electionTimeouts * electionMillis, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException e) {
+      // The member stops and cuts every stream anyway.
+      cutAll(EtcdError.STOPPED);
+    }
+  }
+
+  private synchronized boolean beginsToRefuse(long epoch) {
+    boolean isLeaderless = leaderEpoch.get() == epoch;
+    if (isLeaderless) {
+      refusal = EtcdError.NO_LEADER;
+    }
+    return isLeaderless;
   }
 
   /** Ends every stream. */
   public void cutAll(EtcdError why) {
     all.forEach(stream -> stream.cut(why));
-  }
-
-  private void cutLeaderless(long epoch) {
-    if (leaderEpoch.get() == epoch) {
-      requiringLeader.forEach(stream -> stream.cut(EtcdError.NO_LEADER));
-    }
   }
 
   /** A stream that any thread can abort. */

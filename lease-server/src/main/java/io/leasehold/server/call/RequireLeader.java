@@ -3,6 +3,7 @@ package io.leasehold.server.call;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -19,8 +20,10 @@ public final class RequireLeader implements ServerInterceptor {
   private static final Context.Key<Boolean> REQUIRED = Context.key("leasehold-require-leader");
 
   private final Replica replica;
+  private final OpenStreams streams;
 
-  public RequireLeader(Replica replica) {
+  public RequireLeader(Replica replica, OpenStreams streams) {
+    this.streams = streams;
     this.replica = replica;
   }
 
@@ -29,7 +32,7 @@ public final class RequireLeader implements ServerInterceptor {
     return Boolean.TRUE.equals(REQUIRED.get());
   }
 
-  /** Returns whether calls that require a leader are currently refused. */
+  /** Returns whether calls that require a leader may be refused now. */
   public boolean refuses() {
     return replica.leadership().leader() == null;
   }
@@ -41,11 +44,18 @@ public final class RequireLeader implements ServerInterceptor {
     if (!"true".equals(hasLeader)) {
       return next.startCall(call, metadata);
     }
-    if (refuses()) {
-      call.close(EtcdError.NO_LEADER.status(), new Metadata());
+    EtcdError refusal = refuses() ? refusal(call.getMethodDescriptor()) : null;
+    if (refusal != null) {
+      call.close(refusal.status(), new Metadata());
       return new ServerCall.Listener<>() {};
     }
     return Contexts.interceptCall(
         Context.current().withValue(REQUIRED, true), call, metadata, next);
+  }
+
+  private @Nullable EtcdError refusal(MethodDescriptor<?, ?> method) {
+    return method.getType() == MethodDescriptor.MethodType.BIDI_STREAMING
+        ? streams.refusalWithoutLeader()
+        : EtcdError.NO_LEADER;
   }
 }

@@ -34,7 +34,7 @@ final class JsonAnswers {
 
   static final String JSON = "application/json";
 
-  /** Tells nginx to pass events on as they come. */
+  /** Tells nginx to pass the messages of a stream on as they come. */
   private static final String PROXY_BUFFERING = "x-accel-buffering";
 
   private static final Logger LOG = LoggerFactory.getLogger(JsonAnswers.class);
@@ -174,9 +174,7 @@ final class JsonAnswers {
 
   private void start(StreamFormat form, HttpResponseStatus http) {
     if (!exchange.isStarted()) {
-      if (form == StreamFormat.EVENTS) {
-        exchange.headers().set(PROXY_BUFFERING, "no");
-      }
+      exchange.headers().set(PROXY_BUFFERING, "no");
       exchange.start(http, form.contentType());
     }
   }

@@ -139,6 +139,9 @@ public final class AccessInterceptor implements ServerInterceptor {
       long revision = access.auth().revision();
       Caller found =
           callers.find(call.getAttributes(), token(metadata), rule.kind() == Kind.RENEWALS);
+      if (found == null && rule.kind() == Kind.OPEN) {
+        found = callers.find(call.getAttributes(), null, false);
+      }
       if (found != null) {
         recognisedAt = revision;
       }

@@ -42,6 +42,8 @@ final class RpcRules {
 
   /** The effect of a call, which determines how it is authorized and audited. */
   enum Kind {
+    /** A read-only call that needs no user. An invalid token is ignored, as in etcd. */
+    OPEN,
     /** A read-only call. */
     READ,
     /** A call that may change state; it is written to the audit log. */
@@ -144,8 +146,8 @@ final class RpcRules {
   }
 
   private void usersAndRoles() {
-    add(AuthGrpc.getAuthenticateMethod(), Kind.READ, NOTHING);
-    add(AuthGrpc.getAuthStatusMethod(), Kind.READ, NOTHING);
+    add(AuthGrpc.getAuthenticateMethod(), Kind.OPEN, NOTHING);
+    add(AuthGrpc.getAuthStatusMethod(), Kind.OPEN, NOTHING);
     add(AuthGrpc.getAuthEnableMethod(), Kind.CHANGE, ADMIN);
     add(AuthGrpc.getAuthDisableMethod(), Kind.CHANGE, ADMIN);
     add(AuthGrpc.getUserAddMethod(), Kind.CHANGE, ADMIN);
@@ -204,7 +206,7 @@ final class RpcRules {
 
   @SuppressWarnings("deprecation") // older clients know only the older reflection
   private void ownServices() {
-    add(MembersGrpc.getVersionMethod(), Kind.READ, NOTHING);
+    add(MembersGrpc.getVersionMethod(), Kind.OPEN, NOTHING);
     add(MembersGrpc.getLogMethod(), Kind.READ, USER);
     add(MembersGrpc.getReplaceMethod(), Kind.CHANGE, ADMIN);
     add(MembersGrpc.getForceAddMethod(), Kind.CHANGE, ADMIN);
@@ -223,15 +225,15 @@ final class RpcRules {
     add(RightsGrpc.getReportOnlyMethod(), Kind.CHANGE, ADMIN);
     add(RightsGrpc.getStatusMethod(), Kind.READ, ADMIN);
     add(RightsGrpc.getSetLimitMethod(), Kind.CHANGE, ADMIN);
-    add(HealthGrpc.getCheckMethod(), Kind.READ, NOTHING);
-    add(HealthGrpc.getWatchMethod(), Kind.READ, NOTHING);
+    add(HealthGrpc.getCheckMethod(), Kind.OPEN, NOTHING);
+    add(HealthGrpc.getWatchMethod(), Kind.OPEN, NOTHING);
     add(
         io.grpc.reflection.v1.ServerReflectionGrpc.getServerReflectionInfoMethod(),
-        Kind.STREAM,
+        Kind.OPEN,
         NOTHING);
     add(
         io.grpc.reflection.v1alpha.ServerReflectionGrpc.getServerReflectionInfoMethod(),
-        Kind.STREAM,
+        Kind.OPEN,
         NOTHING);
   }
 }

@@ -171,29 +171,39 @@ public final class ClientPort implements AutoCloseable {
   }
 
   /**
-   * Stops accepting calls, gives in-flight calls {@code graceMillis} to finish, and aborts the
-   * rest.
+   * Closes the listeners, and sends GOAWAY on each connection. A client whose stream is ended after
+   * this opens the next one at another member.
+   */
+  public void stopAccepting() {
+    if (!server.isShutdown()) {
+      server.shutdown();
+      // The acceptor's loop begins the shutdown of the connections.
+      var unused = loops.acceptor().submit(() -> {}).awaitUninterruptibly(ANSWERS_MILLIS);
+    }
+  }
+
+  /**
+   * Gives in-flight calls {@code graceMillis} to finish, and closes the connections.
    *
-   * @param answerRest runs before the abort, while connections can still carry responses
+   * @param answerRest runs at the end of that time, while connections can still carry responses
    */
   public void close(long graceMillis, Runnable answerRest) {
-    server.shutdown();
+    stopAccepting();
     try {
       boolean isOver = server.awaitTermination(graceMillis, TimeUnit.MILLISECONDS);
       answerRest.run();
       if (!isOver) {
         // The latest responses need a moment to be flushed.
-        isOver = server.awaitTermination(ANSWERS_MILLIS, TimeUnit.MILLISECONDS);
+        server.awaitTermination(ANSWERS_MILLIS, TimeUnit.MILLISECONDS);
       }
-      if (!isOver) {
-        server.shutdownNow();
-        server.awaitTermination(graceMillis, TimeUnit.MILLISECONDS);
-      }
+      // The loops close their connections. Server.shutdownNow would reset the streams with CANCEL,
+      // after which etcd's Go client ends its watches.
+      loops.close(Math.min(ANSWERS_MILLIS, graceMillis), graceMillis);
+      server.awaitTermination(graceMillis, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
-      server.shutdownNow();
+      loops.close(0, 0);
       Thread.currentThread().interrupt();
     }
-    loops.close(Math.min(ANSWERS_MILLIS, graceMillis), graceMillis);
   }
 
   @Override

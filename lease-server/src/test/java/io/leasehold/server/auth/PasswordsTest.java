@@ -82,6 +82,17 @@ final class PasswordsTest {
   }
 
   @Test
+  void aPasswordOf72BytesMatchesTheHashThatEtcdMade() {
+    String hash = "$2a$04$YrhDgRSL4MjjrNbwLSdXQukwOh5CHJrLMV6dFbdtWiDGlkKvI.ZPi";
+    User migrated = new User("ann", hash, List.of(), 1, 1);
+
+    assertThat(check(migrated, "p".repeat(72))).isEqualTo(Verdict.RIGHT);
+    assertThat(check(migrated, "p".repeat(72) + "cut off by etcd")).isEqualTo(Verdict.RIGHT);
+    assertThat(check(migrated, "p".repeat(71) + "q")).isEqualTo(Verdict.WRONG);
+    assertThat(check(user("ü".repeat(36)), "ü".repeat(36))).isEqualTo(Verdict.RIGHT);
+  }
+
+  @Test
   void wrongGuessesAreThrottledButCorrectPasswordIsNot() {
     User ann = user("right");
     assertThat(check(ann, "right")).isEqualTo(Verdict.RIGHT);

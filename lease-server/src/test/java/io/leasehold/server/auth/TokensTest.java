@@ -25,6 +25,7 @@ import java.security.KeyPairGenerator;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,6 +100,25 @@ final class TokensTest {
     // A public key must not pass for the secret of an HMAC.
     Tokens confusing = Tokens.of(jwt("HS256", null, publicKey), () -> NOW_MILLIS);
     assertThat(verifying.read(confusing.issue("root", auth, NOW_MILLIS), auth)).isNull();
+  }
+
+  @Test
+  void aPrivateKeyIsEnoughButMustFitTheOtherSettings() throws Exception {
+    KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+    generator.initialize(256);
+    Path privateKey =
+        pem("ec.pem", "PRIVATE KEY", generator.generateKeyPair().getPrivate().getEncoded());
+    Path other =
+        pem("other.pem", "PUBLIC KEY", generator.generateKeyPair().getPublic().getEncoded());
+    Tokens tokens = Tokens.of(jwt("ES256", null, privateKey), () -> NOW_MILLIS);
+
+    assertUnderstood(tokens, tokens, enabled("secret"));
+    assertThatThrownBy(() -> Tokens.of(jwt("ES256", other, privateKey), () -> NOW_MILLIS))
+        .hasMessageContaining("other.pem: not the public key of");
+    for (String method : List.of("ES384", "RS256")) {
+      assertThatThrownBy(() -> Tokens.of(jwt(method, null, privateKey), () -> NOW_MILLIS))
+          .hasMessageContaining("not a key for " + method);
+    }
   }
 
   /** An identity provider issues tokens for other services, too, which must not use them here. */

@@ -180,7 +180,9 @@ final class GatewayTest {
     try (RawHttp http = open(member)) {
       http.send(
           RawHttp.post("/v3/watch", "{\"create_request\":{\"key\":\"" + base64(key) + "\"}}"));
-      assertThat(http.head()).startsWith("HTTP/1.1 200 OK\r\n").contains("chunked");
+      assertThat(http.head())
+          .startsWith("HTTP/1.1 200 OK\r\n")
+          .contains("chunked", "x-accel-buffering: no");
       assertThat(plain(http.chunk())).isEqualTo("{\"result\":{\"header\":H,\"created\":true}}\n");
       cluster.put("n1", key, "1");
       assertThat(plain(http.chunk()))

@@ -11,14 +11,19 @@ import static io.leasehold.server.fake.KeyCalls.txnRequest;
 import static io.leasehold.server.fake.LeaseCalls.assertRefused;
 import static io.leasehold.server.fake.LeaseCalls.grant;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.Status.Code;
 import io.leasehold.api.authpb.Permission;
+import io.leasehold.api.authpb.UserAddOptions;
 import io.leasehold.api.etcdserverpb.AuthGrpc;
+import io.leasehold.api.etcdserverpb.AuthStatusRequest;
+import io.leasehold.api.etcdserverpb.AuthUserAddRequest;
 import io.leasehold.api.etcdserverpb.AuthUserChangePasswordRequest;
 import io.leasehold.api.etcdserverpb.AuthUserListRequest;
+import io.leasehold.api.etcdserverpb.AuthenticateRequest;
 import io.leasehold.api.etcdserverpb.Compare;
 import io.leasehold.api.etcdserverpb.HashKVRequest;
 import io.leasehold.api.etcdserverpb.KVGrpc;
@@ -41,6 +46,7 @@ import io.leasehold.server.fake.RenewBatchClient;
 import io.leasehold.server.fake.TestCluster;
 import io.leasehold.server.fake.Users;
 import io.leasehold.server.fake.WatchClient;
+import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -105,6 +111,38 @@ final class RightsOfCallsTest {
         () -> keys(forger).range(rangeRequest("a/x").build()),
         Code.UNAUTHENTICATED,
         "etcdserver: invalid auth token");
+  }
+
+  @Test
+  void aLoginIgnoresAnInvalidToken() {
+    AuthGrpc.AuthBlockingStub stale = AuthGrpc.newBlockingStub(users.withToken("x.1", "n1"));
+
+    assertThat(stale.authenticate(login("ann", Users.PASSWORD)).getToken()).isNotEmpty();
+    assertThat(stale.authStatus(AuthStatusRequest.getDefaultInstance()).getEnabled()).isTrue();
+  }
+
+  @Test
+  void onlyAUserWithoutTheOptionNoPasswordCanBeGivenOne() {
+    AuthGrpc.AuthBlockingStub admin = users.admin();
+    for (String name : List.of("certified", "unset")) {
+      admin.userAdd(
+          AuthUserAddRequest.newBuilder()
+              .setName(name)
+              .setOptions(UserAddOptions.newBuilder().setNoPassword(name.equals("certified")))
+              .build());
+      assertThatThrownBy(() -> admin.authenticate(login(name, "")))
+          .hasMessageContaining("authentication failed");
+      admin.userChangePassword(
+          AuthUserChangePasswordRequest.newBuilder().setName(name).setPassword("new").build());
+    }
+
+    assertThat(admin.authenticate(login("unset", "new")).getToken()).isNotEmpty();
+    assertThatThrownBy(() -> admin.authenticate(login("certified", "new")))
+        .hasMessageContaining("authentication failed");
+  }
+
+  private static AuthenticateRequest login(String name, String password) {
+    return AuthenticateRequest.newBuilder().setName(name).setPassword(password).build();
   }
 
   @Test

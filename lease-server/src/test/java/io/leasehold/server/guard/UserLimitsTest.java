@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.grpc.Channel;
+import io.grpc.Context;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.leasehold.api.authpb.Permission;
@@ -17,11 +18,15 @@ import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.api.v1.Limit;
 import io.leasehold.api.v1.RightsGrpc;
 import io.leasehold.api.v1.SetLimitRequest;
+import io.leasehold.api.v3electionpb.ElectionGrpc;
+import io.leasehold.api.v3electionpb.LeaderRequest;
+import io.leasehold.api.v3electionpb.LeaderResponse;
 import io.leasehold.server.fake.KeepAliveClient;
 import io.leasehold.server.fake.LeaseCalls;
 import io.leasehold.server.fake.TestCluster;
 import io.leasehold.server.fake.Users;
 import io.leasehold.server.fake.WatchClient;
+import java.util.Iterator;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -110,6 +115,27 @@ final class UserLimitsTest {
   }
 
   /** Renewals do not count: a noisy client keeps its leases, and others theirs. */
+  @Test
+  void anObserverOfAnElectionCountsAsAWatcher() throws Exception {
+    limit(Limit.Kind.USER_WATCHERS, "", 1);
+    put(ann, "a/office/1");
+    Context.CancellableContext first = Context.current().withCancellation();
+    assertThat(first.call(() -> observe().hasNext())).isTrue();
+    assertRefused(
+        () -> observe().hasNext(),
+        Code.RESOURCE_EXHAUSTED,
+        "leasehold: the user has as many watchers as the limit user-watchers allows");
+    assertThat(WatchClient.open(ann).created(WatchClient.folder("a/", 0)).getCanceled()).isTrue();
+
+    first.close();
+    await().ignoreExceptions().until(() -> observe().hasNext());
+  }
+
+  private Iterator<LeaderResponse> observe() {
+    return ElectionGrpc.newBlockingStub(ann)
+        .observe(LeaderRequest.newBuilder().setName(bytes("a/office")).build());
+  }
+
   @Test
   void requestsOfAUserInASecond() throws Exception {
     long leaseId = grant(ann, 0, 60).getID();

@@ -218,6 +218,18 @@ final class WatchServiceTest {
   }
 
   @Test
+  void aWatchThatRequiresALeaderAndOpensDuringAnElectionLivesOn() throws Exception {
+    try (TestCluster electing = TestCluster.start("n1", "n2")) {
+      electing.elect(null);
+      WatchClient requiring = WatchClient.openRequiringLeader(electing.channel("n2"));
+      assertThat(requiring.created(key("electing", 0)).getCanceled()).isFalse();
+      electing.elect("n1");
+      electing.put("n1", "electing", "1");
+      assertThat(requiring.next().getEventsCount()).isOne();
+    }
+  }
+
+  @Test
   void c99_memberWithoutLeaderRefusesOrCutsWhoRequiresOne() throws Exception {
     try (TestCluster lonely = TestCluster.start("n1", "n2")) {
       WatchClient requiring = WatchClient.openRequiringLeader(lonely.channel("n2"));
