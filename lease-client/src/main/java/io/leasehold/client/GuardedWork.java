@@ -44,7 +44,7 @@ final class GuardedWork {
     } finally {
       boolean unused = interrupter.stop(false);
       held.removeAlarm(alarm);
-      boolean unusedEnd = end.complete(null);
+      held.endWork(end);
     }
     if (interrupter.stop(false)) {
       throw held.notSafe("the work was interrupted");

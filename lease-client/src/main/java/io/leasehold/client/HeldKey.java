@@ -247,6 +247,13 @@ final class HeldKey {
     return work;
   }
 
+  /** Ends work that {@link #beginWork} has registered. */
+  void endWork(CompletableFuture<Void> work) {
+    if (work.complete(null)) {
+      session.workEnded();
+    }
+  }
+
   /** Adds a callback that runs when this is at risk, lost or released. It must not block. */
   void addAlarm(Runnable alarm) {
     alarms.add(alarm);

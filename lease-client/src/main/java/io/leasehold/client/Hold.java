@@ -21,31 +21,38 @@ import org.jspecify.annotations.Nullable;
 public final class Hold implements AutoCloseable {
   private final HeldKey held;
   private final Release release;
-  private final boolean mayStay;
+  private final Kind kind;
   private final AtomicBoolean isGivenBack = new AtomicBoolean();
 
   /** The instant before which closing this does not free it; null for none. */
   private volatile @Nullable Long notBeforeNanos;
 
-  private Hold(HeldKey held, Release release, boolean mayStay) {
+  /** Lists what a hold has to itself. */
+  private enum Kind {
+    REUSED_KEY,
+    OWN_KEY,
+    OWN_LEASE
+  }
+
+  private Hold(HeldKey held, Release release, Kind kind) {
     this.held = held;
     this.release = release;
-    this.mayStay = mayStay;
+    this.kind = kind;
   }
 
   /** Creates a hold whose key the holder reuses, so the key cannot outlive the hold. */
   static Hold of(HeldKey held, Release release) {
-    return new Hold(held, release, false);
+    return new Hold(held, release, Kind.REUSED_KEY);
   }
 
-  /** Makes a hold of a key that is used once. */
-  static Hold thatMayStay(HeldKey held, Release release) {
-    return new Hold(held, release, true);
+  /** Creates a hold whose lease serves nothing else. */
+  static Hold withOwnLease(HeldKey held, Release release) {
+    return new Hold(held, release, Kind.OWN_LEASE);
   }
 
   private static Hold track(Session session, QueueEntry entry) {
     HeldKey held = HeldKey.track(session, entry);
-    return thatMayStay(held, held::release);
+    return new Hold(held, held::release, Kind.OWN_KEY);
   }
 
   /** Releases the hold. */
@@ -106,6 +113,26 @@ public final class Hold implements AutoCloseable {
   }
 
   /**
+   * As {@link #atMost}, and the lock is free by then even if this process dies: no renewal carries
+   * its lease past that time. A lease that already lasts longer is not shortened. Guarded work gets
+   * no time to stop, and this process counts the hold as lost a little earlier, by the {@link
+   * LeaseClient.Builder#clockDrift} of the TTL.
+   *
+   * @return this
+   * @throws LeaseLostException if this is not held any more
+   * @throws UnsupportedOperationException if this shares the lease of a {@link Session}
+   */
+  public Hold expireWithin(Duration most) {
+    if (kind != Kind.OWN_LEASE) {
+      throw new UnsupportedOperationException("this hold shares its lease with a session");
+    }
+    long endNanos = held.core().clock().nanoTime() + WaitTimeout.nanos(most);
+    Hold unused = atMost(most);
+    held.core().kept().endAt(held.lease(), endNanos);
+    return this;
+  }
+
+  /**
    * Excludes other holders for at least the given time from now, even if this is closed earlier and
    * the process then exits. For short work that must not be repeated by another holder whose clock
    * is a little late.
@@ -115,7 +142,7 @@ public final class Hold implements AutoCloseable {
    *     DistributedLock#runWhileHeld(HeldWork)}
    */
   public Hold closeNotBefore(Duration least) {
-    if (!mayStay) {
+    if (kind == Kind.REUSED_KEY) {
       throw new UnsupportedOperationException("this hold is always released when it is closed");
     }
     notBeforeNanos = held.core().clock().nanoTime() + WaitTimeout.nanos(least);

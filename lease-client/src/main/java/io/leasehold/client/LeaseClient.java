@@ -1,11 +1,11 @@
 package io.leasehold.client;
 
 import io.leasehold.client.internal.ClientCore;
-import io.leasehold.client.internal.EndpointAddress;
 import io.leasehold.client.internal.KeyClusters;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
 import io.leasehold.tls.ClientTls;
 import io.leasehold.tls.TlsException;
+import io.leasehold.tls.net.Address;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -268,7 +268,8 @@ public final class LeaseClient implements AutoCloseable {
 
   /**
    * Revokes the leases of its open sessions, and ends all renewals, watches and pending requests.
-   * Never fails; idempotent.
+   * Waits one second at most; the lease of guarded work that takes longer to stop is revoked when
+   * that work has ended. Never fails; idempotent.
    */
   @Override
   public void close() {
@@ -331,21 +332,18 @@ public final class LeaseClient implements AutoCloseable {
     }
 
     private String address(String endpoint) {
-      String address = endpoint;
-      if (endpoint.regionMatches(true, 0, "https://", 0, "https://".length())) {
-        needsTls = true;
-        address = endpoint.substring("https://".length());
-      } else if (endpoint.regionMatches(true, 0, "http://", 0, "http://".length())) {
-        address = endpoint.substring("http://".length());
-      }
-      if (address.endsWith("/")) {
-        address = address.substring(0, address.length() - 1);
-      }
       try {
-        return EndpointAddress.parse(address);
+        Address address = Address.parseEndpoint(endpoint);
+        needsTls |= address.isTls();
+        return address.hostAndPort();
       } catch (IllegalArgumentException e) {
         throw new IllegalArgumentException(
-            e.getMessage() + ", with http:// or https:// before it or not: " + endpoint, e);
+            "the endpoint \""
+                + endpoint
+                + "\" "
+                + e.getMessage()
+                + "; write host:port, with or without http:// or https://",
+            e);
       }
     }
 

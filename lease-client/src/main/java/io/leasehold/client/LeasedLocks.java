@@ -47,7 +47,7 @@ final class LeasedLocks {
   }
 
   private static Hold hold(Session session, HeldKey held) {
-    return Hold.thatMayStay(
+    return Hold.withOwnLease(
         held,
         isToWarn -> {
           boolean wasHeld = held.release(isToWarn);

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -70,6 +71,11 @@ public final class Session implements AutoCloseable {
     @Override
     public CompletableFuture<Void> end() {
       return Session.this.end();
+    }
+
+    @Override
+    public boolean isWorking() {
+      return !work.whenIdle().isDone();
     }
 
     @Override
@@ -428,7 +434,7 @@ public final class Session implements AutoCloseable {
    */
   @Override
   public void close() {
-    if (!OpenSessions.await(end())) {
+    if (!OpenSessions.await(end()) && !open.isWorking()) {
       LOG.warn("the lease of a session is not revoked yet; it ends by itself at the latest");
     }
   }
@@ -450,11 +456,10 @@ public final class Session implements AutoCloseable {
     CompletableFuture<Void> elsewhere = clusterSessions.end();
     boolean isHeld = lease.state() != LeaseState.LOST;
     long id = lease.id();
+    Duration remaining = lease.remaining();
     lease.close();
     CompletableFuture<Void> revoked =
-        isHeld
-            ? work.whenIdle().thenCompose(idle -> core.revokedLeases().revoke(id))
-            : CompletableFuture.completedFuture(null);
+        isHeld ? revokeWhenIdle(id, remaining) : CompletableFuture.completedFuture(null);
     var unused =
         revoked.whenComplete(
             (done, failure) -> {
@@ -468,12 +473,36 @@ public final class Session implements AutoCloseable {
     return ended;
   }
 
+  /** Revokes a lease when its work has ended, unless the lease expires first. */
+  private CompletableFuture<Void> revokeWhenIdle(long leaseId, Duration remaining) {
+    CompletableFuture<Boolean> isIdle = work.whenIdle().thenApply(idle -> true);
+    if (!isIdle.isDone()) {
+      long atNanos = core.clock().nanoTime() + WaitTimeout.nanos(remaining);
+      Future<?> expiry = core.owner().executeAt(atNanos, () -> isIdle.complete(false));
+      var unused = isIdle.thenRun(() -> expiry.cancel(false));
+    }
+    return isIdle.thenCompose(
+        is -> is ? core.revokedLeases().revoke(leaseId) : CompletableFuture.completedFuture(null));
+  }
+
+  /**
+   * Lets the last work of a closed session wait for the revoke, since the process may exit as soon
+   * as that work returns.
+   */
+  void workEnded() {
+    if (isClosed && !open.isWorking()) {
+      boolean unused = OpenSessions.await(ended);
+    }
+  }
+
   private static void logUnrevoked(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (cause instanceof LeaseNotFoundException) {
       LOG.debug("the lease of a session had ended before", cause);
     } else {
-      LOG.warn("the lease of a session could not be revoked; it ends by itself", cause);
+      LOG.warn(
+          "the lease of a session could not be revoked, and ends by itself: {}",
+          String.valueOf(cause));
     }
   }
 

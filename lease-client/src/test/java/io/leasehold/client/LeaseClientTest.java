@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.event.Level;
 
 @Timeout(60)
 final class LeaseClientTest {
@@ -27,7 +28,24 @@ final class LeaseClientTest {
   void anEndpointThatIsNoneIsNamed(String endpoint) {
     assertThatThrownBy(() -> LeaseClient.builder(endpoint))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageEndingWith(": " + endpoint);
+        .hasMessageStartingWith("the endpoint \"" + endpoint + "\" ");
+  }
+
+  @Test
+  void aSecondThenReplacesWithAWarningAndAndThenAdds() {
+    Operation one = Operation.Read.of(KeyRange.of(Bytes.of("1")));
+    Operation two = Operation.Read.of(KeyRange.of(Bytes.of("2")));
+    Txn both = Txn.when().then(one).andThen(two).otherwise(two).andOtherwise(one);
+    assertThat(both).isEqualTo(new Txn(List.of(), List.of(one, two), List.of(two, one), false));
+    assertThat(RecordedLogs.lines(Level.WARN, "a second Txn.")).isEmpty();
+
+    for (int i = 0; i < 3; i++) {
+      assertThat(both.then(two).then()).containsExactly(two);
+    }
+    assertThat(RecordedLogs.lines(Level.WARN, "a second Txn.then"))
+        .singleElement()
+        .asString()
+        .contains("LeaseClientTest.java");
   }
 
   @Test

@@ -188,4 +188,28 @@ final class LeasedLocksTest {
     cluster.pass(TTL);
     assertThat(take(NOW)).isPresent();
   }
+
+  @Test
+  void noRenewalCarriesALockPastItsExpiry() throws Exception {
+    Duration most = TTL.multipliedBy(2).plusSeconds(1);
+    Hold hold = take(NOW).orElseThrow().expireWithin(most);
+    long lease = cluster.queue("l/").get(0).leaseId();
+    cluster.pass(most.minusSeconds(1));
+    assertThat(hold.requireHeld()).as("not at risk").isPositive();
+    cluster.fallSilent(); // as if the process had died
+    cluster.pass(Duration.ofSeconds(2));
+    assertLost(LossReason.EXPIRED, hold::requireHeld);
+    assertThat(cluster.hasLease(lease)).isFalse();
+  }
+
+  @Test
+  void aLaterExpiryResumesTheRenewalsWithoutARisk() throws Exception {
+    Hold hold = take(NOW).orElseThrow().expireWithin(TTL);
+    CompletableFuture<Void> risk = hold.atRisk();
+    cluster.pass(TTL.minusSeconds(2));
+    Hold unused = hold.expireWithin(TTL.multipliedBy(5));
+    cluster.pass(TTL.multipliedBy(4));
+    assertThat(hold.requireHeld()).isPositive();
+    assertThat(risk).isNotDone();
+  }
 }

@@ -107,7 +107,8 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
             rule,
             callbacks(),
             lease -> owner().execute(() -> engine().keep(lease)),
-            lease -> owner().execute(() -> engine().drop(lease)));
+            lease -> owner().execute(() -> engine().drop(lease)),
+            lease -> owner().execute(() -> engine().replan(lease)));
     engine =
         new KeepAliveEngine(
             clock(),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.client.DistributedLock;
+import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.Session;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -51,6 +53,30 @@ final class ClientLocksIT extends WithClient {
       assertThat(theirs.isHeld()).isFalse();
       assertThat(theirs.isHeldByCurrentThread()).isFalse();
     }
+  }
+
+  @Test
+  void aClosedClientReleasesALockWhenItsSlowWorkHasEnded() throws Exception {
+    LeaseClient closing = LeaseClient.connect(cluster.endpoints());
+    Hold hold = closing.tryHold("l/slow", Duration.ZERO, Duration.ofMinutes(10)).orElseThrow();
+    CompletableFuture<Void> begun = new CompletableFuture<>();
+    CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+    FutureTask<Void> work =
+        new FutureTask<>(
+            () ->
+                hold.runWhileHeld(
+                    () -> {
+                      begun.complete(null);
+                      return mayEnd.join();
+                    }));
+    new Thread(work).start();
+    begun.join();
+    closing.close();
+    assertThat(client.holder("l/slow")).isPresent();
+
+    mayEnd.complete(null);
+    assertThatThrownBy(work::get).hasCauseInstanceOf(LeaseLostException.class);
+    awaitQueue("l/slow/", 0);
   }
 
   @Test

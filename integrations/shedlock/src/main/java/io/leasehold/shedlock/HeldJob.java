@@ -6,6 +6,7 @@ import io.leasehold.client.KeyRange;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseClock;
 import io.leasehold.client.LeaseLostException;
+import io.leasehold.client.LossReason;
 import io.leasehold.client.Operation.Delete;
 import io.leasehold.client.Txn;
 import java.time.Duration;
@@ -34,6 +35,11 @@ final class HeldJob {
   private final Hold hold;
   private final boolean isInterruptedWhenOverdue;
   private final Consumer<HeldJob> ended;
+  private final LeastTimeKey cover;
+
+  /** Exceeds the client's margin for clock drift, which is at most a fifth of the TTL. */
+  private final long earlyNanos;
+
   private final JobInterrupter interrupter = new JobInterrupter(Thread.currentThread());
 
   /** The instant of {@code lockAtMostFor}, by {@link LeaseClock}. */
@@ -54,11 +60,17 @@ final class HeldJob {
     this.hold = hold;
     this.isInterruptedWhenOverdue = isInterruptedWhenOverdue;
     this.ended = ended;
+    this.cover = new LeastTimeKey(client, hold.key());
+    this.earlyNanos = nanos(hold.remaining()) / 3;
   }
 
-  /** Sets both time limits and starts monitoring the lock; false if the lock is lost. */
-  boolean begin(LockConfiguration configuration) {
-    boolean isHeld = bound(configuration);
+  /**
+   * Sets both time limits and starts monitoring the lock; false if the lock is lost.
+   *
+   * @param askedNanos when ShedLock asked for the lock, by {@link LeaseClock}
+   */
+  boolean begin(LockConfiguration configuration, long askedNanos) {
+    boolean isHeld = bound(configuration, askedNanos);
     if (isHeld) {
       var unused = hold.atRisk().thenRun(this::interrupt);
     }
@@ -66,19 +78,32 @@ final class HeldJob {
   }
 
   /** Resets both time limits, counted from now; false if the lock is lost. */
-  boolean bound(LockConfiguration configuration) {
-    Duration atMost = configuration.getLockAtMostFor();
+  boolean extend(LockConfiguration configuration) {
+    if (!bound(configuration, LeaseClock.nanoTime())) {
+      return false;
+    }
     Duration atLeast = configuration.getLockAtLeastFor();
-    long nowNanos = LeaseClock.nanoTime();
-    atMostNanos = nowNanos + nanos(atMost);
-    atLeastNanos = atLeast.isZero() ? null : nowNanos + nanos(atLeast);
+    cover.replace(atLeast.compareTo(hold.remaining()) > 0 ? atLeast : Duration.ZERO);
+    return true;
+  }
+
+  private boolean bound(LockConfiguration configuration, long fromNanos) {
+    Duration atLeast = configuration.getLockAtLeastFor();
+    long mostNanos = fromNanos + nanos(configuration.getLockAtMostFor());
     try {
-      Hold unused = hold.atMost(atMost).closeNotBefore(atLeast);
-      return true;
+      Hold unused =
+          hold.expireWithin(until(mostNanos)).closeNotBefore(until(fromNanos + nanos(atLeast)));
     } catch (LeaseLostException e) {
       LOG.debug("the lock of job {} is lost", name, e);
       return false;
     }
+    atMostNanos = mostNanos;
+    atLeastNanos = atLeast.isZero() ? null : fromNanos + nanos(atLeast);
+    return true;
+  }
+
+  private static Duration until(long nanos) {
+    return Duration.ofNanos(Math.max(0, nanos - LeaseClock.nanoTime()));
   }
 
   /** Returns a duration in nanoseconds, capped so that instants remain comparable. */
@@ -88,9 +113,19 @@ final class HeldJob {
 
   /** Runs when the lock is at risk, lost, or released. */
   private void interrupt() {
-    boolean isOverdue = LeaseClock.nanoTime() - atMostNanos >= 0;
+    // The client gives up a lease shortly before the cluster ends it at lockAtMostFor.
+    boolean isOverdue = atMostNanos - LeaseClock.nanoTime() <= (hasExpired() ? earlyNanos : 0);
     if ((!isOverdue || isInterruptedWhenOverdue) && interrupter.interrupt()) {
       LOG.warn("job {} is interrupted: its lock is {}", name, isOverdue ? "over" : "at risk");
+    }
+  }
+
+  private boolean hasExpired() {
+    try {
+      long unused = hold.requireHeld();
+      return false;
+    } catch (LeaseLostException e) {
+      return e.reason() == LossReason.EXPIRED;
     }
   }
 
@@ -105,16 +140,23 @@ final class HeldJob {
     ended.accept(this);
     Long atLeast = atLeastNanos;
     boolean mayStay = atLeast != null && atLeast - LeaseClock.nanoTime() > -SLACK_NANOS;
-    boolean wasHeld = hold.release();
-    if (wasHeld && mayStay && atLeast != null) {
+    // A hold that has just expired here still has its key, which must stay too.
+    if (hold.isHeld() || !mayStay) {
+      boolean unused = hold.release();
+    }
+    if (mayStay && atLeast != null) {
       // The lock's lease is no longer renewed. It outlives this process, but may expire a few
       // seconds late, so a live process releases the lock on time.
-      long restNanos = Math.max(0, atLeast - LeaseClock.nanoTime());
-      CompletableFuture.delayedExecutor(restNanos, TimeUnit.NANOSECONDS).execute(this::free);
+      CompletableFuture.delayedExecutor(until(atLeast).toNanos(), TimeUnit.NANOSECONDS)
+          .execute(this::free);
+    } else {
+      cover.replace(Duration.ZERO);
     }
   }
 
   private void free() {
+    boolean unusedRelease = hold.release();
+    cover.replace(Duration.ZERO);
     var unused =
         client
             .keys()

@@ -24,6 +24,6 @@ final class JobLock extends AbstractSimpleLock {
 
   @Override
   protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
-    return job.bound(extended) ? Optional.of(new JobLock(extended, job)) : Optional.empty();
+    return job.extend(extended) ? Optional.of(new JobLock(extended, job)) : Optional.empty();
   }
 }

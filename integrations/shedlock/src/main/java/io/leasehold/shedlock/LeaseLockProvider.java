@@ -3,9 +3,11 @@ package io.leasehold.shedlock;
 import io.leasehold.client.CallInterruptedException;
 import io.leasehold.client.Hold;
 import io.leasehold.client.LeaseClient;
+import io.leasehold.client.LeaseClock;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LeaseholdException;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -59,13 +61,14 @@ public final class LeaseLockProvider implements ExtensibleLockProvider {
   @Override
   public Optional<SimpleLock> lock(LockConfiguration configuration) {
     String key = prefix + configuration.getName();
+    long askedNanos = LeaseClock.nanoTime();
     try {
       // When many processes start a job at once, those that find the lock held write nothing.
       if (client.holder(key).isPresent()) {
         return Optional.empty();
       }
       Optional<Hold> hold = client.tryHold(key, Duration.ZERO, ttl(configuration));
-      return hold.isEmpty() ? Optional.empty() : begin(hold.get(), configuration);
+      return hold.isEmpty() ? Optional.empty() : begin(hold.get(), configuration, askedNanos);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return Optional.empty();
@@ -75,26 +78,26 @@ public final class LeaseLockProvider implements ExtensibleLockProvider {
   }
 
   /**
-   * Returns the TTL of a lock's lease. It is at least {@code lockAtLeastFor}, so that the lock is
-   * held for that long even if the process dies.
+   * Returns the TTL of a lock's lease, which the cluster rounds up to seconds. It is at least
+   * {@code lockAtLeastFor}, so that the lock is held for that long even if the process dies.
    */
   private Duration ttl(LockConfiguration configuration) {
-    Duration longest = longer(ttl, configuration.getLockAtLeastFor());
-    Duration atMost = configuration.getLockAtMostFor();
-    return longer(TTL_MIN, longest.compareTo(atMost) < 0 ? longest : atMost);
+    Duration atMost = configuration.getLockAtMostFor().truncatedTo(ChronoUnit.SECONDS);
+    Duration usual = longer(TTL_MIN, ttl.compareTo(atMost) < 0 ? ttl : atMost);
+    return longer(usual, configuration.getLockAtLeastFor());
   }
 
   private static Duration longer(Duration one, Duration other) {
     return one.compareTo(other) > 0 ? one : other;
   }
 
-  private Optional<SimpleLock> begin(Hold hold, LockConfiguration configuration) {
+  private Optional<SimpleLock> begin(Hold hold, LockConfiguration configuration, long askedNanos) {
     String name = configuration.getName();
     HeldJob job =
         new HeldJob(client, name, hold, isOverdueJobInterrupted, ended -> jobs.remove(name, ended));
     // A name has only one holder, so any previous job has lost its lock.
     jobs.put(name, job);
-    if (!job.begin(configuration)) {
+    if (!job.begin(configuration, askedNanos)) {
       job.end();
       return Optional.empty();
     }

@@ -158,6 +158,25 @@ final class ShedLockIT {
   }
 
   @Test
+  void noRenewalCarriesALockPastItsLongestTimeAndTheJobRunsOn() {
+    Duration time = Duration.ofSeconds(3);
+    long renewals = client.statistics().renewalsSent();
+    SimpleLock lock = take(time, time);
+    awaitFree();
+
+    assertThat(client.statistics().renewalsSent()).isEqualTo(renewals);
+    assertThat(Thread.interrupted()).isFalse();
+    lock.unlock();
+  }
+
+  @Test
+  void anExtendedLeastTimeOutlastsTheLease() {
+    SimpleLock unused = take(LONG, NONE).extend(LONG, LONG).orElseThrow();
+    client.close();
+    assertThat(isFree()).isFalse();
+  }
+
+  @Test
   void aLockThatIsOverIsNotExtended() {
     SimpleLock lock = take(Duration.ofMillis(2), NONE);
     awaitFree();

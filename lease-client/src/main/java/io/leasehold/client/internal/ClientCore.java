@@ -114,7 +114,9 @@ public final class ClientCore implements ClientContext, AutoCloseable {
             settings.requestTimeout(),
             HolderHeaders.of(name, System.getenv()));
     RenewalStream stream = new RenewalStream(endpoints, owner);
-    kept = new KeptLeases(clock, settings.rule(), callbacks.leaseEvents(), this::keep, this::drop);
+    kept =
+        new KeptLeases(
+            clock, settings.rule(), callbacks.leaseEvents(), this::keep, this::drop, this::replan);
     engine =
         new KeepAliveEngine(
             clock,
@@ -189,6 +191,10 @@ public final class ClientCore implements ClientContext, AutoCloseable {
 
   private void drop(KeepAliveState lease) {
     owner.execute(() -> engine.drop(lease));
+  }
+
+  private void replan(KeepAliveState lease) {
+    owner.execute(() -> engine.replan(lease));
   }
 
   private void revoked(long leaseId) {
@@ -306,10 +312,26 @@ public final class ClientCore implements ClientContext, AutoCloseable {
   private void end() {
     isClosed = true;
     calls.refuseAllButRevokes();
-    sessions.endAll();
-    calls.close();
+    CompletableFuture<Void> sessionsEnded = sessions.endAll();
     allWatches.close();
     owner.execute(engine::close);
+    if (sessionsEnded.isDone()) {
+      disconnect();
+    } else {
+      // Guarded work is still stopping, and its lease is revoked afterwards.
+      calls.endAllButRevokes();
+      var unused = sessionsEnded.thenRunAsync(this::disconnect, ClientCore::runInBackground);
+    }
+  }
+
+  private static void runInBackground(Runnable task) {
+    Thread thread = new Thread(task, "leasehold-client-closing");
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  private void disconnect() {
+    calls.close();
     owner.close();
     histories.close();
     endpoints.close();

@@ -25,6 +25,9 @@ public final class OpenSessions {
     /** Starts closing the session; the result completes when its leases are revoked. */
     CompletableFuture<Void> end();
 
+    /** Returns whether guarded work still runs under it. */
+    boolean isWorking();
+
     /** Tells whether it has a lease now. */
     boolean has(long leaseId);
 
@@ -53,15 +56,24 @@ public final class OpenSessions {
     return CompletableFuture.completedFuture(leaseId);
   }
 
-  /** Closes all sessions concurrently, and waits up to {@link #CLOSE_MAX}. */
-  public void endAll() {
-    List<CompletableFuture<Void>> ending = all.stream().map(Open::end).toList();
-    if (!await(CompletableFuture.allOf(ending.toArray(CompletableFuture<?>[]::new)))) {
-      LOG.warn(
-          "the client is closed, and {} of its leases are not revoked: what they hold is free when"
-              + " their TTL is over",
-          ending.stream().filter(one -> !one.isDone()).count());
+  /**
+   * Closes all sessions concurrently, and waits up to {@link #CLOSE_MAX}.
+   *
+   * @return completes when the sessions whose work is still stopping have ended too
+   */
+  public CompletableFuture<Void> endAll() {
+    List<Open> open = List.copyOf(all);
+    boolean hasWork = open.stream().anyMatch(Open::isWorking);
+    CompletableFuture<Void> ending =
+        CompletableFuture.allOf(open.stream().map(Open::end).toArray(CompletableFuture<?>[]::new));
+    if (await(ending) || hasWork) {
+      return ending;
     }
+    LOG.warn(
+        "the client is closed, and {} of its leases are not revoked: what they hold is free when"
+            + " their TTL is over",
+        open.stream().filter(session -> !session.end().isDone()).count());
+    return CompletableFuture.completedFuture(null);
   }
 
   /**

@@ -18,7 +18,6 @@ import io.leasehold.client.internal.time.MonotonicClock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -60,8 +59,8 @@ public final class Calls {
   private volatile boolean isClosing;
   private volatile boolean isClosed;
 
-  /** Aborts pending requests; one element per request in flight. */
-  private final Set<Runnable> unanswered = ConcurrentHashMap.newKeySet();
+  /** Aborts each pending request, and says whether it is a revoke. */
+  private final Map<Runnable, Boolean> unanswered = new ConcurrentHashMap<>();
 
   public Calls(
       Endpoints endpoints,
@@ -94,13 +93,13 @@ public final class Calls {
   <Q, A> CompletableFuture<Answered<A>> call(
       MethodDescriptor<Q, A> method, Q request, Repeat repeat, @Nullable A whenGone) {
     Attempts<Q, A> attempts = new Attempts<>(method, request, repeat, whenGone);
-    endWithClient(attempts.result, attempts::endAsClosed);
+    endWithClient(attempts.result, attempts.isRevoke(), attempts::endAsClosed);
     attempts.next();
     return attempts.result;
   }
 
-  private void endWithClient(CompletableFuture<?> result, Runnable end) {
-    unanswered.add(end);
+  private void endWithClient(CompletableFuture<?> result, boolean isRevoke, Runnable end) {
+    unanswered.put(end, isRevoke);
     var unused = result.whenComplete((answer, failure) -> unanswered.remove(end));
   }
 
@@ -111,7 +110,7 @@ public final class Calls {
       boolean unused = result.completeExceptionally(closed());
       return result;
     }
-    endWithClient(result, () -> result.completeExceptionally(closed()));
+    endWithClient(result, false, () -> result.completeExceptionally(closed()));
     endpoint.channel().resetConnectBackoff();
     long mostNanos = Math.min(timeout.toNanos(), ATTEMPT_MAX.toNanos());
     ClientCall<Q, A> call =
@@ -161,7 +160,17 @@ public final class Calls {
    * retry would otherwise hang.
    */
   public void endAll() {
-    unanswered.forEach(Runnable::run);
+    unanswered.keySet().forEach(Runnable::run);
+  }
+
+  /** Fails pending requests except lease revokes. */
+  public void endAllButRevokes() {
+    unanswered.forEach(
+        (end, isRevoke) -> {
+          if (!isRevoke) {
+            end.run();
+          }
+        });
   }
 
   /** Tracks one request across retries. Each attempt hands the fields to the next. */

@@ -173,6 +173,17 @@ public final class KeepAliveEngine {
     }
   }
 
+  /** Plans the renewals of a lease again, after its end has changed. */
+  public void replan(KeepAliveState kept) {
+    if (kept.isKept) {
+      long now = clock.nanoTime();
+      kept.planRenewal(interval(kept), now);
+      attend(kept, now);
+      pump(now);
+      setAlarm(now);
+    }
+  }
+
   /** Notes that this client has ended a lease. */
   public void revoked(long leaseId) {
     KeepAliveState kept = leases.get(leaseId);
@@ -205,7 +216,7 @@ public final class KeepAliveEngine {
     kept.isOfFormerHistory = false;
     counters.answered(now - kept.sentNanos);
     shortestTtlNanos = Math.min(shortestTtlNanos, ttl);
-    kept.nextSendNanos = kept.sentNanos + interval(kept);
+    kept.planRenewal(interval(kept), now);
     if (kept.isAtRisk() && now - kept.riskNanos() < 0) {
       kept.isAtRisk(false);
       audience.tell(kept, new LeaseEvent.Recovered(kept.id));
@@ -367,7 +378,8 @@ public final class KeepAliveEngine {
       audience.tell(kept, new LeaseEvent.AtRisk(kept.id, Duration.ofNanos(until - now)));
       giveUpStreamThatForgot(kept, now);
     }
-    if (!kept.isInFlight && !kept.isQueued && now - kept.nextSendNanos >= 0) {
+    boolean isToRenew = !kept.isInFlight && !kept.isQueued && kept.mayRenew(now);
+    if (isToRenew && now - kept.nextSendNanos >= 0) {
       if (inFlight == 0 && ready.isEmpty()) {
         // The silence timeout starts only when a response is outstanding.
         progressNanos = now;
@@ -379,7 +391,7 @@ public final class KeepAliveEngine {
     if (!kept.isAtRisk()) {
       due = earlier(due, kept.riskNanos());
     }
-    if (!kept.isInFlight && !kept.isQueued) {
+    if (isToRenew && !kept.isQueued) {
       due = earlier(due, kept.nextSendNanos);
     }
     wheel.put(kept, due);
@@ -396,10 +408,11 @@ public final class KeepAliveEngine {
   private void pump(long now) {
     while (isOpen && !ready.isEmpty() && stream.isReady()) {
       KeepAliveState kept = ready.remove();
-      if (!kept.isQueued) {
+      boolean isDue = kept.isQueued && kept.mayRenew(now);
+      kept.isQueued = false;
+      if (!isDue) {
         continue;
       }
-      kept.isQueued = false;
       kept.isInFlight = true;
       kept.sentNanos = now;
       inFlight++;

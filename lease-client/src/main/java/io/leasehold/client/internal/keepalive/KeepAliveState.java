@@ -20,6 +20,9 @@ public final class KeepAliveState extends AtomicLong {
 
   static final int NOWHERE = -1;
 
+  /** How late the last renewal before an end may be sent. The lease outlasts the end by as much. */
+  private static final long LATE_NANOS_MAX = 1_000_000_000;
+
   final long id;
 
   private volatile long riskNanos;
@@ -29,6 +32,16 @@ public final class KeepAliveState extends AtomicLong {
   long ttlNanos;
   long sentNanos;
   long nextSendNanos;
+
+  /** When the last renewal that was answered was sent. */
+  long confirmedNanos;
+
+  /** The instant past which no renewal may carry the lease; null for none. Any thread sets it. */
+  transient volatile @Nullable Long endNanos;
+
+  /** Whether the lease lasts until its end without another renewal, and so is never at risk. */
+  private boolean lastsUntilEnd;
+
   boolean isKept;
   boolean isTtlKnown;
   boolean isInFlight;
@@ -62,6 +75,7 @@ public final class KeepAliveState extends AtomicLong {
     KeepAliveState kept = new KeepAliveState(id, sentNanos + rule.validNanos(ttlNanos));
     kept.ttlNanos = ttlNanos;
     kept.sentNanos = sentNanos;
+    kept.confirmedNanos = sentNanos;
     kept.riskNanos = sentNanos + DeadlineRule.riskNanos(ttlNanos);
     kept.isConfirmed = true;
     kept.isTtlKnown = true;
@@ -174,9 +188,36 @@ public final class KeepAliveState extends AtomicLong {
       return false;
     }
     ttlNanos = ttl;
+    confirmedNanos = sentNanos;
     riskNanos = sentNanos + DeadlineRule.riskNanos(ttl);
     isConfirmed = true;
+    lastsUntilEnd = false;
     return true;
+  }
+
+  /**
+   * Schedules the next renewal: after an interval, or so that the lease lasts just until its end.
+   */
+  void planRenewal(long intervalNanos, long nowNanos) {
+    Long end = endNanos;
+    boolean didLast = lastsUntilEnd;
+    nextSendNanos = confirmedNanos + intervalNanos;
+    lastsUntilEnd = end != null && confirmedNanos - (end - ttlNanos) >= 0;
+    if (lastsUntilEnd) {
+      riskNanos = untilNanos(nowNanos);
+    } else if (end != null && end - ttlNanos - nextSendNanos < 0) {
+      nextSendNanos = end - ttlNanos;
+    }
+    if (didLast && !lastsUntilEnd) {
+      // Its renewals have paused, so the usual instant may have passed.
+      riskNanos = nowNanos + DeadlineRule.riskNanos(remainingNanos(nowNanos));
+    }
+  }
+
+  /** Returns whether a renewal that is sent now keeps within the lease's end. */
+  boolean mayRenew(long nowNanos) {
+    Long end = endNanos;
+    return !lastsUntilEnd && (end == null || nowNanos - (end - ttlNanos) <= LATE_NANOS_MAX);
   }
 
   void lost(LossReason why) {

@@ -27,15 +27,18 @@ public final class KeptLeases implements KeepAliveEngine.Audience {
   private final Executor callbacks;
   private final Consumer<KeepAliveState> start;
   private final Consumer<KeepAliveState> stop;
+  private final Consumer<KeepAliveState> replan;
   private final Map<Long, KeepAliveState> leases = new HashMap<>();
 
-  /** {@code start} and {@code stop} are called on any thread and must not block. */
+  /** The consumers are called on any thread and must not block. */
   public KeptLeases(
       MonotonicClock clock,
       DeadlineRule rule,
       Executor callbacks,
       Consumer<KeepAliveState> start,
-      Consumer<KeepAliveState> stop) {
+      Consumer<KeepAliveState> stop,
+      Consumer<KeepAliveState> replan) {
+    this.replan = replan;
     this.clock = clock;
     this.rule = rule;
     this.callbacks = callbacks;
@@ -81,6 +84,13 @@ public final class KeptLeases implements KeepAliveEngine.Audience {
       }
     }
     return subscription;
+  }
+
+  /** Ensures that no renewal carries a lease past an instant, which a later call may move. */
+  public void endAt(KeptLease lease, long nanos) {
+    KeepAliveState kept = ((Subscription) lease).kept();
+    kept.endNanos = nanos;
+    replan.accept(kept);
   }
 
   /** Removes a subscription; false if it was already removed. */

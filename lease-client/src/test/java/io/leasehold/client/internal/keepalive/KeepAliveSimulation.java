@@ -79,7 +79,8 @@ final class KeepAliveSimulation implements KeepAliveEngine.Stream, KeepAliveEngi
               }
             },
             lease -> at(nowNanos, () -> engine().keep(lease)),
-            lease -> at(nowNanos, () -> engine().drop(lease)));
+            lease -> at(nowNanos, () -> engine().drop(lease)),
+            lease -> at(nowNanos, () -> engine().replan(lease)));
     engine =
         new KeepAliveEngine(() -> nowNanos, random::nextDouble, rule, this, this, kept, counters);
   }
