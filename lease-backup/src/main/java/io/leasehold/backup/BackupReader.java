@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,7 @@ public final class BackupReader implements StateSource, Closeable {
   private final @Nullable BackupRecord description;
 
   private final Summary summary;
+  private final AtomicLong changesRead = new AtomicLong();
 
   private BackupReader(BoltReader file, Path path, byte[] fileDigest, @Nullable Path log)
       throws IOException {
@@ -92,7 +94,7 @@ public final class BackupReader implements StateSource, Closeable {
     BoltReader file = BoltReader.open(path);
     try {
       if (!file.buckets().contains(Buckets.KEY)) {
-        throw new BackupException("it holds no keys: it is a database of something else than etcd");
+        throw new BackupException("the file is a bbolt database, but not one of Leasehold or etcd");
       }
       return new BackupReader(file, path, digest, log);
     } catch (IOException | RuntimeException e) {
@@ -125,7 +127,8 @@ public final class BackupReader implements StateSource, Closeable {
     }
     if (description.getLayout() != BackupWriter.LAYOUT
         || description.getClusterVersion() > ClusterVersion.NEWEST) {
-      throw new BackupException("it was written by a newer version of Leasehold: use that one");
+      throw new BackupException(
+          "the file was written by a newer release of Leasehold; use that release");
     }
     return description;
   }
@@ -201,10 +204,28 @@ public final class BackupReader implements StateSource, Closeable {
 
   @Override
   public void forEachChange(ChangeVisitor visitor) throws IOException {
-    EtcdDatabase.forEachChange(file, visitor);
+    ChangeVisitor counting =
+        event -> {
+          changesRead.incrementAndGet();
+          visitor.change(event);
+        };
+    EtcdDatabase.forEachChange(file, counting);
     for (KeyEvent event : etcd == null ? List.<KeyEvent>of() : etcd.changes()) {
-      visitor.change(event);
+      counting.change(event);
     }
+  }
+
+  /** Counts the changes of keys in the backup. */
+  public long countChanges() throws IOException {
+    long[] count = {etcd == null ? 0 : etcd.changes().size()};
+    // An entry without a value only records a revision.
+    file.forEach(Buckets.KEY, (key, value) -> count[0] += value.length > 0 ? 1 : 0);
+    return count[0];
+  }
+
+  /** Returns how many changes of keys have been visited. Any thread. */
+  public long changesRead() {
+    return changesRead.get();
   }
 
   @Override

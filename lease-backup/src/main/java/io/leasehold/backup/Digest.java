@@ -36,7 +36,8 @@ public final class Digest {
     long left = Files.size(file) - BYTES;
     if (!isExpected(left + BYTES)) {
       throw new BackupException(
-          "it does not end with its digest: it was cut off, or copied from a data directory");
+          "the file has no checksum at its end: it is truncated, or it was copied from etcd's data directory"
+              + " (restore such a copy with --skip-hash-check)");
     }
     MessageDigest digest = begin();
     try (InputStream in = Files.newInputStream(file)) {
@@ -44,7 +45,7 @@ public final class Digest {
       while (left > 0) {
         int read = in.read(buffer, 0, (int) Math.min(buffer.length, left));
         if (read < 0) {
-          throw new BackupException("it became shorter while it was read");
+          throw new BackupException("the file shrank while it was being read");
         }
         digest.update(buffer, 0, read);
         left -= read;
@@ -52,7 +53,7 @@ public final class Digest {
       byte[] expected = in.readNBytes(BYTES);
       byte[] found = copy(digest).digest();
       if (!Arrays.equals(found, expected)) {
-        throw new BackupException("it is damaged: its digest is another than that at its end");
+        throw new BackupException("the file is damaged: its content does not match its checksum");
       }
       return digest.digest(expected);
     }

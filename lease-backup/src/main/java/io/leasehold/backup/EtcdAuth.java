@@ -170,7 +170,8 @@ final class EtcdAuth {
       case READ -> Permission.Kind.READ;
       case WRITE -> Permission.Kind.WRITE;
       case READWRITE -> Permission.Kind.READ_WRITE;
-      case UNRECOGNIZED -> throw new BackupException("it holds an unknown kind of permission");
+      case UNRECOGNIZED ->
+          throw new BackupException("the file contains an unknown kind of permission");
     };
   }
 }

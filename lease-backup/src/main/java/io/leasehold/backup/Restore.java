@@ -29,9 +29,9 @@ public final class Restore {
       throws BackupException, RaftStartException {
     if (member.clusterIdBySettings() == backup.summary().clusterId()) {
       throw new BackupException(
-          "it is of a cluster with the same members and the token "
+          "the backup comes from a cluster with the same members and the same token, "
               + member.token()
-              + "; give another --initial-cluster-token, and start the members with that");
+              + "; use another --initial-cluster-token, and start the members with it");
     }
     member.create(backup, new RestoreMarker(backup.savedMillis(), bump), random);
   }

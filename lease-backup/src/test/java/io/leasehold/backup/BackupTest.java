@@ -120,7 +120,7 @@ class BackupTest {
       assertThatThrownBy(() -> BackupReader.open(file, true))
           .as(bytes + " bytes")
           .isInstanceOf(BackupException.class)
-          .hasMessageContaining("cut off");
+          .hasMessageContaining("truncated");
     }
     // Of a length that a whole file may have.
     Files.write(file, Arrays.copyOf(whole, 8192 + 32));
@@ -230,7 +230,7 @@ class BackupTest {
         new BoltWriter(buckets).writeTo(out);
       }
     }
-    assertThatThrownBy(() -> BackupReader.open(changed, true)).hasMessageContaining("digest");
+    assertThatThrownBy(() -> BackupReader.open(changed, true)).hasMessageContaining("checksum");
     try (BackupReader backup = BackupReader.open(changed, false)) {
       assertThat(backup.isOfEtcd()).isTrue();
       assertThat(backup.summary().revision()).isEqualTo(new RandomState(1).summary().revision());

@@ -42,12 +42,13 @@ public final class BoltReader implements Closeable {
       Meta meta = Meta.read(source);
       if (meta.pages() < 0 || meta.pages() > source.size() / meta.pageBytes()) {
         throw new BoltException(
-            "it was cut off: "
+            "the file is truncated: it has "
                 + source.size()
                 + " bytes instead of "
                 + Long.toUnsignedString(meta.pages())
                 + " pages of "
-                + meta.pageBytes());
+                + meta.pageBytes()
+                + " bytes");
       }
       BoltReader reader = new BoltReader(source, meta);
       new TreeReader(source, meta, true, reader::addBucket).visit(meta.root());
@@ -60,7 +61,8 @@ public final class BoltReader implements Closeable {
 
   private void addBucket(byte[] name, byte[] value) throws BoltException {
     if (value.length < BoltFormat.BUCKET_BYTES || buckets.size() == BUCKETS_MAX) {
-      throw new BoltException("it is damaged: it has too many buckets, or one without pages");
+      throw new BoltException(
+          "the file is damaged:  it has too many buckets, or one without pages");
     }
     buckets.put(new String(name, StandardCharsets.UTF_8), value);
   }
@@ -90,7 +92,7 @@ public final class BoltReader implements Closeable {
       page.put(value, BoltFormat.BUCKET_BYTES, page.capacity());
       tree.visitInline(page);
     } else {
-      throw new BoltException("it is damaged: bucket " + bucket + " has no page");
+      throw new BoltException("the file is damaged:  bucket " + bucket + " has no page");
     }
   }
 

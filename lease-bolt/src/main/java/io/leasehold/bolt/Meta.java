@@ -37,7 +37,7 @@ record Meta(int pageBytes, long root, long pages, long transaction) {
       newest = second;
     }
     if (newest == null) {
-      throw new BoltException("it is no bbolt file, or its beginning is damaged");
+      throw new BoltException("the file is not a bbolt database, or its beginning is damaged");
     }
     return newest;
   }

@@ -25,7 +25,7 @@ interface Source extends Closeable {
       while (target.hasRemaining()) {
         int read = channel.read(target, at);
         if (read < 0) {
-          throw new BoltException("the file became shorter while it was read");
+          throw new BoltException("the file shrank while it was being read");
         }
         at += read;
       }

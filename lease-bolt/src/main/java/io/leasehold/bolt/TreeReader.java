@@ -133,6 +133,7 @@ final class TreeReader {
   }
 
   private static BoltException damaged(long id, String what) {
-    return new BoltException("it is damaged: page " + Long.toUnsignedString(id) + " " + what);
+    return new BoltException(
+        "the file is damaged:  page " + Long.toUnsignedString(id) + " " + what);
   }
 }

@@ -132,10 +132,10 @@ final class BoltFileTest {
     byte[] file = written(new BoltWriter(RandomBuckets.toWrite(Map.of("b", entries))));
     assertThatThrownBy(() -> reader(Arrays.copyOf(file, file.length - 1)))
         .isInstanceOf(BoltException.class)
-        .hasMessageContaining("cut off");
+        .hasMessageContaining("truncated");
     assertThatThrownBy(() -> reader(new byte[0]))
         .isInstanceOf(BoltException.class)
-        .hasMessageContaining("no bbolt file");
+        .hasMessageContaining("not a bbolt database");
   }
 
   /** bbolt writes the two copies in turn: a crash leaves one of them damaged. */

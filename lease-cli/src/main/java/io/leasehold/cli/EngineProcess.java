@@ -42,9 +42,17 @@ final class EngineProcess {
     try {
       process = new ProcessBuilder(line).inheritIO().start();
     } catch (IOException e) {
-      throw new UncheckedIOException("Java cannot be started once more: " + e.getMessage(), e);
+      throw new UncheckedIOException("cannot start a second Java process: " + e.getMessage(), e);
     }
-    Runtime.getRuntime().addShutdownHook(new Thread(process::destroy, "end-engine"));
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> end(process), "end-engine"));
     return process.waitFor();
+  }
+
+  /**
+   * Waits for the end, so that the data directory is unlocked when the user repeats the command.
+   */
+  private static void end(Process process) {
+    process.destroy();
+    var unused = process.onExit().join();
   }
 }

@@ -14,19 +14,21 @@ final class Help {
 
   static String of(List<CliCommand> commands) {
     StringBuilder out =
-        new StringBuilder("leasectl: the command line of Leasehold, which etcd understands too.\n");
+        new StringBuilder(
+            "leasectl: the command-line client for Leasehold. It also works with etcd.\n");
     out.append("\nUsage: leasectl COMMAND [FLAGS] [ARGUMENTS]\n\nCommands\n");
     for (CliCommand command : commands) {
       line(out, command.name(), command.about());
     }
-    flags(out, "Flags of all commands", CommandTable.globalFlags());
+    flags(out, "Global flags", CommandTable.globalFlags());
     out.append(
-        "\nEach flag may be set by a variable: LEASECTL_ENDPOINTS, or ETCDCTL_ENDPOINTS, and so on."
+        "\nGlobal flags can also be set in the environment, for example LEASECTL_ENDPOINTS or ETCDCTL_ENDPOINTS."
             + "\n\nExit codes\n");
     for (ExitCode code : ExitCode.values()) {
       line(out, Integer.toString(code.number()), code.about().replace("`", ""));
     }
-    return out.append("\nleasectl COMMAND --help tells what a command takes.\n").toString();
+    return out.append("\nRun leasectl COMMAND --help for the arguments and flags of a command.\n")
+        .toString();
   }
 
   static String of(CliCommand command) {
@@ -41,7 +43,7 @@ final class Help {
     if (!command.flags().isEmpty()) {
       flags(out, "Flags", command.flags());
     }
-    return out.append("\nleasectl --help lists the flags that all commands know.\n").toString();
+    return out.append("\nRun leasectl --help for the global flags.\n").toString();
   }
 
   private static void flags(StringBuilder out, String title, List<Flag> flags) {

@@ -172,7 +172,7 @@ public final class Leasectl {
       default ->
           throw new CommandException(
               ExitCode.NOT_SUPPORTED,
-              "unsupported output format " + format + "; there are simple, table and json");
+              "unsupported output format " + format + "; use simple, table or json");
     }
   }
 

@@ -7,11 +7,18 @@ import io.leasehold.api.etcdserverpb.DefragmentResponse;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.LeaseKeepAliveResponse;
 import io.leasehold.api.etcdserverpb.LeaseLeasesResponse;
+import io.leasehold.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.etcdserverpb.Member;
 import io.leasehold.api.etcdserverpb.MemberListResponse;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.api.etcdserverpb.StatusResponse;
+import io.leasehold.api.v1.EndingSoonResponse;
+import io.leasehold.api.v1.HoldsResponse;
+import io.leasehold.api.v1.InsightGrpc;
+import io.leasehold.api.v1.RightsGrpc;
+import io.leasehold.api.v1.RightsStatusResponse;
+import io.leasehold.api.v1.SetLimitResponse;
 import io.leasehold.cli.start.StubMember;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -67,13 +74,54 @@ final class FollowerTest {
   void topNamesALeaderThatItDoesNotShow() throws Exception {
     CommandResult led = run("top", "--once");
     assertThat(led.code()).as(led.err()).isZero();
-    assertThat(led.out()).contains("1 of 1 members answer, leader http://leader:2379\n");
+    assertThat(led.out())
+        .contains("1 of 1 endpoint answers, leader http://leader:2379\n", "0 leases");
 
     leader.set(0);
     CommandResult unled = run("top", "--once");
     assertThat(unled.code()).isEqualTo(1);
-    assertThat(unled.out()).contains("leader none\n");
-    assertThat(unled.err()).isEqualTo("Error: no member leads\n");
+    assertThat(unled.out()).contains("leader none\n", "Leases: unknown").doesNotContain("0 leases");
+    assertThat(unled.err()).isEqualTo("Error: no endpoint reports a leader\n");
+    assertThat(run("top", "--once", "--endpoints=127.0.0.1:1").out()).contains("leader unknown");
+  }
+
+  @Test
+  void topShowsTheLeasesThatEndSoonestOfAll() throws Exception {
+    member
+        .on(
+            InsightGrpc.getEndingSoonMethod(),
+            request ->
+                EndingSoonResponse.newBuilder()
+                    .setTotal(5000)
+                    .setMore(true)
+                    .addLeases(EndingSoonResponse.EndingLease.newBuilder().setLeaseId(0xfff))
+                    .build())
+        .on(
+            LeaseGrpc.getLeaseTimeToLiveMethod(),
+            request -> LeaseTimeToLiveResponse.newBuilder().setID(request.getID()).build());
+    assertThat(run("top", "--once").out())
+        .contains("5,000 leases; this one expires soonest", "0000000000000fff");
+    assertThat(run("lease", "list", "--holders").err()).contains("Showing 1 of 5,000 leases");
+  }
+
+  @Test
+  void anIncompleteListSaysWhy() throws Exception {
+    member.on(
+        InsightGrpc.getHoldsMethod(),
+        request -> HoldsResponse.newBuilder().setIsStale(true).setIsFiltered(true).build());
+    CommandResult result = run("locks");
+    assertThat(result.out()).isEqualTo("No locks found.\n");
+    assertThat(result.err()).contains("may be out of date", "that you may read");
+    assertThat(run("locks", "-w", "json").out()).contains("\"is_stale\":true");
+  }
+
+  @Test
+  void aLimitThatIsNotSetIsNotReportedAsRemoved() throws Exception {
+    member
+        .on(RightsGrpc.getStatusMethod(), request -> RightsStatusResponse.getDefaultInstance())
+        .on(RightsGrpc.getSetLimitMethod(), request -> SetLimitResponse.getDefaultInstance());
+    assertThat(run("limit", "remove", "user-leases", "bil").out()).contains("nothing was removed");
+    assertThat(run("limit", "set", "user-leases", "bill", "1").err()).contains("auth enable");
   }
 
   @Test

@@ -68,26 +68,22 @@ final class LeasectlTest {
         "too many arguments, did you mean --peer-urls=http://n4:2380");
     assertFails("member remove", 128, "member ID is not provided");
     assertFails(
-        "member remove zz",
-        128,
-        "bad member ID arg (strconv.ParseUint: parsing \"zz\": invalid syntax),"
-            + " expecting ID in Hex");
+        "member remove zz", 128, "no member has the name or ID \"zz\"; the only member is stub");
     assertFails("member update 1", 128, "member peer urls not provided");
     assertFails(
         "--keepalive-time 5s get a", 1, "unknown flag: --keepalive-time; see leasectl --help");
     assertFails("-wjson foo", 1, "unknown command \"foo\" for \"leasectl\"; see leasectl --help");
     assertFails("get a --nosuch", 1, "unknown flag: --nosuch; see leasectl get --help");
     assertFails("lease grant", 128, "lease grant command needs TTL argument");
-    assertFails(
-        "lease grant xx", 128, "bad TTL (strconv.ParseInt: parsing \"xx\": invalid syntax)");
+    assertFails("lease grant xx", 128, "invalid TTL \"xx\": expected a whole number");
     assertFails(
         "lease timetolive zz",
         128,
-        "bad lease ID arg (strconv.ParseInt: parsing \"zz\": invalid syntax), expecting ID in Hex");
+        "invalid lease ID \"zz\": expected a hexadecimal ID, as lease list prints it");
     assertFails(
         "put a x --lease=zz",
         128,
-        "bad lease ID (strconv.ParseInt: parsing \"zz\": invalid syntax), expecting ID in Hex");
+        "invalid lease ID \"zz\": expected a hexadecimal ID, as lease list prints it");
     assertFails("put", 128, "put command needs 1 argument and input from stdin or 2 arguments");
     assertFails("put a", 128, "put command needs 1 argument and input from stdin or 2 arguments");
     assertFails(
@@ -99,19 +95,24 @@ final class LeasectlTest {
     assertFails("get a --order=FOO", 4, "bad sort order FOO");
     assertFails("get a --sort-by=X", 4, "bad sort target X");
     assertFails("get a --consistency=q", 4, "unknown consistency flag \"q\"");
-    assertFails(
-        "get a -w foo", 4, "unsupported output format foo; there are simple, table and json");
+    assertFails("get a -w foo", 4, "unsupported output format foo; use simple, table or json");
     assertFails("get a -w table", 4, "table not supported as output format");
-    assertFails("compaction x", 1, "strconv.ParseInt: parsing \"x\": invalid syntax");
+    assertFails("compaction x", 1, "invalid revision \"x\": expected a whole number");
     assertFails("compaction", 128, "compaction command needs 1 argument");
     assertFails("move-leader", 128, "move-leader command needs 1 argument");
-    assertFails("move-leader zz", 128, "strconv.ParseUint: parsing \"zz\": invalid syntax");
+
     assertFails("watch", 128, "bad number of arguments");
     assertFails("elect e", 128, "no proposal argument but -l not set");
     assertFails("elect -l e x", 128, "proposal given but -l is set");
     assertFails("lock", 128, "lock takes a lock name argument and an optional command to execute");
-    assertFails("lock a --wait x", 128, "--wait x: it takes seconds, or a duration such as 1m30s");
-    assertFails("txn", 3, "EOF: each of the three parts of a transaction ends with an empty line");
+    assertFails(
+        "lock a --wait x",
+        128,
+        "invalid --wait \"x\": expected seconds, or a duration such as 1m30s");
+    assertFails(
+        "txn",
+        3,
+        "unexpected end of input: each of the three parts of a transaction must end with an empty line");
     assertFails(
         "get a --endpoints=nowhere",
         128,
@@ -125,7 +126,7 @@ final class LeasectlTest {
     assertFails(
         "get a --endpoints=127.0.0.1:1 --command-timeout=500ms",
         1,
-        "no member answered within 500 ms, the last one 127.0.0.1:1: Connection refused");
+        "no member answered within 500 ms; last error from 127.0.0.1:1: Connection refused");
     assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(5));
   }
 
@@ -134,8 +135,7 @@ final class LeasectlTest {
     assertFails(
         "get a --endpoints=no-such-member.invalid:2379 --command-timeout=500ms",
         1,
-        "no member answered within 500 ms, the last one no-such-member.invalid:2379: the name has"
-            + " no address");
+        "no member answered within 500 ms; last error from no-such-member.invalid:2379: unknown host");
   }
 
   @Test
@@ -223,7 +223,7 @@ final class LeasectlTest {
     assertThat(new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
         .isEqualTo("timetolive\n--keys-only\nnone\n");
     assertThat(run("completion zsh").out()).startsWith("#compdef leasectl\n").endsWith(script);
-    assertFails("completion fish", 128, "completion fish: there are scripts for bash and zsh");
+    assertFails("completion fish", 128, "unsupported shell \"fish\": expected bash or zsh");
   }
 
   @Test

@@ -1,20 +1,35 @@
 package io.leasehold.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.etcdserverpb.SnapshotRequest;
 import io.leasehold.api.etcdserverpb.SnapshotResponse;
+import io.leasehold.api.etcdserverpb.StatusResponse;
+import io.leasehold.backup.BackupReader;
 import io.leasehold.cli.start.StubMember;
+import io.leasehold.core.state.RestoreMarker;
+import io.leasehold.raft.PeerAddress;
+import io.leasehold.raft.RestoredMember;
+import io.leasehold.raft.member.DataDirectory;
+import io.leasehold.raft.state.StateSource;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -94,15 +109,128 @@ final class SnapshotTest {
     sent = Arrays.copyOf(sent, 20_000);
     CommandResult cut = run("snapshot", "save", file.toString());
     assertThat(cut.code()).isEqualTo(1);
-    assertThat(cut.err()).startsWith("Error: " + file + ": it ");
+    assertThat(cut.err()).startsWith("Error: " + file + ": the file ");
     assertThat(files()).isEmpty();
   }
 
+  private static StubMember withStatus(StubMember stub, long leader) {
+    return stub.on(
+        MaintenanceGrpc.getStatusMethod(),
+        request -> StatusResponse.newBuilder().setLeader(leader).build());
+  }
+
   @Test
-  void oneMemberIsAsked() throws Exception {
-    CommandResult result = run("snapshot", "save", "x", "--endpoints", "127.0.0.1:1,127.0.0.1:2");
-    assertThat(result.code()).isEqualTo(128);
-    assertThat(result.err()).contains("snapshot must be requested to one selected node");
+  void ofSeveralEndpointsOneWithALeaderIsUsed() throws Exception {
+    Path file = temp.resolve("backup.db");
+    try (StubMember cutOff =
+            withStatus(new StubMember(), 0).stream(
+                MaintenanceGrpc.getSnapshotMethod(), this::send);
+        StubMember failing = withStatus(new StubMember(), 1)) {
+      String all =
+          String.join(
+              ",",
+              "127.0.0.1:1",
+              cutOff.endpoint(),
+              failing.endpoint(),
+              withStatus(member, 1).endpoint());
+      CommandResult result = run("snapshot", "save", file.toString(), "--endpoints", all);
+      assertThat(result.code()).as(result.err()).isZero();
+      assertThat(result.err()).endsWith("Saving from " + member.endpoint() + "\n");
+      assertThat(file).hasBinaryContent(sent);
+
+      assertThat(CommandResult.at(cutOff.endpoint(), "snapshot", "save", file.toString()).err())
+          .contains("has no leader", "may lack");
+    }
+  }
+
+  private Path gzip(String name, byte[] content) throws IOException {
+    Path file = temp.resolve(name);
+    try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
+      out.write(content);
+    }
+    return file;
+  }
+
+  private String statusError(byte[] content) throws Exception {
+    CommandResult result =
+        run("snapshot", "status", Files.write(temp.resolve("x"), content).toString());
+    assertThat(result.code()).isEqualTo(1);
+    return result.err();
+  }
+
+  @Test
+  void aCompressedBackupIsReadAndOtherFilesAreCalledWhatTheyAre() throws Exception {
+    Path packed = gzip("backup.db.gz", sent);
+    assertThat(run("snapshot", "status", packed.toString()).out())
+        .isEqualTo("dffd35af, 12, 28, 53 kB\n");
+    assertThat(run("snapshot", "restore", packed.toString(), "--data-dir", temp + "/data").out())
+        .startsWith("Restored revision 12");
+
+    assertThat(statusError(Arrays.copyOf(Files.readAllBytes(packed), 500)))
+        .contains("gzip file is truncated");
+    assertThat(statusError(HexFormat.of().parseHex("28b52ffd0000")))
+        .contains("compressed with zstd");
+    byte[] tar = new byte[1024];
+    System.arraycopy("ustar".getBytes(StandardCharsets.US_ASCII), 0, tar, 257, 5);
+    assertThat(statusError(Files.readAllBytes(gzip("a.tgz", tar)))).contains("tar archive");
+    assertThat(statusError(new byte[0])).contains("is empty");
+    assertThat(statusError("<html>Access denied</html>".getBytes(StandardCharsets.US_ASCII)))
+        .contains("not a backup");
+    assertThat(run("snapshot", "status", temp.toString()).err()).contains("is a directory");
+    Path bare = Files.write(temp.resolve("db"), Arrays.copyOf(sent, sent.length - 32));
+    assertThat(run("snapshot", "status", bare.toString()).err()).contains("no checksum");
+    assertThat(run("snapshot", "restore", bare.toString(), "--data-dir", temp + "/other").err())
+        .contains("--skip-hash-check");
+  }
+
+  @Test
+  void anInterruptedRestoreStartsNoMemberAndCanBeRepeated() throws Exception {
+    Path data = temp.resolve("data");
+    Path interrupted = temp.resolve("interrupted");
+    String[] restore = {"snapshot", "restore", OF_ETCD.toString(), "--data-dir", data.toString()};
+    try (BackupReader backup = BackupReader.open(OF_ETCD, true)) {
+      StateSource stopping =
+          new StateSource() {
+            @Override
+            public Summary summary() {
+              return backup.summary();
+            }
+
+            @Override
+            public void forEachRecord(RecordVisitor visitor) throws IOException {
+              backup.forEachRecord(visitor);
+            }
+
+            /** Keeps the files as a kill would leave them. */
+            @Override
+            public void forEachChange(ChangeVisitor visitor) throws IOException {
+              try (Stream<Path> files = Files.walk(data)) {
+                for (Path file : files.toList()) {
+                  Files.copy(file, interrupted.resolve(data.relativize(file)));
+                }
+              }
+              try {
+                assertThat(run(restore).err()).contains("another restore is running");
+              } catch (InterruptedException e) {
+                throw new AssertionError(e);
+              }
+              backup.forEachChange(visitor);
+            }
+          };
+      new RestoredMember(
+              data,
+              "default",
+              new TreeMap<>(Map.of("default", new PeerAddress("a", 1))),
+              "t",
+              "o",
+              Set.of("default"))
+          .create(stopping, new RestoreMarker(1, 0), () -> 1);
+    }
+    assertThatThrownBy(() -> DataDirectory.open(interrupted, "default", 1, () -> 1).close())
+        .hasMessageContaining("restore into it was interrupted");
+    restore[4] = interrupted.toString();
+    assertThat(run(restore).out()).startsWith("Restored revision 12");
+    assertThat(run(restore).err()).contains("is not empty");
   }
 
   @Test
@@ -139,9 +267,9 @@ final class SnapshotTest {
                 n2: no answer
                 n3: no answer
 
-                n1 can begin a new cluster with everything up to entry 1.
-                Lost is what the other members have acknowledged without n1.
-                Nothing was changed. --dry-run=false does it.
+                n1 can start a new cluster with all log entries up to 1.
+                Writes that the other members committed without n1 will be lost.
+                Nothing was changed. To recover, run this again with --dry-run=false.
                 """,
                 ""));
     assertThat(run(recover).out()).contains("Start n1 as before");
@@ -152,7 +280,7 @@ final class SnapshotTest {
     // The backup is of a cluster with the default token and these members.
     restore[2] = backup.toString();
     restore[6] = temp.resolve("other").toString();
-    assertThat(run(restore).err()).contains("give another --initial-cluster-token");
+    assertThat(run(restore).err()).contains("use another --initial-cluster-token");
     String[] withToken = Arrays.copyOf(restore, restore.length + 2);
     withToken[restore.length] = "--initial-cluster-token";
     withToken[restore.length + 1] = "second";
@@ -163,15 +291,15 @@ final class SnapshotTest {
   void mistakesAreNamed() throws Exception {
     assertThat(run("recover").err()).contains("recover needs --data-dir");
     assertThat(run("recover", "--data-dir", temp.toString()).err())
-        .contains("no member's data directory");
+        .contains("not a member's data directory");
     assertThat(run("snapshot", "restore", "nosuch.db").err())
-        .isEqualTo("Error: nosuch.db: no such file\n");
+        .isEqualTo("Error: nosuch.db: no such file or directory\n");
     assertThat(
             run("snapshot", "restore", "x.db", "--name", "n9", "--initial-cluster", "n1=x").err())
-        .contains("x is not the URL of a peer port");
+        .contains("the peer URL x ");
     assertThat(
             run("snapshot", "restore", "x", "--name", "n9", "--initial-cluster", "n1=http://a:1")
                 .err())
-        .contains("member n9 is not among them");
+        .contains("has no member named n9");
   }
 }

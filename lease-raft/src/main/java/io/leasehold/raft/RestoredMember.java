@@ -11,6 +11,7 @@ import io.leasehold.raft.member.DataDirectory;
 import io.leasehold.raft.member.DataDirectoryException;
 import io.leasehold.raft.member.MemberIdentity;
 import io.leasehold.raft.member.RestoredFolder;
+import io.leasehold.raft.member.UnfinishedRestore;
 import io.leasehold.raft.state.StateSource;
 import io.leasehold.raft.storage.RestoredStateWriter;
 import java.io.IOException;
@@ -61,8 +62,8 @@ public record RestoredMember(
   }
 
   /**
-   * Creates the data directory, which must be empty or not exist. Leaves nothing behind when it
-   * fails. Blocks.
+   * Creates the data directory, which must be empty, missing, or left by an interrupted restore.
+   * Leaves nothing behind when it fails. Blocks.
    *
    * @throws RaftStartException if it fails; the message is one line that says why
    */
@@ -70,9 +71,18 @@ public record RestoredMember(
       throws RaftStartException {
     Path root = dataDirectory.toAbsolutePath().normalize();
     requireEmpty(root);
+    ClusterIdentity cluster;
+    DataDirectory directory;
     try {
-      ClusterIdentity cluster = ClusterIdentity.ofRestored(token, members, fullOrigin(source));
-      try (DataDirectory directory = DataDirectory.open(root, name, cluster.id(), random)) {
+      cluster = ClusterIdentity.ofRestored(token, members, fullOrigin(source));
+      directory = DataDirectory.open(root, name, cluster.id(), random);
+    } catch (IOException | DataDirectoryException | StateStoreException e) {
+      // The files may be those of another process.
+      throw new RaftStartException(String.valueOf(e.getMessage()), e);
+    }
+    try {
+      try (directory) {
+        UnfinishedRestore.begin(root);
         RestoredRaftFiles.write(
             directory,
             cluster.raftAddresses().entrySet().stream()
@@ -93,6 +103,7 @@ public record RestoredMember(
         directory.establish();
         directory.requireClusterVersion(
             Math.max(source.summary().clusterVersion(), ClusterVersion.REQUEST_IDS));
+        UnfinishedRestore.end(root);
       }
     } catch (IOException | DataDirectoryException | StateStoreException e) {
       empty(root);
@@ -115,14 +126,19 @@ public record RestoredMember(
     if (!Files.exists(root)) {
       return;
     }
-    try (Stream<Path> files = Files.list(root)) {
-      if (files.anyMatch(RestoredMember::isData)) {
-        throw new RaftStartException(
-            root + ": is not empty; a backup is restored into a directory of its own");
+    if (!Files.isDirectory(root)) {
+      throw new RaftStartException(root + " is not a directory; choose another --data-dir");
+    }
+    try {
+      UnfinishedRestore.discard(root);
+      try (Stream<Path> files = Files.list(root)) {
+        if (!files.allMatch(UnfinishedRestore::isHarmless)) {
+          throw new RaftStartException(
+              root + " is not empty; restore into a new or empty directory");
+        }
       }
     } catch (IOException e) {
-      throw new RaftStartException(
-          root + ": is no directory that can be read: " + e.getMessage(), e);
+      throw new RaftStartException(root + " cannot be used: " + e.getMessage(), e);
     }
   }
 

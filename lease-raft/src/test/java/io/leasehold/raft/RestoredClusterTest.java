@@ -214,7 +214,7 @@ class RestoredClusterTest {
       assertThatThrownBy(() -> QuorumLossRecovery.open(cluster.dataDirectory("n1")))
           .hasMessageContaining("another member runs");
       assertThatThrownBy(() -> QuorumLossRecovery.open(directory))
-          .hasMessageContaining("no member's data directory");
+          .hasMessageContaining("not a member's data directory");
     }
   }
 

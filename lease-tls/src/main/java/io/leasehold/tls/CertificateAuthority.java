@@ -30,7 +30,7 @@ public final class CertificateAuthority {
   public CertificateAuthority(Credentials own) {
     if (own.certificate().getBasicConstraints() < 0) {
       throw new IllegalArgumentException(
-          own + " is no certificate authority: its certificate may not issue others");
+          own + " is not a certificate authority, so it cannot issue certificates");
     }
     this.own = own;
   }

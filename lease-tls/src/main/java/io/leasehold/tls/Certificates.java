@@ -60,7 +60,7 @@ public final class Certificates {
   }
 
   /** Returns whether one certificate was issued by the subject of the other. */
-  static boolean isIssuedBy(X509Certificate certificate, X509Certificate issuer) {
+  public static boolean isIssuedBy(X509Certificate certificate, X509Certificate issuer) {
     if (!certificate.getIssuerX500Principal().equals(issuer.getSubjectX500Principal())) {
       return false;
     }

@@ -123,7 +123,7 @@ final class TrustTest {
   void onlyAnAuthorityIssues() {
     assertThatThrownBy(() -> new CertificateAuthority(issue("web", Usage.CLIENT)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("is no certificate authority");
+        .hasMessageContaining("is not a certificate authority");
     assertThatCode(() -> new CertificateAuthority(authority.own())).doesNotThrowAnyException();
   }
 }

@@ -120,7 +120,7 @@ final class BackupIT {
       List<MemberProcess> others = cluster.othersThan(survivor);
       String[] dryRun = {"recover", "--data-dir", survivor.dataDirectory().toString()};
       assertThat(survivor.stop()).isZero();
-      assertThat(refusal(dryRun)).contains("leads: the cluster has its majority");
+      assertThat(refusal(dryRun)).contains("so the cluster has a majority");
       others.forEach(MemberProcess::kill);
       assertThat(output("", dryRun))
           .contains(others.get(0).name() + ": no answer", "(this one)", "Nothing was changed");

@@ -135,7 +135,8 @@ final class LockCommandIT extends WithLeasectl {
       program.signal("CONT");
       assertThat(program.awaitExit(SOON)).isEqualTo(125);
       assertThat(program.output())
-          .isEqualTo("Error: the lock stopped was lost, or about to be: the command was ended\n");
+          .isEqualTo(
+              "Error: the lock stopped was lost or about to expire, so the command was terminated\n");
       assertThat(lastMarkMillis()).isLessThan(takenMillis);
       assertThat(next.lock("stopped").isHeld()).isTrue();
     }

@@ -64,8 +64,12 @@ final class SameOutputIT extends OnEachServer {
   }
 
   private static String normal(String text) {
-    // What etcd 3.4 does not know yet.
-    return text.replaceAll(",\"(storageVersion|dbSizeQuota|hash_revision)\":(\"[^\"]*\"|\\d+)", "")
+    // etcdctl quotes Go's number parser, where leasectl says what it expects.
+    return text.replaceAll(
+            "Error: (.*strconv\\.Parse|invalid (TTL|lease ID|revision) |no member has the name).*",
+            "Error: NUMBER")
+        // What etcd 3.4 does not know yet.
+        .replaceAll(",\"(storageVersion|dbSizeQuota|hash_revision)\":(\"[^\"]*\"|\\d+)", "")
         .replaceAll("\"(id|ID|lease)\":\\d{6,}", "\"$1\":N")
         .replaceAll("revision\":\\d+", "revision\":R")
         .replaceAll("[0-9a-f]{16}", "HEX")

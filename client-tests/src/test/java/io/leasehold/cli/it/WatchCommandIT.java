@@ -123,7 +123,7 @@ final class WatchCommandIT extends WithLeasectl {
     Conditions.await(
         "three frames",
         SOON,
-        () -> live.output().lines().filter(line -> line.contains("members answer")).count() >= 3);
+        () -> live.output().lines().filter(line -> line.contains(", leader ")).count() >= 3);
     assertThat(live.output()).doesNotContain("\u001b");
     client.leases().revoke(late);
     client.leases().revoke(soon);

@@ -43,7 +43,7 @@ final class AuthCommands {
         CliCommand.of(
             "limit set",
             "user-leases|user-watchers|user-requests|prefix-keys <user or prefix> <number>",
-            "Sets a limit for a user, a prefix, or all users without one (\"\")",
+            "Sets a limit for a user or a prefix; the user \"\" sets the default for all users",
             AuthCommands::setLimit),
         CliCommand.of(
             "limit remove",
@@ -57,7 +57,8 @@ final class AuthCommands {
     call.arguments(0, 0, "auth enable command does not accept any arguments");
     if (call.flags().isSet("report-only")) {
       call.change(RightsGrpc.getReportOnlyMethod(), ReportOnlyRequest.getDefaultInstance());
-      call.print("Authentication reports only\n");
+      call.print(
+          "Authentication is in report-only mode: members log the requests that they would refuse\n");
       return;
     }
     try {
@@ -99,20 +100,36 @@ final class AuthCommands {
   private static void setLimit(Invocation call) throws InterruptedException {
     List<String> arguments =
         call.arguments(3, 3, "limit set command needs a kind, a user or prefix, and a number");
-    long most = Numbers.parse(arguments.get(2), 10, CommandException::badArguments);
+    long most = Numbers.decimal(arguments.get(2), "limit", ExitCode.BAD_ARGUMENTS);
     Limit limit = limit(arguments).toBuilder().setMost(most).build();
     call.change(
         RightsGrpc.getSetLimitMethod(), SetLimitRequest.newBuilder().setLimit(limit).build());
     call.print("Limit set\n");
+    if (rights(call).getMode() != RightsStatusResponse.Mode.ON) {
+      call.note("Note: limits take effect only after leasectl auth enable");
+    }
+  }
+
+  private static RightsStatusResponse rights(Invocation call) throws InterruptedException {
+    return call.ask(RightsGrpc.getStatusMethod(), RightsStatusRequest.getDefaultInstance());
   }
 
   private static void removeLimit(Invocation call) throws InterruptedException {
     List<String> arguments =
         call.arguments(2, 2, "limit remove command needs a kind, and a user or prefix");
+    Limit limit = limit(arguments);
+    boolean isSet =
+        rights(call).getLimitsList().stream()
+            .anyMatch(one -> one.toBuilder().clearMost().build().equals(limit));
+    // The member's list may lack a limit that has just been set.
     call.change(
         RightsGrpc.getSetLimitMethod(),
-        SetLimitRequest.newBuilder().setLimit(limit(arguments)).setRemove(true).build());
-    call.print("Limit removed\n");
+        SetLimitRequest.newBuilder().setLimit(limit).setRemove(true).build());
+    call.print(
+        isSet
+            ? "Limit removed\n"
+            : "No %s limit was set for \"%s\", so nothing was removed\n"
+                .formatted(arguments.get(0), arguments.get(1)));
   }
 
   private static Limit limit(List<String> arguments) {
@@ -124,10 +141,9 @@ final class AuthCommands {
           case "prefix-keys" -> Limit.Kind.PREFIX_KEYS;
           default ->
               throw CommandException.badArguments(
-                  "no limit "
+                  "unknown kind of limit \""
                       + arguments.get(0)
-                      + "; there are user-leases, user-watchers,"
-                      + " user-requests and prefix-keys");
+                      + "\": expected user-leases, user-watchers, user-requests or prefix-keys");
         };
     return Limit.newBuilder()
         .setKind(kind)
@@ -137,8 +153,7 @@ final class AuthCommands {
 
   private static void listLimits(Invocation call) throws InterruptedException {
     call.arguments(0, 0, "limit list command takes no arguments");
-    RightsStatusResponse answer =
-        call.ask(RightsGrpc.getStatusMethod(), RightsStatusRequest.getDefaultInstance());
+    RightsStatusResponse answer = rights(call);
     StringBuilder text = new StringBuilder();
     for (Limit limit : answer.getLimitsList()) {
       text.append(limit.getKind().name().toLowerCase(Locale.ROOT).replace('_', '-'))

@@ -3,6 +3,7 @@ package io.leasehold.cli.command;
 import static io.leasehold.tls.CertificateDirectory.AUTHORITY;
 
 import io.leasehold.cli.flag.Flag;
+import io.leasehold.core.text.Words;
 import io.leasehold.tls.CertificateAuthority;
 import io.leasehold.tls.CertificateDirectory;
 import io.leasehold.tls.CertificateId;
@@ -10,19 +11,15 @@ import io.leasehold.tls.CertificateSpec;
 import io.leasehold.tls.CertificateSpec.Usage;
 import io.leasehold.tls.Certificates;
 import io.leasehold.tls.Credentials;
-import io.leasehold.tls.PemText;
 import io.leasehold.tls.RevocationList;
 import io.leasehold.tls.TlsException;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
@@ -30,7 +27,8 @@ import java.util.regex.Pattern;
  * directory. They contact no member.
  */
 final class CertCommands {
-  private static final String REVOCATIONS = "crl.pem";
+  /** The name of the revocation list's file. */
+  static final String REVOCATIONS = "crl";
 
   /** Names become names of files. */
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,62}");
@@ -43,8 +41,7 @@ final class CertCommands {
   private CertCommands() {}
 
   static List<CliCommand> all() {
-    Flag directory =
-        Flag.text("dir", "certs", "directory with the authority's files, and the others");
+    Flag directory = Flag.text("dir", "certs", "directory with the authority and its certificates");
     return List.of(
         CliCommand.of(
             "cert init",
@@ -52,28 +49,28 @@ final class CertCommands {
             "Creates a certificate authority for a cluster",
             CertCommands::init,
             directory,
-            Flag.number("days", "3650", "how long it is valid")),
+            Flag.number("days", "3650", "days for which it is valid")),
         CliCommand.of(
             "cert member",
             "<name> <host>...",
             "Issues a member's certificate for the given hosts",
             call -> issue(call, Usage.MEMBER),
             directory,
-            Flag.number("days", "365", "how long it is valid")),
+            Flag.number("days", "365", "days for which it is valid")),
         CliCommand.of(
             "cert client",
             "<name>",
-            "Issues a client certificate; its name is the user's",
+            "Issues a client certificate for the user of that name",
             call -> issue(call, Usage.CLIENT),
             directory,
-            Flag.number("days", "365", "how long it is valid")),
+            Flag.number("days", "365", "days for which it is valid")),
+        RevokeCommand.command(directory),
         CliCommand.of(
-            "cert revoke",
-            "[name...]",
-            "Revokes certificates and renews the revocation list",
-            CertCommands::revoke,
-            directory,
-            Flag.number("days", "30", "after how long a new list is due")),
+            "cert list",
+            "",
+            "Lists all certificates that the authority has issued",
+            CertCommands::list,
+            directory),
         CliCommand.of(
             "cert show",
             "<file>...",
@@ -86,13 +83,13 @@ final class CertCommands {
     Path key = directory(call).key(AUTHORITY);
     if (Files.exists(key)) {
       throw CommandException.failed(
-          key + ": there is an authority already; for another one give another --dir");
+          key + ": an authority already exists; to create another, use a different --dir");
     }
     write(
         call,
         AUTHORITY,
         CertificateAuthority.create("Leasehold CA", notBefore(call), validity(call)).own());
-    call.print("Keep " + key + " away from all members.\n");
+    call.print("Keep " + key + " secret, and do not copy it to the members.\n");
   }
 
   private static void issue(Invocation call, Usage usage) {
@@ -108,49 +105,91 @@ final class CertCommands {
     CertificateSpec order =
         new CertificateSpec(
             name, arguments.subList(1, arguments.size()), usage, notBefore(call), validity(call));
+    CertificateAuthority authority = authority(call);
+    Credentials made;
     try {
-      write(call, name, authority(call).issue(order));
+      made = authority.issue(order);
     } catch (IllegalArgumentException e) {
       throw CommandException.badArguments(
-          "no certificate for " + String.join(" ", arguments) + ": " + e.getMessage());
+          "cannot issue a certificate for " + String.join(" ", arguments) + ": " + e.getMessage());
+    }
+    IssuedCertificates issued =
+        new IssuedCertificates(directory(call), authority.own().certificate());
+    try {
+      RevocationList revocations = revocations(directory(call).path());
+      List<X509Certificate> earlier = issued.named(name);
+      for (X509Certificate certificate : earlier) {
+        issued.keep(certificate);
+      }
+      issued.keep(made.certificate());
+      write(call, name, made);
+      mentionValid(
+          call,
+          name,
+          earlier.stream()
+              .filter(one -> state(call, one, revocations).isEmpty())
+              .map(IssuedCertificates::serial)
+              .toList());
+    } catch (IOException | TlsException e) {
+      throw failed(e);
     }
   }
 
-  private static void revoke(Invocation call) {
-    CertificateAuthority authority = authority(call);
-    Path list = directory(call).path().resolve(REVOCATIONS);
-    Instant now = now(call);
-    Map<BigInteger, Instant> revoked = new TreeMap<>();
+  private static void mentionValid(Invocation call, String name, List<String> serials) {
+    if (!serials.isEmpty()) {
+      call.print(
+          "%s of %s %s still valid. To revoke %s: leasectl cert revoke %s%s\n"
+              .formatted(
+                  Words.count(serials.size(), "earlier certificate"),
+                  name,
+                  serials.size() == 1 ? "is" : "are",
+                  serials.size() == 1 ? "it" : "them",
+                  serials.size() == 1 ? serials.get(0) : name + " --keep-current",
+                  call.flags().has("dir") ? " --dir " + call.flags().text("dir") : ""));
+    }
+  }
+
+  private static void list(Invocation call) {
+    call.arguments(0, 0, "cert list command takes no arguments");
     try {
-      if (Files.exists(list)) {
-        RevocationList former = RevocationList.read(list);
-        for (Map.Entry<CertificateId, Instant> entry : former.revoked().entrySet()) {
-          revoked.put(entry.getKey().serial(), entry.getValue());
-        }
+      RevocationList revocations = revocations(directory(call).path());
+      X509Certificate authority = Certificates.read(directory(call).certificate(AUTHORITY)).get(0);
+      List<X509Certificate> all = new IssuedCertificates(directory(call), authority).all();
+      all.forEach(one -> call.print(line(one) + state(call, one, revocations) + "\n"));
+      if (all.isEmpty()) {
+        call.print("No certificates found.\n");
       }
-      for (String name : call.flags().arguments()) {
-        Path file = directory(call).certificate(name(name));
-        revoked.putIfAbsent(Certificates.read(file).get(0).getSerialNumber(), now);
-      }
-      PemText.write(list, authority.revocationList(revoked, now, validity(call)));
-    } catch (TlsException | IOException e) {
+    } catch (IOException | TlsException e) {
       throw failed(e);
     }
-    call.print(
-        "wrote %s: %s revoked, the next list is due by %s\n"
-            .formatted(list, revoked.size(), date(now.plus(validity(call)))));
   }
 
   private static void show(Invocation call) {
     for (String file : call.arguments(1, Integer.MAX_VALUE, "cert show command needs a file")) {
       try {
-        for (X509Certificate certificate : Certificates.read(Path.of(file))) {
-          call.print(file + ": " + line(certificate) + "\n");
-        }
+        List<X509Certificate> chain = Certificates.read(Path.of(file));
+        RevocationList revocations = revocations(Path.of(file).resolveSibling(""));
+        chain.forEach(
+            one -> call.print(file + ": " + line(one) + state(call, one, revocations) + "\n"));
       } catch (TlsException e) {
         throw failed(e);
       }
     }
+  }
+
+  /** Returns the revocation list in a directory; an empty one if there is none. */
+  static RevocationList revocations(Path directory) throws TlsException {
+    Path file = new CertificateDirectory(directory).certificate(REVOCATIONS);
+    return Files.exists(file) ? RevocationList.read(file) : RevocationList.NONE;
+  }
+
+  /** Returns why a certificate is no longer valid; empty if it is. */
+  private static String state(
+      Invocation call, X509Certificate certificate, RevocationList revocations) {
+    if (revocations.contains(CertificateId.of(certificate))) {
+      return ", revoked";
+    }
+    return certificate.getNotAfter().toInstant().isBefore(now(call)) ? ", expired" : "";
   }
 
   private static String line(X509Certificate certificate) {
@@ -160,10 +199,12 @@ final class CertCommands {
         + ", issued by "
         + certificate.getIssuerX500Principal()
         + ", until "
-        + date(certificate.getNotAfter().toInstant());
+        + date(certificate.getNotAfter().toInstant())
+        + ", serial "
+        + IssuedCertificates.serial(certificate);
   }
 
-  private static String date(Instant instant) {
+  static String date(Instant instant) {
     return instant.toString().substring(0, DATE_LENGTH);
   }
 
@@ -179,50 +220,57 @@ final class CertCommands {
             .formatted(directory.certificate(name), directory.key(name), line(made.certificate())));
   }
 
-  private static CertificateAuthority authority(Invocation call) {
+  static CertificateAuthority authority(Invocation call) {
     CertificateDirectory directory = directory(call);
     Path key = directory.key(AUTHORITY);
     if (!Files.exists(key)) {
       throw CommandException.failed(
           key
-              + ": no such file; make an authority with leasectl cert init --dir "
+              + ": no such file; create an authority with leasectl cert init --dir "
               + directory.path());
     }
     try {
       return directory.authority();
-    } catch (TlsException e) {
+    } catch (TlsException | IllegalArgumentException e) {
       throw failed(e);
     }
   }
 
+  static boolean isName(String text) {
+    return NAME.matcher(text).matches() && !text.equals(AUTHORITY) && !text.equals(REVOCATIONS);
+  }
+
   private static String name(String argument) {
-    if (!NAME.matcher(argument).matches() || argument.equals(AUTHORITY)) {
+    if (!isName(argument)) {
       throw CommandException.badArguments(
-          argument + ": not a name; use up to 63 letters, digits, dots, dashes, @ and underscores");
+          "invalid name \""
+              + argument
+              + "\": use up to 63 letters, digits, dots, dashes, underscores and @; ca and crl are reserved");
     }
     return argument;
   }
 
-  private static CommandException failed(Exception e) {
+  static CommandException failed(Exception e) {
     return CommandException.failed(
-        e instanceof IOException
-            ? "cannot write: " + e.getMessage()
+        e instanceof IOException failure
+            ? FileErrors.text(failure)
             : String.valueOf(e.getMessage()));
   }
 
-  private static CertificateDirectory directory(Invocation call) {
+  static CertificateDirectory directory(Invocation call) {
     return new CertificateDirectory(Path.of(call.flags().text("dir")));
   }
 
-  private static Duration validity(Invocation call) {
+  static Duration validity(Invocation call) {
     long days = call.flags().number("days");
     if (days < 1 || days > 36_500) {
-      throw CommandException.badArguments("--days " + days + ": give a number from 1 to 36500");
+      throw CommandException.badArguments(
+          "invalid --days " + days + ": expected a number from 1 to 36500");
     }
     return Duration.ofDays(days);
   }
 
-  private static Instant now(Invocation call) {
+  static Instant now(Invocation call) {
     return Instant.ofEpochMilli(call.clocks().wallMillis());
   }
 

@@ -13,10 +13,9 @@ public final class CommandTable {
   private static final List<Flag> GLOBAL =
       List.of(
           Flag.text("endpoints", "127.0.0.1:2379", "members to connect to, separated by commas"),
-          Flag.text("write-out", "simple", "the format of answers: simple, table or json")
-              .letter('w'),
-          Flag.duration("dial-timeout", "2s", "timeout to connect to one member"),
-          Flag.duration("command-timeout", "5s", "timeout of a request"),
+          Flag.text("write-out", "simple", "output format: simple, table or json").letter('w'),
+          Flag.duration("dial-timeout", "2s", "timeout for connecting to a member"),
+          Flag.duration("command-timeout", "5s", "timeout for a request"),
           Flag.toggle("hex", "print keys and values as hexadecimal strings"),
           Flag.text("cacert", "", "file with trusted certificate authorities; enables TLS"),
           Flag.text("cert", "", "file with the client certificate; enables TLS"),
@@ -27,8 +26,9 @@ public final class CommandTable {
               ' ',
               Flag.Kind.SWITCH,
               "true",
-              "plain text; false enables TLS with the JDK's authorities"),
-          Flag.text("user", "", "name or name:password to log in; asks for a missing password"),
+              "connect without TLS; false enables TLS with the JDK's trusted authorities"),
+          Flag.text(
+              "user", "", "name or name:password to log in with; prompts if there is no password"),
           Flag.text("password", "", "password, if --user has none"),
           Flag.toggle("help", "print help").letter('h'));
 

@@ -53,7 +53,7 @@ final class CompletionCommand {
       case "zsh" -> call.print(ZSH + script());
       default ->
           throw CommandException.badArguments(
-              "completion " + shell + ": there are scripts for bash and zsh");
+              "unsupported shell \"" + shell + "\": expected bash or zsh");
     }
   }
 

@@ -32,10 +32,11 @@ final class ElectCommand {
     return CliCommand.of(
         "elect",
         "<election-name> [proposal]",
-        "Takes part in an election and leads until interrupted; or shows the leader",
+        "Campaigns in an election and leads until interrupted, or shows the leader",
         ElectCommand::run,
-        Flag.toggle("listen", "tell who leads, and stand for nothing").letter('l'),
-        Flag.seconds("ttl", "60", "how long until another leads when this process is gone"));
+        Flag.toggle("listen", "print each leader instead of campaigning").letter('l'),
+        Flag.seconds(
+            "ttl", "60", "lease TTL: how long the leadership outlasts a crash of this process"));
   }
 
   private static void run(Invocation call) throws InterruptedException {
@@ -60,7 +61,7 @@ final class ElectCommand {
       throws InterruptedException {
     Duration ttl = call.flags().duration("ttl");
     if (ttl.isZero()) {
-      throw CommandException.badArguments("--ttl must be longer than nothing");
+      throw CommandException.badArguments("--ttl must be greater than zero");
     }
     // A candidate receives few events: elected, at risk, deposed. An empty value means a signal.
     BlockingQueue<Optional<ElectionEvent>> events = new LinkedBlockingQueue<>();

@@ -16,8 +16,8 @@ import io.leasehold.api.v1.WhyResponse;
 import io.leasehold.cli.flag.Flag;
 import io.leasehold.cli.output.InsightPrinter;
 import io.leasehold.cli.wire.EventFollower;
+import io.leasehold.core.text.Words;
 import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -27,6 +27,9 @@ import java.util.List;
 final class InsightCommands {
   /** Names that are asked for at once. */
   private static final int PAGE = 1000;
+
+  /** The most that a member lists. */
+  private static final int LEASES_MAX = 100_000;
 
   private static final Flag CONTAINS =
       Flag.text("contains", "", "only names that contain this text");
@@ -45,26 +48,27 @@ final class InsightCommands {
             "locks",
             "",
             "Lists the locks that are held",
-            call -> list(call, HoldKind.LOCK, HoldKind.SEMAPHORE, HoldKind.READ_WRITE_LOCK),
+            call ->
+                list(call, "locks", HoldKind.LOCK, HoldKind.SEMAPHORE, HoldKind.READ_WRITE_LOCK),
             CONTAINS),
         CliCommand.of(
             "elections",
             "",
             "Lists the elections and their leaders",
-            call -> list(call, HoldKind.ELECTION),
+            call -> list(call, "elections", HoldKind.ELECTION),
             CONTAINS),
         CliCommand.of(
             "services",
             "",
             "Lists the registered instances of services",
-            call -> list(call, HoldKind.SERVICE),
+            call -> list(call, "services", HoldKind.SERVICE),
             CONTAINS),
         CliCommand.of(
             "events",
             "",
             "Prints the latest events of leases, locks and members",
             InsightCommands::events,
-            Flag.toggle("follow", "continue with new events").letter('f')),
+            Flag.toggle("follow", "keep printing new events").letter('f')),
         CliCommand.ending(
             "doctor",
             "",
@@ -81,7 +85,8 @@ final class InsightCommands {
   }
 
   private static void why(Invocation call) throws InterruptedException {
-    String subject = call.argument("why needs the name of a lock, or a lease");
+    String subject =
+        call.argument("why command needs a lock, election, service or key name, or a lease ID");
     WhyResponse answer =
         call.ask(
             InsightGrpc.getWhyMethod(),
@@ -92,35 +97,47 @@ final class InsightCommands {
     call.print(isJson(call) ? InsightPrinter.json(answer) : printer(call).why(answer));
   }
 
-  private static void list(Invocation call, HoldKind... kinds) throws InterruptedException {
-    call.arguments(0, 0, "this command takes no arguments");
-    List<HoldsResponse.Group> groups = new ArrayList<>();
-    for (HoldKind kind : kinds) {
-      HoldsRequest request =
-          HoldsRequest.newBuilder()
-              .setKind(kind)
-              .setContains(call.flags().text("contains"))
-              .setLimit(PAGE)
-              .setWithAcquired(true)
-              .build();
-      HoldsResponse page = call.ask(InsightGrpc.getHoldsMethod(), request);
-      groups.addAll(page.getGroupsList());
-      while (page.getMore()) {
-        request =
-            request.toBuilder()
-                .setAfter(page.getGroups(page.getGroupsCount() - 1).getName())
-                .build();
-        page = call.ask(InsightGrpc.getHoldsMethod(), request);
-        groups.addAll(page.getGroupsList());
+  private static void list(Invocation call, String command, HoldKind... kinds)
+      throws InterruptedException {
+    call.arguments(
+        0, 0, command + " command takes no arguments; to filter by name, use --contains");
+    List<HoldKind> wanted = List.of(kinds);
+    HoldsRequest.Builder request =
+        HoldsRequest.newBuilder()
+            .addAllKinds(wanted)
+            .setContains(call.flags().text("contains"))
+            .setLimit(PAGE)
+            .setWithAcquired(true);
+    HoldsResponse.Builder all = HoldsResponse.newBuilder();
+    HoldsResponse page;
+    do {
+      page = call.ask(InsightGrpc.getHoldsMethod(), request.build());
+      for (HoldsResponse.Group group : page.getGroupsList()) {
+        request.setAfter(group.getName());
+        // Members of release 0.2.0 ignore the kinds.
+        if (wanted.contains(group.getKind())) {
+          all.addGroups(group);
+        }
       }
-    }
+      all.setIsStale(all.getIsStale() || page.getIsStale()).setIsFiltered(page.getIsFiltered());
+    } while (page.getMore());
     if (isJson(call)) {
-      call.print(InsightPrinter.json(HoldsResponse.newBuilder().addAllGroups(groups).build()));
+      call.print(InsightPrinter.json(all.build()));
+    } else if (all.getGroupsCount() == 0) {
+      call.print("No " + command + " found.\n");
     } else {
       call.print(
-          kinds[0] == HoldKind.SERVICE
-              ? printer(call).services(groups)
-              : printer(call).holds(groups));
+          switch (kinds[0]) {
+            case SERVICE -> printer(call).services(all.getGroupsList());
+            case ELECTION -> printer(call).elections(all.getGroupsList());
+            default -> printer(call).locks(all.getGroupsList());
+          });
+    }
+    if (all.getIsStale()) {
+      call.note(InsightPrinter.STALE);
+    }
+    if (all.getIsFiltered()) {
+      call.note("Note: only " + command + " that you may read are listed.");
     }
   }
 
@@ -129,12 +146,23 @@ final class InsightCommands {
     EndingSoonResponse answer =
         call.ask(
             InsightGrpc.getEndingSoonMethod(),
-            EndingSoonRequest.newBuilder().setLimit(PAGE).build());
+            EndingSoonRequest.newBuilder().setLimit(LEASES_MAX).build());
     call.print(isJson(call) ? InsightPrinter.json(answer) : InsightPrinter.leases(answer));
+    // Members of release 0.2.0 stop after one page, and report no total.
+    if (answer.getMore() || (answer.getTotal() == 0 && answer.getLeasesCount() == PAGE)) {
+      call.note(
+          "Showing %s of %s leases, those that expire soonest. leasectl lease list prints all IDs."
+              .formatted(
+                  Words.number(answer.getLeasesCount()),
+                  answer.getTotal() == 0 ? "possibly more" : Words.number(answer.getTotal())));
+    }
+    if (answer.getIsFiltered()) {
+      call.note("Note: only your own leases are listed.");
+    }
   }
 
   private static void events(Invocation call) throws InterruptedException {
-    call.arguments(0, 0, "events takes no arguments");
+    call.arguments(0, 0, "events command takes no arguments");
     EventsRequest request =
         EventsRequest.newBuilder()
             .setAfter(EventPosition.getDefaultInstance())
@@ -148,7 +176,7 @@ final class InsightCommands {
   }
 
   private static int doctor(Invocation call) throws InterruptedException {
-    call.arguments(0, 0, "doctor takes no arguments");
+    call.arguments(0, 0, "doctor command takes no arguments");
     ExamineResponse.Builder examined =
         call.ask(InsightGrpc.getExamineMethod(), ExamineRequest.getDefaultInstance()).toBuilder();
     call.wire()
@@ -161,7 +189,7 @@ final class InsightCommands {
                     ExamineResponse.Finding.newBuilder()
                         .setSeverity(ExamineResponse.Finding.Severity.PROBLEM)
                         .setMember(endpoint)
-                        .setText(problem + ": two clients may hold one lock")
+                        .setText(problem + ", so two clients could hold the same lock")
                         .setRemedy(
                             "remove it from the endpoints of all clients, or stop it if its cluster was replaced")));
     ExamineResponse answer = examined.build();

@@ -99,7 +99,12 @@ public final class Invocation implements AutoCloseable {
     print(ByteString.copyFromUtf8(text));
   }
 
-  /** Returns what asks members. */
+  /** Prints a line to standard error, where it does not disturb a script that reads the output. */
+  void note(String line) {
+    terminal.err().println(line);
+  }
+
+  /** Returns the client that sends requests to the members. */
   FailoverClient wire() {
     if (wire == null) {
       wire = new FailoverClient(settings(), clocks);

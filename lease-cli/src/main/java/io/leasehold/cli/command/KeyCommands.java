@@ -71,7 +71,7 @@ final class KeyCommands {
 
   private static void compact(Invocation call) throws InterruptedException {
     String revision = call.argument("compaction command needs 1 argument");
-    long number = Numbers.parse(revision, 10, CommandException::failed);
+    long number = Numbers.decimal(revision, "revision", ExitCode.FAILED);
     call.change(
         KVGrpc.getCompactMethod(),
         CompactionRequest.newBuilder()

@@ -17,11 +17,9 @@ final class KeyRequests {
   /** The smallest possible key. As a range end, it means unbounded. */
   static final ByteString NUL = ByteString.copyFrom(new byte[1]);
 
-  private static final int HEX = 16;
-
   static final Flag[] PUT_FLAGS = {
     Flag.text("lease", "0", "lease ID in hexadecimal to attach the key to"),
-    Flag.toggle("prev-kv", "print the key as it was before"),
+    Flag.toggle("prev-kv", "print the previous key and value"),
     Flag.toggle("ignore-value", "leave the value as it is"),
     Flag.toggle("ignore-lease", "leave the lease as it is")
   };
@@ -30,17 +28,17 @@ final class KeyRequests {
     Flag.text("consistency", "l", "linearizable (l) or serializable (s)"),
     Flag.text("order", "", "ASCEND or DESCEND"),
     Flag.text("sort-by", "", "CREATE, KEY, MODIFY, VALUE or VERSION"),
-    Flag.number("limit", "0", "how many keys at most; 0 for all"),
+    Flag.number("limit", "0", "maximum number of keys; 0 for all"),
     Flag.number("rev", "0", "the revision to read; 0 for the newest"),
-    Flag.toggle("prefix", "all keys that begin so"),
+    Flag.toggle("prefix", "all keys with this prefix"),
     Flag.toggle("from-key", "all keys from this one on"),
-    Flag.toggle("keys-only", "read no values"),
+    Flag.toggle("keys-only", "print only the keys"),
     Flag.toggle("count-only", "print how many keys there are"),
-    Flag.toggle("print-value-only", "print no keys")
+    Flag.toggle("print-value-only", "print only the values")
   };
 
   static final Flag[] DELETE_FLAGS = {
-    Flag.toggle("prefix", "all keys that begin so"),
+    Flag.toggle("prefix", "all keys with this prefix"),
     Flag.toggle("from-key", "all keys from this one on"),
     Flag.toggle("prev-kv", "print the keys that were deleted")
   };
@@ -77,11 +75,7 @@ final class KeyRequests {
         .setPrevKv(flags.isSet("prev-kv"))
         .setIgnoreValue(isValueIgnored)
         .setIgnoreLease(flags.isSet("ignore-lease"))
-        .setLease(
-            Numbers.parse(
-                flags.text("lease"),
-                HEX,
-                Numbers.badArgument("bad lease ID (%s), expecting ID in Hex")))
+        .setLease(Numbers.leaseId(flags.text("lease")))
         .build();
   }
 

@@ -16,7 +16,6 @@ import java.util.List;
 
 /** Implements the {@code lease} commands. */
 final class LeaseCommands {
-  private static final int HEX = 16;
 
   /** Three renewals per TTL, so that two may fail. */
   private static final int RENEWALS_PER_TTL = 3;
@@ -43,18 +42,20 @@ final class LeaseCommands {
             "",
             "Lists all leases",
             LeaseCommands::list,
-            Flag.toggle("holders", "list the 1,000 leases that end soonest, with their holders")),
+            Flag.toggle(
+                "holders",
+                "show holders and remaining times, for the 100,000 leases that expire soonest")),
         CliCommand.ending(
             "lease keep-alive",
             "<leaseID>",
             "Keeps a lease alive",
             LeaseCommands::keepAlive,
-            Flag.toggle("once", "renew it once and end")));
+            Flag.toggle("once", "renew the lease once and exit")));
   }
 
   private static void grant(Invocation call) throws InterruptedException {
     String ttl = call.argument("lease grant command needs TTL argument");
-    long seconds = Numbers.parse(ttl, 10, Numbers.badArgument("bad TTL (%s)"));
+    long seconds = Numbers.decimal(ttl, "TTL", ExitCode.BAD_ARGUMENTS);
     LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
     try {
       // If the response is lost, the lease simply expires.
@@ -66,8 +67,7 @@ final class LeaseCommands {
 
   private static long leaseId(Invocation call, String command) {
     String id = call.argument(command + " command needs lease ID as argument");
-    return Numbers.parse(
-        id, HEX, Numbers.badArgument("bad lease ID arg (%s), expecting ID in Hex"));
+    return Numbers.leaseId(id);
   }
 
   private static void revoke(Invocation call) throws InterruptedException {

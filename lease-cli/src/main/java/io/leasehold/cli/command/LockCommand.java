@@ -51,7 +51,7 @@ final class LockCommand {
         "<name> [-- command...]",
         "Holds a lock while a command runs, or until interrupted",
         LockCommand::run,
-        Flag.seconds("ttl", "10", "how long others wait at most when this process is gone"),
+        Flag.seconds("ttl", "10", "lease TTL: how long the lock outlasts a crash of this process"),
         Flag.text(
             "wait", "", "how long to wait for the lock, such as 30s or 0; forever if not given"));
   }
@@ -65,7 +65,7 @@ final class LockCommand {
     }
     Duration ttl = flags.duration("ttl");
     if (ttl.isZero()) {
-      throw CommandException.badArguments("--ttl must be longer than nothing");
+      throw CommandException.badArguments("--ttl must be greater than zero");
     }
     LockCommand command =
         new LockCommand(call, arguments.get(0), arguments.subList(1, arguments.size()));
@@ -75,7 +75,8 @@ final class LockCommand {
         Session session = client.openSession(ttl)) {
       return command.held(session, wait);
     } catch (LeaseLostException e) {
-      throw new CommandException(ExitCode.LOST, "lost while waiting for the lock: " + e.reason());
+      throw new CommandException(
+          ExitCode.LOST, "the lease was lost while waiting for the lock: " + e.reason());
     } catch (InterruptedException e) {
       Signal signal = command.signalled.get();
       if (signal == null) {
@@ -93,7 +94,7 @@ final class LockCommand {
       return Durations.parseSeconds(wait);
     } catch (IllegalArgumentException e) {
       throw CommandException.badArguments(
-          "--wait " + wait + ": it takes seconds, or a duration such as 1m30s");
+          "invalid --wait \"" + wait + "\": expected seconds, or a duration such as 1m30s");
     }
   }
 
@@ -169,7 +170,8 @@ final class LockCommand {
     }
     if (ending.wasEnded()) {
       throw new CommandException(
-          ExitCode.LOST, "the lock " + name + " was lost, or about to be: the command was ended");
+          ExitCode.LOST,
+          "the lock " + name + " was lost or about to expire, so the command was terminated");
     }
     return ending.code();
   }

@@ -32,7 +32,6 @@ import java.util.function.Function;
 
 /** Implements the commands for member lists, status, maintenance and leadership. */
 final class MemberCommands {
-  private static final int HEX = 16;
 
   /** Defragmenting gigabytes takes minutes. --command-timeout overrides this. */
   private static final Duration DEFRAGMENTING_MAX = Duration.ofMinutes(30);
@@ -81,7 +80,7 @@ final class MemberCommands {
             "Transfers leadership to another member",
             MemberCommands::moveLeader),
         CliCommand.of("alarm list", "", "Lists alarms", MemberCommands::listAlarms),
-        CliCommand.of("alarm disarm", "", "Ends all alarms", MemberCommands::disarm));
+        CliCommand.of("alarm disarm", "", "Clears all alarms", MemberCommands::disarm));
   }
 
   private static void list(Invocation call) throws InterruptedException {
@@ -226,7 +225,7 @@ final class MemberCommands {
 
   private static void moveLeader(Invocation call) throws InterruptedException {
     String id = call.argument("move-leader command needs 1 argument");
-    long target = Numbers.parseUnsigned(id, HEX, CommandException::badArguments);
+    long target = MembershipCommands.memberId(call, id);
     List<String> endpoints = call.settings().endpoints();
     for (String endpoint : endpoints) {
       StatusResponse status;
@@ -247,7 +246,9 @@ final class MemberCommands {
         return;
       }
     }
-    throw CommandException.badArguments("no leader endpoint given at " + endpoints);
+    throw CommandException.badArguments(
+        "the leader is not among the endpoints that answer; add it to --endpoints, which is "
+            + String.join(",", endpoints));
   }
 
   private static void listAlarms(Invocation call) throws InterruptedException {

@@ -18,6 +18,7 @@ import io.leasehold.api.v1.ForceRemoveRequest;
 import io.leasehold.api.v1.MembersGrpc;
 import io.leasehold.cli.flag.Flag;
 import io.leasehold.cli.output.GoText;
+import io.leasehold.core.text.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -65,20 +66,41 @@ final class MembershipCommands {
         CliCommand.of(
             "member force-remove",
             "<memberID>",
-            "Removes a member even if too few voters stay healthy",
+            "Removes a member even if too few healthy voters would remain",
             MembershipCommands::forceRemove),
         ReplaceCommand.command());
   }
 
   /** Resolves a member ID or name to the ID. */
   static long memberId(Invocation call, String text) throws InterruptedException {
-    for (Member member : list(call)) {
+    return memberId(list(call), text);
+  }
+
+  static long memberId(List<Member> members, String text) {
+    for (Member member : members) {
       if (!text.isEmpty() && member.getName().equals(text)) {
         return member.getID();
       }
     }
-    return Numbers.parseUnsigned(
-        text, HEX, Numbers.badArgument("bad member ID arg (%s), expecting ID in Hex"));
+    try {
+      return Long.parseUnsignedLong(text, HEX);
+    } catch (NumberFormatException e) {
+      List<String> known =
+          members.stream()
+              .map(
+                  member ->
+                      member.getName().isEmpty()
+                          ? Long.toHexString(member.getID()) + " (not started)"
+                          : member.getName())
+              .sorted()
+              .toList();
+      throw CommandException.badArguments(
+          "no member has the name or ID \"%s\"; %s %s"
+              .formatted(
+                  text,
+                  known.size() == 1 ? "the only member is" : "the members are",
+                  Words.list(known)));
+    }
   }
 
   static List<Member> list(Invocation call) throws InterruptedException {

@@ -1,47 +1,43 @@
 package io.leasehold.cli.command;
 
-import java.math.BigInteger;
-import java.util.function.Function;
-
-/** Parses command-line numbers, and rejects invalid ones with Go's error messages. */
+/** Parses command-line numbers. Stateless. */
 final class Numbers {
+  private static final int HEX = 16;
+
   private Numbers() {}
 
   /**
-   * Parses a signed number.
+   * Parses a decimal number.
    *
-   * @param failure creates the exception for an invalid number from Go's message
+   * @param what names the number in the error
+   * @param code with which the command exits if the number is invalid
    */
-  static long parse(String text, int radix, Function<String, CommandException> failure) {
-    return parse(text, radix, "ParseInt", Long.SIZE - 1, failure);
-  }
-
-  /** Parses an unsigned number, as above. */
-  static long parseUnsigned(String text, int radix, Function<String, CommandException> failure) {
-    return parse(text, radix, "ParseUint", Long.SIZE, failure);
-  }
-
-  /** Returns a failure for invalid arguments, with Go's message in the place of {@code %s}. */
-  static Function<String, CommandException> badArgument(String format) {
-    return problem -> CommandException.badArguments(format.replace("%s", problem));
-  }
-
-  private static long parse(
-      String text,
-      int radix,
-      String function,
-      int bits,
-      Function<String, CommandException> failure) {
-    String problem = "invalid syntax";
+  static long decimal(String text, String what, ExitCode code) {
     try {
-      BigInteger number = new BigInteger(text, radix);
-      if (number.bitLength() <= (number.signum() < 0 ? Long.SIZE - 1 : bits)) {
-        return number.longValue();
-      }
-      problem = "value out of range";
+      return Long.parseLong(text);
     } catch (NumberFormatException e) {
-      // Said below.
+      throw invalid(
+          what,
+          text,
+          text.matches("[-+]?\\d+") ? "the number is out of range" : "expected a whole number",
+          code);
     }
-    throw failure.apply("strconv." + function + ": parsing \"" + text + "\": " + problem);
+  }
+
+  /** Parses a lease ID, which is hexadecimal. */
+  static long leaseId(String text) {
+    try {
+      return Long.parseLong(text, HEX);
+    } catch (NumberFormatException e) {
+      throw invalid(
+          "lease ID",
+          text,
+          "expected a hexadecimal ID, as lease list prints it",
+          ExitCode.BAD_ARGUMENTS);
+    }
+  }
+
+  private static CommandException invalid(String what, String text, String problem, ExitCode code) {
+    return new CommandException(code, "invalid " + what + " \"" + text + "\": " + problem);
   }
 }

@@ -10,6 +10,7 @@ import io.leasehold.cli.flag.Flag;
 import io.leasehold.cli.wire.WireException;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.StateStoreException;
+import io.leasehold.core.text.Words;
 import io.leasehold.raft.QuorumLossRecovery;
 import io.leasehold.raft.RaftStartException;
 import io.leasehold.raft.time.SecureRandomSource;
@@ -48,7 +49,7 @@ final class RecoverCommand {
             Flag.text(
                 "lost",
                 "",
-                "members that are lost though their address accepts connections, separated by commas"),
+                "comma-separated members that are lost even though their addresses accept connections"),
             new Flag(
                 "dry-run", ' ', Flag.Kind.SWITCH, "true", "only show the plan; false executes it"))
         .withEngine();
@@ -59,7 +60,7 @@ final class RecoverCommand {
     String directory = call.flags().text("data-dir");
     if (directory.isEmpty()) {
       throw CommandException.badArguments(
-          "recover needs --data-dir, the data directory of a member that is stopped");
+          "recover needs --data-dir, the data directory of a stopped member");
     }
     Path data = Path.of(directory);
     boolean isDryRun = call.flags().isSet("dry-run");
@@ -75,7 +76,10 @@ final class RecoverCommand {
     } catch (RaftStartException e) {
       throw failed(String.valueOf(e.getMessage()));
     } catch (IOException | StateStoreException e) {
-      throw failed(data + ": " + e.getMessage());
+      throw failed(
+          data
+              + ": "
+              + (e instanceof IOException failure ? FileErrors.text(failure) : e.getMessage()));
     }
   }
 
@@ -86,25 +90,28 @@ final class RecoverCommand {
     }
     String owner = Files.getOwner(data).getName();
     if (ROOT.equals(System.getProperty("user.name")) && !ROOT.equals(owner)) {
-      throw failed(data + ": belongs to " + owner + "; run this as " + owner);
+      throw failed(data + " belongs to " + owner + "; run this command as that user");
     }
   }
 
   private static void finish(Invocation call, Path data, boolean isDryRun)
       throws RaftStartException {
     if (isDryRun) {
-      call.print(data + ": a recovery was cut off; --dry-run=false finishes it\n");
+      call.print(
+          data
+              + ": a recovery was interrupted. To finish it, run this again with --dry-run=false.\n");
       return;
     }
     QuorumLossRecovery.finish(data);
-    call.print("Finished the recovery that was cut off. Start the member as before.\n");
+    call.print("Finished the interrupted recovery. Start the member as before.\n");
   }
 
   private void recover(boolean isDryRun)
       throws InterruptedException, IOException, RaftStartException {
     if (Files.exists(survivor.former())) {
       throw failed(
-          survivor.former() + ": holds the data from before an earlier recovery; move it away");
+          survivor.former()
+              + " contains the data from before an earlier recovery; move it elsewhere first");
     }
     askOthers();
     requireNoMajority();
@@ -112,17 +119,16 @@ final class RecoverCommand {
     String name = survivor.name();
     call.print(outlook());
     if (isDryRun) {
-      call.print("Nothing was changed. --dry-run=false does it.\n");
+      call.print("Nothing was changed. To recover, run this again with --dry-run=false.\n");
       return;
     }
     Restore.survivor(survivor, call.clocks().wallMillis(), new SecureRandomSource());
     call.print(
         """
 
-        Done. Start %s as before; it serves at once. Then stop the others, and start each with an
-        empty data directory and --replace-member true, one after the other.
-        All need --initial-cluster-token %s.
-        The former data are in %s; delete them when all is well.
+        Done. Start %s as before; it will serve clients at once. Then stop the other members, and start them one at a
+        time with an empty data directory and --replace-member true. All members need --initial-cluster-token %s.
+        The old data is in %s; delete it once the cluster works.
         """
             .formatted(name, survivor.token(), survivor.former()));
   }
@@ -130,14 +136,19 @@ final class RecoverCommand {
   /** Returns what would be kept, and what lost. */
   private String outlook() {
     long uncertain = survivor.lastIndex() - survivor.appliedIndex();
-    return "\n%1$s can begin a new cluster with everything up to entry %2$d.\n"
+    return "\n%1$s can start a new cluster with all log entries up to %2$d.\n"
             .formatted(survivor.name(), survivor.lastIndex())
         + (uncertain == 0
             ? ""
-            : "The last %d of these entries may not be committed. They are kept all the same.\n"
-                .formatted(uncertain))
-        + "Lost is what the other members have acknowledged without %s.\n"
-            .formatted(survivor.name());
+            : "%s may not have been committed, but will be kept.\n"
+                .formatted(
+                    uncertain == 1
+                        ? "The last entry"
+                        : "The last " + Words.count(uncertain, "entry", "entries")))
+        + (survivor.names().size() == 1
+            ? ""
+            : "Writes that the other members committed without %s will be lost.\n"
+                .formatted(survivor.name()));
   }
 
   /** Prints how much of the log each member holds, as far as that can be found out. */
@@ -183,8 +194,7 @@ final class RecoverCommand {
     }
     if (mayRun && !List.of(call.flags().text("lost").split(" *, *", -1)).contains(name)) {
       throw failed(
-          ("%1$s may be running, and its log is unknown: give --user or --cacert, --cert and --key"
-                  + " if it needs them, or --lost %1$s if it is lost")
+          ("%1$s may be running, but its log could not be read. If it needs credentials, add --user, or --cacert, --cert and --key; if it is lost, add --lost %1$s")
               .formatted(name));
     }
     return null;
@@ -193,13 +203,15 @@ final class RecoverCommand {
   private void requireNoMajority() {
     for (LogResponse other : running) {
       if (!other.getLeader().isEmpty()) {
-        throw failed(other.getLeader() + " leads: the cluster has its majority");
+        throw failed(
+            other.getLeader()
+                + " is the leader, so the cluster has a majority and needs no recovery");
       }
     }
     int members = survivor.names().size();
     if (running.size() + 1 > members / 2) {
       throw failed(
-          "with %s, %d of %d members are there: start it, and they elect a leader"
+          "no recovery is needed: start %s, and a majority (%d of %d) will be running"
               .formatted(survivor.name(), running.size() + 1, members));
     }
   }
@@ -212,7 +224,7 @@ final class RecoverCommand {
                   && other.getLastIndex() > survivor.lastIndex());
       if (knowsMore) {
         throw failed(
-            "%s knows more: stop it, and run this on its data directory"
+            "%s has a newer log; stop it, and run this command on its data directory instead"
                 .formatted(other.getMember()));
       }
     }

@@ -1,6 +1,8 @@
 package io.leasehold.cli.command;
 
+import io.leasehold.api.etcdserverpb.ClusterGrpc;
 import io.leasehold.api.etcdserverpb.Member;
+import io.leasehold.api.etcdserverpb.MemberListRequest;
 import io.leasehold.api.v1.MembersGrpc;
 import io.leasehold.api.v1.ReplaceRequest;
 import io.leasehold.api.v1.ReplaceResponse;
@@ -12,7 +14,7 @@ import java.util.List;
 /**
  * Runs {@code member replace}, which replaces a member and reports its progress. If interrupted,
  * the cluster completes the replacement itself; run again, the command reports the current
- * progress.
+ * progress. Removing the new member cancels the replacement.
  */
 final class ReplaceCommand {
   private static final Duration PAUSE = Duration.ofMillis(500);
@@ -28,60 +30,93 @@ final class ReplaceCommand {
     return CliCommand.of(
         "member replace",
         "<member> <newPeerURL>",
-        "Replaces a voter with a new member once that has caught up",
+        "Replaces a voter with a new member once the new one has caught up",
         call -> new ReplaceCommand(call).run());
   }
 
   private void run() throws InterruptedException {
     List<String> arguments =
-        call.arguments(2, 2, "member replace command needs a member and the peer URL of another");
+        call.arguments(
+            2,
+            2,
+            "member replace command needs the member to replace and the peer URL of the new one");
     String replaced = arguments.get(0);
     String peerUrl = arguments.get(1);
     List<Member> members = MembershipCommands.list(call);
     if (isComplete(members, replaced, peerUrl)) {
       call.print(
-          "Nothing to do: %s is not a member, and the member at %s votes\n"
+          "Nothing to do: %s is not a member, and the member at %s is a voter\n"
               .formatted(replaced, peerUrl));
       return;
     }
-    long replacedId = MembershipCommands.memberId(call, replaced);
+    long replacedId = MembershipCommands.memberId(members, replaced);
     ReplaceRequest request =
         ReplaceRequest.newBuilder().setMemberId(replacedId).setPeerUrl(peerUrl).build();
     ReplaceResponse answer = call.ask(MembersGrpc.getReplaceMethod(), request);
-    List<String> staying =
-        members.stream()
-            .filter(member -> member.getID() != replacedId)
-            .flatMap(member -> member.getClientURLsList().stream())
-            .toList();
     if (answer.getName().isEmpty()) {
       say("Start the new member:\n\n" + commandLine(members, peerUrl) + "\n");
     }
-    while (!answer.getComplete()) {
-      if (!answer.getName().isEmpty()) {
-        say(answer.getName() + " is catching up\n");
-      }
-      call.clocks().pause(PAUSE);
-      answer = progress(request, staying);
+    if (!answer.getComplete()) {
+      say(
+          "Interrupting this command does not cancel the replacement. To cancel it, run:\n\n  leasectl member remove "
+              + Long.toHexString(answer.getMemberId())
+              + "\n\n");
     }
+    String name =
+        answer.getComplete() ? answer.getName() : follow(members, answer.getMemberId(), replacedId);
     say(
-        "%s has replaced %s. The process of %s stops by itself\n"
-            .formatted(answer.getName(), replaced, replaced));
+        "%s has replaced %s. If %s is still running, it will stop by itself\n"
+            .formatted(name, replaced, replaced));
   }
 
-  /** Falls back on the members that stay, since the replaced one may be the only endpoint. */
-  private ReplaceResponse progress(ReplaceRequest request, List<String> staying)
+  /**
+   * Waits until the replacement is complete, and returns the new member's name. Only reads: a
+   * repeated request would undo a cancellation.
+   */
+  private String follow(List<Member> before, long newId, long replacedId)
       throws InterruptedException {
+    List<Member> members = before;
+    while (true) {
+      members = currentMembers(members);
+      Member added =
+          members.stream()
+              .filter(member -> member.getID() == newId)
+              .findFirst()
+              .orElseThrow(
+                  () ->
+                      CommandException.failed(
+                          "the replacement was cancelled: the new member has been removed"));
+      if (!added.getIsLearner()
+          && members.stream().noneMatch(member -> member.getID() == replacedId)) {
+        return added.getName();
+      }
+      if (!added.getName().isEmpty()) {
+        say(added.getName() + " is catching up\n");
+      }
+      call.clocks().pause(PAUSE);
+    }
+  }
+
+  /** Falls back on the known members, since the replaced one may be the only endpoint. */
+  private List<Member> currentMembers(List<Member> known) throws InterruptedException {
+    MemberListRequest request = MemberListRequest.newBuilder().setLinearizable(true).build();
     try {
-      return call.ask(MembersGrpc.getReplaceMethod(), request);
+      return call.ask(ClusterGrpc.getMemberListMethod(), request).getMembersList();
     } catch (WireException failure) {
-      for (String url : staying) {
+      for (String url :
+          known.stream().flatMap(member -> member.getClientURLsList().stream()).toList()) {
         try {
-          return call.wire().callAt(url, MembersGrpc.getReplaceMethod(), request);
+          return call.wire()
+              .callAt(url, ClusterGrpc.getMemberListMethod(), request)
+              .getMembersList();
         } catch (WireException e) {
-          call.terminal().err().println(url + ": " + e.getMessage());
+          // The replaced member stops, and any other may be down.
         }
       }
-      throw failure;
+      throw CommandException.failed(
+          "cannot follow the replacement, which continues in the cluster; run this command again to see its progress ("
+              + failure.getMessage()
+              + ")");
     }
   }
 

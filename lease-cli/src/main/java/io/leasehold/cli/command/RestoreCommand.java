@@ -39,7 +39,9 @@ final class RestoreCommand {
                 "leasehold",
                 "identifies the new cluster; start its members with the same token"),
             Flag.text(
-                "initial-advertise-peer-urls", LOCAL_PEER, "URL at which others reach this one"),
+                "initial-advertise-peer-urls",
+                LOCAL_PEER,
+                "URL at which the other members reach this one"),
             Flag.number(
                 "bump-revision",
                 "0",
@@ -63,7 +65,8 @@ final class RestoreCommand {
     Flags flags = call.flags();
     long bump = flags.number("bump-revision");
     if (bump < 0) {
-      throw CommandException.badArguments("--bump-revision " + bump + ": the revision cannot fall");
+      throw CommandException.badArguments(
+          "invalid --bump-revision " + bump + ": it must not be negative");
     }
     String name = flags.text("name");
     String token = flags.text("initial-cluster-token");
@@ -72,20 +75,25 @@ final class RestoreCommand {
     SortedMap<String, PeerAddress> members = members(name, flags);
     long revision;
     Path log = etcdLog(file, flags);
-    try (BackupReader backup = BackupReader.open(file, !flags.isSet("skip-hash-check"), log)) {
-      if (backup.isEtcdDatabase() && log == null) {
-        call.terminal()
-            .err()
-            .println("Warning: changes that are only in etcd's write-ahead log are not restored");
+    try (ProgressReport progress = ProgressReport.start(call);
+        BackupInput input = BackupInput.open(file, progress)) {
+      progress.stage("Verifying " + file);
+      try (BackupReader backup =
+          BackupReader.open(input.path(), !flags.isSet("skip-hash-check"), log)) {
+        if (backup.isEtcdDatabase() && log == null) {
+          call.note("Warning: changes that are only in etcd's write-ahead log are not restored");
+        }
+        long changes = backup.countChanges();
+        progress.stage(() -> stage(backup.changesRead(), changes));
+        Restore.member(
+            backup,
+            new RestoredMember(target, name, members, token, backup.origin(bump), members.keySet()),
+            bump,
+            new SecureRandomSource());
+        revision = backup.summary().revision();
       }
-      Restore.member(
-          backup,
-          new RestoredMember(target, name, members, token, backup.origin(bump), members.keySet()),
-          bump,
-          new SecureRandomSource());
-      revision = backup.summary().revision();
     } catch (IOException e) {
-      throw SnapshotCommands.failure(file, e);
+      throw FileErrors.failure(file, e);
     } catch (RaftStartException e) {
       throw CommandException.failed(String.valueOf(e.getMessage()));
     }
@@ -102,6 +110,15 @@ final class RestoreCommand {
     return given.isEmpty() ? EtcdDatabase.logOf(file) : Path.of(given);
   }
 
+  private static String stage(long changesRead, long changes) {
+    if (changesRead == 0) {
+      return "Restoring leases and users";
+    }
+    return changesRead < changes
+        ? "Restoring keys: " + 100 * changesRead / changes + " %"
+        : "Indexing keys and writing them to disk";
+  }
+
   private static SortedMap<String, PeerAddress> members(String name, Flags flags) {
     String own = flags.text("initial-advertise-peer-urls");
     String all = flags.text("initial-cluster");
@@ -109,11 +126,14 @@ final class RestoreCommand {
     PeerAddress address = members.get(name);
     if (address == null) {
       throw CommandException.badArguments(
-          "--initial-cluster " + all + ": member " + name + " is not among them");
+          "--initial-cluster " + all + " has no member named " + name + "; check --name");
     }
     if (flags.has("initial-advertise-peer-urls") && !address.equals(address(own))) {
       throw CommandException.badArguments(
-          "--initial-advertise-peer-urls " + own + ": --initial-cluster has " + address);
+          "--initial-advertise-peer-urls "
+              + own
+              + " differs from this member's address in --initial-cluster, "
+              + address);
     }
     return members;
   }
@@ -126,7 +146,9 @@ final class RestoreCommand {
       if (equals <= 0
           || members.put(one.substring(0, equals), address(one.substring(equals + 1))) != null) {
         throw CommandException.badArguments(
-            "--initial-cluster " + list + ": write NAME=URL,..., each member once");
+            "invalid --initial-cluster \""
+                + list
+                + "\": expected NAME=URL,... with each name only once");
       }
     }
     return members;

@@ -3,16 +3,22 @@ package io.leasehold.cli.command;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.etcdserverpb.SnapshotRequest;
 import io.leasehold.api.etcdserverpb.SnapshotResponse;
+import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.backup.BackupFile;
+import io.leasehold.backup.Digest;
 import io.leasehold.backup.FileStatus;
 import io.leasehold.cli.output.GoText;
+import io.leasehold.cli.wire.WireException;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.NoSuchFileException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Implements the {@code snapshot} commands, except {@link RestoreCommand}. */
 final class SnapshotCommands {
@@ -39,24 +45,93 @@ final class SnapshotCommands {
 
   private static void save(Invocation call) throws InterruptedException {
     Path file = Path.of(call.argument("snapshot save expects one argument"));
-    List<String> endpoints = call.settings().endpoints();
-    if (endpoints.size() != 1) {
-      throw CommandException.badArguments(
-          "snapshot must be requested to one selected node, not multiple " + endpoints);
+    if (Files.isDirectory(file)) {
+      throw CommandException.failed(file + ": this is a directory; name the file to write");
     }
+    Iterator<Source> sources = sources(call).iterator();
+    while (true) {
+      Source source = sources.next();
+      if (call.settings().endpoints().size() > 1) {
+        call.note("Saving from " + source.endpoint());
+      }
+      try {
+        save(call, source.endpoint(), file);
+        if (source.status() != null && source.status().getLeader() == 0) {
+          call.note(
+              "Warning: "
+                  + source.endpoint()
+                  + " has no leader, so the backup may lack the latest changes");
+        }
+        call.print("Snapshot saved at " + file + "\n");
+        return;
+      } catch (WireException e) {
+        if (!sources.hasNext()) {
+          throw e;
+        }
+        call.note(source.endpoint() + ": " + e.getMessage());
+      }
+    }
+  }
+
+  /** Pairs an endpoint with its status; null if it reported none. */
+  private record Source(String endpoint, @Nullable StatusResponse status) {
+    /**
+     * Followers come first, since a backup loads a member's disk; members without a leader may be
+     * stale.
+     */
+    int rank() {
+      if (status == null) {
+        return 3;
+      }
+      return status.getLeader() == 0
+          ? 2
+          : status.getLeader() == status.getHeader().getMemberId() ? 1 : 0;
+    }
+
+    long appliedIndex() {
+      return status == null ? 0 : status.getRaftAppliedIndex();
+    }
+  }
+
+  /** Returns the endpoints, the most suitable first. Refuses endpoints of different clusters. */
+  private static List<Source> sources(Invocation call) throws InterruptedException {
+    List<Source> sources = new ArrayList<>();
+    List<String> answering = new ArrayList<>();
+    for (String endpoint : call.settings().endpoints()) {
+      try {
+        sources.add(new Source(endpoint, MemberCommands.statusAt(call, endpoint)));
+        answering.add(endpoint);
+      } catch (WireException e) {
+        sources.add(new Source(endpoint, null));
+      }
+    }
+    call.wire()
+        .history()
+        .strangers(answering)
+        .forEach(
+            (endpoint, problem) -> {
+              throw CommandException.failed(
+                  "endpoint " + endpoint + ": " + problem + "; name the endpoints of one cluster");
+            });
+    sources.sort(
+        Comparator.comparingInt(Source::rank).thenComparingLong(source -> -source.appliedIndex()));
+    return sources;
+  }
+
+  private static void save(Invocation call, String endpoint, Path file)
+      throws InterruptedException {
     Duration most =
         call.flags().has("command-timeout") ? call.flags().duration("command-timeout") : null;
     SnapshotRequest request = SnapshotRequest.getDefaultInstance();
     Iterator<SnapshotResponse> parts =
-        call.wire().answers(endpoints.get(0), MaintenanceGrpc.getSnapshotMethod(), request, most);
+        call.wire().answers(endpoint, MaintenanceGrpc.getSnapshotMethod(), request, most);
     // A refusal comes before a file is made.
     boolean unused = parts.hasNext();
     try {
       BackupFile.write(file, out -> receive(call, parts, out));
     } catch (IOException e) {
-      throw failure(file, e);
+      throw FileErrors.failure(file, e);
     }
-    call.print("Snapshot saved at " + file + "\n");
   }
 
   /** Reports progress every 10%, at a limited rate. */
@@ -74,23 +149,22 @@ final class SnapshotCommands {
       if (all > 0 && saved * TENTHS / all > tenths && nowNanos - saidNanos > LINE_EVERY_NANOS) {
         tenths = saved * TENTHS / all;
         saidNanos = nowNanos;
-        call.terminal().err().println(GoText.size(saved) + " of " + GoText.size(all));
+        call.note("Received " + GoText.size(saved) + " of " + GoText.size(all));
       }
     }
   }
 
   private static void status(Invocation call) {
     Path file = Path.of(call.argument("snapshot status requires exactly one argument"));
-    try {
-      call.print(call.printer().backup(FileStatus.of(file)));
+    try (ProgressReport progress = ProgressReport.start(call);
+        BackupInput input = BackupInput.open(file, progress)) {
+      progress.stage("Verifying " + file);
+      call.print(call.printer().backup(FileStatus.of(input.path())));
+      if (!Digest.isExpected(Files.size(input.path()))) {
+        call.note("Warning: " + file + " has no checksum, so only its structure was verified");
+      }
     } catch (IOException e) {
-      throw failure(file, e);
+      throw FileErrors.failure(file, e);
     }
-  }
-
-  /** Returns the exception for a file that cannot be written or read. */
-  static CommandException failure(Path file, IOException e) {
-    return CommandException.failed(
-        file + ": " + (e instanceof NoSuchFileException ? "no such file" : e.getMessage()));
   }
 }

@@ -1,20 +1,11 @@
 package io.leasehold.cli.command;
 
 import io.grpc.Status;
-import io.leasehold.api.etcdserverpb.LeaseGrpc;
-import io.leasehold.api.etcdserverpb.LeaseLeasesRequest;
-import io.leasehold.api.etcdserverpb.LeaseLeasesResponse;
-import io.leasehold.api.etcdserverpb.LeaseTimeToLiveRequest;
-import io.leasehold.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.leasehold.api.etcdserverpb.Member;
 import io.leasehold.api.etcdserverpb.StatusResponse;
-import io.leasehold.api.v1.EndingSoonRequest;
-import io.leasehold.api.v1.InsightGrpc;
 import io.leasehold.cli.flag.Flag;
-import io.leasehold.cli.output.InsightPrinter;
 import io.leasehold.cli.output.TopView;
 import io.leasehold.cli.output.TopView.Frame;
-import io.leasehold.cli.output.TopView.LeaseLine;
 import io.leasehold.cli.output.TopView.MemberLine;
 import io.leasehold.cli.output.TopView.Rates;
 import io.leasehold.cli.wire.EndpointList;
@@ -23,10 +14,10 @@ import io.leasehold.cli.wire.WireException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalDouble;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -35,10 +26,6 @@ import org.jspecify.annotations.Nullable;
  * Implements {@code top}, which periodically shows the members and the leases that expire soonest.
  */
 final class TopCommand {
-  private static final int HOLDERS_MAX = 1000;
-
-  /** Each lease needs its own request; this many take about a second. */
-  private static final int ASKED_MAX = 1000;
 
   private static final Duration PAGE_MAX = Duration.ofMillis(500);
 
@@ -74,21 +61,25 @@ final class TopCommand {
     return CliCommand.of(
         "top",
         "",
-        "Shows members and the leases that end soonest, continuously",
+        "Continuously shows the members and the leases that expire soonest",
         TopCommand::run,
-        Flag.duration("interval", "2s", "how long between two frames"),
-        Flag.toggle("once", "print one frame and end; rates need two"),
-        Flag.number("leases", "10", "how many leases to show"),
+        Flag.duration("interval", "2s", "time between updates"),
+        Flag.toggle("once", "print once and exit, without rates"),
+        Flag.number("leases", "10", "number of leases to show, at most 1000"),
         Flag.toggle("cluster", "ask all members of the cluster instead of --endpoints"),
         Flag.text(
             "metrics",
             "",
-            "the members' metrics ports as host:port, in the order of the members; two above the"
-                + " client port by default"));
+            "metrics addresses as host:port, in the order of the members; default: client port plus 2"));
   }
 
   private static void run(Invocation call) throws InterruptedException {
     call.arguments(0, 0, "top command takes no arguments");
+    long shown = call.flags().number("leases");
+    if (shown < 0) {
+      throw CommandException.badArguments(
+          "invalid --leases " + shown + ": it must not be negative");
+    }
     List<String> endpoints = MemberCommands.endpoints(call);
     String pages = call.flags().text("metrics");
     TopCommand top =
@@ -101,7 +92,7 @@ final class TopCommand {
       call.print((isLive ? CLEAR : "") + TopView.text(frame) + (isOnce || isLive ? "" : "\n"));
       if (isOnce) {
         if (frame.leader().isEmpty()) {
-          throw CommandException.failed("no member leads");
+          throw CommandException.failed("no endpoint reports a leader");
         }
         return;
       }
@@ -120,24 +111,37 @@ final class TopCommand {
 
   private Frame frame() throws InterruptedException {
     List<@Nullable StatusResponse> statuses = new ArrayList<>();
-    List<String> problems = new ArrayList<>();
+    Map<String, WireException> failures = new HashMap<>();
     long newest = 0;
     for (String endpoint : endpoints) {
       try {
         StatusResponse status = MemberCommands.statusAt(call, endpoint);
         newest = Math.max(newest, status.getRaftIndex());
         statuses.add(status);
-        problems.add(String.join(", ", status.getErrorsList()).strip());
+
       } catch (WireException e) {
         statuses.add(null);
-        problems.add(String.valueOf(e.getMessage()));
+        failures.put(endpoint, e);
       }
     }
     List<MemberLine> members = new ArrayList<>();
     for (int i = 0; i < endpoints.size(); i++) {
-      members.add(line(i, statuses.get(i), newest, problems.get(i)));
+      StatusResponse status = statuses.get(i);
+      members.add(
+          status == null
+              ? line(endpoints.get(i), Objects.requireNonNull(failures.get(endpoints.get(i))))
+              : line(i, status, newest));
     }
-    return withLeases(members, leader(members, statuses));
+    String leader = leader(members, statuses);
+    int shown = (int) Math.min(call.flags().number("leases"), SoonestLeases.ASKED_MAX);
+    return new Frame(
+        call.clocks().wallMillis(),
+        members,
+        call.flags().isSet("cluster"),
+        leader,
+        leader.isEmpty()
+            ? TopView.Leases.unknown("no leader was reached")
+            : SoonestLeases.find(call, shown));
   }
 
   /** Returns the leader, whether or not that member is shown; empty if there is none. */
@@ -178,11 +182,13 @@ final class TopCommand {
         && EndpointList.port(one) == EndpointList.port(other);
   }
 
-  private MemberLine line(int index, @Nullable StatusResponse status, long newest, String problem) {
+  private static MemberLine line(String endpoint, WireException failure) {
+    boolean isDown = failure.isUnreachable() || failure.code() == Status.Code.DEADLINE_EXCEEDED;
+    return MemberLine.without(endpoint, !isDown, String.valueOf(failure.getMessage()));
+  }
+
+  private MemberLine line(int index, StatusResponse status, long newest) {
     String endpoint = endpoints.get(index);
-    if (status == null) {
-      return new MemberLine(endpoint, "down", 0, 0, 0, 0, Rates.unknown(), problem);
-    }
     boolean isLeader = status.getLeader() == status.getHeader().getMemberId();
     return new MemberLine(
         endpoint,
@@ -192,7 +198,7 @@ final class TopCommand {
         newest - status.getRaftAppliedIndex(),
         status.getDbSize(),
         rates(endpoint, page(index)),
-        problem);
+        String.join(", ", status.getErrorsList()).strip());
   }
 
   private String page(int index) {
@@ -249,72 +255,5 @@ final class TopCommand {
     return isKnown
         ? OptionalDouble.of((now.getAsDouble() - last.getAsDouble()) / seconds)
         : OptionalDouble.empty();
-  }
-
-  /**
-   * Returns the holders of the leases that expire soonest; empty if the server does not track
-   * holders.
-   */
-  private Map<Long, String> holders() throws InterruptedException {
-    Map<Long, String> holders = new HashMap<>();
-    try {
-      call.ask(
-              InsightGrpc.getEndingSoonMethod(),
-              EndingSoonRequest.newBuilder().setLimit(HOLDERS_MAX).build())
-          .getLeasesList()
-          .forEach(
-              lease ->
-                  holders.put(lease.getLeaseId(), InsightPrinter.holder(lease.getHolder(), "")));
-    } catch (WireException e) {
-      if (e.code() != Status.Code.UNIMPLEMENTED) {
-        throw e;
-      }
-    }
-    return holders;
-  }
-
-  private Frame withLeases(List<MemberLine> members, String leader) throws InterruptedException {
-    List<LeaseLine> lines = new ArrayList<>();
-    long leases = 0;
-    int asked = 0;
-    try {
-      LeaseLeasesResponse all =
-          leader.isEmpty()
-              ? LeaseLeasesResponse.getDefaultInstance()
-              : call.ask(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance());
-      leases = all.getLeasesCount();
-      asked = (int) Math.min(leases, ASKED_MAX);
-      Map<Long, String> holders = asked == 0 ? Map.of() : holders();
-      for (int i = 0; i < asked; i++) {
-        LeaseTimeToLiveResponse one =
-            call.ask(
-                LeaseGrpc.getLeaseTimeToLiveMethod(),
-                LeaseTimeToLiveRequest.newBuilder()
-                    .setID(all.getLeases(i).getID())
-                    .setKeys(true)
-                    .build());
-        // It may have ended since it was listed.
-        if (one.getTTL() >= 0) {
-          lines.add(
-              new LeaseLine(
-                  one.getID(),
-                  Duration.ofSeconds(one.getTTL()),
-                  Duration.ofSeconds(one.getGrantedTTL()),
-                  one.getKeysCount(),
-                  holders.getOrDefault(one.getID(), "")));
-        }
-      }
-    } catch (WireException e) {
-      // A leader loss during a frame appears in the next frame.
-      lines.clear();
-    }
-    lines.sort(Comparator.comparing(LeaseLine::left).thenComparingLong(LeaseLine::id));
-    return new Frame(
-        call.clocks().wallMillis(),
-        members,
-        leader,
-        leases,
-        asked,
-        lines.stream().limit(call.flags().number("leases")).toList());
   }
 }

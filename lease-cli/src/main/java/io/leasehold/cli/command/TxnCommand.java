@@ -25,6 +25,7 @@ import java.util.Map;
  * separated by empty lines.
  */
 final class TxnCommand {
+
   private static final int HEX = 16;
 
   private TxnCommand() {}
@@ -78,7 +79,8 @@ final class TxnCommand {
     try {
       String line = in.readLine();
       if (line == null) {
-        throw badInput("EOF: each of the three parts of a transaction ends with an empty line");
+        throw badInput(
+            "unexpected end of input: each of the three parts of a transaction must end with an empty line");
       }
       return line.strip();
     } catch (IOException e) {
@@ -108,7 +110,8 @@ final class TxnCommand {
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       // Said below, with the line.
     }
-    throw badInput("malformed comparison: " + line + "; expected such as mod(\"key\") > \"0\"");
+    throw badInput(
+        "malformed comparison: " + line + "; a comparison looks like mod(\"key\") > \"0\"");
   }
 
   private static Compare comparison(
@@ -141,10 +144,15 @@ final class TxnCommand {
   }
 
   private static long number(String line, String value, int radix) {
-    return Numbers.parse(
-        value,
-        radix,
-        problem -> badInput("invalid txn compare request: " + line + " (" + problem + ")"));
+    try {
+      return Long.parseLong(value, radix);
+    } catch (NumberFormatException e) {
+      throw badInput(
+          "malformed comparison: "
+              + line
+              + " (expected "
+              + (radix == HEX ? "a hexadecimal lease ID)" : "a whole number)"));
+    }
   }
 
   /** Reads a line such as {@code put key "some value"}. */

@@ -35,14 +35,14 @@ final class UserCommands {
             UserCommands::add,
             INTERACTIVE,
             Flag.text("new-user-password", "", "the password, instead of asking for it"),
-            Flag.toggle("no-password", "the user is known by a certificate alone")),
+            Flag.toggle("no-password", "the user logs in only with a certificate")),
         CliCommand.of("user delete", "<user name>", "Deletes a user", UserCommands::delete),
         CliCommand.of(
             "user get",
             "<user name>",
             "Shows the roles of a user",
             UserCommands::get,
-            Flag.toggle("detail", "tell what the roles permit, too")),
+            Flag.toggle("detail", "also show the permissions of the roles")),
         CliCommand.of("user list", "", "Lists all users", UserCommands::list),
         CliCommand.of(
             "user passwd",

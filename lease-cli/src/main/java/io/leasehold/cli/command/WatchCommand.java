@@ -23,10 +23,10 @@ import java.util.Map;
 /** Implements {@code watch}, which prints key changes or runs a command for each. */
 final class WatchCommand {
   private static final Flag[] FLAGS = {
-    Flag.toggle("prefix", "all keys that begin so"),
-    Flag.number("rev", "0", "the first revision to tell of; 0 for what comes"),
-    Flag.toggle("prev-kv", "print the keys as they were before, too"),
-    Flag.toggle("progress-notify", "have the cluster tell now and then that nothing happened"),
+    Flag.toggle("prefix", "all keys with this prefix"),
+    Flag.number("rev", "0", "revision to start from; 0 for new events only"),
+    Flag.toggle("prev-kv", "also print the previous keys and values"),
+    Flag.toggle("progress-notify", "request periodic progress notifications"),
     Flag.toggle("interactive", "read watch requests from standard input").letter('i')
   };
 
@@ -149,7 +149,9 @@ final class WatchCommand {
     try {
       int code = builder.start().waitFor();
       if (code != 0) {
-        call.terminal().err().println("command \"" + command.get(0) + "\" ended with code " + code);
+        call.terminal()
+            .err()
+            .println("command \"" + command.get(0) + "\" exited with code " + code);
       }
     } catch (IOException e) {
       throw CommandException.failed(String.valueOf(e.getMessage()));

@@ -13,8 +13,8 @@ public record Flag(String name, char letter, Kind kind, String standard, String 
   public enum Kind {
     /** Given or not; {@code --name=false} takes it back. */
     SWITCH("true or false"),
-    TEXT("a text"),
-    NUMBER("a number"),
+    TEXT("text"),
+    NUMBER("a whole number"),
     /** As Go writes it: {@code 1m30s}, {@code 500ms}. */
     DURATION("a duration, such as 500ms or 1m30s"),
     /** A number of seconds, or a duration. */

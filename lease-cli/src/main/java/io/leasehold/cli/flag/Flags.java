@@ -110,7 +110,7 @@ public final class Flags {
               + value
               + "\" for \"--"
               + flag.name()
-              + "\" flag: it takes "
+              + "\" flag: expected "
               + flag.kind().about());
     }
   }

@@ -13,12 +13,18 @@ import io.leasehold.api.v1.Holder;
 import io.leasehold.api.v1.HoldsResponse;
 import io.leasehold.api.v1.LastRenewal;
 import io.leasehold.api.v1.WhyResponse;
+import io.leasehold.core.text.Words;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Formats the output of leasectl's diagnostic commands: lock holders and waiters, expiring leases,
@@ -28,6 +34,13 @@ import java.util.Locale;
 public final class InsightPrinter {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS", Locale.ROOT);
+
+  /** Qualifies an answer that no leader has confirmed. */
+  public static final String STALE =
+      "Warning: this member could not reach a leader, so the answer may be out of date.";
+
+  /** The labels that {@link #holder(Holder, String)} shows. */
+  private static final Set<String> PLACE_LABELS = Set.of("host", "process", "service");
 
   private final long nowMillis;
   private final ZoneId zone;
@@ -46,73 +59,140 @@ public final class InsightPrinter {
   public ByteString why(WhyResponse answer) {
     StringBuilder out = new StringBuilder(plain(answer.getSummary())).append('\n');
     if (answer.getIsStale()) {
-      out.append("The cluster has no leader: this is what the member knew last.\n");
+      out.append(STALE).append('\n');
     }
     if (answer.getHoldsCount() > 0) {
-      TextTable table =
-          new TextTable(
-              answer.getKind() == HoldKind.SEMAPHORE ? "holds or waits" : "holder",
-              "since",
-              "token",
-              "lease",
-              "left",
-              "last renewal");
-      for (int i = 0; i < answer.getHoldsCount(); i++) {
-        Hold hold = answer.getHolds(i);
-        boolean isFirst = i == 0;
-        boolean isWaiting = i >= answer.getCount() - answer.getWaiting();
-        table.row(
-            List.of(
-                (isWaiting ? "waits: " : "") + holder(hold),
-                since(hold),
-                number(hold.getFencingToken()),
-                GoText.leaseId(hold.getLeaseId()),
-                isFirst && answer.getRemainingMillis() >= 0
-                    ? duration(answer.getRemainingMillis())
-                    : "",
-                hold.hasLastRenewal() ? renewal(hold.getLastRenewal()) : ""));
-      }
-      out.append(table.text());
+      out.append(queue(answer)).append(labels(answer.getHolds(0)));
+    }
+    if (answer.getCount() > answer.getHoldsCount()) {
+      out.append(
+          "Showing the first %s of %s.\n"
+              .formatted(answer.getHoldsCount(), Words.number(answer.getCount())));
     }
     if (answer.getEndsCount() > 0) {
-      TextTable table = new TextTable("held before", "token", "ended", "because", "by");
-      for (End end : answer.getEndsList()) {
-        table.row(
-            List.of(
-                holder(end.getHold()),
-                number(end.getHold().getFencingToken()),
-                time(end.getMillis()),
-                end.getCause().name().toLowerCase(Locale.ROOT),
-                by(end.getByUser(), end.getByAddress())));
-      }
-      out.append(table.text());
+      out.append(ends(answer));
+    }
+    if (answer.getMoreEnds()) {
+      out.append(
+          "Showing the latest %s; earlier ones are left out.\n".formatted(answer.getEndsCount()));
     }
     if (answer.getSilentMembersCount() > 0) {
-      out.append("Did not answer, and may have seen a later renewal: ")
-          .append(String.join(", ", answer.getSilentMembersList()))
-          .append('\n');
+      out.append(plain(Words.list(answer.getSilentMembersList())))
+          .append(" did not answer, and may have received later renewals.\n");
     }
     return Text.of(out.toString());
   }
 
-  /** Returns a table of what is held. */
-  public ByteString holds(List<HoldsResponse.Group> groups) {
-    TextTable table = new TextTable("name", "holder", "since", "token", "others");
+  private String queue(WhyResponse answer) {
+    boolean showsKeys = answer.getIsLease() || answer.getKind() == HoldKind.SERVICE;
+    List<String> headings = new ArrayList<>(List.of("client", "state", "for"));
+    headings.addAll(showsKeys ? List.of("key", "value") : List.of("token"));
+    headings.addAll(List.of("lease", "left", "last renewal"));
+    TextTable table = new TextTable(headings.toArray(String[]::new));
+    for (int i = 0; i < answer.getHoldsCount(); i++) {
+      Hold hold = answer.getHolds(i);
+      List<String> row =
+          new ArrayList<>(List.of(holder(hold), role(answer, i) + status(hold), since(hold)));
+      row.addAll(
+          showsKeys
+              ? List.of(plain(hold.getKey().toStringUtf8()), plain(value(hold)))
+              : List.of(number(hold.getFencingToken())));
+      row.addAll(
+          List.of(
+              GoText.leaseId(hold.getLeaseId()),
+              i == 0 && answer.getRemainingMillis() >= 0
+                  ? duration(answer.getRemainingMillis())
+                  : "",
+              hold.hasLastRenewal() ? renewal(hold.getLastRenewal()) : ""));
+      table.row(row);
+    }
+    return table.text();
+  }
+
+  private static String role(WhyResponse answer, int position) {
+    boolean isWaiting = position >= answer.getCount() - answer.getWaiting();
+    if (answer.getIsLease() || answer.getKind() == HoldKind.SERVICE) {
+      return answer.getIsLease() ? "holding the lease" : "registered";
+    }
+    if (answer.getIsPartial() || (answer.getKind() == HoldKind.SEMAPHORE && position > 0)) {
+      return "holding or waiting";
+    }
+    if (answer.getKind() == HoldKind.ELECTION) {
+      return isWaiting ? "on standby" : "leading";
+    }
+    return isWaiting ? "waiting" : "holding";
+  }
+
+  private static String status(Hold hold) {
+    return switch (hold.getStatus()) {
+      case DISCONNECTED -> ", disconnected";
+      case UNRESPONSIVE -> ", unresponsive";
+      case OVERDUE -> ", renewal overdue";
+      case RENEWED, HOLDER_STATUS_UNSPECIFIED, UNRECOGNIZED -> "";
+    };
+  }
+
+  private static String labels(Hold hold) {
+    Map<String, String> labels = new TreeMap<>(hold.getHolder().getLabelsMap());
+    labels.keySet().removeAll(PLACE_LABELS);
+    return labels.isEmpty()
+        ? ""
+        : plain(
+                labels.entrySet().stream()
+                    .map(Object::toString)
+                    .collect(
+                        Collectors.joining(", ", "Labels of " + hold.getDisplayName() + ": ", "")))
+            + "\n";
+  }
+
+  private String ends(WhyResponse answer) {
+    TextTable table = new TextTable("earlier holder", "token", "ended", "reason", "by");
+    for (End end : answer.getEndsList()) {
+      table.row(
+          List.of(
+              holder(end.getHold()),
+              number(end.getHold().getFencingToken()),
+              time(end.getMillis()),
+              end.getCause().name().toLowerCase(Locale.ROOT),
+              by(end.getByUser(), end.getByAddress())));
+    }
+    return table.text();
+  }
+
+  /** Returns a table of locks, read-write locks and semaphores. */
+  public ByteString locks(List<HoldsResponse.Group> groups) {
+    return queues(groups, "name", "holder", "held for", "token", "waiting");
+  }
+
+  public ByteString elections(List<HoldsResponse.Group> groups) {
+    return queues(groups, "name", "leader", "leading for", "token", "on standby");
+  }
+
+  private ByteString queues(List<HoldsResponse.Group> groups, String... headings) {
+    TextTable table = new TextTable(headings);
     for (HoldsResponse.Group group : groups) {
       Hold first = group.getHolds(0);
+      int others = group.getCount() - 1;
+      int waiting = group.getKind() == HoldKind.READ_WRITE_LOCK ? group.getWaiting() : others;
       table.row(
           List.of(
               plain(group.getName().toStringUtf8()),
-              holder(first),
+              holder(first)
+                  + (others > waiting ? " and " + Words.count(others - waiting, "other") : ""),
               since(first),
               number(first.getFencingToken()),
-              number(group.getCount() - 1L)));
+              // Only its clients know how many permits a semaphore has.
+              (group.getKind() == HoldKind.SEMAPHORE && waiting > 0 ? "up to " : "")
+                  + number(waiting)));
     }
     return Text.of(table.text());
   }
 
   /** Returns a table of leases with their holders. */
   public static ByteString leases(EndingSoonResponse answer) {
+    if (answer.getLeasesCount() == 0) {
+      return Text.of("No leases found.\n");
+    }
     TextTable table = new TextTable("lease", "holder", "ttl", "left");
     for (EndingSoonResponse.EndingLease lease : answer.getLeasesList()) {
       table.row(
@@ -127,7 +207,7 @@ public final class InsightPrinter {
 
   /** Returns a table of instances, each under its service. */
   public ByteString services(List<HoldsResponse.Group> groups) {
-    TextTable table = new TextTable("service", "instance", "value", "holder", "since");
+    TextTable table = new TextTable("service", "instance", "value", "holder", "registered for");
     for (HoldsResponse.Group group : groups) {
       String name = group.getName().toStringUtf8();
       for (Hold hold : group.getHoldsList()) {
@@ -136,13 +216,18 @@ public final class InsightPrinter {
             List.of(
                 plain(name),
                 plain(key.startsWith(name + "/") ? key.substring(name.length() + 1) : key),
-                plain(hold.getValue().toStringUtf8()),
-                holder(hold),
+                plain(value(hold)),
+                holder(hold.getHolder(), ""),
                 age(hold.getSinceMillis())));
       }
       if (group.getCount() > group.getHoldsCount()) {
         table.row(
-            List.of(plain(name), (group.getCount() - group.getHoldsCount()) + " more", "", "", ""));
+            List.of(
+                plain(name),
+                "and " + Words.number(group.getCount() - group.getHoldsCount()) + " more",
+                "",
+                "",
+                ""));
       }
     }
     return Text.of(table.text());
@@ -151,8 +236,7 @@ public final class InsightPrinter {
   /** Formats a cluster's problems and their fixes. */
   public ByteString findings(ExamineResponse answer) {
     if (answer.getFindingsCount() == 0) {
-      return Text.of(
-          "All is well. Looked at: " + String.join("; ", answer.getExaminedList()) + ".\n");
+      return Text.of("No problems found. Checked: " + Words.list(answer.getExaminedList()) + ".\n");
     }
     StringBuilder out = new StringBuilder();
     for (ExamineResponse.Finding finding : answer.getFindingsList()) {
@@ -171,7 +255,7 @@ public final class InsightPrinter {
   public ByteString events(EventsResponse answer) {
     StringBuilder out = new StringBuilder();
     if (answer.getMissed()) {
-      out.append("(earlier events are not remembered)\n");
+      out.append("(earlier events are no longer available)\n");
     }
     for (Event event : answer.getEventsList()) {
       out.append(time(event.getMillis())).append("  ").append(text(event)).append('\n');
@@ -184,27 +268,41 @@ public final class InsightPrinter {
     String now = event.hasHold() ? holder(event.getHold()) : "";
     String former = event.hasFormer() ? holder(event.getFormer()) : "";
     String by = by(event.getByUser(), event.getByAddress());
+    String actor = by.isEmpty() ? "" : " by " + by;
     String because =
-        event.getCause().name().toLowerCase(Locale.ROOT) + (by.isEmpty() ? "" : " by " + by);
-    String lease = " (lease " + GoText.leaseId(event.getHold().getLeaseId()) + ")";
+        switch (event.getCause()) {
+          case EXPIRED -> " (lease expired)";
+          case REVOKED -> " (lease revoked" + actor + ")";
+          case DELETED -> " (key deleted" + actor + ")";
+          case OVERWRITTEN -> " (key overwritten" + actor + ")";
+          case RESTORED, END_CAUSE_UNSPECIFIED, UNRECOGNIZED -> "";
+        };
+    String lease = "lease " + GoText.leaseId(event.getHold().getLeaseId());
+    String held = lease + (now.isEmpty() ? "" : " of " + now);
     return switch (event.getType()) {
-      case LEASE_GRANTED -> "lease granted to " + now + lease;
-      case LEASE_AT_RISK -> "lease at risk: " + now + " did not renew it in time" + lease;
-      case LEASE_EXPIRED -> "lease expired of " + now + lease;
-      case LEASE_REVOKED -> "lease revoked of " + now + (by.isEmpty() ? "" : " by " + by) + lease;
+      case LEASE_GRANTED -> lease + " granted" + (now.isEmpty() ? "" : " to " + now);
+      case LEASE_AT_RISK -> held + " is at risk: less than a third of its TTL is left";
+      case LEASE_EXPIRED -> held + " expired";
+      case LEASE_REVOKED -> held + " revoked" + actor;
       case ACQUIRED -> name + " acquired by " + now;
-      case HANDED_OVER -> name + " handed over from " + former + " (" + because + ") to " + now;
-      case RELEASED -> name + " free: " + former + " had it (" + because + ")";
-      case LEADER_CHANGED -> plain(event.getMember()) + " leads term " + event.getTerm();
-      case MEMBER_CHANGED -> plain(event.getMember()) + " has joined or moved";
-      case MEMBER_LEFT -> plain(event.getMember()) + " has left the cluster";
+      case HANDED_OVER -> name + " handed over to " + now + " from " + former + because;
+      case RELEASED -> name + " is free, last held by " + former + because;
+      case LEADER_CHANGED ->
+          plain(event.getMember()) + " became the cluster's leader in term " + event.getTerm();
+      case MEMBER_CHANGED ->
+          plain(event.getMember()) + " joined the cluster or changed its address";
+      case MEMBER_LEFT -> plain(event.getMember()) + " left the cluster";
       case RESTORED_CLUSTER -> "cluster restored from a backup";
-      case TYPE_UNSPECIFIED, UNRECOGNIZED -> "an event that this leasectl does not know";
+      case TYPE_UNSPECIFIED, UNRECOGNIZED -> "unknown event; a newer leasectl can show it";
     };
   }
 
   private static String holder(Hold hold) {
-    return holder(hold.getHolder(), hold.getValue().toStringUtf8());
+    return holder(hold.getHolder(), value(hold));
+  }
+
+  private static String value(Hold hold) {
+    return hold.getValue().toStringUtf8() + (hold.getIsValueCut() ? Words.ELLIPSIS : "");
   }
 
   /**

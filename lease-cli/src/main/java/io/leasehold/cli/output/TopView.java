@@ -1,5 +1,6 @@
 package io.leasehold.cli.output;
 
+import io.leasehold.core.text.Words;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -10,6 +11,9 @@ import java.util.OptionalDouble;
 
 /** Renders one frame of {@code top} as text. */
 public final class TopView {
+  private static final String DOWN = "down";
+  private static final String UNKNOWN = "unknown";
+
   /** Holds a member's per-second rates; empty where unknown. */
   public record Rates(
       OptionalDouble renewals, OptionalDouble grants, OptionalDouble ends, OptionalDouble keys) {
@@ -37,7 +41,17 @@ public final class TopView {
       long lag,
       long dbBytes,
       Rates rates,
-      String problem) {}
+      String problem) {
+    /** Stands for a member that reported no status. One that refused the request is not down. */
+    public static MemberLine without(String endpoint, boolean hasRefused, String problem) {
+      return new MemberLine(
+          endpoint, hasRefused ? UNKNOWN : DOWN, 0, 0, 0, 0, Rates.unknown(), problem);
+    }
+
+    boolean hasStatus() {
+      return !role.equals(DOWN) && !role.equals(UNKNOWN);
+    }
+  }
 
   /**
    * Holds a lease's row.
@@ -51,30 +65,47 @@ public final class TopView {
   }
 
   /**
+   * Holds what is known about the leases.
+   *
+   * @param compared how many of them {@code soonest} was chosen from
+   * @param isOwnOnly whether the user sees only its own leases
+   * @param problem why nothing is known; empty otherwise
+   */
+  public record Leases(
+      long total, long compared, boolean isOwnOnly, List<LeaseLine> soonest, String problem) {
+    public static Leases unknown(String problem) {
+      return new Leases(0, 0, false, List.of(), problem);
+    }
+  }
+
+  /**
    * Holds the data of one frame.
    *
-   * @param leader the leader, whether or not it is shown; empty if there is none
-   * @param asked the number of leases queried for their remaining time
+   * @param isWholeCluster whether the endpoints are those of all members
+   * @param leader the leader, whether or not it is shown; empty if no endpoint reports one
    */
   public record Frame(
       long wallMillis,
       List<MemberLine> members,
+      boolean isWholeCluster,
       String leader,
-      long leases,
-      int asked,
-      List<LeaseLine> soonest) {}
+      Leases leases) {}
 
   private TopView() {}
 
   public static String text(Frame frame) {
     List<MemberLine> members = frame.members();
-    long answering = members.stream().filter(one -> !one.role().equals("down")).count();
-    String leader = frame.leader().isEmpty() ? "none" : frame.leader();
+    long answering = members.stream().filter(MemberLine::hasStatus).count();
+    String leader = !frame.leader().isEmpty() ? frame.leader() : answering == 0 ? UNKNOWN : "none";
     StringBuilder out = new StringBuilder();
     out.append(Instant.ofEpochMilli(frame.wallMillis()).truncatedTo(ChronoUnit.SECONDS))
         .append(
-            "  %d of %d members answer, leader %s\n\n"
-                .formatted(answering, members.size(), leader));
+            "  %d of %s %s, leader %s\n\n"
+                .formatted(
+                    answering,
+                    Words.count(members.size(), frame.isWholeCluster() ? "member" : "endpoint"),
+                    answering == 1 ? "answers" : "answer",
+                    leader));
     List<List<String>> rows = new ArrayList<>();
     rows.add(
         List.of(
@@ -82,18 +113,15 @@ public final class TopView {
             "KEYS/S", "PROBLEM"));
     members.forEach(one -> rows.add(row(one)));
     columns(out, rows);
-    out.append("\n%d leases".formatted(frame.leases()));
-    if (frame.asked() < frame.leases()) {
-      out.append(", of which %d were asked".formatted(frame.asked()));
-    }
-    out.append(frame.soonest().isEmpty() ? "\n" : "; these end soonest\n\n");
-    if (!frame.soonest().isEmpty()) {
+    List<LeaseLine> soonest = frame.leases().soonest();
+    out.append('\n').append(heading(frame.leases())).append(soonest.isEmpty() ? "\n" : "\n\n");
+    if (!soonest.isEmpty()) {
       List<List<String>> leases = new ArrayList<>();
-      boolean hasHolders = frame.soonest().stream().anyMatch(one -> !one.holder().isEmpty());
+      boolean hasHolders = soonest.stream().anyMatch(one -> !one.holder().isEmpty());
       List<String> headings = List.of("LEASE", "LEFT", "TTL", "KEYS", "HOLDER");
       int columns = hasHolders ? headings.size() : headings.size() - 1;
       leases.add(headings.subList(0, columns));
-      for (LeaseLine one : frame.soonest()) {
+      for (LeaseLine one : soonest) {
         List<String> cells =
             List.of(
                 GoText.leaseId(one.id()),
@@ -108,9 +136,27 @@ public final class TopView {
     return out.toString();
   }
 
+  private static String heading(Leases leases) {
+    if (!leases.problem().isEmpty()) {
+      return "Leases: unknown (" + leases.problem() + ")";
+    }
+    String total =
+        Words.count(leases.total(), "lease") + (leases.isOwnOnly() ? " of your own" : "");
+    if (leases.soonest().isEmpty() || leases.total() == 1) {
+      return total;
+    }
+    return total
+        + (leases.compared() < leases.total()
+            ? "; of a sample of " + Words.number(leases.compared()) + ", "
+            : "; ")
+        + (leases.soonest().size() == 1 ? "this one expires" : "these expire")
+        + " soonest";
+  }
+
   private static List<String> row(MemberLine one) {
-    if (one.role().equals("down")) {
-      return List.of(one.endpoint(), "down", "-", "-", "-", "-", "-", "-", "-", "-", one.problem());
+    if (!one.hasStatus()) {
+      return List.of(
+          one.endpoint(), one.role(), "-", "-", "-", "-", "-", "-", "-", "-", one.problem());
     }
     return List.of(
         one.endpoint(),

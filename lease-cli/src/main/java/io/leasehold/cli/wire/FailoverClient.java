@@ -130,7 +130,8 @@ public final class FailoverClient implements AutoCloseable {
       }
       problems.put(endpoint, problem);
       if (repeat == Repeat.NEVER && !isUntouched) {
-        throw new WireException(status.getCode(), "it may have taken effect, or not: " + problem);
+        throw new WireException(
+            status.getCode(), "the request may or may not have taken effect: " + problem);
       }
       current = (asked + 1) % endpoints.size();
       history.follow();
@@ -139,9 +140,11 @@ public final class FailoverClient implements AutoCloseable {
       if (deadlineNanos - clocks.nanoTime() <= pause.toNanos()) {
         throw new WireException(
             status.getCode(),
-            "no member answered within "
+            (isFromMember(status)
+                    ? "no member could serve the request within "
+                    : "no member answered within ")
                 + settings.commandTimeout().toMillis()
-                + " ms, the last one "
+                + " ms; last error from "
                 + problem);
       }
       clocks.pause(pause);
@@ -339,7 +342,7 @@ public final class FailoverClient implements AutoCloseable {
                     new Attempt<>(
                         status.isOk() ? answer : null,
                         status.isOk() && answer == null
-                            ? Status.UNAVAILABLE.withDescription("ended the call unanswered")
+                            ? Status.UNAVAILABLE.withDescription("the call ended without an answer")
                             : status,
                         trailers,
                         tracer.wasSent));

@@ -94,7 +94,10 @@ public final class HistoryFollower {
                           (endpoint, other) ->
                               problems.put(
                                   endpoint,
-                                  "it belongs to " + other + ", other endpoints to " + own)));
+                                  "it belongs to "
+                                      + other
+                                      + ", but the other endpoints belong to "
+                                      + own)));
     }
     return problems;
   }

@@ -45,7 +45,7 @@ public final class WireException extends RuntimeException {
   private static String message(Throwable root) {
     if (root instanceof UnknownHostException) {
       // It says nothing but the name.
-      return "the name has no address";
+      return "unknown host";
     }
     return root.getMessage() == null ? root.toString() : root.getMessage();
   }

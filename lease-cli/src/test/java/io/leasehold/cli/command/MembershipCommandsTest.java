@@ -19,6 +19,8 @@ import io.leasehold.cli.CommandResult;
 import io.leasehold.cli.start.StubMember;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,11 +35,18 @@ final class MembershipCommandsTest {
 
   private final List<Long> removed = new ArrayList<>();
   private final List<ReplaceRequest> replacements = new ArrayList<>();
+
+  /** The answers to successive requests for the members; the last one is repeated. */
+  private final Queue<List<Member>> lists = new ConcurrentLinkedQueue<>(List.of(List.of(N1, N2)));
+
   private final StubMember server =
       new StubMember()
           .on(
               ClusterGrpc.getMemberListMethod(),
-              request -> MemberListResponse.newBuilder().addMembers(N1).addMembers(N2).build())
+              request ->
+                  MemberListResponse.newBuilder()
+                      .addAllMembers(lists.size() > 1 ? lists.remove() : lists.element())
+                      .build())
           .on(ClusterGrpc.getMemberAddMethod(), MembershipCommandsTest::add)
           .on(ClusterGrpc.getMemberRemoveMethod(), this::remove)
           .on(MembersGrpc.getReplaceMethod(), this::replace)
@@ -74,12 +83,7 @@ final class MembershipCommandsTest {
 
   private ReplaceResponse replace(ReplaceRequest request) {
     replacements.add(request);
-    int asked = replacements.size();
-    return ReplaceResponse.newBuilder()
-        .setMemberId(0xa)
-        .setName(asked > 1 ? "n3" : "")
-        .setComplete(asked > 2)
-        .build();
+    return ReplaceResponse.newBuilder().setMemberId(0xa).build();
   }
 
   private static VersionResponse version(VersionRequest request) {
@@ -123,18 +127,43 @@ final class MembershipCommandsTest {
 
   @Test
   void replacementIsFollowedUntilItIsComplete() throws Exception {
+    lists.add(List.of(N1, N2, member(0xa, "n3").toBuilder().setIsLearner(true).build()));
+    lists.add(List.of(N1, member(0xa, "n3")));
     CommandResult result = run("member replace n2 http://n3:2380");
     assertThat(result.code()).as(result.err()).isZero();
     assertThat(result.out())
         .startsWith("Start the new member:")
         .contains("n1=http://n1:2380,n2=http://n2:2380,NAME=http://n3:2380")
-        .contains("n3 is catching up\n")
-        .endsWith("n3 has replaced n2. The process of n2 stops by itself\n");
-    assertThat(replacements).hasSize(3);
+        .contains("leasectl member remove a\n", "n3 is catching up\n")
+        .endsWith("n3 has replaced n2. If n2 is still running, it will stop by itself\n");
+
     assertThat(replacements.get(0).getMemberId()).isEqualTo(0xbeef);
     // Run again after its end, when the names are free.
     assertThat(run("member replace n7 http://n1:2380").out())
-        .isEqualTo("Nothing to do: n7 is not a member, and the member at http://n1:2380 votes\n");
+        .isEqualTo(
+            "Nothing to do: n7 is not a member, and the member at http://n1:2380 is a voter\n");
+  }
+
+  @Test
+  void aCancelledReplacementIsNotRequestedAgain() throws Exception {
+    lists.add(List.of(N1, N2, member(0xa, "")));
+    lists.add(List.of(N1, N2));
+    CommandResult result = run("member replace n2 http://typo:2380");
+    assertThat(result.err()).contains("the replacement was cancelled");
+    assertThat(replacements).hasSize(1);
+  }
+
+  @Test
+  void anUnknownNameIsAnsweredWithTheKnownOnes() throws Exception {
+    for (String line :
+        List.of(
+            "member remove n7",
+            "member promote n7",
+            "move-leader n7",
+            "member replace n7 http://n7:2380")) {
+      assertThat(run(line).err())
+          .isEqualTo("Error: no member has the name or ID \"n7\"; the members are n1 and n2\n");
+    }
   }
 
   @Test

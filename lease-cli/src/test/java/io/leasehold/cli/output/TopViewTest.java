@@ -26,20 +26,24 @@ final class TopViewTest {
             List.of(
                 new MemberLine("127.0.0.1:2379", "leader", 3, 152, 0, 37_000, rates, ""),
                 new MemberLine("127.0.0.1:22379", "down", 0, 0, 0, 0, Rates.unknown(), "refused")),
+            true,
             "127.0.0.1:2379",
-            2000,
-            1000,
-            List.of(new LeaseLine(0x1234, Duration.ofSeconds(3), Duration.ofSeconds(10), 2)));
+            new TopView.Leases(
+                2000,
+                1000,
+                false,
+                List.of(new LeaseLine(0x1234, Duration.ofSeconds(3), Duration.ofSeconds(10), 2)),
+                ""));
     assertThat(TopView.text(frame))
         .isEqualTo(
             """
-            2023-11-14T22:13:20Z  1 of 2 members answer, leader 127.0.0.1:2379
+            2023-11-14T22:13:20Z  1 of 2 members answers, leader 127.0.0.1:2379
 
             MEMBER           ROLE    TERM  INDEX  LAG  DB SIZE  RENEW/S  GRANT/S  END/S  KEYS/S  PROBLEM
             127.0.0.1:2379   leader     3    152    0    37 kB    120.3      0.0      -     3.0
             127.0.0.1:22379  down       -      -    -        -        -        -      -       -  refused
 
-            2000 leases, of which 1000 were asked; these end soonest
+            2,000 leases; of a sample of 1,000, this one expires soonest
 
             LEASE             LEFT  TTL  KEYS
             0000000000001234    3s  10s     2

@@ -131,7 +131,7 @@ public final class DataDirectory implements AutoCloseable {
     Path root = dir.toAbsolutePath().normalize();
     if (!Files.exists(root.resolve(IdentityFile.FILE))) {
       throw new DataDirectoryException(
-          root + ": holds no " + IdentityFile.FILE + ", so it is no member's data directory");
+          root + " is not a member's data directory: it has no " + IdentityFile.FILE);
     }
     IdentityFile known = read(root);
     return open(root, known.name(), Long.parseUnsignedLong(known.cluster(), HEX), () -> NOT_DRAWN);
@@ -454,6 +454,10 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   private static void refuseStrayData(Path root) throws DataDirectoryException, IOException {
+    if (UnfinishedRestore.isIn(root)) {
+      throw new DataDirectoryException(
+          root + ": a restore into it was interrupted; run leasectl snapshot restore again");
+    }
     if (RestoredFolder.isBeingMoved(root)) {
       throw new DataDirectoryException(
           root + ": its recovery was cut off; run it again, and it will be finished");

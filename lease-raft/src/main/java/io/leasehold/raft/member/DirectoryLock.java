@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * that file. So a second member in the process must not even open it.
  */
 final class DirectoryLock implements AutoCloseable {
-  private static final String FILE = "lock";
+  static final String FILE = "lock";
 
   /** The directories that this process has locked. */
   private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
