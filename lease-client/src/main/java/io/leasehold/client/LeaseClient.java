@@ -342,8 +342,7 @@ public final class LeaseClient implements AutoCloseable {
                 + endpoint
                 + "\" "
                 + e.getMessage()
-                + "; write host:port, with or without http:// or https://",
-            e);
+                + "; write host:port, with or without http:// or https://");
       }
     }
 

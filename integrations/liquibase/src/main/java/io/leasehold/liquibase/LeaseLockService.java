@@ -45,10 +45,10 @@ public final class LeaseLockService extends StandardLockService {
     return candidate.getConnection() instanceof JdbcConnection && MigrationCluster.isConfigured();
   }
 
+  /** Also true for a lock that is lost: Liquibase releases a lock only if this says so. */
   @Override
   public boolean hasChangeLogLock() {
-    MigrationLock lock = HeldLocks.get(database);
-    return lock == null ? super.hasChangeLogLock() : lock.isHeld();
+    return HeldLocks.get(database) != null || super.hasChangeLogLock();
   }
 
   @Override
@@ -68,8 +68,12 @@ public final class LeaseLockService extends StandardLockService {
     }
   }
 
-  private boolean isLockedHere() {
-    return HeldLocks.get(database) != null;
+  private boolean isLockedHere() throws LockException {
+    MigrationLock lock = HeldLocks.get(database);
+    if (lock != null && !lock.isHeld()) {
+      throw new LockException("the changelog lock is lost; release it before you take it again");
+    }
+    return lock != null;
   }
 
   /** Returns whether statements are written to a script for later, where no lease protects them. */

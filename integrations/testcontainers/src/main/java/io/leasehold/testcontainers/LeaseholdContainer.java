@@ -5,7 +5,9 @@ import com.github.dockerjava.api.exception.NotFoundException;
 import java.time.Duration;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.Wait;
+import org.testcontainers.images.RemoteDockerImage;
 import org.testcontainers.utility.DockerImageName;
+import org.testcontainers.utility.ImageNameSubstitutor;
 
 /**
  * Runs a single-member cluster in a container.
@@ -34,7 +36,13 @@ public final class LeaseholdContainer extends GenericContainer<LeaseholdContaine
   }
 
   LeaseholdContainer(String image, int port) {
-    super(DockerImageName.parse(image));
+    super(
+        new RemoteDockerImage(DockerImageName.parse(image))
+            // A mirror's prefix would name an image that was not built here.
+            .withImageNameSubstitutor(
+                image.indexOf('/') < 0
+                    ? ImageNameSubstitutor.noop()
+                    : ImageNameSubstitutor.instance()));
     this.image = image;
     this.port = port;
     addFixedExposedPort(port, CLIENT_PORT);
@@ -52,6 +60,15 @@ public final class LeaseholdContainer extends GenericContainer<LeaseholdContaine
 
   private boolean isOfNoRegistry() {
     return image.indexOf('/') < 0;
+  }
+
+  /** Logs that reuse is not supported: each run chooses its own port, so none would match. */
+  @Override
+  public LeaseholdContainer withReuse(boolean isReusable) {
+    if (isReusable) {
+      logger().warn("a member's container is not reused, since each run gives it another port");
+    }
+    return this;
   }
 
   /** Sets the member's advertised client address. */

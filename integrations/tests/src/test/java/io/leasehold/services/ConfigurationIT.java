@@ -29,6 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import reactor.core.publisher.Mono;
 
 /** Tests when the client is created, and from which settings. */
 @Timeout(60)
@@ -53,6 +54,51 @@ final class ConfigurationIT {
                 .doesNotHaveBean(LeaseClient.class)
                 .doesNotHaveBean(LeaseLocks.class)
                 .doesNotHaveBean(LeaseLockProvider.class));
+  }
+
+  @Test
+  void emptyPlaceholdersCountAsNotSet() {
+    application
+        .withPropertyValues("leasehold.endpoints=")
+        .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(LeaseClient.class));
+    application
+        .withPropertyValues(
+            "leasehold.endpoints=" + cluster.connectString(), "leasehold.ssl.bundle=")
+        .run(context -> assertThat(context).hasSingleBean(LeaseClient.class));
+  }
+
+  /** Has a locked method. */
+  public static class Cleaner {
+    @Locked("lazy")
+    public Mono<String> later() {
+      return Mono.just("unlocked");
+    }
+  }
+
+  @Test
+  void aReactiveMethodIsRefusedInsteadOfRunningUnlocked() {
+    application
+        .withPropertyValues("leasehold.endpoints=" + cluster.connectString())
+        .withBean(Cleaner.class)
+        .run(
+            context ->
+                assertThatThrownBy(context.getBean(Cleaner.class)::later)
+                    .hasMessageContaining("@Locked does not support"));
+  }
+
+  @Test
+  void locksOutliveTheBeansThatUseThem() {
+    application
+        .withPropertyValues("leasehold.endpoints=" + cluster.connectString())
+        .withBean("cleaner", Cleaner.class)
+        .run(
+            context ->
+                assertThat(
+                        context
+                            .getSourceApplicationContext()
+                            .getBeanFactory()
+                            .getDependentBeans("leaseLocks"))
+                    .contains("cleaner"));
   }
 
   @Test

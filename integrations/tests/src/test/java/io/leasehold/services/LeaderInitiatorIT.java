@@ -11,8 +11,10 @@ import io.leasehold.spring.integration.LeaseLeaderInitiator;
 import io.leasehold.testkit.LeaseholdCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -134,6 +136,47 @@ final class LeaderInitiatorIT {
     initiator.stop();
     assertThat(worker.calls).containsExactly("ended", "revoked");
     assertThat(events).extracting(Object::getClass).isEqualTo(List.of(OnRevokedEvent.class));
+  }
+
+  @Test
+  void aCandidateThatFailsInAnyWayResigns() {
+    AtomicInteger terms = new AtomicInteger();
+    Candidate failing =
+        new AbstractCandidate("failing", role) {
+          @Override
+          public void onGranted(Context context) throws InterruptedException {
+            if (terms.incrementAndGet() == 1) {
+              throw new InterruptedException("of its own");
+            }
+          }
+
+          @Override
+          public void onRevoked(Context context) {}
+        };
+    LeaseLeaderInitiator initiator = start(failing, events);
+    awaitEvents(events, OnRevokedEvent.class, OnGrantedEvent.class);
+    initiator.stop();
+  }
+
+  @Test
+  void theLastEventAfterASlowListenerIsARevocation() {
+    CompletableFuture<Void> isStarting = new CompletableFuture<>();
+    CompletableFuture<Void> isRevoked = new CompletableFuture<>();
+    LeaseLeaderInitiator initiator =
+        new LeaseLeaderInitiator(client, new DefaultCandidate("slow", role), "leaders/", TTL);
+    initiator.setApplicationEventPublisher(
+        event -> {
+          if (event instanceof OnGrantedEvent) {
+            isStarting.complete(null);
+            isRevoked.join();
+          }
+          events.add(event);
+          isRevoked.complete(null);
+        });
+    initiator.start();
+    isStarting.join();
+    initiator.stop();
+    awaitEvents(events, OnRevokedEvent.class, OnGrantedEvent.class, OnRevokedEvent.class);
   }
 
   @Test

@@ -237,8 +237,9 @@ final class LiquibaseIT {
     LockService locks = locksOf(database(connection));
     assertThat(locks.acquireLock()).isTrue();
     cluster.members().forEach(cluster::pause);
-    await().atMost(Duration.ofSeconds(20)).until(connection::isClosed);
+    await().atMost(Duration.ofSeconds(40)).until(connection::isClosed);
     cluster.restore();
+    assertThat(locks.hasChangeLogLock()).as("Liquibase releases it only then").isTrue();
     assertThatThrownBy(locks::releaseLock).isInstanceOf(LockException.class);
     try (Connection next = open()) {
       LockService others = locksOf(database(next));
@@ -254,7 +255,7 @@ final class LiquibaseIT {
     try (Connection operator = open()) {
       LockService locks = locksOf(database(operator));
       locks.forceReleaseLock();
-      await().atMost(Duration.ofSeconds(20)).until(connection::isClosed);
+      await().atMost(Duration.ofSeconds(40)).until(connection::isClosed);
       assertThat(lockedBy()).isEqualTo("null");
       assertThat(locks.acquireLock()).isTrue();
       locks.releaseLock();

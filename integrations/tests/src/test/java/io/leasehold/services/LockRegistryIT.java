@@ -30,6 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.util.CheckedRunnable;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /** Tests Spring Integration's locks, with separate clients acting as two processes. */
 @Timeout(120)
@@ -108,6 +109,15 @@ final class LockRegistryIT {
     assertThat(isFree()).isFalse();
     lock.unlock();
     assertThat(isFree()).isTrue();
+  }
+
+  @Test
+  void withARenewalSchedulerATimeToLiveEndsNoLock() {
+    registry.setRenewalTaskScheduler(new ThreadPoolTaskScheduler());
+    LeaseLock lock = registry.obtain(key);
+    lock.lock(Duration.ofNanos(1));
+    assertThat(isFree()).isFalse();
+    lock.unlock();
   }
 
   @Test

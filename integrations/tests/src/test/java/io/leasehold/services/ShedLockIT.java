@@ -142,9 +142,9 @@ final class ShedLockIT {
 
   @Test
   void anExtendedLockIsHeldForLonger() {
-    SimpleLock lock = take(Duration.ofMillis(500), NONE);
+    SimpleLock lock = take(Duration.ofSeconds(2), NONE);
     SimpleLock longer = lock.extend(LONG, NONE).orElseThrow().extend(LONG, NONE).orElseThrow();
-    await().pollDelay(Duration.ofSeconds(1)).until(() -> !isFree());
+    await().pollDelay(Duration.ofMillis(2200)).until(() -> !isFree());
     assertThatThrownBy(lock::unlock).isInstanceOf(IllegalStateException.class);
     assertThatThrownBy(() -> lock.extend(LONG, NONE)).isInstanceOf(IllegalStateException.class);
     longer.unlock();
@@ -256,9 +256,9 @@ final class ShedLockIT {
             (Runnable)
                 () -> {
                   LockExtender.extendActiveLock(LONG, NONE);
-                  await().pollDelay(Duration.ofSeconds(1)).until(() -> !isFree());
+                  await().pollDelay(Duration.ofMillis(2200)).until(() -> !isFree());
                 },
-            configuration(Duration.ofMillis(500), NONE));
+            configuration(Duration.ofSeconds(2), NONE));
     assertThat(isFree()).isTrue();
   }
 

@@ -7,6 +7,7 @@ import io.leasehold.client.LeaseClientMetrics;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.List;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -36,7 +37,8 @@ public final class LeaseholdAutoConfiguration {
       LeaseholdProperties properties, ObjectProvider<SslBundles> bundles) {
     String bundle = properties.ssl().bundle();
     return new ConfiguredConnection(
-        properties, bundle == null ? null : bundles.getObject().getBundle(bundle));
+        properties,
+        bundle == null || bundle.isBlank() ? null : bundles.getObject().getBundle(bundle));
   }
 
   /** Is the connection that the properties describe. */
@@ -80,6 +82,11 @@ public final class LeaseholdAutoConfiguration {
     SslBundle bundle = connection.getSslBundle();
     if (bundle != null) {
       LeaseClient.Builder unused = builder.tls(bundle.createSslContext());
+      if (bundle.getOptions().isSpecified()) {
+        LogFactory.getLog(getClass())
+            .warn(
+                "the client ignores the ciphers and protocols of leasehold.ssl.bundle; set them on the members");
+      }
     }
     logIn(builder, connection.getUsername(), connection.getPassword());
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));

@@ -2,6 +2,7 @@ package io.leasehold.spring.boot;
 
 import io.leasehold.client.LeaseClient;
 import io.leasehold.liquibase.ApplicationClients;
+import liquibase.integration.spring.MultiTenantSpringLiquibase;
 import liquibase.integration.spring.SpringLiquibase;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
@@ -21,7 +22,9 @@ final class LiquibaseClientPostProcessor implements BeanPostProcessor, Disposabl
 
   @Override
   public synchronized Object postProcessBeforeInitialization(Object bean, String beanName) {
-    if (bean instanceof SpringLiquibase && registration == null) {
+    boolean migrates =
+        bean instanceof SpringLiquibase || bean instanceof MultiTenantSpringLiquibase;
+    if (migrates && registration == null) {
       registration = ApplicationClients.register(client.getObject());
     }
     return bean;

@@ -13,7 +13,7 @@ public final class LockedAutoConfiguration {
   @Bean
   static LockedPostProcessor lockedPostProcessor(ConfigurableListableBeanFactory beans) {
     return new LockedPostProcessor(
-        new LockedInterceptor(
-            beans.getBeanProvider(LeaseLocks.class), beans::resolveEmbeddedValue));
+        new LockedInterceptor(beans.getBeanProvider(LeaseLocks.class), beans::resolveEmbeddedValue),
+        beans);
   }
 }

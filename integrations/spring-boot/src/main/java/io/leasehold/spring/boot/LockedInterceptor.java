@@ -7,12 +7,14 @@ import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.convert.DurationStyle;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.StringValueResolver;
 
@@ -33,6 +35,10 @@ final class LockedInterceptor implements MethodInterceptor {
     Locked locked = requireNonNull(annotationOf(call));
     String name = resolve(locked.value());
     String atMost = resolve(locked.atMost());
+    if (isLazy(call.getMethod())) {
+      throw new IllegalStateException(
+          "@Locked does not support " + call.getMethod() + ": its work runs after it has returned");
+    }
     LeaseLocks available = locks.getIfAvailable();
     if (available == null) {
       throw new IllegalStateException(
@@ -54,6 +60,19 @@ final class LockedInterceptor implements MethodInterceptor {
       }
     }
     return result.get();
+  }
+
+  /** Returns whether a method is reactive, or a suspending function of Kotlin. */
+  private static boolean isLazy(Method method) {
+    return KotlinDetector.isSuspendingFunction(method) || isPublisher(method.getReturnType());
+  }
+
+  /** Compares names, since the library may be missing. */
+  private static boolean isPublisher(@Nullable Class<?> type) {
+    return type != null
+        && (type.getName().equals("org.reactivestreams.Publisher")
+            || isPublisher(type.getSuperclass())
+            || Stream.of(type.getInterfaces()).anyMatch(LockedInterceptor::isPublisher));
   }
 
   /** Finds the annotation of the bean's own method, even if it was called through an interface. */

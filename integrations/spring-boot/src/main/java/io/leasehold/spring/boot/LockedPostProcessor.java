@@ -2,9 +2,12 @@ package io.leasehold.spring.boot;
 
 import java.io.Serial;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.Ordered;
+import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
 /**
  * Applies a {@link LockedInterceptor} to beans with {@link Locked} methods: outside their
@@ -19,12 +22,26 @@ final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
    */
   private static final int ORDER = Ordered.LOWEST_PRECEDENCE - 1;
 
-  LockedPostProcessor(LockedInterceptor interceptor) {
+  private final transient ConfigurableListableBeanFactory beans;
+
+  LockedPostProcessor(LockedInterceptor interceptor, ConfigurableListableBeanFactory beans) {
+    this.beans = beans;
     setBeforeExistingAdvisors(true);
     setProxyTargetClass(true);
     setOrder(ORDER);
     this.advisor =
         new DefaultPointcutAdvisor(
             new AnnotationMatchingPointcut(null, Locked.class, true), interceptor);
+  }
+
+  /** Keeps the locks open at shutdown until their users, and executors that drain, have ended. */
+  @Override
+  public Object postProcessAfterInitialization(Object bean, String beanName) {
+    if (bean instanceof ExecutorConfigurationSupport || isEligible(AopUtils.getTargetClass(bean))) {
+      for (String locks : beans.getBeanNamesForType(LeaseLocks.class, false, false)) {
+        beans.registerDependentBean(locks, beanName);
+      }
+    }
+    return super.postProcessAfterInitialization(bean, beanName);
   }
 }

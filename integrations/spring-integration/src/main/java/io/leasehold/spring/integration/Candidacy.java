@@ -102,18 +102,31 @@ final class Candidacy implements AutoCloseable {
     final Thread worker = new Thread(this::lead, "leasehold-leader-" + candidate.getRole());
     private volatile boolean isOver;
 
+    /** Whether the leadership was revoked while the worker still ran. */
+    private volatile boolean isRevokedUnderWork;
+
     /** Runs on the worker thread. */
     private void lead() {
+      boolean hasReturned = false;
       try {
         candidate.onGranted(this);
+        hasReturned = true;
         if (!isOver) {
           publish(to -> to.publishOnGranted(initiator, this, getRole()));
+          if (isRevokedUnderWork && (term == null || equals(term))) {
+            // Listeners have gone on starting the leader's work after they were told to stop it.
+            boolean unused = Thread.interrupted();
+            publish(to -> to.publishOnRevoked(initiator, this, getRole()));
+          }
         }
       } catch (InterruptedException e) {
         LOG.debug("the candidate for {} has ended its work", getRole());
       } catch (RuntimeException e) {
         LOG.warn("the candidate for {} failed as a leader, and gives it up", getRole(), e);
-        election.join().resign();
+      } finally {
+        if (!hasReturned) {
+          this.yield();
+        }
       }
     }
 
@@ -126,8 +139,7 @@ final class Candidacy implements AutoCloseable {
       if (!worker.equals(closer)) {
         worker.interrupt();
       }
-      // Ensures that the granted event is never published after the revoked event.
-      boolean unused = hasEndedWithin(REACTION);
+      isRevokedUnderWork = !hasEndedWithin(REACTION);
       try {
         candidate.onRevoked(this);
       } catch (RuntimeException e) {

@@ -9,6 +9,7 @@ import java.util.ConcurrentModificationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.integration.util.CheckedCallable;
 
@@ -24,13 +25,16 @@ public final class LeaseLock implements Lock {
 
   private final String name;
   private final DistributedLock lock;
+  private final BooleanSupplier isRenewed;
   private volatile long takenNanos = LeaseClock.nanoTime();
   private volatile @Nullable TimeToLive timeToLive;
 
   /** How long the holder with a given fencing token may hold the lock. */
   private record TimeToLive(long fencingToken, Duration ttl) {}
 
-  LeaseLock(String name, DistributedLock lock) {
+  /** {@code isRenewed} says whether a TTL is renewed for as long as the lock is held. */
+  LeaseLock(String name, DistributedLock lock, BooleanSupplier isRenewed) {
+    this.isRenewed = isRenewed;
     this.name = name;
     this.lock = lock;
   }
@@ -142,6 +146,10 @@ public final class LeaseLock implements Lock {
 
   /** Sets the TTL of this thread's lock, counted from now. */
   void renew(Duration ttl) {
+    if (isRenewed.getAsBoolean()) {
+      renew();
+      return;
+    }
     long token = lock.fencingToken();
     lock.atMost(ttl);
     timeToLive = new TimeToLive(token, ttl);

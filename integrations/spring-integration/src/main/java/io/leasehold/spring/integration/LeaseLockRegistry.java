@@ -12,6 +12,7 @@ import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
 import org.springframework.integration.util.CheckedCallable;
 import org.springframework.integration.util.CheckedRunnable;
+import org.springframework.scheduling.TaskScheduler;
 
 /**
  * Provides Spring Integration's locks on one lease, which is renewed until this is closed.
@@ -29,6 +30,7 @@ public final class LeaseLockRegistry
 
   private final Session session;
   private final String prefix;
+  private volatile boolean isRenewed;
 
   /** The locks by key, least recently used first. Guarded by itself. */
   private final Map<String, LeaseLock> locks = new RecentLocks();
@@ -80,7 +82,7 @@ public final class LeaseLockRegistry
     }
     synchronized (locks) {
       return locks.computeIfAbsent(
-          key, name -> new LeaseLock(prefix + name, session.lock(prefix + name)));
+          key, name -> new LeaseLock(prefix + name, session.lock(prefix + name), () -> isRenewed));
     }
   }
 
@@ -115,6 +117,15 @@ public final class LeaseLockRegistry
   public void renewLock(Object lockKey, Duration ttl) {
     LeaseLock lock = obtain(lockKey);
     renew(lockKey, () -> lock.renew(ttl));
+  }
+
+  /**
+   * Keeps a lock with a time to live until it is unlocked, as the framework's registries do with a
+   * scheduler. The scheduler itself stays unused, since the client renews the lease.
+   */
+  @Override
+  public void setRenewalTaskScheduler(TaskScheduler scheduler) {
+    isRenewed = true;
   }
 
   private static void renew(Object lockKey, Runnable renewal) {
