@@ -133,7 +133,7 @@ final class AddressesIT {
                         .orElse(null));
         assertThat(listed.getClientURLs(0)).endsWith(":" + port).doesNotContain("0.0.0.0");
         assertThat(listed.getPeerURLs(0)).endsWith(":" + (port + 1)).doesNotContain("0.0.0.0");
-        assertThat(member.logText()).contains("clients are told to connect to");
+        assertThat(member.logText()).contains("advertising");
         assertThat(member.stop()).isZero();
       }
     }

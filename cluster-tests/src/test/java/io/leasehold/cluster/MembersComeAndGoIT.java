@@ -45,6 +45,7 @@ final class MembersComeAndGoIT {
         load.addMember(joiner);
         killLeader(cluster, joiner, joiner);
         requests.awaitVote(joiner);
+        assertThat(joiner.logText()).doesNotContain("--initial-cluster names");
         report(load, name + " was added");
       }
 

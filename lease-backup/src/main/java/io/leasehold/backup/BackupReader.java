@@ -52,7 +52,9 @@ public final class BackupReader implements StateSource, Closeable {
   private BackupReader(BoltReader file, Path path, byte[] fileDigest, @Nullable Path log)
       throws IOException {
     this.file = file;
-    this.isDatabase = !Digest.isExpected(Files.size(path)) && !EtcdDatabase.members(file).isEmpty();
+    this.isDatabase =
+        !Digest.isExpected(Files.size(path))
+            && (log != null || !EtcdDatabase.members(file).isEmpty());
     this.description = isDatabase ? null : describe(file);
     byte[] identity = fileDigest;
     if (description == null) {

@@ -112,7 +112,6 @@ public final class EtcdDatabase {
     MessageDigest digest = Digest.begin();
     update(digest, state.revision(), state.compactedRevision());
     state.ttlSeconds().keySet().forEach(lease -> update(digest, lease));
-    file.forEach(MEMBERS, (id, json) -> digest.update(id));
     for (String bucket : List.of(Buckets.AUTH, Buckets.USERS, Buckets.ROLES)) {
       file.forEach(bucket, (key, value) -> digest.update(value));
     }

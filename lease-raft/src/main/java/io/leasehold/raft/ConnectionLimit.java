@@ -68,8 +68,8 @@ public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
           "refused a connection to the {}: {} ({} more since the last warning)",
           port,
           isInMemory
-              ? "the files left are kept for storage; raise the limit of open files (ulimit -n)"
-              : connectionsMax + " are open, which is what the heap has room for (-Xmx)",
+              ? "the remaining file descriptors are reserved for storage; raise the limit of open files (ulimit -n)"
+              : connectionsMax + " connections are open, the most that the heap allows (-Xmx)",
           others);
     }
   }

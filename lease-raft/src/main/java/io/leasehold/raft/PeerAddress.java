@@ -1,5 +1,7 @@
 package io.leasehold.raft;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Holds the host and port of a member's peer port.
  *
@@ -44,6 +46,14 @@ public record PeerAddress(String host, int port) {
       throw new IllegalArgumentException(url + " is not an http URL");
     }
     return parse(url.substring(SCHEME.length()));
+  }
+
+  /**
+   * Returns the host and port of a stored peer URL, for a message. Its scheme is http even where
+   * members use TLS.
+   */
+  public static String shown(@Nullable String url) {
+    return url == null ? "an unknown address" : url.replaceFirst("^" + SCHEME, "");
   }
 
   /** Returns the address as the URL stored in member records. */

@@ -227,7 +227,7 @@ final class PeerAddressBook implements PeerRoutes {
     try {
       return PeerAddress.ofUrl(url);
     } catch (IllegalArgumentException e) {
-      LOG.warn("member {} is not looked for at {}: {}", name, url, e.getMessage());
+      LOG.warn("member {} has an invalid address, {}: {}", name, url, e.getMessage());
       return null;
     }
   }

@@ -177,7 +177,7 @@ public final class QuorumLossRecovery implements AutoCloseable {
       log.close();
       RestoredFolder.move(root);
     } catch (IOException e) {
-      throw new RaftStartException(root + ": the former data cannot be moved: " + e, e);
+      throw new RaftStartException(root + ": the old data cannot be moved: " + e, e);
     }
   }
 

@@ -193,7 +193,7 @@ public final class RaftMember implements AutoCloseable {
     try {
       return start(config, identity(config), environment, tls, peerServices, observer, fatal);
     } catch (OtherClusterException e) {
-      LOG.info("the cluster exists under another identity; starting again as one of its members");
+      LOG.info("joining the existing cluster");
       return start(config, e.identity(), environment, tls, peerServices, observer, fatal);
     }
   }
@@ -274,7 +274,8 @@ public final class RaftMember implements AutoCloseable {
             log,
             twins,
             quarantine,
-            environment.clock());
+            environment.clock(),
+            tls.dialsTls());
     List<BindableService> forMembers = new ArrayList<>(peerServices);
     forMembers.add(new MemberChangeService(changes));
     forMembers.add(links);
@@ -385,7 +386,7 @@ public final class RaftMember implements AutoCloseable {
     try {
       if (server != null
           && !server.shutdownNow().awaitTermination(PORT_CLOSES_SECONDS, TimeUnit.SECONDS)) {
-        LOG.warn("the peer port is not closed after {} s", PORT_CLOSES_SECONDS);
+        LOG.warn("the peer port is still open after {} s", PORT_CLOSES_SECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -53,7 +53,9 @@ class CopiedMemberTest {
       MemberRecord record = cluster.recordOf("n3", "n1");
 
       assertThat(cluster.startUntilItStops("copy", ClusterState.NEW, false))
-          .contains("a copy of the data directory of member n3, which runs at " + record.peerUrl());
+          .contains(
+              "a copy of the data directory of member n3, which runs at "
+                  + PeerAddress.ofUrl(record.peerUrl()));
 
       cluster.stop("n3");
       Path mark = cluster.dataDirectory("copy").resolve("quarantine");
@@ -168,7 +170,7 @@ class CopiedMemberTest {
       cluster.prepareTwin("empty", "n3");
 
       assertThatThrownBy(() -> cluster.start("empty", ClusterState.EXISTING, true))
-          .hasMessageContaining("member n3 is alive at " + record.peerUrl());
+          .hasMessageContaining("member n3 is alive at " + PeerAddress.ofUrl(record.peerUrl()));
 
       cluster.stop("n3");
       assertThatThrownBy(() -> cluster.start("empty", ClusterState.EXISTING, false))

@@ -182,7 +182,7 @@ class MemberChangesTest {
       cluster.giveAddress("n2");
       assertThatThrownBy(() -> cluster.start("n2", ClusterState.EXISTING, false))
           .hasMessageContaining("has no member at http://localhost:")
-          .hasMessageContaining("etcdctl member add n2 --peer-urls=http://localhost:");
+          .hasMessageContaining("leasectl member add n2 --peer-urls=http://localhost:");
     }
   }
 }

@@ -50,7 +50,7 @@ class RestartTest {
       byte[] sound = Files.readAllBytes(vote);
       Files.write(vote, Arrays.copyOf(sound, sound.length / 2));
       assertThat(cluster.startUntilItStops("n1", ClusterState.NEW, false))
-          .contains("Raft does not start");
+          .contains("cannot start Raft");
 
       Files.write(vote, sound);
       cluster.start("n1");

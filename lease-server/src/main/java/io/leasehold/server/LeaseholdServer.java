@@ -332,8 +332,10 @@ public final class LeaseholdServer implements AutoCloseable {
     UnsecuredPorts.warn(config, services.checksPermissions());
     if (config.listenClient().stream().anyMatch(HttpUrl::isWildcard)) {
       log.info(
-          "clients are told to connect to {}; --advertise-client-urls names another address",
-          config.advertiseClientUrls());
+          "advertising {} to clients; set --advertise-client-urls to change that",
+          config.advertiseClientUrls().stream()
+              .map(HttpUrl::toString)
+              .collect(Collectors.joining(",")));
     }
     log.info(
         "ready name={} client={} leader={}",
@@ -349,7 +351,7 @@ public final class LeaseholdServer implements AutoCloseable {
       InetSocketAddress address = new InetSocketAddress(url.host(), url.port());
       if (address.isUnresolved()) {
         throw new StartException(
-            option + " " + url + ": host " + url.host() + " has no address; correct the name");
+            option + " " + url + ": host " + url.host() + " cannot be resolved; correct the name");
       }
       addresses.add(address);
     }
@@ -365,6 +367,6 @@ public final class LeaseholdServer implements AutoCloseable {
             + all
             + ": cannot listen: "
             + cause.getMessage()
-            + "; stop what uses the port or choose another");
+            + "; stop the process that uses the port, or choose another address");
   }
 }

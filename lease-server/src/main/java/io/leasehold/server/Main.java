@@ -130,14 +130,17 @@ public final class Main {
       return;
     } catch (RuntimeException e) {
       LoggerFactory.getLogger(Main.class).debug("start failed", e);
-      exit(EXIT_FAILED, "cannot start: " + e + "; --log-level debug shows where");
+      exit(EXIT_FAILED, "cannot start: " + e + "; --log-level debug shows the stack trace");
       return;
     }
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server), "stop"));
     try {
       PinnedJars.of(ClassLoader.getSystemClassLoader());
     } catch (IOException e) {
-      LoggerFactory.getLogger(Main.class).warn("jars must stay where they are: {}", e.toString());
+      LoggerFactory.getLogger(Main.class)
+          .warn(
+              "cannot keep the jar files open; do not replace them while the member runs: {}",
+              e.toString());
     }
     new CountDownLatch(1).await();
   }
@@ -168,7 +171,7 @@ public final class Main {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    exit(EXIT_FAILED, "did not stop within " + STOP_SECONDS + " s; stopped hard");
+    exit(EXIT_FAILED, "did not stop within " + STOP_SECONDS + " s; exiting immediately");
   }
 
   /*

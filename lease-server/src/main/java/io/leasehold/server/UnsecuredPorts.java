@@ -27,8 +27,7 @@ final class UnsecuredPorts {
     String warning = warning(config, checksRights);
     if (!warning.isEmpty()) {
       LOG.warn(
-          "OPEN TO THE NETWORK: {}; docs/security.md closes them: https:// URLs with certificates,"
-              + " then users",
+          "OPEN TO THE NETWORK: {}; enable TLS with client certificates, then users: see docs/security.md",
           warning);
     }
   }
@@ -38,8 +37,12 @@ final class UnsecuredPorts {
     String open = String.join(", ", open(config, checksRights));
     String readable = String.join(", ", readable(config, checksRights));
     return Stream.of(
-            open.isEmpty() ? "" : "whoever reaches " + open + " may read and change everything",
-            readable.isEmpty() ? "" : "whoever listens in at " + readable + " gets users' tokens")
+            open.isEmpty()
+                ? ""
+                : "anyone who can reach " + open + " can read and change everything",
+            readable.isEmpty()
+                ? ""
+                : "anyone who intercepts traffic to " + readable + " can steal users' tokens")
         .filter(part -> !part.isEmpty())
         .collect(Collectors.joining("; "));
   }

@@ -159,7 +159,7 @@ final class MainTest {
               "leasehold: --listen-client-urls http://127.0.0.1:"
                   + taken.getLocalPort()
                   + ": cannot listen:")
-          .endsWith("; stop what uses the port or choose another");
+          .endsWith("; stop the process that uses the port, or choose another address");
       assertThat(errors()).doesNotContain("\tat ");
     }
   }
@@ -219,7 +219,7 @@ final class MainTest {
         clients.add(client);
         client.getOutputStream().write(PREFACE);
       }
-      await().until(() -> hasSaid(process, "the files left are kept for storage"));
+      await().until(() -> hasSaid(process, "descriptors are reserved for storage"));
       // Opens new tables in both databases.
       for (int i = 0; i < 3; i++) {
         assertThat(keys.put(put).hasHeader()).isTrue();

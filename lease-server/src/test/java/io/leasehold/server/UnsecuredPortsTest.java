@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class UnsecuredPortsTest {
-  private static final String EVERYTHING = " may read and change everything";
+  private static final String EVERYTHING = " can read and change everything";
 
   private static String warning(boolean checksRights, String... settings)
       throws ConfigurationException {
@@ -41,13 +41,13 @@ final class UnsecuredPortsTest {
     };
     assertThat(warning(false, settings))
         .isEqualTo(
-            "whoever reaches http://10.0.0.7:1, https://10.0.0.7:3, https://10.0.0.7:2"
+            "anyone who can reach http://10.0.0.7:1, https://10.0.0.7:3, https://10.0.0.7:2"
                 + EVERYTHING);
     assertThat(warning(true, settings))
         .isEqualTo(
-            "whoever reaches https://10.0.0.7:2"
+            "anyone who can reach https://10.0.0.7:2"
                 + EVERYTHING
-                + "; whoever listens in at http://10.0.0.7:1 gets users' tokens");
+                + "; anyone who intercepts traffic to http://10.0.0.7:1 can steal users' tokens");
   }
 
   @Test

@@ -46,11 +46,14 @@ public record CertificateRules(
     String commonName = Certificates.commonName(own);
     if (!commonNames.isEmpty() && !commonNames.contains(commonName)) {
       throw new CertificateException(
-          "the certificate's common name " + commonName + " is none of " + commonNames);
+          "the certificate's common name " + commonName + " is not one of " + commonNames);
     }
     if (!hosts.isEmpty() && hosts.stream().noneMatch(host -> HostNames.matches(own, host))) {
       throw new CertificateException(
-          "the certificate of " + own.getSubjectX500Principal() + " is for none of " + hosts);
+          "the certificate of "
+              + own.getSubjectX500Principal()
+              + " is not valid for any of "
+              + hosts);
     }
   }
 }

@@ -41,7 +41,7 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain) {
         keyFile
             + ": is not the key of the certificate in "
             + certificateFile
-            + "; give the two that were made together");
+            + "; give a matching pair");
   }
 
   /** Returns a certificate, its issuer, and so on, as far as they are known. */

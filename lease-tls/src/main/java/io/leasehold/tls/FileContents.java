@@ -41,7 +41,7 @@ public record FileContents(Map<Path, String> texts, Map<Path, String> problems) 
       } catch (NoSuchFileException e) {
         problems.put(file, "no such file; check the path");
       } catch (AccessDeniedException e) {
-        problems.put(file, "may not be read by this user; change its owner or its mode");
+        problems.put(file, "permission denied; change the file's owner or mode");
       } catch (IOException e) {
         problems.put(file, "cannot be read (" + e.getMessage() + "); check the path");
       }

@@ -66,10 +66,7 @@ final class PrivateKeys {
         }
         default ->
             throw new TlsException(
-                file
-                    + ": "
-                    + block.type()
-                    + " is no kind of key that is known here; use RSA or EC");
+                file + ": " + block.type() + " is not a supported key type; use RSA or EC");
       };
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw new TlsException(

@@ -55,7 +55,7 @@ public final class SelfSignedFiles {
           key());
     } catch (IOException e) {
       throw new TlsException(
-          directory + ": cannot keep a certificate of this member's own: " + e.getMessage());
+          directory + ": cannot store the self-signed certificate: " + e.getMessage());
     }
   }
 

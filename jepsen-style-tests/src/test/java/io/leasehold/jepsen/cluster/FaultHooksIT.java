@@ -231,7 +231,7 @@ final class FaultHooksIT {
                     .send(
                         HttpRequest.newBuilder(ready).build(), HttpResponse.BodyHandlers.ofString())
                     .body())
-            .contains("the disk hangs");
+            .contains("the disk is stalled");
         for (ManagedChannel asked : List.of(toOther, toHanging)) {
           assertThat(
                   InsightGrpc.newBlockingStub(asked)
@@ -240,7 +240,7 @@ final class FaultHooksIT {
               .anyMatch(
                   found ->
                       found.getMember().equals(hanging)
-                          && found.getText().contains("the disk hangs"));
+                          && found.getText().contains("the disk is stalled"));
         }
       } finally {
         toHanging.shutdownNow();

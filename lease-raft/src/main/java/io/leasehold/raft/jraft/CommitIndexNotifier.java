@@ -210,7 +210,7 @@ final class CommitIndexNotifier implements AppendListener {
         by.sendOneWay(peer, notice(inTerm.term(), due));
       } catch (RuntimeException e) {
         // Not fatal for the apply thread: the next notice or heartbeat carries the index.
-        LOG.warn("no notice to {}", peer, e);
+        LOG.warn("cannot send the commit index to {}", peer, e);
         lost();
       }
     }

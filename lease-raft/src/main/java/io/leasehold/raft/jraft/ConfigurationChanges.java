@@ -67,7 +67,7 @@ final class ConfigurationChanges implements VoterChanges {
       return;
     }
     if (!isBusy.compareAndSet(false, true)) {
-      done.accept("another change is under way");
+      done.accept("another change is in progress");
       return;
     }
     Configuration next;
@@ -75,7 +75,7 @@ final class ConfigurationChanges implements VoterChanges {
       next = new Configuration(current.listPeers(), current.listLearners());
     } catch (IllegalStateException e) {
       isBusy.set(false);
-      done.accept("this member does not lead");
+      done.accept("this member is not the leader");
       return;
     }
     boolean unused = edit.apply(next);

@@ -82,8 +82,8 @@ final class DiskSpaceGuard {
       refuses = refusesNow;
       LOG.warn(
           refusesNow
-              ? "grants and puts are refused: too few members have disk space, {} lack it"
-              : "grants and puts are no longer refused for want of disk space",
+              ? "refusing grants and puts: too few members have disk space; these are short of it: {}"
+              : "accepting grants and puts again: enough members have disk space",
           lacking);
     }
   }

@@ -145,7 +145,7 @@ final class HeartbeatRounds {
     try {
       by.sendHeartbeat(other, new Answer(other, count));
     } catch (RuntimeException e) {
-      LOG.warn("no heartbeat to {}", other, e);
+      LOG.warn("cannot send a heartbeat to {}", other, e);
       count.answered(other, false);
     } finally {
       sending.remove(other);

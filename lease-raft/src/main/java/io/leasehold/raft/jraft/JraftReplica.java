@@ -602,7 +602,7 @@ public final class JraftReplica implements Replica {
     versionRaiser.stop();
     health.stop();
     node.stop();
-    lessors.end("this member stops");
+    lessors.end("this member is stopping");
     snapshotWriter.shutdown();
     store.close();
   }

@@ -89,7 +89,7 @@ final class LeaderWatchdog {
     } else if (stalled % STANDSTILL_CHECKS == 1) {
       engine.transferLeadership(List.of());
     } else if (standstill >= patience && !isStalled) {
-      LOG.warn("giving up leadership: entries are waiting, and none is committed");
+      LOG.warn("giving up leadership: entries are waiting, but none is being committed");
       standstill = 0;
       patience = Math.min(2 * patience, STANDSTILL_CHECKS_MAX);
       engine.stepDown();

@@ -102,7 +102,7 @@ final class LeadershipTransfer {
     }
     try {
       if (!handedOver.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-        LOG.warn("no other member has taken over within {}", timeout);
+        LOG.warn("no other member took over leadership within {}", timeout);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -131,7 +131,7 @@ final class LeadershipTransfer {
             }
           });
     } catch (RuntimeException e) {
-      LOG.warn("no heartbeat to {}", candidate, e);
+      LOG.warn("cannot send a heartbeat to {}", candidate, e);
       search.answered(candidate, Search.DOWN);
     }
   }
@@ -185,7 +185,7 @@ final class LeadershipTransfer {
         pending.cancel(false);
       }
       if (successor == null) {
-        LOG.warn("leadership is not transferred: no candidate answers");
+        LOG.warn("cannot transfer leadership: no other voter answers");
         return;
       }
       Status status = leader.transferLeadershipTo(successor);

@@ -58,7 +58,7 @@ final class LearnerProgress {
               }
             });
       } catch (RuntimeException e) {
-        LOG.warn("no heartbeat to {}", learner, e);
+        LOG.warn("cannot send a heartbeat to {}", learner, e);
         boolean unusedToo = level.remove(learner);
       }
     }

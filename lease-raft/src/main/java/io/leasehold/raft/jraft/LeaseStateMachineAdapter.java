@@ -267,7 +267,7 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
   private static void warnIfSlow(long index, long makingNanos, long writingNanos) {
     if (makingNanos + writingNanos > SLOW_NANOS) {
       LOG.warn(
-          "applying the log up to entry {} took {} ms, {} ms of them to write what it changed",
+          "applying the log up to entry {} took {} ms, including {} ms to write the changes",
           index,
           (makingNanos + writingNanos) / 1_000_000,
           writingNanos / 1_000_000);

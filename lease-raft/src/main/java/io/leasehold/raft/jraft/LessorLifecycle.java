@@ -9,6 +9,7 @@ import io.leasehold.core.lessor.LessorConfig;
 import io.leasehold.core.log.CommandLog;
 import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.state.LeaseChangeListener;
+import io.leasehold.core.text.Words;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.FatalErrorHandler;
 import io.leasehold.raft.ReplicaObserver;
@@ -204,9 +205,9 @@ final class LessorLifecycle implements LeaseChangeListener {
     long tookNanos = clock.nanoTime() - begunNanos;
     observer.promoted(tookNanos);
     LOG.info(
-        "leading term {}: {} leases promoted in {} ms",
+        "leading term {}: took over {} in {} ms",
         term,
-        leases.get().size(),
+        Words.count(leases.get().size(), "lease"),
         tookNanos / 1_000_000);
   }
 

@@ -8,6 +8,7 @@ import io.leasehold.core.lessor.Lessor;
 import io.leasehold.core.log.CommandLog;
 import io.leasehold.core.member.MemberChange;
 import io.leasehold.core.member.Membership;
+import io.leasehold.raft.PeerAddress;
 import io.leasehold.raft.jraft.MembershipSteps.Step;
 import io.leasehold.raft.jraft.rpc.Replicators;
 import io.leasehold.raft.member.Roster;
@@ -184,23 +185,23 @@ final class MembershipReconciler {
 
   private void take(Step step, long term) {
     if (step instanceof Step.AddLearner add) {
-      LOG.info("{} is to receive the log", described(add.member()));
+      LOG.info("adding {} as a learner", described(add.member()));
       changes.change(
           configuration -> configuration.addLearner(add.peer()), why -> ended(add.member(), why));
     } else if (step instanceof Step.RemoveLearner remove) {
-      LOG.info("{} leaves the learners", described(remove.member()));
+      LOG.info("removing {} from the learners", described(remove.member()));
       changes.change(
           configuration -> configuration.removeLearner(remove.peer()),
           why -> ended(remove.member(), why));
     } else if (step instanceof Step.RemoveVoter remove) {
-      LOG.info("{} loses its vote", described(remove.member()));
+      LOG.info("removing {} from the voters", described(remove.member()));
       changes.change(
           configuration -> configuration.removePeer(remove.peer()),
           why -> ended(remove.member(), why));
     } else if (step instanceof Step.Promote promote) {
       promote(promote);
     } else if (step instanceof Step.HandOver) {
-      LOG.info("another member is to lead, since this one loses its vote");
+      LOG.info("transferring leadership, because this member is being removed from the voters");
       handOver.run();
     } else if (step instanceof Step.Propose propose) {
       propose(propose.change(), term);
@@ -212,7 +213,7 @@ final class MembershipReconciler {
     PeerId peer = promote.peer();
     PeerId replaced = promote.replaced();
     LOG.info(
-        "{} has caught up and gets a vote{}",
+        "{} has caught up and becomes a voter{}",
         described(promote.member()),
         replaced == null ? "" : ", in place of another member");
     isPromoting = true;
@@ -236,7 +237,7 @@ final class MembershipReconciler {
   private void ended(Membership member, @Nullable String why) {
     isPromoting = false;
     if (why != null) {
-      LOG.info("the change of {} is tried again: {}", described(member), why);
+      LOG.info("retrying the membership change of {}: {}", described(member), why);
     }
     checkSoon();
   }
@@ -247,7 +248,7 @@ final class MembershipReconciler {
 
   private static String described(Membership member) {
     return member.name().isEmpty()
-        ? "the member at " + member.peerUrl()
+        ? "the member at " + PeerAddress.shown(member.peerUrl())
         : "member " + member.name();
   }
 }

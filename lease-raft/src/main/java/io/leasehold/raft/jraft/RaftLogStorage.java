@@ -29,7 +29,7 @@ import org.rocksdb.WriteOptions;
  * <p>JRaft writes from its disk thread and reads from any thread.
  */
 class RaftLogStorage extends RocksDBLogStorage {
-  private static final String UNKNOWN = ": the log cannot be written; the reason was logged before";
+  private static final String UNKNOWN = ": the log cannot be written; see the errors above";
 
   private final String path;
   private final LogResetMarker reset;
@@ -182,7 +182,7 @@ class RaftLogStorage extends RocksDBLogStorage {
                     new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, family)),
                 handles)) {
       handles.forEach(ColumnFamilyHandle::close);
-      return opened.getName() + ": the log could not be opened at first; start the member again";
+      return opened.getName() + ": the log could not be opened; restart the member";
     } catch (RocksDBException e) {
       return path + ": " + e.getMessage();
     }

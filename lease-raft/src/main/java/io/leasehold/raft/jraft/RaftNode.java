@@ -89,10 +89,10 @@ final class RaftNode {
       shutDown(started);
       throw new RaftStartException(
           directory.root()
-              + ": Raft does not start: "
+              + ": cannot start Raft: "
               + fault.describe(
-                  "the reason was logged before",
-                  "; if that says that its log or metadata is damaged, move the data directory"
+                  "see the errors above",
+                  "; if they report a damaged log or damaged metadata, move the data directory"
                       + " aside and start the member once with --replace-member"),
           e);
     }

@@ -75,7 +75,7 @@ final class SnapshotTrigger {
           });
     } catch (RuntimeException e) {
       isInProgress.set(false);
-      LOG.warn("no snapshot was begun", e);
+      LOG.warn("cannot start a snapshot", e);
     }
   }
 }

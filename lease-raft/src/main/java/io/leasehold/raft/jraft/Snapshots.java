@@ -79,7 +79,7 @@ final class Snapshots {
     try {
       executor.execute(() -> done.run(write(writer)));
     } catch (RejectedExecutionException e) {
-      done.run(new Status(RaftError.ECANCELED, "this member stops"));
+      done.run(new Status(RaftError.ECANCELED, "this member is stopping"));
     }
   }
 
@@ -109,7 +109,7 @@ final class Snapshots {
       fatal.fail(folder + ": cannot write a snapshot: " + e.getMessage());
       return new Status(RaftError.EIO, "%s: %s", folder, e.getMessage());
     } catch (RuntimeException | Error e) {
-      LOG.error("{}: no snapshot was written; the next one is tried in its turn", folder, e);
+      LOG.error("{}: cannot write a snapshot; will retry when the next one is due", folder, e);
       return new Status(RaftError.EINTERNAL, "%s: %s", folder, e);
     }
   }
@@ -123,7 +123,7 @@ final class Snapshots {
   boolean load(SnapshotReader reader, long snapshotIndex, Runnable replaced) {
     if (store.appliedIndex() >= snapshotIndex) {
       LOG.info(
-          "keeping the state at index {}: the snapshot is at {}",
+          "keeping the state at index {}, since the snapshot at index {} is not newer",
           store.appliedIndex(),
           snapshotIndex);
       return true;

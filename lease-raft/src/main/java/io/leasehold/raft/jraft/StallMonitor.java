@@ -69,7 +69,7 @@ final class StallMonitor {
     long applyNanos = apply.sample(applied < committed ? applied + 1 : 0, elapsedNanos);
     hangingWrite = diskNanos >= ELECTIONS * electionNanos ? write : 0;
     if (hangingWrite != 0) {
-      return "the disk hangs: a write has not returned for " + seconds(diskNanos);
+      return "the disk is stalled: a write has been pending for " + seconds(diskNanos);
     }
     return applyNanos < ELECTIONS * electionNanos
         ? null

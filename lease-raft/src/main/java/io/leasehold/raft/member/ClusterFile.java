@@ -69,7 +69,7 @@ public final class ClusterFile {
     } catch (IllegalArgumentException e) {
       throw new IOException(FILE + " is damaged", e);
     }
-    throw new IOException(FILE + " is about another cluster than " + id);
+    throw new IOException(FILE + " does not belong to cluster " + id);
   }
 
   /** Writes a member's identity durably, unless it is already stored. */

@@ -117,8 +117,7 @@ public record ClusterIdentity(
   /** Returns why a member of another cluster is refused; the IDs are in hexadecimal. */
   public static String mismatch(String member, @Nullable String itsCluster, String ownCluster) {
     return String.format(
-        "member %s belongs to cluster %s, this is cluster %s; they differ in --initial-cluster, in"
-            + " --initial-cluster-token, or in the backup or recovery that they began with",
+        "member %s belongs to cluster %s, but this is cluster %s; they differ in --initial-cluster, in --initial-cluster-token, or in the backup or recovery that they started from",
         member, itsCluster, ownCluster);
   }
 

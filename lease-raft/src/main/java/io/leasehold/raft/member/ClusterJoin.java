@@ -52,6 +52,7 @@ public final class ClusterJoin implements MembershipService.Self {
   private final TwinFinder twins;
   private final Quarantine quarantine;
   private final NanoClock clock;
+  private final boolean usesTls;
   private final long begunNanos;
   private long reportedNanos;
   private String reportedFinding = "";
@@ -70,7 +71,8 @@ public final class ClusterJoin implements MembershipService.Self {
       LogProgress log,
       TwinFinder twins,
       Quarantine quarantine,
-      NanoClock clock) {
+      NanoClock clock,
+      boolean usesTls) {
     this.config = config;
     this.directory = directory;
     this.roster = roster;
@@ -81,6 +83,7 @@ public final class ClusterJoin implements MembershipService.Self {
     this.twins = twins;
     this.quarantine = quarantine;
     this.clock = clock;
+    this.usesTls = usesTls;
     this.begunNanos = clock.nanoTime();
     this.reportedNanos = begunNanos;
   }
@@ -178,7 +181,7 @@ public final class ClusterJoin implements MembershipService.Self {
         }
         directory.markStarted();
         directory.markJoined();
-        LOG.info("member {} has been replaced and votes", config.name());
+        LOG.info("member {} has been replaced and is a voter again", config.name());
       }
       awaitRegistration();
       isConfirmed = true;
@@ -232,7 +235,10 @@ public final class ClusterJoin implements MembershipService.Self {
         return true;
       }
       stopIfOdd(others);
-      report("a new cluster needs {} of its members; waiting for {}", majority, silent);
+      report(
+          "a new cluster needs {} of its members; waiting for {}",
+          majority,
+          String.join(", ", silent));
       pause();
     }
   }
@@ -294,7 +300,7 @@ public final class ClusterJoin implements MembershipService.Self {
       throw new RaftStartException(
           String.format(
               "cluster %016x has %s, and was %s; if member %s"
-                  + " belongs to it, start it with --initial-cluster-state existing, else check"
+                  + " belongs to it, start it with --initial-cluster-state existing; otherwise check"
                   + " --initial-cluster and --initial-cluster-token",
               formed.id(),
               identity.isAdded() ? "a member at " + config.ownAddress() : "these members",
@@ -310,16 +316,16 @@ public final class ClusterJoin implements MembershipService.Self {
 
   private void awaitRegistration() throws RaftStartException {
     while (!registered()) {
-      report("member {} is waiting for a leader that puts it on record", config.name());
+      report("member {} is waiting for a leader to register it", config.name());
       pause();
     }
   }
 
   private void awaitReplacementOnRecord() throws RaftStartException, DataDirectoryException {
-    LOG.info("member {} takes the place of its former self", config.name());
+    LOG.info("member {} is replacing its previous instance", config.name());
     try {
       while (!ask(peers(), true, false)) {
-        report("member {} is waiting for a leader that replaces it", config.name());
+        report("member {} is waiting for a leader to carry out the replacement", config.name());
         pause();
       }
     } catch (RaftStartException e) {
@@ -355,8 +361,7 @@ public final class ClusterJoin implements MembershipService.Self {
         case CONFLICT ->
             throw new RaftStartException(
                 directory.root()
-                    + ": holds no data of this member; if they are elsewhere, correct --data-dir;"
-                    + " otherwise: "
+                    + ": holds no data of this member; if the data is elsewhere, correct --data-dir. Otherwise: "
                     + reply.getDetail());
         case RUNS_ELSEWHERE -> throw new RaftStartException(quarantine.mark(reply.getDetail()));
         case REFUSED -> refused(member, reply, others);
@@ -409,9 +414,9 @@ public final class ClusterJoin implements MembershipService.Self {
   }
 
   private String notAdded(ClusterIdentity formed) {
-    String url = config.ownAddress().url();
+    String url = (usesTls ? "https://" : "http://") + config.ownAddress();
     return String.format(
-        "cluster %016x has no member at %s; add it first: etcdctl member add %s --peer-urls=%s",
+        "cluster %016x has no member at %s; add it first: leasectl member add %s --peer-urls=%s",
         formed.id(), url, config.name(), url);
   }
 

@@ -77,7 +77,7 @@ public final class DataDirectory implements AutoCloseable {
     Path root = dir.toAbsolutePath().normalize();
     if (memberName.isBlank() || memberName.chars().anyMatch(Character::isISOControl)) {
       throw new DataDirectoryException(
-          root + ": a member's name is not blank and has no control characters; check --name");
+          root + ": a member's name must not be blank or contain control characters; check --name");
     }
     create(root);
     DirectoryLock lock = lock(root);
@@ -185,9 +185,9 @@ public final class DataDirectory implements AutoCloseable {
           root
               + ": "
               + objection
-              + " though member "
+              + ", although member "
               + memberName
-              + " has run here; without it the member may not vote"
+              + " has run here; without that data the member may not vote"
               + MOVE_ASIDE);
     }
     return directory;
@@ -403,7 +403,7 @@ public final class DataDirectory implements AutoCloseable {
       throw new DataDirectoryException(root + ": not a directory" + CHOOSE_ANOTHER, e);
     } catch (IOException e) {
       throw new DataDirectoryException(
-          root + ": cannot make the data directory: " + reason(e) + CHOOSE_ANOTHER, e);
+          root + ": cannot create the data directory: " + reason(e) + CHOOSE_ANOTHER, e);
     }
     if (!Files.isWritable(root)) {
       throw new DataDirectoryException(root + ":" + NOT_WRITABLE);
@@ -460,7 +460,7 @@ public final class DataDirectory implements AutoCloseable {
     }
     if (RestoredFolder.isBeingMoved(root)) {
       throw new DataDirectoryException(
-          root + ": its recovery was cut off; run it again, and it will be finished");
+          root + ": its recovery was interrupted; run \"leasectl recover\" again to finish it");
     }
     if (new RaftFolders(root.resolve("raft")).holdAnything() || holdsTables(state(root))) {
       throw new DataDirectoryException(
@@ -495,7 +495,7 @@ public final class DataDirectory implements AutoCloseable {
       return "access denied to " + e.getMessage();
     }
     if (e instanceof NoSuchFileException) {
-      return e.getMessage() + " is not there";
+      return e.getMessage() + " does not exist";
     }
     return String.valueOf(e.getMessage()).replaceAll("\\s*\\R\\s*", " ");
   }

@@ -125,8 +125,7 @@ public final class DiskSpace {
       return;
     }
     LOG.error(
-        "{}: {} MiB are left on its disk, and {} MiB are needed; the member starts once there is"
-            + " room",
+        "{}: the disk has {} MiB free and needs {} MiB; the member will start once there is room",
         root,
         freeBytes >> 20,
         neededBytes() >> 20);
@@ -171,21 +170,26 @@ public final class DiskSpace {
       boolean isLowNow = free < limit(LOW_BYTES_MAX, LOW_PART);
       if (isLow.getAndSet(isLowNow) != isLowNow) {
         LOG.warn(
-            "{}: {} MiB are left on its disk{}",
+            "{}: the disk has {} MiB free{}",
             root,
             free >> 20,
-            isLowNow ? "; below " + (shortBytes >> 20) + " MiB this member lacks space" : "");
+            isLowNow
+                ? "; below " + (shortBytes >> 20) + " MiB this member counts as out of space"
+                : "");
       }
       boolean isShortNow = free < shortBytes;
       if (isShort != isShortNow) {
         isShort = isShortNow;
-        LOG.warn("{}: {}", root, isShortNow ? "lacks disk space; make room" : "has space again");
+        LOG.warn(
+            "{}: {}",
+            root,
+            isShortNow ? "out of disk space; free some" : "has enough disk space again");
       }
       if (isLowNow && free > 2 * shortBytes && !Files.exists(reserve)) {
         fill(reserve, limit(RESERVE_BYTES_MAX, RESERVE_PART));
       }
     } catch (IOException e) {
-      LOG.warn("{}: the free space is not known: {}", root, e.toString());
+      LOG.warn("{}: cannot determine the free space: {}", root, e.toString());
     }
   }
 

@@ -72,17 +72,17 @@ final class HistoryCheck {
                   + " an older one, which knows %s with another data directory. Move this one"
                   + " aside, and start the member once with --replace-member and the older"
                   + " cluster's members in --initial-cluster",
-              peer.name(), peer.peerUrl(), roster.own().name()));
+              peer.name(), PeerAddress.shown(peer.peerUrl()), roster.own().name()));
     } else if (knowsAnother && log.isOpen() && view.hasLeader() && !hasLeader()) {
       quarantine.stop(
           String.format(
               "belongs to another history than member %s at %s, whose cluster has a leader and"
                   + " knows %s with another data directory; check --data-dir, or move this one"
                   + " aside and start the member once with --replace-member",
-              peer.name(), peer.peerUrl(), roster.own().name()));
+              peer.name(), PeerAddress.shown(peer.peerUrl()), roster.own().name()));
     }
     return String.format(
-        "members %s and %s belong to different histories, which were founded or restored apart",
+        "members %s and %s belong to different histories, which were founded or restored separately",
         peer.name(), roster.own().name());
   }
 

@@ -54,7 +54,7 @@ record IdentityFile(
     }
     int last = text.lastIndexOf(CHECKSUM_KEY);
     if (last < 0 || !text.substring(last).equals(checksumLine(text.substring(0, last)))) {
-      throw new IOException("damaged, its checksum does not fit");
+      throw new IOException("damaged, its checksum does not match");
     }
     if (!VERSION.matcher(version).matches()) {
       throw new IOException("damaged, it holds no version");
@@ -76,7 +76,7 @@ record IdentityFile(
     try {
       return Long.parseUnsignedLong(hex, 16);
     } catch (NumberFormatException e) {
-      throw new IOException("damaged, its history is no number", e);
+      throw new IOException("damaged, its history is not a number", e);
     }
   }
 

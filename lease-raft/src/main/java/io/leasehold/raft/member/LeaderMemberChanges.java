@@ -12,6 +12,7 @@ import io.leasehold.core.member.MemberRefusal;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.member.Membership.Role;
 import io.leasehold.core.time.NanoClock;
+import io.leasehold.raft.PeerAddress;
 import io.leasehold.raft.Replica;
 import io.leasehold.raft.proto.v1.MemberChangeReply;
 import io.leasehold.raft.proto.v1.MemberChangeReply.Result;
@@ -116,7 +117,7 @@ public final class LeaderMemberChanges {
               + version);
     }
     if (!roster.isRecorded()) {
-      return reply(Result.TRY_AGAIN, "the members are being put on record");
+      return reply(Result.TRY_AGAIN, "the members are still being registered");
     }
     if (change instanceof MemberChange.Promote promote) {
       Membership member = roster.withId(promote.id());
@@ -144,7 +145,7 @@ public final class LeaderMemberChanges {
           if (!(result instanceof ProposalResult.Applied applied)) {
             done.accept(reply(Result.TRY_AGAIN, result.toString()));
           } else if (applied.outcome() instanceof Outcome.MemberChanged changed) {
-            LOG.info("members change: {}", change);
+            LOG.info("membership change: {}", described(change));
             MemberChangeReply.Builder reply =
                 MemberChangeReply.newBuilder()
                     .setMemberId(changed.memberId())
@@ -219,5 +220,26 @@ public final class LeaderMemberChanges {
 
   private static MemberChangeReply reply(Result result, String detail) {
     return MemberChangeReply.newBuilder().setResult(result).setDetail(detail).build();
+  }
+
+  private static String described(MemberChange change) {
+    if (change instanceof MemberChange.Add add) {
+      return String.format(
+          "adding %s %x at %s%s",
+          add.isLearner() ? "learner" : "member",
+          add.id(),
+          PeerAddress.shown(add.peerUrl()),
+          add.replacedId() == 0 ? "" : String.format(" in place of member %x", add.replacedId()));
+    }
+    if (change instanceof MemberChange.Update update) {
+      return String.format(
+          "member %x is now at %s", update.id(), PeerAddress.shown(update.peerUrl()));
+    }
+    if (change instanceof MemberChange.Promote promote) {
+      return String.format("promoting learner %x", promote.id());
+    }
+    return change instanceof MemberChange.Remove remove
+        ? String.format("removing member %x", remove.id())
+        : change.toString();
   }
 }

@@ -63,7 +63,7 @@ public final class LogResetMarker {
     if (!isDisconnected()) {
       return;
     }
-    LOG.info("{}: finishing a reset of the log that was cut off", folders.log());
+    LOG.info("{}: starting a new log after the snapshot", folders.log());
     for (Path file : folders.logFiles()) {
       Files.delete(file);
     }

@@ -10,6 +10,7 @@ import io.leasehold.core.member.MemberRefusal;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.raft.FatalErrorHandler;
+import io.leasehold.raft.PeerAddress;
 import io.leasehold.raft.Replica;
 import io.leasehold.raft.jraft.rpc.InboundLinks;
 import io.leasehold.raft.proto.v1.HelloReply;
@@ -166,7 +167,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
   private static String alive(String name, String url) {
     return String.format(
         "--replace-member: member %s is alive at %s; check --name, or stop that process first",
-        name, url);
+        name, PeerAddress.shown(url));
   }
 
   private boolean mayTakePart(RegisterRequest request, StreamObserver<RegisterReply> answers) {
@@ -219,7 +220,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     return "member "
         + name
         + FatalErrorHandler.REMOVED
-        + "; to have it back, add it as a new member with an empty data directory";
+        + "; to bring it back, add it as a new member with an empty data directory";
   }
 
   /** Rejects a caller, reporting this cluster's identity and whether the caller is a member. */
@@ -313,10 +314,10 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
             answer(answers, Result.REFUSED, refusal(request.getName(), refused.why()));
           } else {
             LOG.info(
-                "member {} is on record, clients reach it at {}, members at {}",
+                "registered member {}: client URLs {}, peer address {}",
                 wanted.name(),
-                wanted.clientUrls(),
-                request.getPeerUrl());
+                String.join(",", wanted.clientUrls()),
+                PeerAddress.shown(request.getPeerUrl()));
             answer(answers, Result.DONE, "on record");
           }
         });
@@ -368,14 +369,16 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
       LOG.info("adding member {} to the voters", name);
       voterChanges.addVoter(name, why -> changed(answers, "adding " + name, why));
     } else if (votes) {
-      LOG.info("taking the former member {} out of the voters: it is being replaced", name);
+      LOG.info(
+          "removing the previous instance of member {} from the voters: it is being replaced",
+          name);
       voterChanges.removeVoter(name, why -> changed(answers, "removing " + name, why));
     } else {
       // Here DONE means more than recorded, so make the caller retry.
       replica.propose(
           registration(request, true),
           term,
-          result -> answer(answers, Result.TRY_AGAIN, "put on record: " + result));
+          result -> answer(answers, Result.TRY_AGAIN, "registration: " + result));
     }
   }
 
@@ -397,8 +400,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         + name
         + " is new, but the cluster knows "
         + name
-        + " with another one: it may not vote again without its data;"
-        + " if that is gone for good, start the member once with --replace-member"
+        + " with another one: it may not vote again without its data; if that is lost for good, start the member once with --replace-member"
         + " (./leasehold restart N --replace)";
   }
 

@@ -51,7 +51,7 @@ final class OtherClusters {
     }
     return String.format(
         "member %s belongs to cluster %016x, which began %s, and member %s to cluster %016x, which"
-            + " began %s; restore all members from the same backup, or start the odd one with an"
+            + " began %s; restore all members from the same backup, or start the one that differs with an"
             + " empty data directory and --replace-member",
         own.name(), cluster.id(), beginning(cluster), peer, formed.id(), beginning(formed));
   }

@@ -149,7 +149,7 @@ public final class PeerAdmission implements PeerGuard {
     }
     String called = peer.called();
     if (called != null && !called.equals(roster.own().raftAddress().toString())) {
-      return "this is member " + roster.own().name() + ", not the one that is known as " + called;
+      return "this is member " + roster.own().name() + ", not " + called;
     }
     String foreign = otherHistory(peer);
     if (foreign != null) {
@@ -158,8 +158,8 @@ public final class PeerAdmission implements PeerGuard {
     if (isOutdatedOnlyVoter(peer)) {
       String why =
           String.format(
-              "it is an old copy from when %s was the only voter: member %s at %s knows a later log",
-              roster.own().name(), peer.name(), peer.peerUrl());
+              "it is an old copy from when %s was the only voter: member %s at %s has a newer log",
+              roster.own().name(), peer.name(), PeerAddress.shown(peer.peerUrl()));
       quarantine.markAndStop(
           why + ". Move it aside, and start the member once with --replace-member");
       return "the data directory of " + roster.own().name() + " is an old copy";
@@ -175,7 +175,7 @@ public final class PeerAdmission implements PeerGuard {
       if (record != null && !record.identity().equals(peer.identity())) {
         return "member "
             + peer.name()
-            + " is on record with another identity: its data directory was replaced";
+            + " is registered with another identity: its data directory was replaced";
       }
     }
     return links.objectionToCopy(peer.name(), peer.identity(), peer.peerUrl());

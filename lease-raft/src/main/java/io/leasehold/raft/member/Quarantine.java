@@ -45,8 +45,7 @@ public final class Quarantine {
 
   private static String line(Path root, String why) {
     return String.format(
-        "%s: must not run: %s. To use this directory all the same: rm %s",
-        root, why, root.resolve(FILE));
+        "%s: must not run: %s. To use this directory anyway: rm %s", root, why, root.resolve(FILE));
   }
 
   /** Marks the directory, and returns the line with which the member stops. Blocks. */

@@ -69,17 +69,25 @@ public final class SettingsCheck {
     if (!token.equals(roster.own().cluster().token())
         && !token.equals(RaftMemberConfig.DEFAULT_TOKEN)) {
       LOG.warn(
-          "--initial-cluster-token {} is not that of the cluster to which this member was added",
+          "--initial-cluster-token {} differs from the token of the cluster that this member joined, and has no effect",
           token);
     }
 
+    warnOfStrangers();
+  }
+
+  private void warnOfStrangers() {
     replica.readBarrier(
         isCurrent -> {
+          if (!isCurrent) {
+            // A joining member knows only the founders until it has caught up.
+            replica.whenApplied(replica.status().appliedIndex() + 1, this::warnOfStrangers);
+            return;
+          }
           List<String> strangers = strangers();
           if (!strangers.isEmpty()) {
             LOG.warn(
-                "--initial-cluster names {}, which the cluster does not have. The list changes no"
-                    + " members after the first start: \"member add\" does",
+                "--initial-cluster names {}, which the cluster does not have. The list has no effect after the first start; use \"leasectl member add\" to add a member",
                 String.join(", ", strangers));
           }
         });
@@ -89,6 +97,7 @@ public final class SettingsCheck {
     Set<String> urls =
         roster.present().stream().map(Membership::peerUrl).collect(Collectors.toSet());
     return config.initialCluster().entrySet().stream()
+        .filter(listed -> !listed.getKey().equals(config.name()))
         .filter(listed -> roster.named(listed.getKey()) == null)
         .filter(listed -> !urls.contains(listed.getValue().url()))
         .map(Map.Entry::getKey)

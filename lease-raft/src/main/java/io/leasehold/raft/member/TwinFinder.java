@@ -98,6 +98,7 @@ public final class TwinFinder {
   /** Returns why a copy of a data directory must stop. */
   static String copyOf(String name, Twin twin) {
     return String.format(
-        "it is a copy of the data directory of member %s, which runs at %s", name, twin.url());
+        "it is a copy of the data directory of member %s, which runs at %s",
+        name, PeerAddress.shown(twin.url()));
   }
 }

@@ -268,7 +268,7 @@ public final class ProposalBatcher implements CommandLog, AutoCloseable {
             answered.get(i).callback(),
             complete
                 ? new ProposalResult.Applied(index, outcomes.get(i))
-                : new ProposalResult.Unknown("the log answered for another number of commands"));
+                : new ProposalResult.Unknown("the log returned a different number of results"));
       }
       drain();
       if (!complete) {

@@ -363,7 +363,7 @@ final class Database implements DatabaseView, AutoCloseable {
         }
       }
     } catch (RocksDBException e) {
-      throw failure(dir, "cannot read figures of the state", e);
+      throw failure(dir, "cannot read the statistics of the state", e);
     } finally {
       use.readLock().unlock();
     }

@@ -48,7 +48,8 @@ final class DatabaseSnapshot implements DatabaseView, AutoCloseable {
           ReadOptions current = readOptions;
           if (current == null) {
             throw new StateStoreException(
-                database + ": this reading of the state is over: the state was closed or replaced");
+                database
+                    + ": this view of the state is no longer valid: the state was closed or replaced");
           }
           return finding.of(db, current);
         });

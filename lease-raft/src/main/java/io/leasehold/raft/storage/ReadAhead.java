@@ -90,7 +90,7 @@ final class ReadAhead {
     try {
       threads.execute(() -> read(reading));
     } catch (OutOfMemoryError e) { // thrown if the system allows no more threads
-      LOG.warn("cannot read keys ahead; the apply thread will", e);
+      LOG.warn("cannot prefetch keys; they will be read when the entry is applied", e);
       current = null;
       reading.keys.complete(new SoftReference<>(null));
     }
@@ -133,7 +133,7 @@ final class ReadAhead {
       }
       keys = new Keys(view.revision(), inOrder, left[0] >= 0 && !reading.isReplaced);
     } catch (RuntimeException e) {
-      LOG.debug("cannot read keys ahead; the apply thread will", e);
+      LOG.debug("cannot prefetch keys; they will be read when the entry is applied", e);
     } finally {
       reading.keys.complete(new SoftReference<>(keys));
     }

@@ -440,9 +440,9 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
     if (usableBytes <= stateBytes) {
       throw new StateStoreException(
           database
-              + ": to rewrite the state may take "
+              + ": rewriting the state may temporarily need "
               + stateBytes
-              + " bytes more for a while, and the disk has "
+              + " more bytes, and the disk has only "
               + usableBytes);
     }
     database.defragment();
@@ -459,9 +459,9 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
     if (usableBytes <= stateBytes) {
       throw new StateStoreException(
           database
-              + ": to copy the state may take "
+              + ": copying the state may temporarily need "
               + stateBytes
-              + " bytes more for a while, and the disk has "
+              + " more bytes, and the disk has only "
               + usableBytes);
     }
     return BackupStateCopy.of(database, StateFiles.copy(dir, copies.incrementAndGet()), clusterId);

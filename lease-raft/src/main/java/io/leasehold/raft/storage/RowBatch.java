@@ -120,7 +120,7 @@ final class RowBatch {
       }
       row.addTo(handedOver);
     } catch (RocksDBException e) {
-      throw new StateStoreException("cannot put a batch together: " + e.getMessage(), e);
+      throw new StateStoreException("cannot build a write batch: " + e.getMessage(), e);
     }
   }
 

@@ -41,7 +41,7 @@ final class HandshakeLog {
     long others = failures.next();
     if (others != LogThrottle.SILENT) {
       LOG.warn(
-          "{}: no TLS with {}: {} ({} more since the last warning)",
+          "{}: TLS handshake with {} failed: {} ({} more since the last warning)",
           port,
           connection.remoteAddress(),
           reason(cause),
@@ -66,7 +66,7 @@ final class HandshakeLog {
     long others = plainTexts.next();
     if (others != LogThrottle.SILENT) {
       LOG.warn(
-          "{}: {} speaks plain text, this port TLS: give it https:// endpoints"
+          "{}: {} sent plain text to a TLS port; give it https:// endpoints"
               + " ({} more since the last warning)",
           port,
           connection.remoteAddress(),
@@ -80,7 +80,7 @@ final class HandshakeLog {
     long others = crowds.next();
     if (others != LogThrottle.SILENT) {
       LOG.warn(
-          "{}: refused {}: {} connections wait for their TLS handshakes"
+          "{}: refused {}: {} connections are waiting for their TLS handshakes"
               + " ({} more since the last warning)",
           port,
           connection.remoteAddress(),

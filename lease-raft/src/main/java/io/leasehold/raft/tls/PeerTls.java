@@ -50,6 +50,11 @@ public final class PeerTls implements AutoCloseable {
     return PLAIN_TEXT;
   }
 
+  /** Returns whether this member's peer URL is https. */
+  public boolean dialsTls() {
+    return dialsTls;
+  }
+
   /** Returns the port that is secured; null if members speak plain text. */
   public @Nullable TlsPort port() {
     return port;

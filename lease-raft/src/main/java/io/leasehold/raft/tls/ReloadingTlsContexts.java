@@ -85,7 +85,7 @@ final class ReloadingTlsContexts {
       check();
     } catch (RuntimeException e) {
       // An exception must not cancel later polls.
-      LOG.error("{}: the TLS files could not be looked at", port, e);
+      LOG.error("{}: cannot check the TLS files for changes", port, e);
     }
   }
 
@@ -123,14 +123,14 @@ final class ReloadingTlsContexts {
       listener.accept(next);
       loaded.increment();
       LOG.info(
-          "{}: new TLS files are in use from the next connection on: {} until {}, {}",
+          "{}: new connections use the new TLS files: {}, valid until {}; {}",
           port,
           next,
           notAfter(next),
           next.material().revocations());
     } catch (TlsException e) {
       refused.increment();
-      LOG.error("{}: {}; the former TLS files stay in use", port, e.getMessage());
+      LOG.error("{}: {}; the previous TLS files stay in use", port, e.getMessage());
     }
   }
 
@@ -139,7 +139,7 @@ final class ReloadingTlsContexts {
     if (isListOverdue() && due != null && !due.equals(named)) {
       named = due;
       LOG.warn(
-          "{}: {} should have been replaced by {}; it stays in force",
+          "{}: {} was due to be replaced at {}; it is still enforced",
           port,
           settings.files().revocations(),
           due);

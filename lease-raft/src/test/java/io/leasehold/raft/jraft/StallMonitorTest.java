@@ -27,7 +27,7 @@ class StallMonitorTest {
   void writeThatDoesNotReturnIsAHangingDiskUntilItDoes() {
     write = 1;
     assertThat(after(2)).isNull();
-    assertThat(after(2)).isEqualTo("the disk hangs: a write has not returned for 4 s");
+    assertThat(after(2)).isEqualTo("the disk is stalled: a write has been pending for 4 s");
     assertThat(monitor.isDiskHanging()).isTrue();
     write = 3;
     assertThat(monitor.isDiskHanging()).isFalse();

@@ -90,13 +90,13 @@ class VotersTest {
   void changesAreMadeOneAfterTheOther() {
     changes.addVoter("b", answers::add); // which votes already
     changes.removeVoter("c", answers::add);
-    assertThat(answers).containsExactly("another change is under way");
+    assertThat(answers).containsExactly("another change is in progress");
     assertThat(fake.asked).containsExactly("127.0.0.1:1,127.0.0.1:2,127.0.0.1:3");
     fake.done.remove().run(new Status(RaftError.ECATCHUP, "a test says so"));
     changes.removeVoter("c", answers::add);
     fake.done.remove().run(Status.OK());
     assertThat(fake.asked).last().isEqualTo("127.0.0.1:1,127.0.0.1:2");
-    assertThat(answers).containsExactly("another change is under way", "a test says so", null);
+    assertThat(answers).containsExactly("another change is in progress", "a test says so", null);
   }
 
   @Test
@@ -109,7 +109,7 @@ class VotersTest {
     node = null;
     assertThat(voters.answering()).isEmpty();
     changes.removeVoter("b", answers::add);
-    assertThat(answers).containsExactly("this member does not lead", "stopping");
+    assertThat(answers).containsExactly("this member is not the leader", "stopping");
     assertThat(fake.asked).isEmpty();
   }
 }

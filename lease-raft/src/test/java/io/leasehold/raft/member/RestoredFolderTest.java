@@ -73,7 +73,7 @@ class RestoredFolderTest {
     assertThat(RestoredFolder.isBeingMoved(root)).isTrue();
     assertThatThrownBy(() -> DataDirectory.open(root, "n1", 1, () -> 7))
         .isInstanceOf(DataDirectoryException.class)
-        .hasMessageContaining("was cut off");
+        .hasMessageContaining("was interrupted");
     RestoredFolder.move(root);
     assertMoved();
   }

@@ -39,12 +39,12 @@ public final class MemberGauges implements AutoCloseable {
         "Version of the formats that all members share.",
         replica,
         Replica::clusterVersion);
-    gauge(registry, "leasehold.leases", "Leases alive.", replica, r -> r.leases().size());
+    gauge(registry, "leasehold.leases", "Live leases.", replica, r -> r.leases().size());
     gauge(registry, "leasehold.key.revision", "Revision of the keys.", replica, Replica::revision);
     gauge(
         registry,
         "leasehold.key.compacted.revision",
-        "Revision before which the history of keys is gone.",
+        "Revision up to which the history of keys is compacted.",
         replica,
         MemberGauges::compactedRevision);
     gauge(
@@ -70,13 +70,13 @@ public final class MemberGauges implements AutoCloseable {
     gauge(
         registry,
         "leasehold.watchers.slow",
-        "Watchers that are behind: their clients do not read, or they read up on history.",
+        "Watchers that are behind: their clients do not read, or they are reading history.",
         watchHub,
         WatchHub::slowWatchers);
     gauge(
         registry,
         "leasehold.watch.lag",
-        "Revisions applied and not yet looked at for watchers.",
+        "Applied revisions that have not been dispatched to watchers yet.",
         watchHub,
         WatchHub::lag);
     FunctionCounter.builder("leasehold.watch.events", watchHub, WatchHub::eventsSent)

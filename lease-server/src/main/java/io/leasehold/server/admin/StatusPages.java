@@ -62,8 +62,7 @@ public final class StatusPages implements Pages {
         checks,
         scrapes,
         "{" + etcdVersion() + "}",
-        "this port serves etcd's API as gRPC, which needs HTTP/2, and as JSON under /v3/; beside it"
-            + " there are the console, /ui, and /health, /livez, /readyz, /version and /metrics\n");
+        "this port serves etcd's API as gRPC, which needs HTTP/2, and as JSON under /v3/. It also serves the console at /ui, and /health, /livez, /readyz, /version and /metrics\n");
   }
 
   /** Returns the pages for the metrics port: the same, but with this member's own version. */
@@ -121,7 +120,7 @@ public final class StatusPages implements Pages {
             }
           });
     } catch (RejectedExecutionException e) {
-      page.complete(Page.text(UNAVAILABLE, "too many ask for metrics at once\n"));
+      page.complete(Page.text(UNAVAILABLE, "too many concurrent requests for metrics\n"));
     }
     return page;
   }

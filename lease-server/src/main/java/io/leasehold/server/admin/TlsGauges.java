@@ -47,11 +47,11 @@ public final class TlsGauges {
         "leasehold.tls.plain.text.connections",
         "Connections in plain text to a port that takes both.",
         TlsPort::plainTextConnections);
-    String reloads = "Replaced TLS files, by what became of them.";
+    String reloads = "Reloads of TLS files, by result.";
     counter(registry, port, tls, "leasehold.tls.reloads", "loaded", reloads, TlsPort::reloads);
     counter(
         registry, port, tls, "leasehold.tls.reloads", "refused", reloads, TlsPort::refusedReloads);
-    String handshakes = "TLS handshakes, by how they ended.";
+    String handshakes = "TLS handshakes, by result.";
     counter(
         registry,
         port,

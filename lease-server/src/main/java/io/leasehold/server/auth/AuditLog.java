@@ -138,7 +138,7 @@ public final class AuditLog implements AutoCloseable {
       }
       closeFile();
     } catch (InterruptedException | IOException e) {
-      LOG.warn("{}: the audit log was not closed: {}", file, e.toString());
+      LOG.warn("{}: cannot close the audit log: {}", file, e.toString());
     }
   }
 
@@ -165,7 +165,7 @@ public final class AuditLog implements AutoCloseable {
     } catch (IOException e) {
       dropped.incrementAndGet();
       if (!isFailing) {
-        LOG.error("{}: the audit log cannot be written, lines are dropped: {}", file, e.toString());
+        LOG.error("{}: cannot write the audit log, so lines are dropped: {}", file, e.toString());
       }
       isFailing = true;
     }

@@ -47,7 +47,7 @@ public final class DryRunDenialLog {
           request,
           caller.user().isEmpty() ? "a client without a user" : "user " + caller.user(),
           origin.host(),
-          why == DenialReason.NO_USER ? "it has not logged in" : "it lacks the right");
+          why == DenialReason.NO_USER ? "it has not logged in" : "it lacks the permission");
     }
   }
 

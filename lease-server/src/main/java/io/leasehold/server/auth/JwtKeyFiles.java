@@ -58,7 +58,7 @@ final class JwtKeyFiles {
   static Key secret(Path file) throws KeyFileException {
     byte[] secret = bytes(file);
     if (secret.length == 0) {
-      throw new KeyFileException(file, "empty, and should have a secret");
+      throw new KeyFileException(file, "the file is empty; it must contain the secret");
     }
     return new SecretKeySpec(secret, "HmacSHA256");
   }

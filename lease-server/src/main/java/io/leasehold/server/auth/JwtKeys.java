@@ -116,7 +116,7 @@ final class JwtKeys {
     try {
       return readIssuerKeys();
     } catch (KeyFileException e) {
-      LOG.warn("{}; the keys from before stay in use", e.getMessage());
+      LOG.warn("{}; the previous keys stay in use", e.getMessage());
       return false;
     }
   }

@@ -60,7 +60,7 @@ final class JwtTokens implements Tokens {
     if (keys.refresh()) {
       // A thread still verifying with the old keys caches its result in the old map.
       verified = new ConcurrentHashMap<>();
-      LOG.info("tokens are verified with the new keys of their issuer");
+      LOG.info("loaded the token issuer's new keys");
     }
   }
 

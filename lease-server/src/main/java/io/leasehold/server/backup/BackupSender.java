@@ -89,7 +89,7 @@ public final class BackupSender implements AutoCloseable {
       stream.complete();
       LOG.info("sent the backup of revision {}", state.summary().revision());
     } catch (IOException e) {
-      LOG.warn("a backup was given up: {}", e.getMessage());
+      LOG.warn("a backup was aborted: {}", e.getMessage());
       stream.fail((threads.isShutdown() ? EtcdError.STOPPED : EtcdError.TIMED_OUT).status());
     } catch (RuntimeException e) {
       LOG.error("a backup failed", e);
@@ -103,7 +103,7 @@ public final class BackupSender implements AutoCloseable {
     threads.shutdownNow();
     try {
       if (!threads.awaitTermination(END_SECONDS, TimeUnit.SECONDS)) {
-        LOG.warn("a backup does not end");
+        LOG.warn("a backup is still running while the member stops");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -90,13 +90,13 @@ final class BackupStream extends OutputStream {
     while (!client.isReady()) {
       long leftNanos = TIMEOUT_NANOS - (clock.nanoTime() - begunNanos);
       if (client.isCancelled() || leftNanos <= 0) {
-        throw new IOException("the client takes it no more");
+        throw new IOException("the client stopped receiving it");
       }
       try {
         TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new IOException("the member stops", e);
+        throw new IOException("the member is stopping", e);
       }
     }
   }

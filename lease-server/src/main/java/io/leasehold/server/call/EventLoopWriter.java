@@ -146,7 +146,7 @@ public final class EventLoopWriter<T extends MessageLite> {
         writableAgain.run();
       }
     } catch (RuntimeException e) {
-      log.warn("a stream is given up", e);
+      log.warn("closing a stream after an error", e);
       isEnded = true;
       givenUp.run();
     }

@@ -84,7 +84,7 @@ public final class ProgressGuard implements ServerInterceptor {
     if (stall != null && !wasStalled) {
       LOG.warn("this member is stalled: {}", stall);
     } else if (stall == null && wasStalled) {
-      LOG.info("this member makes progress again");
+      LOG.info("this member is making progress again");
     }
     wasStalled = stall != null;
     long backlog = replica.backlog();

@@ -151,8 +151,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
       case GET -> listAlarms(request, answer);
       case ACTIVATE, DEACTIVATE -> setAlarm(request, answer);
       case UNRECOGNIZED ->
-          answer.fail(
-              Status.INVALID_ARGUMENT.withDescription("leasehold: unknown action on alarms"));
+          answer.fail(Status.INVALID_ARGUMENT.withDescription("leasehold: unknown alarm action"));
     }
   }
 
@@ -239,10 +238,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
       long before = replica.status().stateBytes();
       replica.defragment();
       quota.check();
-      LOG.info(
-          "defragmented: the state took {} bytes and takes {}",
-          before,
-          replica.status().stateBytes());
+      LOG.info("defragmented the state from {} to {} bytes", before, replica.status().stateBytes());
     } catch (StateStoreException e) {
       LOG.error("defragmenting failed", e);
       answer.fail(EtcdError.FAILED);

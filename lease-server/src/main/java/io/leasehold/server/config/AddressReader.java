@@ -189,7 +189,9 @@ final class AddressReader {
         }
         return alone;
       }
-      SortedMap<String, HttpUrl> members = list(setting, advertisedPeers.size() > 1);
+      boolean isJoining =
+          settings.given(Option.INITIAL_CLUSTER_STATE).value().equalsIgnoreCase("existing");
+      SortedMap<String, HttpUrl> members = list(setting, advertisedPeers.size() > 1, isJoining);
       if (!isComplete) {
         return alone;
       }
@@ -210,11 +212,14 @@ final class AddressReader {
    * @param allowsSeveralUrls whether a name may be repeated, as etcd's members with several peer
    *     URLs are; its first URL counts
    */
-  private static SortedMap<String, HttpUrl> list(Setting setting, boolean allowsSeveralUrls)
-      throws ConfigurationException {
+  private static SortedMap<String, HttpUrl> list(
+      Setting setting, boolean allowsSeveralUrls, boolean isJoining) throws ConfigurationException {
     SortedMap<String, HttpUrl> members = new TreeMap<>();
     for (String part : setting.value().split(",", -1)) {
       int equals = part.indexOf('=');
+      if (part.strip().startsWith("=") && isJoining) {
+        continue; // "member add" lists a member that has not started yet without a name
+      }
       if (equals <= 0) {
         throw setting.wrong(
             part.isBlank() ? "has an empty entry" : part.strip() + " is not NAME=URL",

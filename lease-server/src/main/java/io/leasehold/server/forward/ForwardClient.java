@@ -47,7 +47,7 @@ public final class ForwardClient implements AutoCloseable {
       return known;
     }
     if (known != null) {
-      known.close("one of two streams has ended");
+      known.close("one of the two streams to the leader has ended");
     }
     RemoteLeader leader = new RemoteLeader(pending, afterReads, observer);
     leaders.put(memberName, leader);
@@ -78,7 +78,7 @@ public final class ForwardClient implements AutoCloseable {
       obsolete.remove(leadership.leader());
       leaders.keySet().removeAll(obsolete.keySet());
     }
-    obsolete.forEach((name, streams) -> streams.close(name + " does not lead any more"));
+    obsolete.forEach((name, streams) -> streams.close(name + " is no longer the leader"));
   }
 
   @Override

@@ -138,21 +138,21 @@ final class JsonReader {
       }
       return isUnsigned ? Long.parseUnsignedLong(digits) : Long.parseLong(digits);
     } catch (NumberFormatException | ArithmeticException e) {
-      throw new JsonParseException(json, field.getName() + " is no whole number of 64 bits", e);
+      throw new JsonParseException(json, field.getName() + " is not a 64-bit integer", e);
     }
   }
 
   private static int smallNumber(FieldDescriptor field, JsonParser json) throws IOException {
     long number = number(field, json, false);
     if ((int) number != number) {
-      throw new JsonParseException(json, field.getName() + " is no whole number of 32 bits");
+      throw new JsonParseException(json, field.getName() + " is not a 32-bit integer");
     }
     return (int) number;
   }
 
   private static String text(FieldDescriptor field, JsonParser json) throws IOException {
     if (!json.hasToken(JsonToken.VALUE_STRING)) {
-      throw new JsonParseException(json, field.getName() + " has a value of another kind");
+      throw new JsonParseException(json, field.getName() + " has a value of the wrong type");
     }
     return json.getText();
   }

@@ -95,7 +95,7 @@ final class JsonRequests<Q> {
     } catch (JsonProcessingException e) {
       return new Read<>(null, Status.INVALID_ARGUMENT.withDescription(JsonReader.problem(e)));
     } catch (IOException | RuntimeException e) {
-      LOG.error("a request in JSON failed unexpectedly", e);
+      LOG.error("a JSON request failed unexpectedly", e);
       return new Read<>(null, ExceptionInterceptor.INTERNAL);
     }
   }

@@ -262,14 +262,13 @@ final class SpaceReclaimer {
       isRewritten = true;
       quota.check();
       LOG.info(
-          "freed the space of history before revision {}: the state took {} bytes and takes {} of"
-              + " {}",
+          "reclaimed the space of the history before revision {}: the state shrank from {} to {} bytes; the quota is {}",
           revision,
           before,
           quota.usedBytes(),
           quota.quotaBytes());
     } catch (StateStoreException e) {
-      LOG.warn("the space of compacted history is not free yet: {}", e.getMessage());
+      LOG.warn("cannot reclaim the space of compacted history yet: {}", e.getMessage());
     } finally {
       planNext(beginNanos, run, isRewritten);
       isRunning.set(false);

@@ -61,8 +61,7 @@ public final class BrowserGuard implements HttpService {
                   + host
                   + ".\nIf it is a name of this member, start it with --host-whitelist="
                   + host
-                  + ", or with TLS.\nThis keeps web pages that a browser on this machine shows"
-                  + " from using the port.\n"));
+                  + ", or with TLS.\nThis check stops web pages in a local browser from using the port.\n"));
       return HttpExchange.SKIPS_BODY;
     }
     @Nullable String origin = headers.get(HttpHeaderNames.ORIGIN);

@@ -212,7 +212,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
     if (cause instanceof TooManyRequestsException) {
       return Page.text(
           HttpResponseStatus.TOO_MANY_REQUESTS.code(),
-          "more than " + WAITING_REQUESTS_MAX + " requests were sent ahead of their answers\n");
+          "more than " + WAITING_REQUESTS_MAX + " pipelined requests are waiting\n");
     }
     return Page.text(HttpResponseStatus.BAD_REQUEST.code(), "not HTTP/1.1\n");
   }
@@ -236,7 +236,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
       exchange.fail(
           Page.text(
               HttpResponseStatus.REQUEST_TIMEOUT.code(),
-              "the rest of the request did not come within " + IDLE_SECONDS + " s\n"));
+              "the rest of the request did not arrive within " + IDLE_SECONDS + " s\n"));
     }
   }
 

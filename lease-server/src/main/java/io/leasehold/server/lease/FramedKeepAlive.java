@@ -222,7 +222,8 @@ final class FramedKeepAlive extends KeepAliveStream {
       long length = input.getUnsignedInt(at + 1);
       if (input.getByte(at) != 0) {
         refuse(
-            Status.INTERNAL.withDescription("a compressed message, and no compression agreed on"));
+            Status.INTERNAL.withDescription(
+                "received a compressed message, but no compression was negotiated"));
         return;
       }
       if (length > requestBytesMax) {

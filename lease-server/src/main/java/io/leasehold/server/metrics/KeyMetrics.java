@@ -57,7 +57,7 @@ public final class KeyMetrics implements KeyListener {
             Counter.builder("leasehold.key.requests")
                 .tag("rpc", call.label())
                 .tag("result", result.label())
-                .description("Requests on keys answered by this member, by how.")
+                .description("Key requests answered by this member, by result.")
                 .register(registry));
       }
       requests.put(call, byResult);
@@ -77,8 +77,7 @@ public final class KeyMetrics implements KeyListener {
     return Counter.builder("leasehold.key.events")
         .tag("type", type)
         .description(
-            "Keys written and deleted, as applied by this member, but for those that a lease with"
-                + " many keys takes along.")
+            "Keys written and deleted, as applied by this member, except those deleted with a lease that has many keys.")
         .register(registry);
   }
 

@@ -30,7 +30,7 @@ public final class LeaseEndMetrics implements Consumer<EntryEvents> {
   private static Counter counter(MeterRegistry registry, EndCause reason) {
     return Counter.builder("leasehold.ends")
         .tag("reason", reason.name().toLowerCase(Locale.ROOT))
-        .description("Leases that ended, and keys that were taken from living ones.")
+        .description("Leases that ended, and keys removed from live leases.")
         .register(registry);
   }
 

@@ -78,7 +78,7 @@ public final class ServerMetrics implements ReplicaObserver, ForwardObserver {
 
   public ServerMetrics(MeterRegistry registry) {
     String renewals = "leasehold.renewals";
-    String renewalsHelp = "Renewals answered by this member, by how.";
+    String renewalsHelp = "Renewals answered by this member, by result and path.";
     FunctionCounter.builder(renewals, renewedNow, LongAdder::sum)
         .tag("result", "renewed")
         .tag("path", "memory")
@@ -150,7 +150,8 @@ public final class ServerMetrics implements ReplicaObserver, ForwardObserver {
             stalledNanos,
             nanos -> nanos.sum() / (double) Duration.ofSeconds(1).toNanos())
         .baseUnit("seconds")
-        .description("Time this member did not run while leading; every lease got it on top.")
+        .description(
+            "Time for which this member was paused while leading; every lease was extended by it.")
         .register(registry);
     this.fencedOff =
         Counter.builder("leasehold.fenced.off")
@@ -158,8 +159,7 @@ public final class ServerMetrics implements ReplicaObserver, ForwardObserver {
             .register(registry);
     String proposals = "leasehold.proposals";
     String proposalsHelp =
-        "Grants, revokes and commands on keys proposed here as the leader, by what became of"
-            + " them.";
+        "Grants, revokes and commands on keys proposed here as the leader, by result.";
     this.proposalsApplied = counter(registry, proposals, "result", "applied", proposalsHelp);
     this.proposalsRejected = counter(registry, proposals, "result", "rejected", proposalsHelp);
     this.proposalsUnknown = counter(registry, proposals, "result", "unknown", proposalsHelp);

@@ -47,7 +47,7 @@ final class RequestMemory implements BodyMemory {
     long others = throttle.next();
     if (others != LogThrottle.SILENT) {
       LOG.warn(
-          "refused a request of {} bytes: those under way have {} of {}, which the heap sets (-Xmx)"
+          "refused a request of {} bytes: requests in progress already use {} of {} bytes, a limit that follows from the heap size (-Xmx)"
               + " ({} more since the last warning)",
           bytes,
           before,

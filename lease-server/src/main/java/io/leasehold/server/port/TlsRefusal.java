@@ -37,7 +37,7 @@ final class TlsRefusal extends ChannelInboundHandlerAdapter {
     long others = throttle.next();
     if (others != LogThrottle.SILENT) {
       LOG.warn(
-          "a client at {} speaks TLS, this port does not: give clients http:// endpoints"
+          "a client at {} tried TLS on a plain-text port; give it http:// endpoints"
               + " ({} more since the last warning)",
           ctx.channel().remoteAddress(),
           others);

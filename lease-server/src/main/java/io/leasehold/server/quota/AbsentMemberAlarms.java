@@ -78,7 +78,7 @@ public final class AbsentMemberAlarms {
         }
       }
     } catch (RuntimeException e) {
-      LOG.warn("alarms of absent members are not checked: {}", e.toString());
+      LOG.warn("cannot check the alarms of unreachable members: {}", e.toString());
     }
   }
 
@@ -104,15 +104,15 @@ public final class AbsentMemberAlarms {
 
   private void end(long memberId) {
     LOG.info(
-        "member {} has an alarm NOSPACE and does not answer: ending the alarm",
-        Long.toUnsignedString(memberId));
+        "member {} has a NOSPACE alarm and does not answer: clearing the alarm",
+        Long.toHexString(memberId));
     router.propose(
         ClientIdentity.MEMBER,
         new Command.SetAlarm(memberId, Alarm.NO_SPACE, false),
         Reply.of(
             outcome -> isEnding.set(false),
             why -> {
-              LOG.warn("the alarm NOSPACE of an absent member could not be ended: {}", why);
+              LOG.warn("cannot clear the NOSPACE alarm of an unreachable member: {}", why);
               isEnding.set(false);
             }));
   }

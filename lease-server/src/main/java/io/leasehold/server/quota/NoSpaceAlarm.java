@@ -72,7 +72,7 @@ final class NoSpaceAlarm {
       isOwn = true;
     }
     LOG.warn(
-        "the state takes {} of {} bytes, or would with the next request: raising the alarm NOSPACE;"
+        "the state uses {} of {} bytes and has no room for more: raising the NOSPACE alarm;"
             + " {}",
         stateBytes,
         quotaBytes,
@@ -91,7 +91,7 @@ final class NoSpaceAlarm {
       isRaised = wasRaised;
     }
     if (isRaised) {
-      LOG.info("the state takes {} of {} bytes: ending the alarm NOSPACE", stateBytes, quotaBytes);
+      LOG.info("the state uses {} of {} bytes: clearing the NOSPACE alarm", stateBytes, quotaBytes);
       propose(false);
     } else {
       disown();
@@ -130,7 +130,7 @@ final class NoSpaceAlarm {
         Reply.of(
             outcome -> isChanging.set(false),
             why -> {
-              LOG.warn("the alarm NOSPACE could not be {}: {}", isRaised ? "raised" : "ended", why);
+              LOG.warn("cannot {} the NOSPACE alarm: {}", isRaised ? "raise" : "clear", why);
               isChanging.set(false);
             }));
   }

@@ -124,7 +124,7 @@ public final class SpaceQuota {
         alarm.end(stateBytes, quotaBytes);
       }
     } catch (RuntimeException e) {
-      LOG.warn("the size of the state is not known: {}", e.toString());
+      LOG.warn("cannot determine the size of the state: {}", e.toString());
     }
   }
 }

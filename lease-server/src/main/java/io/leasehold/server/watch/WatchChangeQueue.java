@@ -88,7 +88,7 @@ final class WatchChangeQueue {
     try {
       view = reads.open();
     } catch (RuntimeException e) {
-      log.debug("cannot read what revision {} changed", revision, e);
+      log.debug("cannot read the changes of revision {}", revision, e);
       skipTo(revision);
       return;
     }
@@ -152,7 +152,7 @@ final class WatchChangeQueue {
       isRead = !events.isEmpty() && room.isLeft();
     } catch (RuntimeException | Error e) {
       // Either the state was replaced or closed, or watchers will hit the same error.
-      log.warn("cannot read what revision {} changed: {}", revision, e.toString());
+      log.warn("cannot read the changes of revision {}: {}", revision, e.toString());
     }
     synchronized (this) {
       if (unread.equals(reading)) { // else it was skipped

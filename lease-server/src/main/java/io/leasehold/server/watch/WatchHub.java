@@ -184,7 +184,7 @@ public final class WatchHub implements KeyListener {
         wake();
       }
     } catch (RuntimeException | Error e) {
-      log.error("watchers cannot be served; their streams are ended", e);
+      log.error("cannot serve watchers; closing their streams", e);
       new ArrayList<>(subscribers).forEach(this::fail);
     }
   }

@@ -36,8 +36,8 @@ final class ProgressGuardTest {
       WatchClient waiter = WatchClient.open(cluster.channel("n2"));
       waiter.created(WatchClient.key("lock", 0));
 
-      cluster.replica("n1").stall("the disk hangs");
-      cluster.replica("n2").stall("the disk hangs");
+      cluster.replica("n1").stall("the disk is stalled");
+      cluster.replica("n2").stall("the disk is stalled");
 
       assertThat(waiter.end().getDescription()).isEqualTo(EtcdError.FELL_BEHIND.text());
       assertThat(KeepAliveClient.open(cluster.channel("n2")).end().getDescription())

@@ -112,7 +112,7 @@ final class EtcdSettingsTest {
     ServerConfig config =
         valid(
             """
-            ETCD_NAME="n4" ETCD_INITIAL_CLUSTER="n1=http://n1:2380,n4=http://n4:2380"
+            ETCD_NAME="n4" ETCD_INITIAL_CLUSTER="n1=http://n1:2380,=http://n3:2380,n4=http://n4:2380"
             ETCD_INITIAL_ADVERTISE_PEER_URLS="http://n4:2380" ETCD_INITIAL_CLUSTER_STATE="existing"
             """);
     assertThat(config.name()).isEqualTo("n4");

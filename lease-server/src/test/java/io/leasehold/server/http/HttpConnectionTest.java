@@ -170,7 +170,7 @@ final class HttpConnectionTest {
     }
     // One was served while the others waited.
     assertThat(begun).hasSize(HttpConnection.WAITING_REQUESTS_MAX + 1);
-    assertThat(sent()).containsOnlyOnce("HTTP/1.1 429 ").endsWith("ahead of their answers\n");
+    assertThat(sent()).containsOnlyOnce("HTTP/1.1 429 ").endsWith("requests are waiting\n");
     assertThat(channel.isOpen()).isFalse();
   }
 

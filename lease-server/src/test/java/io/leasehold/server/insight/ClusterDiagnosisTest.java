@@ -52,7 +52,7 @@ final class ClusterDiagnosisTest {
     assertThat(findings(healthy())).isEmpty();
     assertFinds(healthy().setSyncMicros(50_000), "50 ms", "--data-dir");
     assertFinds(healthy().setAppliedIndex(20_000), "30,000 log entries", "member replace n2");
-    assertFinds(healthy().setStall("the disk hangs"), "the disk hangs", "--data-dir");
+    assertFinds(healthy().setStall("the disk is stalled"), "the disk hangs", "--data-dir");
     assertFinds(healthy().setStateBytes(900), "90 %", "--quota-backend-bytes");
     assertFinds(healthy().setDiskFreeBytes(5 << 20), "5 MiB", "--data-dir");
     assertFinds(healthy().addOpenPorts("the client port"), "the client port", "leasectl cert");

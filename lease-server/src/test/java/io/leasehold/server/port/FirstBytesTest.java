@@ -119,7 +119,7 @@ final class FirstBytesTest {
           .singleElement()
           .extracting(ILoggingEvent::getFormattedMessage)
           .asString()
-          .contains("speaks TLS", "give clients http:// endpoints");
+          .contains("tried TLS", "give it http:// endpoints");
     } finally {
       log.detachAppender(lines);
     }

@@ -71,7 +71,7 @@ public final class CoalescedRounds<T> {
       round.run(done);
     } catch (RuntimeException e) {
       // A round that cannot start counts as failed, so its callers do not wait forever.
-      LOG.warn("a round failed to begin", e);
+      LOG.warn("cannot start a round of heartbeats", e);
       done.accept(failed);
     }
   }
@@ -83,7 +83,7 @@ public final class CoalescedRounds<T> {
       try {
         done.accept(result);
       } catch (RuntimeException e) {
-        LOG.error("a caller failed on the answer of its round", e);
+        LOG.error("a callback failed after a round of heartbeats", e);
       }
     }
   }

@@ -70,7 +70,7 @@ public final class InboundLinks {
         : String.format(
             "member %s is connected from %s with the same data: a copy of its data directory must"
                 + " not run at %s",
-            name, connected, peerUrl);
+            name, PeerAddress.shown(connected), PeerAddress.shown(peerUrl));
   }
 
   /** Returns the Raft addresses of the members that have sent a frame since the last call. */

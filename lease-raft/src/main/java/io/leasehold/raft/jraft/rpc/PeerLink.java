@@ -152,7 +152,7 @@ final class PeerLink {
         throw new RemotingException("not connected to " + peer);
       }
       if (current.outstandingBytes + body.length > OUTSTANDING_BYTES_MAX) {
-        throw new RemotingException("too much outstanding to " + peer);
+        throw new RemotingException("too many pending messages to " + peer);
       }
       current.send(
           frame(request, body).setTransfer(transfer),
@@ -313,7 +313,7 @@ final class PeerLink {
       if (status.getCode() == Status.Code.FAILED_PRECONDITION
           && !lastRefusal.equals(status.getDescription())) {
         lastRefusal = String.valueOf(status.getDescription());
-        LOG.warn("no link to {}: {}", peer, lastRefusal);
+        LOG.warn("cannot connect to member {}: {}", peer, lastRefusal);
       }
     }
     fail(
@@ -471,7 +471,7 @@ final class PeerLink {
       try {
         callback.complete(answer, null);
       } catch (RuntimeException e) {
-        LOG.error("an answer of {} was not handled", peer, e);
+        LOG.error("cannot handle a response from {}", peer, e);
       }
     }
 

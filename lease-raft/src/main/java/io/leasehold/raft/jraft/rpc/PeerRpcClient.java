@@ -67,7 +67,7 @@ final class PeerRpcClient implements RpcClient {
       try {
         toPeer.maintain();
       } catch (RuntimeException e) {
-        LOG.warn("looking after {} failed", toPeer, e);
+        LOG.warn("the periodic check of {} failed", toPeer, e);
       }
     }
   }

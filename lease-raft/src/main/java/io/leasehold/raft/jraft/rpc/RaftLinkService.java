@@ -232,7 +232,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
       try {
         handle(processor, request, frame, answer);
       } catch (RuntimeException e) {
-        LOG.error("what {} has sent was not handled", caller, e);
+        LOG.error("cannot handle a message from {}", caller, e);
       }
     }
 

@@ -69,7 +69,7 @@ public final class MemberSnapshotStorage extends LocalSnapshotStorage {
     try {
       source = SnapshotSource.of(uri, copying.getRaftClientService(), cancellation);
     } catch (IllegalArgumentException e) {
-      LOG.error("no snapshot is fetched", e);
+      LOG.error("cannot fetch a snapshot", e);
       return null;
     }
     ResumingCopier copier =
@@ -84,7 +84,7 @@ public final class MemberSnapshotStorage extends LocalSnapshotStorage {
     try {
       kept.clear();
     } catch (IOException e) {
-      LOG.warn("fetched files of a snapshot are not deleted", e);
+      LOG.warn("cannot delete the downloaded files of a snapshot", e);
     }
     return super.create();
   }

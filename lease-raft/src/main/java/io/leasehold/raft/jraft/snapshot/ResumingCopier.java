@@ -87,7 +87,7 @@ final class ResumingCopier extends SnapshotCopier {
     try {
       executor.execute(this::run);
     } catch (RejectedExecutionException e) {
-      setError(RaftError.ECANCELED, "this member stops");
+      setError(RaftError.ECANCELED, "this member is stopping");
       ended.countDown();
     }
   }
@@ -109,7 +109,7 @@ final class ResumingCopier extends SnapshotCopier {
   }
 
   private void fail(int code, Throwable why) {
-    LOG.warn("no snapshot from {}: {}", source, why.toString());
+    LOG.warn("cannot fetch the snapshot from {}: {}", source, why.toString());
     // JRaft takes the text for a format, twice.
     setError(code, "%s", String.valueOf(why.getMessage()).replace('%', ' '));
     try {
@@ -125,7 +125,7 @@ final class ResumingCopier extends SnapshotCopier {
     Map<String, Path> paths = new TreeMap<>();
     for (String name : list.listFiles()) {
       if (!name.matches(SAFE_NAME)) {
-        throw new IOException("no name of a file in a snapshot: " + name);
+        throw new IOException("invalid file name in a snapshot: " + name);
       }
       files.put(name, list.getFileMeta(name));
       paths.put(name, kept.file(name, list.getFileMeta(name).getChecksum()));
@@ -139,7 +139,7 @@ final class ResumingCopier extends SnapshotCopier {
       complete(name, list.getFileMeta(name).getChecksum(), file.getValue());
     }
     install(list, files, paths);
-    LOG.info("the snapshot at index {} is here", index);
+    LOG.info("received the snapshot at index {}", index);
   }
 
   private LocalSnapshotMetaTable fetchList() throws IOException {

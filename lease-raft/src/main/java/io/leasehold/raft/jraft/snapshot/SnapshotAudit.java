@@ -102,11 +102,10 @@ public final class SnapshotAudit implements Replicator.ReplicatorStateListener {
       }
     }
     if (damaged.isEmpty()) {
-      LOG.warn("the snapshot is whole here: it was damaged on its way");
+      LOG.warn("this member's snapshot is intact, so it was damaged in transit");
     } else {
       LOG.error(
-          "{}: damaged on this member's disk, as are {} other files of the snapshot; another member"
-              + " is to lead; check the disk, and replace this member",
+          "{}: damaged on this member's disk (other damaged files in the snapshot: {}); transferring leadership. Check the disk, and replace this member",
           damaged.get(0),
           damaged.size() - 1);
     }
@@ -120,8 +119,7 @@ public final class SnapshotAudit implements Replicator.ReplicatorStateListener {
       return true;
     } catch (StateStoreException e) {
       LOG.error(
-          "the state is damaged on this member's disk: {}; another member is to lead; check the"
-              + " disk, and replace this member",
+          "the state is damaged on this member's disk: {}; transferring leadership. Check the disk, and replace this member",
           e.getMessage());
       return false;
     }

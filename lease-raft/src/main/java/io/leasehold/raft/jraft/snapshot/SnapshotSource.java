@@ -80,7 +80,7 @@ final class SnapshotSource {
           return;
         }
         if (progress.offset == next) {
-          throw new IOException("the leader sends nothing of " + name);
+          throw new IOException("the leader sent no data for " + name);
         }
       } catch (PieceException e) {
         failures = progress.offset == next ? failures + 1 : 1;
