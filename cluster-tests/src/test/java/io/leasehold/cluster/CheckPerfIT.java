@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Leasehold.
  */
 @Tag("long")
-@Timeout(180)
+@Timeout(300)
 final class CheckPerfIT {
   @TempDir Path home;
 
@@ -32,6 +32,10 @@ final class CheckPerfIT {
       System.out.println("check perf: " + verdict.strip().replace("\n", "; "));
       assertThat(verdict).containsPattern("Throughput (is|too low:) [0-9]+ writes/s");
       assertThat(Keys.withPrefix(cluster.leader(), "/perf/")).isEmpty();
+
+      // It reads the member's memory from the metrics.
+      assertThat(Etcdctl.output(cluster.leader().endpoint(), "check", "datascale", "--load=s"))
+          .contains("PASS: Approximate system memory used");
     }
   }
 }

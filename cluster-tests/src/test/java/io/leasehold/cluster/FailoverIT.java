@@ -6,7 +6,9 @@ import io.leasehold.harness.BulkGrants;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.MetricsPage;
 import io.leasehold.harness.RenewalLoad;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +27,7 @@ final class FailoverIT {
   @TempDir Path home;
 
   @Test
-  void killedLeaderEndsNoRenewedLease() {
+  void killedLeaderEndsNoRenewedLease() throws IOException {
     try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
       try (RenewalLoad load = new RenewalLoad(cluster.members(), TTL, Duration.ofMillis(1500))) {
         List<Long> leases =
@@ -34,10 +36,12 @@ final class FailoverIT {
         load.resetFigures();
 
         MemberProcess killed = cluster.leader();
+        String killedId = Long.toHexString(killed.status().getHeader().getMemberId());
         killed.kill();
         load.awaitAnswers(5000);
         long pauseMillis = load.longestPauseMillis();
         long gapMillis = load.longestLeaseGapMillis();
+        assertEtcdsAlertsNotice(cluster.leader(killed), killedId);
         killed.start();
         cluster.awaitReady();
         // Longer than the TTL, so that a lease that the return of the member harmed would end.
@@ -79,5 +83,21 @@ final class FailoverIT {
         assertThat(LoopbackCluster.leaseIds(frozen)).containsAll(leases);
       }
     }
+  }
+
+  private static void assertEtcdsAlertsNotice(MemberProcess leader, String killedId)
+      throws IOException {
+    String page = MetricsPage.text(leader);
+    for (String name :
+        List.of(
+            "etcd_network_peer_sent_failures_total{To=\"" + killedId + "\"}",
+            "etcd_network_peer_sent_bytes_total{To=\"" + killedId + "\"}",
+            "etcd_network_peer_received_bytes_total{From=\"" + killedId + "\"}",
+            "etcd_disk_wal_fsync_duration_seconds_count",
+            "etcd_disk_backend_commit_duration_seconds_count")) {
+      assertThat(MetricsPage.value(page, name)).as(name).isPositive();
+    }
+    assertThat(MetricsPage.value(page, "etcd_server_leader_changes_seen_total")).isGreaterThan(1);
+    assertThat(page).containsPattern("etcd_network_peer_round_trip_time_seconds_count\\S+ [1-9]");
   }
 }

@@ -11,8 +11,10 @@ import io.leasehold.api.history.ClusterHistory;
 import io.leasehold.api.history.HistoryHeaders;
 import io.leasehold.api.history.HistoryReport;
 import io.leasehold.harness.BulkGrants;
+import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Distribution;
+import io.leasehold.harness.FreePorts;
 import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.MemberProcess;
 import io.leasehold.harness.MetricsPage;
@@ -23,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,6 +43,44 @@ final class UpgradeIT {
   private static final String CLUSTER_VERSION = "leasehold_cluster_version";
 
   @TempDir Path home;
+
+  @Test
+  void aMemberOfTheFormerReleaseGoesOnWithoutEtcdsVariables() {
+    OptionalPrograms.assume(
+        Files.isDirectory(Distribution.FORMER),
+        "the last release is not built (scripts/former-release)");
+    int port = FreePorts.run(2);
+    Path data = home.resolve("data");
+    List<String> flags =
+        List.of(
+            "--data-dir=" + data,
+            "--listen-client-urls=http://127.0.0.1:" + port,
+            "--listen-peer-urls=http://127.0.0.1:" + (port + 1),
+            "--listen-metrics-urls=");
+    Map<String, String> variables = Map.of("ETCD_NAME", "other", "ETCD_CLIENT_CERT_AUTH", "true");
+    assertThat(logUntilReady(variables, Distribution.formerCommand("256m", flags)))
+        .contains("name=default");
+    for (int start = 0; start < 2; start++) {
+      assertThat(logUntilReady(variables, Distribution.command("256m", flags)))
+          .contains("ignoring ETCD_CLIENT_CERT_AUTH, ETCD_NAME", "name=default");
+    }
+    assertThat(logUntilReady(Map.of(), Distribution.command("256m", flags)))
+        .doesNotContain("ETCD_");
+    assertThat(
+            logUntilReady(
+                Map.of("ETCD_SNAPSHOT_COUNT", "500"), Distribution.command("256m", flags)))
+        .contains("using ETCD_SNAPSHOT_COUNT");
+  }
+
+  private static String logUntilReady(Map<String, String> variables, List<String> command) {
+    try (ChildProcess member = ChildProcess.start(variables, command)) {
+      Conditions.await(
+          "it is ready", SOON, () -> !member.isRunning() || member.output().contains(" ready "));
+      member.kill();
+      assertThat(member.output()).contains(" ready ");
+      return member.output();
+    }
+  }
 
   @Test
   void aClusterGoesToThisReleaseAndBackUntilAllMembersHaveIt() throws Exception {

@@ -20,6 +20,7 @@ import io.leasehold.raft.jraft.rpc.Peer;
 import io.leasehold.raft.jraft.rpc.PeerChannel;
 import io.leasehold.raft.jraft.rpc.PeerIdentity;
 import io.leasehold.raft.jraft.rpc.PeerLinkContext;
+import io.leasehold.raft.jraft.rpc.PeerTraffic;
 import io.leasehold.raft.jraft.rpc.RaftLinkService;
 import io.leasehold.raft.member.ClusterFile;
 import io.leasehold.raft.member.ClusterIdentity;
@@ -100,6 +101,7 @@ public final class RaftMember implements AutoCloseable {
   private final PeerChannels channels;
   private final LeaderMemberChanges changes;
   private final ClusterMembers members;
+  private final PeerTraffic traffic;
 
   private volatile @Nullable Server peerServer;
   private volatile @Nullable Thread confirming;
@@ -152,6 +154,7 @@ public final class RaftMember implements AutoCloseable {
       throw e;
     }
     opened.set(replica);
+    this.traffic = new PeerTraffic(peer -> observerOf(roster.at(peer), observer));
     LogProgress log = replica.progress();
     stickiness.abstainWhile(() -> shortLog.isShort(log));
     this.quarantine = new Quarantine(directory, fatal, workers);
@@ -250,7 +253,7 @@ public final class RaftMember implements AutoCloseable {
   private void join(List<BindableService> peerServices, FatalErrorHandler fatal)
       throws RaftStartException, DataDirectoryException, IOException, InterruptedException {
     LogProgress log = replica.progress();
-    RaftLinkService links = new RaftLinkService(stickiness, admission, inbound, workers);
+    RaftLinkService links = new RaftLinkService(stickiness, admission, inbound, traffic, workers);
     TwinFinder twins =
         new TwinFinder(
             clusterId(),
@@ -307,6 +310,7 @@ public final class RaftMember implements AutoCloseable {
             lease,
             replica::setReplicators,
             replica.appends(),
+            traffic,
             environment.clock(),
             timer,
             workers,
@@ -430,6 +434,10 @@ public final class RaftMember implements AutoCloseable {
     if (peerUrl != null && peer != null) {
       addresses.announced(peer, peerUrl);
     }
+  }
+
+  private static PeerObserver observerOf(@Nullable Membership member, ReplicaObserver observer) {
+    return member == null ? PeerObserver.NONE : observer.peer(member.id());
   }
 
   private static List<Membership> memberships(@Nullable JraftReplica replica) {

@@ -15,4 +15,15 @@ public interface ReplicaObserver extends LessorObserver {
    * nanos} from Raft's notification.
    */
   void promoted(long nanos);
+
+  /** A batch of entries was written to the log and synced. */
+  default void logWritten(long nanos) {}
+
+  /** The changes of a batch of entries were committed to the store. */
+  default void stateCommitted(long nanos) {}
+
+  /** Returns the observer of the messages exchanged with a member. */
+  default PeerObserver peer(long memberId) {
+    return PeerObserver.NONE;
+  }
 }

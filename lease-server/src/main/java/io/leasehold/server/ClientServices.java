@@ -5,6 +5,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.leasehold.raft.Environment;
 import io.leasehold.raft.Replica;
+import io.leasehold.server.admin.EtcdGauges;
 import io.leasehold.server.admin.MemberGauges;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.backup.BackupSender;
@@ -44,6 +45,7 @@ import io.leasehold.server.lock.ClientKeyAccess;
 import io.leasehold.server.lock.ElectionService;
 import io.leasehold.server.lock.KeyAccess;
 import io.leasehold.server.lock.LockService;
+import io.leasehold.server.metrics.CallMetrics;
 import io.leasehold.server.metrics.KeyMetrics;
 import io.leasehold.server.metrics.LeaseEndMetrics;
 import io.leasehold.server.metrics.ServerMetrics;
@@ -174,9 +176,11 @@ final class ClientServices {
             progress,
             lastRenewals,
             environment.clock(),
-            metrics);
+            metrics,
+            new CallMetrics(registry, environment.clock()));
     this.insight = newInsight(peerInsight, registry);
     this.gauges = new MemberGauges(registry, replica, router, openStreams, watchHub);
+    EtcdGauges.register(registry, replica, pending, quota, memberId, this::isLearner);
   }
 
   private RequestRouter newRouter(PendingCommands pending) {
@@ -221,9 +225,14 @@ final class ClientServices {
 
   /** Returns all gRPC services; the JSON gateway calls the same. */
   List<BindableService> services() {
-    return Stream.of(auth.services(), leaseServices(), keyServices(), clusterServices())
-        .flatMap(List::stream)
-        .toList();
+    List<BindableService> services =
+        Stream.of(auth.services(), leaseServices(), keyServices(), clusterServices())
+            .flatMap(List::stream)
+            .toList();
+    services.stream()
+        .flatMap(service -> service.bindService().getServiceDescriptor().getMethods().stream())
+        .forEach(keepAlives.calls()::register);
+    return services;
   }
 
   private List<BindableService> leaseServices() {
@@ -301,7 +310,7 @@ final class ClientServices {
             this::isLearner));
   }
 
-  private boolean isLearner() {
+  boolean isLearner() {
     long memberId = engine.memberId(config.name());
     return engine.members().list().stream()
         .anyMatch(member -> member.id() == memberId && member.isLearner());
@@ -315,7 +324,8 @@ final class ClientServices {
         keepAlives.requireLeader(),
         new HolderInterceptor(),
         auth.interceptor(),
-        keepAlives.history());
+        keepAlives.history(),
+        keepAlives.calls());
   }
 
   /** Prepares a new HTTP/2 connection before it reads anything. */
@@ -378,6 +388,7 @@ final class ClientServices {
   }
 
   void leadershipChanged(Replica.Leadership leadership) {
+    metrics.etcd().leadershipChanged(leadership);
     forwardClient.leadershipChanged(leadership);
     openStreams.leadershipChanged(leadership);
   }

@@ -23,6 +23,7 @@ import io.leasehold.server.insight.MemberInsightService;
 import io.leasehold.server.metrics.ServerMetrics;
 import io.leasehold.server.port.ClientPort;
 import io.leasehold.server.port.ServerTransportLogs;
+import io.leasehold.server.port.TrafficCounter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
@@ -171,7 +172,9 @@ public final class LeaseholdServer implements AutoCloseable {
           new ClientServices(
               config, environment, engine, threads, loops, registry, metrics, peerInsight);
       this.services = assembled;
-      HealthChecks checks = new HealthChecks(engine.replica(), services.router(), isStopping::get);
+      HealthChecks checks =
+          new HealthChecks(
+              engine.replica(), services.router(), isStopping::get, services::isLearner);
       this.clientPort =
           new ClientPort(
               clientAddresses,
@@ -182,6 +185,7 @@ public final class LeaseholdServer implements AutoCloseable {
               services::connected,
               http1(StatusPages.forClients(registry, checks, threads.scrapes)),
               tls.client(),
+              new TrafficCounter(metrics.etcd()::receivedFromClient, metrics.etcd()::sentToClient),
               loops,
               clock);
       this.operatorPages = StatusPages.forOperators(registry, checks, threads.scrapes);

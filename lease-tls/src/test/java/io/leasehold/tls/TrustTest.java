@@ -83,7 +83,7 @@ final class TrustTest {
         trust(new CertificateRules(List.of("db", "n1"), List.of(), RevocationList.NONE));
     byName.checkClientTrusted(chain(database), KIND);
     assertThatThrownBy(() -> byName.checkClientTrusted(chain(web), KIND))
-        .hasMessage("the certificate's common name web is none of [db, n1]");
+        .hasMessage("the certificate's common name web is not one of [db, n1]");
 
     for (String host : List.of("db-1.example", "DB-1.example.", "10.0.0.7", "0:0::1")) {
       X509TrustManager byHost =

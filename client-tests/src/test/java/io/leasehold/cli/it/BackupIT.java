@@ -168,6 +168,45 @@ final class BackupIT {
 
   @Test
   @Tag("long")
+  void aKilledEtcdClusterMigratesInPlaceWithTheCommandsThatItsMembersPrint() {
+    assumeEtcd();
+    // So rarely that the databases lack the last changes.
+    String[] flags = {"--backend-batch-interval", "5s"};
+    try (LoopbackCluster cluster = LoopbackCluster.start(Server.ETCD, home.resolve("etcd"), flags);
+        LeaseClient client = LeaseClient.connect(cluster.endpoints())) {
+      assertThat(
+              refusal(
+                  "snapshot",
+                  "restore",
+                  cluster.member(0).dataDirectory() + "/member/snap/db",
+                  "--skip-hash-check",
+                  "--data-dir=" + home.resolve("early")))
+          .contains("etcd is still running");
+      for (int i = 0; i < 20; i++) {
+        client.keys().put(Bytes.of("app/" + i), Bytes.of("v"));
+      }
+      long index = cluster.leader().status().getRaftIndex();
+      for (MemberProcess member : cluster.members()) {
+        Conditions.await("all have it", SOON, () -> member.status().getRaftAppliedIndex() >= index);
+      }
+      cluster.members().forEach(MemberProcess::kill);
+      for (MemberProcess member : cluster.members()) {
+        member.runBy(Server.LEASEHOLD);
+        member.start();
+        assertThat(member.awaitExit()).isOne();
+        String log = member.logText().strip();
+        output("", log.substring(log.lastIndexOf("snapshot restore")).split(" ", -1));
+        member.start();
+      }
+      cluster.awaitReady();
+      try (LeaseClient after = LeaseClient.connect(cluster.endpoints())) {
+        assertThat(count(after, "app/")).isEqualTo(20);
+      }
+    }
+  }
+
+  @Test
+  @Tag("long")
   void etcdStateIsImportedAndExported() {
     assumeEtcd();
     Path fromEtcd = home.resolve("etcd.db");

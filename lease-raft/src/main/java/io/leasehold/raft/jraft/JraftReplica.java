@@ -130,7 +130,7 @@ public final class JraftReplica implements Replica {
     NanoClock clock = environment.clock();
     this.timer = timer;
     StorageFault fault = new StorageFault(directory.raftMeta());
-    this.node = new RaftNode(config, directory, terms, fault, workers, clock);
+    this.node = new RaftNode(config, directory, terms, fault, workers, clock, observer::logWritten);
     this.proposals = new ProposalBatcher(appender, this::entryMillis);
     this.commitNotices = new CommitIndexNotifier(ownPeer(), observableIndex, proposals);
     this.leadership =

@@ -219,6 +219,7 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
           commit(index, term);
           long writtenNanos = clock.nanoTime();
           warnIfSlow(index, madeNanos - begunNanos, writtenNanos - madeNanos);
+          observer.stateCommitted(writtenNanos - madeNanos);
           observer.applied(writtenNanos - begunNanos);
           entries.forEach(this::answer);
           waiters.applied(index);

@@ -12,6 +12,7 @@ import io.leasehold.raft.jraft.snapshot.MemberSnapshotStorage;
 import io.leasehold.raft.member.DataDirectory;
 import io.leasehold.raft.storage.RocksStateStore;
 import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the log, vote and snapshot storage of this member's JRaft node. */
@@ -21,6 +22,7 @@ final class MemberStorageFactory extends DefaultJRaftServiceFactory {
   private final StorageFault fault;
   private final MemberSnapshotStorage snapshots;
   private final NanoClock clock;
+  private final LongConsumer logWritten;
   private volatile @Nullable TimedLogStorage log;
   private final DiskWrite logWrite = new DiskWrite();
 
@@ -28,6 +30,7 @@ final class MemberStorageFactory extends DefaultJRaftServiceFactory {
    * @param fault receives the cause of a log write failure
    * @param raftOptions the node's options
    * @param workers may block for the duration of a snapshot transfer
+   * @param logWritten receives the nanoseconds that each write of the log took
    */
   MemberStorageFactory(
       TermTracker terms,
@@ -35,7 +38,9 @@ final class MemberStorageFactory extends DefaultJRaftServiceFactory {
       StorageFault fault,
       RaftOptions raftOptions,
       Executor workers,
-      NanoClock clock) {
+      NanoClock clock,
+      LongConsumer logWritten) {
+    this.logWritten = logWritten;
     this.clock = clock;
     this.fault = fault;
     this.terms = terms;
@@ -91,7 +96,7 @@ final class MemberStorageFactory extends DefaultJRaftServiceFactory {
   @Override
   public LogStorage createLogStorage(String uri, RaftOptions options) {
     TimedLogStorage created =
-        new TimedLogStorage(uri, options, directory.logReset(), fault, clock, logWrite);
+        new TimedLogStorage(uri, options, directory.logReset(), fault, clock, logWrite, logWritten);
     log = created;
     return created;
   }

@@ -21,6 +21,7 @@ import io.leasehold.raft.member.DataDirectory;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -50,14 +51,16 @@ final class RaftNode {
       TermTracker terms,
       StorageFault fault,
       Executor workers,
-      NanoClock clock) {
+      NanoClock clock,
+      LongConsumer logWritten) {
     this.config = config;
     this.directory = directory;
     this.fault = fault;
     this.terms = terms;
     this.workers = workers;
     this.raftOptions = RaftSettings.raftOptions(config);
-    this.storages = new MemberStorageFactory(terms, directory, fault, raftOptions, workers, clock);
+    this.storages =
+        new MemberStorageFactory(terms, directory, fault, raftOptions, workers, clock, logWritten);
   }
 
   /**

@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.member.LogResetMarker;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Measures the latency of Raft log writes to disk, for which every change waits. */
@@ -14,6 +15,7 @@ final class TimedLogStorage extends RaftLogStorage {
 
   private final NanoClock clock;
   private final DiskWrite write;
+  private final LongConsumer written;
   private volatile double averageNanos;
 
   TimedLogStorage(
@@ -22,10 +24,12 @@ final class TimedLogStorage extends RaftLogStorage {
       LogResetMarker reset,
       StorageFault fault,
       NanoClock clock,
-      DiskWrite write) {
+      DiskWrite write,
+      LongConsumer written) {
     super(path, options, reset, fault);
     this.clock = clock;
     this.write = write;
+    this.written = written;
   }
 
   /** Returns the moving average; 0 before the first write. Any thread. */
@@ -46,6 +50,7 @@ final class TimedLogStorage extends RaftLogStorage {
       write.end();
     }
     long tookNanos = clock.nanoTime() - begunNanos;
+    written.accept(tookNanos);
     averageNanos =
         averageNanos == 0 ? tookNanos : averageNanos + (tookNanos - averageNanos) * WEIGHT;
     return appended;

@@ -2,9 +2,9 @@ package io.leasehold.server.admin;
 
 import io.leasehold.core.command.Alarm;
 import io.leasehold.core.state.AlarmRecord;
+import io.leasehold.core.state.StateStoreException;
 import io.leasehold.raft.Replica;
 import io.leasehold.server.route.RequestRouter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -17,17 +17,43 @@ import org.jspecify.annotations.Nullable;
  * /health}. Any thread; nothing blocks.
  */
 public final class HealthChecks {
+  static final String LEADER = "leader";
+  static final String LINEARIZABLE_READ = "linearizable_read";
+
+  /**
+   * The checks of whether the process should be left running. Those with an underscore are etcd's.
+   */
+  static final List<String> LIVENESS = List.of("process", "serializable_read");
+
+  /** The checks of whether clients should be sent here. */
+  static final List<String> READINESS =
+      List.of(
+          "process",
+          "serving",
+          "progress",
+          LEADER,
+          "data_corruption",
+          "non_learner",
+          "serializable_read",
+          LINEARIZABLE_READ);
+
   /** Health probes time out after a few seconds, so respond before that. */
   private static final long BARRIER_SECONDS = 2;
 
   private final Replica replica;
   private final RequestRouter router;
   private final BooleanSupplier isStopping;
+  private final BooleanSupplier isLearner;
 
   /**
    * @param isStopping whether the member is going away
    */
-  public HealthChecks(Replica replica, RequestRouter router, BooleanSupplier isStopping) {
+  public HealthChecks(
+      Replica replica,
+      RequestRouter router,
+      BooleanSupplier isStopping,
+      BooleanSupplier isLearner) {
+    this.isLearner = isLearner;
     this.replica = replica;
     this.router = router;
     this.isStopping = isStopping;
@@ -44,24 +70,40 @@ public final class HealthChecks {
     }
   }
 
-  /** Checks liveness: whether the process should be left running. */
-  List<Check> live() {
-    return List.of(new Check("process", null));
+  /** Runs checks, and returns their results in the same order. */
+  CompletableFuture<List<Check>> run(List<String> names) {
+    List<CompletableFuture<Check>> checks = names.stream().map(this::run).toList();
+    return CompletableFuture.allOf(checks.toArray(CompletableFuture<?>[]::new))
+        .thenApply(done -> checks.stream().map(CompletableFuture::join).toList());
   }
 
-  /** Returns whether clients should be sent here. */
-  CompletableFuture<List<Check>> ready() {
-    List<Check> checks = new ArrayList<>(live());
-    checks.add(new Check("serving", isStopping.getAsBoolean() ? "the member is stopping" : null));
-    checks.add(new Check("progress", replica.stall()));
-    boolean hasLeader = replica.leadership().leader() != null;
-    checks.add(new Check("leader", hasLeader ? null : "no leader is known"));
-    return read()
-        .thenApply(
-            read -> {
-              checks.add(read);
-              return checks;
-            });
+  private CompletableFuture<Check> run(String name) {
+    if (name.equals(LINEARIZABLE_READ)) {
+      return read();
+    }
+    String problem =
+        switch (name) {
+          case "serving" -> isStopping.getAsBoolean() ? "the member is stopping" : null;
+          case "progress" -> replica.stall();
+          case LEADER -> replica.leadership().leader() == null ? "no leader is known" : null;
+          case "data_corruption" ->
+              replica.alarms().stream().anyMatch(raised -> raised.alarm() == Alarm.CORRUPT)
+                  ? "alarm activated: CORRUPT"
+                  : null;
+          case "non_learner" -> isLearner.getAsBoolean() ? "not supported for learner" : null;
+          case "serializable_read" -> localReadProblem();
+          default -> null; // process, which has answered
+        };
+    return CompletableFuture.completedFuture(new Check(name, problem));
+  }
+
+  private @Nullable String localReadProblem() {
+    try {
+      replica.openKeys().close();
+      return null;
+    } catch (StateStoreException e) {
+      return String.valueOf(e.getMessage());
+    }
   }
 
   /**
@@ -96,7 +138,7 @@ public final class HealthChecks {
   }
 
   private CompletableFuture<Check> read() {
-    String name = "linearizable_read";
+    String name = LINEARIZABLE_READ;
     if (replica.leadership().leader() == null) {
       return CompletableFuture.completedFuture(new Check(name, "no leader is known"));
     }

@@ -138,6 +138,7 @@ public final class MemberGauges implements AutoCloseable {
     new ProcessorMetrics().bindTo(registry);
     new UptimeMetrics().bindTo(registry);
     new FileDescriptorMetrics().bindTo(registry);
+    ProcessGauges.register(registry);
     gcMetrics.bindTo(registry);
   }
 
@@ -146,7 +147,7 @@ public final class MemberGauges implements AutoCloseable {
     return lessor == null ? 0 : lessor.waiting();
   }
 
-  private static double compactedRevision(Replica replica) {
+  static double compactedRevision(Replica replica) {
     try (KeyReadTransaction keys = replica.openKeys()) {
       return keys.compactedRevision();
     }

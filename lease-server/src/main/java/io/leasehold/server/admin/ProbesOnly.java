@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * as they do when a port is closed. Confined to the connection's event loop.
  */
 final class ProbesOnly extends ChannelInboundHandlerAdapter {
-  private static final Pattern PROBE = Pattern.compile("/(livez|readyz|health)(\\?.*)?");
+  private static final Pattern PROBE = Pattern.compile("/((livez|readyz)(/\\w+)?|health)(\\?.*)?");
 
   private boolean isClosed;
 

@@ -27,7 +27,7 @@ public final class StartupPages implements Pages {
       return pages.at(path);
     }
     Page page =
-        switch (path) {
+        switch (path.startsWith("/livez/") && StatusPages.checkAt(path) != null ? "/livez" : path) {
           case "/livez" -> Page.text(OK, "ok\n");
           case "/health" ->
               Page.json(UNAVAILABLE, "{\"health\":\"false\",\"reason\":\"STARTING\"}");

@@ -1,5 +1,6 @@
 package io.leasehold.server.admin;
 
+import io.grpc.netty.shaded.io.netty.handler.codec.http.QueryStringDecoder;
 import io.leasehold.server.admin.HealthChecks.Check;
 import io.leasehold.server.config.Version;
 import io.leasehold.server.http.Page;
@@ -94,13 +95,46 @@ public final class StatusPages implements Pages {
   public @Nullable Source at(String path) {
     return switch (path) {
       case "/metrics" -> query -> metrics();
-      case "/livez" ->
-          query -> CompletableFuture.completedFuture(page(checks.live(), isVerbose(query)));
-      case "/readyz" -> query -> checks.ready().thenApply(all -> page(all, isVerbose(query)));
+      case "/livez" -> query -> probe(HealthChecks.LIVENESS, query);
+      case "/readyz" -> query -> probe(HealthChecks.READINESS, query);
       case "/health" -> this::health;
       case "/version" -> query -> CompletableFuture.completedFuture(version);
-      default -> null;
+      default -> {
+        String check = checkAt(path);
+        yield check == null ? null : query -> run(List.of(check), query);
+      }
     };
+  }
+
+  /** Returns the check that a path such as {@code /readyz/non_learner} names; null if none. */
+  static @Nullable String checkAt(String path) {
+    String check = path.substring(path.lastIndexOf('/') + 1);
+    boolean isKnown =
+        (path.equals("/livez/" + check) && HealthChecks.LIVENESS.contains(check))
+            || (path.equals("/readyz/" + check) && HealthChecks.READINESS.contains(check));
+    return isKnown ? check : null;
+  }
+
+  private CompletableFuture<Page> probe(List<String> names, String query) {
+    Set<String> excluded = new HashSet<>(parameter(query, "exclude"));
+    if (excluded.contains(HealthChecks.LINEARIZABLE_READ)) {
+      // That is how a probe of etcd accepts a member without a leader.
+      excluded.add(HealthChecks.LEADER);
+    }
+    return run(names.stream().filter(name -> !excluded.contains(name)).toList(), query);
+  }
+
+  private CompletableFuture<Page> run(List<String> names, String query) {
+    boolean isVerbose = !parameter(query, "verbose").isEmpty();
+    return checks.run(names).thenApply(results -> page(results, isVerbose));
+  }
+
+  private static List<String> parameter(String query, String name) {
+    try {
+      return new QueryStringDecoder(query, false).parameters().getOrDefault(name, List.of());
+    } catch (IllegalArgumentException e) {
+      return List.of(); // a wrong escape, which etcd skips too
+    }
   }
 
   @Override
@@ -128,13 +162,8 @@ public final class StatusPages implements Pages {
   /* Uses etcd's wording, since probes match on the text. */
   private CompletableFuture<Page> health(String query) {
     Set<String> excluded = new HashSet<>();
-    boolean isSerializable = false;
-    for (String part : query.split("&", -1)) {
-      if (part.startsWith("exclude=")) {
-        excluded.add(part.substring("exclude=".length()).toUpperCase(Locale.ROOT));
-      }
-      isSerializable |= part.equals("serializable=true");
-    }
+    parameter(query, "exclude").forEach(alarm -> excluded.add(alarm.toUpperCase(Locale.ROOT)));
+    boolean isSerializable = parameter(query, "serializable").contains("true");
     return checks
         .problem(excluded, isSerializable)
         .thenApply(
@@ -142,11 +171,6 @@ public final class StatusPages implements Pages {
                 Page.json(
                     problem.isEmpty() ? OK : UNAVAILABLE,
                     "{\"health\":\"" + problem.isEmpty() + "\",\"reason\":\"" + problem + "\"}"));
-  }
-
-  private static boolean isVerbose(String query) {
-    return List.of(query.split("&", -1)).stream()
-        .anyMatch(part -> part.equals("verbose") || part.startsWith("verbose="));
   }
 
   private static Page page(List<Check> checks, boolean isVerbose) {

@@ -39,7 +39,6 @@ import io.leasehold.server.config.Version;
 import io.leasehold.server.keys.KeyReads;
 import io.leasehold.server.quota.SpaceQuota;
 import io.leasehold.server.route.RequestRouter;
-import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
@@ -53,12 +52,6 @@ import org.slf4j.LoggerFactory;
  * the threads of {@link KeyReads} and {@link BackupSender}, and on the executor.
  */
 public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
-  /** The engine's statistic for live data on disk, excluding deleted data. */
-  private static final String LIVE_BYTES = "rocksdb_live_data_bytes";
-
-  /** The engine's statistic for data not yet flushed to disk. */
-  private static final String MEMTABLE_BYTES = "rocksdb_memtable_bytes";
-
   private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+(\\.\\d+)?");
 
   private static final Logger LOG = LoggerFactory.getLogger(MaintenanceService.class);
@@ -112,7 +105,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             .setVersion(Version.ETCD)
             .setStorageVersion(Version.ETCD_CLUSTER)
             .setDbSize(status.stateBytes())
-            .setDbSizeInUse(bytesInUse(status.stateBytes()))
+            .setDbSizeInUse(quota.bytesInUse(status.stateBytes()))
             .setDbSizeQuota(quota.quotaBytes())
             .setRaftIndex(status.committedIndex())
             .setRaftTerm(leadership.term())
@@ -133,15 +126,6 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
               + " ");
     }
     new UnaryAnswer<>(observer).send(response.build());
-  }
-
-  /** Estimates the size after defragmentation: clients compare it with the total size. */
-  private long bytesInUse(long stateBytes) {
-    Map<String, Long> figures = replica.figures();
-    Long onDisk = figures.get(LIVE_BYTES);
-    return onDisk == null
-        ? stateBytes
-        : Math.min(stateBytes, onDisk + figures.getOrDefault(MEMTABLE_BYTES, 0L));
   }
 
   @Override

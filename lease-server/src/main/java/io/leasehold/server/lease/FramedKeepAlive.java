@@ -4,8 +4,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
+import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.server.auth.Caller;
+import io.leasehold.server.metrics.CallMetrics;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class FramedKeepAlive extends KeepAliveStream {
   private final KeepAliveFrames connection;
   private final Http2Stream stream;
+  private final CallMetrics.Call counted;
   private final int requestBytesMax;
 
   /** Leases with a pending renewal; at most {@link #WINDOW}. */
@@ -64,6 +67,7 @@ final class FramedKeepAlive extends KeepAliveStream {
     this.connection = connection;
     this.stream = stream;
     this.requestBytesMax = requestBytesMax;
+    this.counted = shared.calls().started(LeaseGrpc.getLeaseKeepAliveMethod());
   }
 
   /* ------------------------------------------------------------ connection callbacks */
@@ -157,6 +161,7 @@ final class FramedKeepAlive extends KeepAliveStream {
     if (!isEnded) {
       send();
       isEnded = true;
+      counted.ended(status.getCode());
       connection.writeEnd(this, status, !hasSentHeaders);
       letGo();
     }
@@ -164,6 +169,7 @@ final class FramedKeepAlive extends KeepAliveStream {
 
   /** Called when either side has closed the stream. */
   void closed() {
+    counted.ended(Status.Code.CANCELLED);
     isEnded = true;
     heldBytes = 0;
     letGo();

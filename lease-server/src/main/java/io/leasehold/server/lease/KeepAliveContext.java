@@ -9,6 +9,7 @@ import io.leasehold.server.call.ProgressGuard;
 import io.leasehold.server.call.RequireLeader;
 import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.contact.LastRenewals;
+import io.leasehold.server.metrics.CallMetrics;
 import io.leasehold.server.metrics.ServerMetrics;
 import io.leasehold.server.route.RequestRouter;
 
@@ -24,4 +25,5 @@ public record KeepAliveContext(
     ProgressGuard progress,
     LastRenewals lastRenewals,
     NanoClock clock,
-    ServerMetrics metrics) {}
+    ServerMetrics metrics,
+    CallMetrics calls) {}

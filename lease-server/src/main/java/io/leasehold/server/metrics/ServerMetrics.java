@@ -1,6 +1,7 @@
 package io.leasehold.server.metrics;
 
 import io.leasehold.core.log.ProposalResult;
+import io.leasehold.raft.PeerObserver;
 import io.leasehold.raft.ReplicaObserver;
 import io.leasehold.server.forward.ForwardObserver;
 import io.micrometer.core.instrument.Counter;
@@ -75,8 +76,10 @@ public final class ServerMetrics implements ReplicaObserver, ForwardObserver {
   private final Counter proposalsApplied;
   private final Counter proposalsRejected;
   private final Counter proposalsUnknown;
+  private final EtcdMetrics etcd;
 
   public ServerMetrics(MeterRegistry registry) {
+    this.etcd = new EtcdMetrics(registry);
     String renewals = "leasehold.renewals";
     String renewalsHelp = "Renewals answered by this member, by result and path.";
     FunctionCounter.builder(renewals, renewedNow, LongAdder::sum)
@@ -248,6 +251,26 @@ public final class ServerMetrics implements ReplicaObserver, ForwardObserver {
   @Override
   public void applied(long nanos) {
     applies.record(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  /** Returns the metrics that have etcd's names. */
+  public EtcdMetrics etcd() {
+    return etcd;
+  }
+
+  @Override
+  public void logWritten(long nanos) {
+    etcd.logWritten(nanos);
+  }
+
+  @Override
+  public void stateCommitted(long nanos) {
+    etcd.stateCommitted(nanos);
+  }
+
+  @Override
+  public PeerObserver peer(long memberId) {
+    return etcd.peer(memberId);
   }
 
   @Override

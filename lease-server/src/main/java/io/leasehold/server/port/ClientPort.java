@@ -85,6 +85,7 @@ public final class ClientPort implements AutoCloseable {
       ObjIntConsumer<GrpcHttp2ConnectionHandler> connected,
       Http1 http1,
       @Nullable TlsPort tls,
+      TrafficCounter grpcTraffic,
       ServerEventLoops loops,
       NanoClock clock) {
     if (addresses.isEmpty()) {
@@ -106,6 +107,7 @@ public final class ClientPort implements AutoCloseable {
               AbandonedCallLimit.install(clock, connection);
             },
             http1.over(intercepted(services, interceptors), messageBytesMax, memory),
+            grpcTraffic,
             new LogThrottle(clock),
             tls);
     boolean pings = connections.pingMillis() > 0;

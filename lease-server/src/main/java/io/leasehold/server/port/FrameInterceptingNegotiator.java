@@ -10,6 +10,7 @@ import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import io.leasehold.raft.LogThrottle;
 import io.leasehold.raft.tls.TlsPort;
 import io.leasehold.server.http.HttpService;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,16 +24,19 @@ final class FrameInterceptingNegotiator implements ProtocolNegotiator {
   private final ProtocolNegotiator ordinary = InternalProtocolNegotiators.serverPlaintext();
   private final Consumer<GrpcHttp2ConnectionHandler> begun;
   private final HttpService http1;
+  private final TrafficCounter traffic;
   private final LogThrottle tlsRefusals;
   private final @Nullable TlsPort tls;
 
   private FrameInterceptingNegotiator(
       Consumer<GrpcHttp2ConnectionHandler> begun,
       HttpService http1,
+      TrafficCounter traffic,
       LogThrottle tlsRefusals,
       @Nullable TlsPort tls) {
     this.begun = begun;
     this.http1 = http1;
+    this.traffic = traffic;
     this.tlsRefusals = tlsRefusals;
     this.tls = tls;
   }
@@ -46,10 +50,11 @@ final class FrameInterceptingNegotiator implements ProtocolNegotiator {
   static ServerCredentials credentials(
       Consumer<GrpcHttp2ConnectionHandler> begun,
       HttpService http1,
+      TrafficCounter traffic,
       LogThrottle tlsRefusals,
       @Nullable TlsPort tls) {
     return InternalNettyServerCredentials.create(
-        new FrameInterceptingNegotiator(begun, http1, tlsRefusals, tls));
+        new FrameInterceptingNegotiator(begun, http1, traffic, tlsRefusals, tls));
   }
 
   @Override
@@ -61,7 +66,7 @@ final class FrameInterceptingNegotiator implements ProtocolNegotiator {
   public ChannelHandler newHandler(GrpcHttp2ConnectionHandler connection) {
     begun.accept(connection);
     ChannelHandler detector =
-        new ProtocolDetector(ordinary.newHandler(connection), http1, tlsRefusals);
+        new ProtocolDetector(List.of(traffic, ordinary.newHandler(connection)), http1, tlsRefusals);
     return tls == null ? detector : tls.before(detector);
   }
 

@@ -35,7 +35,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
   private static final int TLS_HANDSHAKE = 0x16;
   private static final int TLS_MAJOR_VERSION = 3;
 
-  private final ChannelHandler http2;
+  private final List<ChannelHandler> http2;
   private final HttpService http1;
   private final LogThrottle tlsRefusals;
 
@@ -50,7 +50,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
    * @param http2 begins a connection of gRPC
    * @param http1 serves requests over HTTP/1.1
    */
-  ProtocolDetector(ChannelHandler http2, HttpService http1, LogThrottle tlsRefusals) {
+  ProtocolDetector(List<ChannelHandler> http2, HttpService http1, LogThrottle tlsRefusals) {
     this.http2 = http2;
     this.http1 = http1;
     this.tlsRefusals = tlsRefusals;
@@ -94,7 +94,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
       hand(ctx, HttpConnection.handlers(http1, client()));
     } else {
       // The HTTP/2 handler rejects any other protocol.
-      hand(ctx, List.of(http2));
+      hand(ctx, http2);
       if (start != null) {
         ctx.fireUserEventTriggered(start);
       }

@@ -2,6 +2,7 @@ package io.leasehold.server.quota;
 
 import io.leasehold.raft.Replica;
 import io.leasehold.server.route.RequestRouter;
+import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -16,6 +17,12 @@ import org.slf4j.LoggerFactory;
  * added. Any thread; measuring runs on the executor or the defragmenting thread.
  */
 public final class SpaceQuota {
+  /** The engine's statistic for live data on disk, excluding deleted data. */
+  private static final String LIVE_BYTES = "rocksdb_live_data_bytes";
+
+  /** The engine's statistic for data not yet flushed to disk. */
+  private static final String MEMTABLE_BYTES = "rocksdb_memtable_bytes";
+
   private static final Logger LOG = LoggerFactory.getLogger(SpaceQuota.class);
   private static final long LOOK_MILLIS = 500;
 
@@ -76,6 +83,15 @@ public final class SpaceQuota {
   /** Returns the last measured size of the state, plus writes admitted since. */
   public long usedBytes() {
     return stateBytes + letThroughBytes.sum();
+  }
+
+  /** Estimates the size after defragmentation: clients compare it with the total size. */
+  public long bytesInUse(long stateBytes) {
+    Map<String, Long> figures = replica.figures();
+    Long onDisk = figures.get(LIVE_BYTES);
+    return onDisk == null
+        ? stateBytes
+        : Math.min(stateBytes, onDisk + figures.getOrDefault(MEMTABLE_BYTES, 0L));
   }
 
   /**

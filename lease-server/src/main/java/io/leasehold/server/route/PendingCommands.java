@@ -14,6 +14,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,7 @@ public final class PendingCommands implements EntryListener {
 
   private final long member;
   private final long start;
+  private final LongAdder failures = new LongAdder();
 
   /** Requests whose last attempt has an unknown outcome, by its number, ascending. */
   private final LinkedHashMap<Long, Request> attempts = new LinkedHashMap<>();
@@ -179,6 +181,16 @@ public final class PendingCommands implements EntryListener {
   }
 
   /** Removes an attempt that was applied, and prevents any further attempt of its request. */
+  /** Returns how many commands wait for the log, or for their turn. */
+  public synchronized int size() {
+    return attempts.size() + queued.size();
+  }
+
+  /** Returns how many commands have failed without an outcome. */
+  public long failures() {
+    return failures.sum();
+  }
+
   private synchronized @Nullable Request decide(long number) {
     Request request = remove(number);
     if (request != null) {
@@ -365,6 +377,7 @@ public final class PendingCommands implements EntryListener {
       synchronized (PendingCommands.this) {
         mayBeApplied = number != 0 && remove(number) != null;
       }
+      failures.increment();
       boolean isOverdue =
           failure == RequestFailure.TIMED_OUT || failure == RequestFailure.NO_LEADER;
       reply.failed(mayBeApplied && isOverdue ? RequestFailure.UNKNOWN_OUTCOME : failure);

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.leasehold.api.etcdserverpb.AlarmRequest;
 import io.leasehold.api.etcdserverpb.AlarmResponse;
 import io.leasehold.api.etcdserverpb.AlarmType;
+import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
+import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
 import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.raft.Environment;
 import io.leasehold.server.LeaseholdServer;
@@ -54,7 +56,18 @@ final class AdminPortTest {
           .endsWith("ok\n");
       HttpResponse<String> health = get(cluster, "/health");
       assertThat(health.body()).isEqualTo("{\"health\":\"true\",\"reason\":\"\"}");
-      assertThat(get(cluster, "/other").statusCode()).isEqualTo(404);
+      for (String path :
+          List.of("/other", "/readyz/other", "/livez/linearizable_read", "/readyz/")) {
+        assertThat(get(cluster, path).statusCode()).as(path).isEqualTo(404);
+      }
+      for (String check :
+          List.of("data_corruption", "non_learner", "serializable_read", "linearizable_read")) {
+        assertThat(get(cluster, "/readyz/" + check + "?verbose").body())
+            .isEqualTo("[+]" + check + " ok\nok\n");
+      }
+      assertThat(get(cluster, "/livez/serializable_read").body()).isEqualTo("ok\n");
+      assertThat(get(cluster, "/livez?verbose=1&exclude=serializable%5Fread&exclude=none").body())
+          .isEqualTo("[+]process ok\nok\n");
     }
   }
 
@@ -73,6 +86,7 @@ final class AdminPortTest {
         (settings, services, observer, fatal) -> {
           for (String url : urls) {
             assertThat(get(url + "/livez").statusCode()).isEqualTo(200);
+            assertThat(get(url + "/livez/serializable_read").statusCode()).isEqualTo(200);
             assertThat(get(url + "/readyz?verbose").body()).contains("the member is starting");
           }
           assertThatThrownBy(() -> get(urls.get(0) + "/v3/kv/range"))
@@ -100,6 +114,10 @@ final class AdminPortTest {
       HttpResponse<String> ready = get(cluster, "/readyz");
       assertThat(ready.statusCode()).isEqualTo(503);
       assertThat(ready.body()).contains("[-]leader failed: no leader is known");
+      assertThat(get(cluster, "/readyz/linearizable_read").statusCode()).isEqualTo(503);
+      assertThat(get(cluster, "/readyz/serializable_read").statusCode()).isEqualTo(200);
+      assertThat(get(cluster, "/readyz?exclude=linearizable_read").statusCode()).isEqualTo(200);
+      assertThat(get(cluster, "/metrics").body()).contains("etcd_server_has_leader 0.0");
       HttpResponse<String> health = get(cluster, "/health");
       assertThat(health.statusCode()).isEqualTo(503);
       assertThat(health.body()).startsWith("{\"health\":\"false\"");
@@ -125,6 +143,52 @@ final class AdminPortTest {
           maintenance.alarm(alarm.setAction(AlarmRequest.AlarmAction.DEACTIVATE).build());
       assertThat(ended.getAlarmsCount()).isEqualTo(1);
       assertThat(get(cluster, "/health").statusCode()).isEqualTo(200);
+
+      var unused =
+          maintenance.alarm(
+              alarm
+                  .setAlarm(AlarmType.CORRUPT)
+                  .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+                  .build());
+      assertThat(get(cluster, "/readyz").body()).contains("[-]data_corruption failed");
+      assertThat(get(cluster, "/readyz?exclude=data_corruption").statusCode()).isEqualTo(200);
+    }
+  }
+
+  @Test
+  void etcdsAlertsAndDashboardFindTheirMetrics() throws Exception {
+    try (TestCluster cluster = TestCluster.start("n1")) {
+      var leases = cluster.leases("n1");
+      long lease = leases.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build()).getID();
+      assertThatThrownBy(
+              () -> leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease + 1).build()))
+          .hasMessageContaining("not found");
+      String metrics = get(cluster, "/metrics").body();
+      String labels = "grpc_service=\"etcdserverpb.Lease\",grpc_type=\"unary\"";
+      assertThat(metrics)
+          .contains(
+              "grpc_server_started_total{grpc_method=\"LeaseGrant\"," + labels + "} 1.0",
+              "grpc_server_handled_total{grpc_code=\"NotFound\",grpc_method=\"LeaseRevoke\","
+                  + labels
+                  + "} 1.0",
+              "grpc_server_handling_seconds_bucket{grpc_method=\"LeaseGrant\","
+                  + labels
+                  + ",le=\"+Inf\"} 1",
+              "grpc_method=\"Watch\",grpc_service=\"etcdserverpb.Watch\",grpc_type=\"bidi_stream\"} 0.0",
+              "etcd_server_has_leader 1.0",
+              "etcd_server_leader_changes_seen_total 1.0",
+              "etcd_server_proposals_pending 0.0",
+              "etcd_server_quota_backend_bytes 2.147483648E9")
+          .containsPattern("etcd_network_client_grpc_received_bytes_total [1-9]")
+          .containsPattern("etcd_network_client_grpc_sent_bytes_total [1-9]")
+          .containsPattern("process_resident_memory_bytes [1-9]");
+      Set<String> documented =
+          names(
+              Files.readString(Path.of("../docs/metrics.md")),
+              "(?m)^\\| `((?:etcd|grpc|process)_(?!network_peer)\\w+)[`{]");
+      assertThat(names(metrics, "(?m)^# TYPE (\\w+) ")).containsAll(documented);
+      assertThat(documented)
+          .containsAll(names(metrics, "(?m)^# TYPE ((?:etcd|grpc)_\\w+(?<!_max)) "));
     }
   }
 

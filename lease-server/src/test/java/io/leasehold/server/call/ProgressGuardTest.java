@@ -50,7 +50,7 @@ final class ProgressGuardTest {
         HttpResponse<String> ready =
             HttpClient.newHttpClient()
                 .send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString());
-        assertThat(ready.body()).contains("[-]progress failed: the disk hangs");
+        assertThat(ready.body()).contains("[-]progress failed: the disk is stalled");
       }
       assertThat(cluster.put("n1", "a leader", "goes on")).isPositive();
 

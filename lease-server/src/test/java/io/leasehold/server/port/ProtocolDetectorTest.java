@@ -22,7 +22,7 @@ final class ProtocolDetectorTest {
     List<Attributes> clients = new ArrayList<>();
     ProtocolDetector detector =
         new ProtocolDetector(
-            new ChannelInboundHandlerAdapter(),
+            List.of(new ChannelInboundHandlerAdapter()),
             exchange -> {
               clients.add(exchange.client());
               return HttpExchange.SKIPS_BODY;

@@ -12,6 +12,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.leasehold.raft.PeerAddress;
+import io.leasehold.raft.PeerObserver;
 import io.leasehold.raft.proto.v1.RaftFrame;
 import io.leasehold.raft.proto.v1.RaftLinkGrpc;
 import java.util.ArrayList;
@@ -54,7 +55,11 @@ final class PeerLink {
   private static final int KEEPS_UP_CALLS_MAX = 16;
 
   private record Call(
-      InvokeCallback callback, boolean hasEntries, long deadlineNanos, long bytes) {}
+      InvokeCallback callback,
+      boolean hasEntries,
+      long sentNanos,
+      long deadlineNanos,
+      long bytes) {}
 
   private final PeerAddress peer;
   private final PeerLinkContext transport;
@@ -145,7 +150,8 @@ final class PeerLink {
   void call(Message request, boolean transfer, InvokeCallback callback, long timeoutMillis)
       throws RemotingException {
     byte[] body = request.toByteArray();
-    long deadline = transport.clock().nanoTime() + timeoutMillis * 1_000_000;
+    long now = transport.clock().nanoTime();
+    long deadline = now + timeoutMillis * 1_000_000;
     synchronized (this) {
       Stream current = stream;
       if (current == null || !isConnected()) {
@@ -156,7 +162,7 @@ final class PeerLink {
       }
       current.send(
           frame(request, body).setTransfer(transfer),
-          new Call(callback, hasEntries(request), deadline, body.length));
+          new Call(callback, hasEntries(request), now, deadline, body.length));
     }
   }
 
@@ -174,11 +180,16 @@ final class PeerLink {
   }
 
   /** A probe has no entries: it finds the first entry that the peer lacks. */
+  private PeerObserver observer() {
+    return transport.traffic().with(peer);
+  }
+
   private static boolean hasEntries(Message request) {
     return request instanceof AppendEntriesRequest append && append.getEntriesCount() > 0;
   }
 
   private RaftFrame.Builder frame(Message request, byte[] body) {
+    observer().sent(body.length);
     RaftFrame.Builder frame =
         transport
             .guard()
@@ -204,6 +215,7 @@ final class PeerLink {
       }
       if (wasRejected || hasFailedToConnect()) {
         wasRejected = false;
+        observer().failed();
         tryNextAddress();
       }
       if (stream == null) {
@@ -336,6 +348,7 @@ final class PeerLink {
     }
     RemotingException cause = reason.get();
     for (Call call : calls) {
+      observer().failed();
       complete(call, () -> call.callback().complete(null, cause));
     }
   }
@@ -418,6 +431,7 @@ final class PeerLink {
         reopen(this); // the guard refuses the next stream, and says why
         return;
       }
+      observer().received(frame.getBody().size());
       Call call;
       boolean keepsUp;
       synchronized (PeerLink.this) {
@@ -441,6 +455,9 @@ final class PeerLink {
           return; // answered too late
         }
         outstandingBytes -= call.bytes();
+      }
+      if (!call.hasEntries() && companion == null) {
+        observer().answered(receivedNanos - call.sentNanos());
       }
       Message answer =
           ProtobufMsgFactory.newMessageByProtoClassName(

@@ -44,6 +44,7 @@ public record PeerLinkContext(
     LeaderLease lease,
     Consumer<Replicators> replicators,
     AppendListener appends,
+    PeerTraffic traffic,
     NanoClock clock,
     ScheduledExecutorService timer,
     Executor callbacks,

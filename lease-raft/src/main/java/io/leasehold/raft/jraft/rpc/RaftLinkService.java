@@ -60,6 +60,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
   private final LeaderStickiness stickiness;
   private final Executor executor;
   private final PeerGuard guard;
+  private final PeerTraffic traffic;
 
   private volatile Runnable leaderDisconnected = () -> {};
   private volatile BooleanSupplier lacksSpace = () -> false;
@@ -75,7 +76,12 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
   private final InboundLinks open;
 
   public RaftLinkService(
-      LeaderStickiness stickiness, PeerGuard guard, InboundLinks open, Executor executor) {
+      LeaderStickiness stickiness,
+      PeerGuard guard,
+      InboundLinks open,
+      PeerTraffic traffic,
+      Executor executor) {
+    this.traffic = traffic;
     this.guard = guard;
     this.open = open;
     this.stickiness = stickiness;
@@ -192,6 +198,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
 
     @Override
     public void onNext(RaftFrame frame) {
+      traffic.with(link.raftAddress()).received(frame.getBody().size());
       if (!guard.accepts(link.raftAddress(), frame)) {
         onCompleted(); // the guard refuses the next stream, and says why
         return;
@@ -249,6 +256,7 @@ public final class RaftLinkService extends RaftLinkGrpc.RaftLinkImplBase {
 
     synchronized void send(RaftFrame.Builder frame) {
       if (!done && !isClosed && !answers.isCancelled()) {
+        traffic.with(link.raftAddress()).sent(frame.getBody().size());
         answers.onNext(guard.stamp(frame).build());
       }
     }

@@ -396,6 +396,7 @@ class PeerLinksTest {
         new LeaderLease(nanos::get, () -> 1, true, new VoteWindow(1000)),
         replicators -> {},
         new IgnoredAppends(),
+        PeerTraffic.UNOBSERVED,
         nanos::get,
         timer,
         Runnable::run,

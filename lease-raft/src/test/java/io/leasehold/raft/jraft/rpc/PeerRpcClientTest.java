@@ -74,6 +74,7 @@ class PeerRpcClientTest {
         lease,
         replicators -> {},
         new PeerLinksTest.IgnoredAppends(),
+        PeerTraffic.UNOBSERVED,
         () -> 0,
         timer,
         Runnable::run,

@@ -25,7 +25,8 @@ class RaftLinkServiceTest {
   private final LeaderStickiness stickiness = new LeaderStickiness(now::get, 0, 0);
   private final ArrayDeque<Runnable> held = new ArrayDeque<>();
   private final RaftLinkService service =
-      new RaftLinkService(stickiness, new OpenGuard(), new InboundLinks(), held::add);
+      new RaftLinkService(
+          stickiness, new OpenGuard(), new InboundLinks(), PeerTraffic.UNOBSERVED, held::add);
   private final AtomicInteger aborted = new AtomicInteger();
 
   @BeforeEach
