@@ -89,13 +89,15 @@ async function ask(asked, problem) {
     }
     await asked.refresh?.();
     tick();
+    main.classList.remove("stale");
     problem.textContent = "";
   } catch (failure) {
     if (!(failure instanceof Refusal)) {
       reportError(failure);
     }
     if (asked === page && !failed(failure)) {
-      problem.textContent = failure.message;
+      main.classList.add("stale");
+      problem.textContent = failure.message.replace(/^\w+: /, "");
     }
   }
 }
@@ -130,9 +132,10 @@ function lost(failure) {
   const others = (overview?.members ?? [])
     .filter((member) => member.name !== overview.member && /^https?:\/\//.test(member.client_urls?.[0] ?? ""))
     .map((member) => h("a", { href: `${member.client_urls[0].replace(/\/$/, "")}/ui/${location.hash}` }, member.name));
-  const text = `${overview?.member ?? "The member"} does not answer: ${failure.message}. `;
-  show(notice, h("p", {}, text, others.length > 0 && "Go on at ", others.flatMap((link, i) => (i > 0 ? [" or ", link] : [link]))));
+  const text = `${overview?.member ?? "The member"} does not answer (${failure.message}), so this page is out of date. `;
+  show(notice, h("p", {}, text, others.length > 0 && "Continue on ", others.flatMap((link, i) => (i > 0 ? [" or ", link] : [link]))));
   say("bad", "No answer");
+  main.classList.add("stale");
 }
 
 /** Fetches the cluster overview, and subscribes to events after the first response. */
@@ -162,6 +165,8 @@ async function look() {
   show(user, overview.checks_rights ? [`${visible(overview.user)} `, h("button", { "data-key": "leave", onclick: changed }, change)] : "Read-only");
   if (isFirst) {
     listen();
+  } else if (main.classList.contains("stale")) {
+    page.ask.later();
   }
 }
 

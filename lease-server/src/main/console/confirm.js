@@ -16,7 +16,7 @@ export function confirm({ title, text, word, action, run }) {
     h("form", { onsubmit: submit },
       h("h2", { id: "question" }, title),
       h("p", {}, text),
-      h("label", { for: "typed" }, "Type ", h("code", {}, word), " to go on"),
+      h("label", { for: "typed" }, "Type ", h("code", {}, word), " to confirm"),
       typed,
       refusal,
       h("p", { class: "buttons" }, h("button", { type: "button", onclick: () => dialog.close() }, "Cancel"), button)));

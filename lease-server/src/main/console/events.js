@@ -1,7 +1,7 @@
 // The events page: shows events live.
 
 import { h, show } from "./dom.js";
-import { addressOf } from "./locks.js";
+import { addressOf } from "./holds.js";
 import { leaseId, readable, time, visible } from "./text.js";
 
 const SHOWN = 200;
@@ -35,7 +35,7 @@ export function open(root, argument, options, app) {
 
   async function refresh() {
     if (!isPaused) {
-      show(list, events.length > 0 ? events.map(line) : h("li", { class: "quiet" }, "Nothing yet. What happens from now on appears here."));
+      show(list, events.length > 0 ? events.map(line) : h("li", { class: "quiet" }, "No events yet. New ones appear here as they happen."));
     }
   }
 
@@ -50,7 +50,7 @@ export function open(root, argument, options, app) {
 
 function line(event) {
   if (event.isGap) {
-    return h("li", { class: "quiet" }, "Events before these are not remembered any more.");
+    return h("li", { class: "quiet" }, "Earlier events are no longer available.");
   }
   const [mark, words] = sentence(event);
   return h("li", {},
@@ -71,23 +71,23 @@ function sentence(event) {
   const mark = isLost ? "late" : event.cause === "OVERWRITTEN" ? "taken" : "own";
   switch (event.type) {
     case "ACQUIRED":
-      return ["good", [who(hold), " took ", name]];
+      return ["good", [who(hold), " acquired ", name]];
     case "HANDED_OVER":
-      return [mark, [name, " passed to ", who(hold), ": ", who(event.former), isLost ? " did not renew its lease" : " does not hold it any more"]];
+      return [mark, [name, " passed to ", who(hold), ": ", who(event.former), isLost ? " did not renew its lease" : " no longer holds it"]];
     case "RELEASED":
-      return [mark, [name, " is free: ", who(event.former), isLost ? " did not renew its lease" : " does not hold it any more"]];
+      return [mark, [name, " is free: ", who(event.former), isLost ? " did not renew its lease" : " no longer holds it"]];
     case "LEASE_GRANTED":
       return ["own", [who(hold), " was granted a ", lease]];
     case "LEASE_AT_RISK":
-      return ["late", [who(hold), " is late with the renewal of its ", lease]];
+      return ["late", [who(hold), " has less than a third of the TTL left on its ", lease]];
     case "LEASE_EXPIRED":
       return ["late", ["The ", lease, " of ", who(hold), " expired"]];
     case "LEASE_REVOKED":
       return ["own", ["The ", lease, " of ", who(hold), " was revoked", by && ` by ${visible(by)}`]];
     case "LEADER_CHANGED":
-      return ["taken", [h("b", {}, visible(event.member)), ` leads since term ${event.term}`]];
+      return ["taken", [h("b", {}, visible(event.member)), ` became the cluster’s leader in term  ${event.term}`]];
     case "MEMBER_CHANGED":
-      return ["good", [h("b", {}, visible(event.member)), " joined, or moved"]];
+      return ["good", [h("b", {}, visible(event.member)), " joined the cluster or changed its address"]];
     case "MEMBER_LEFT":
       return ["taken", [h("b", {}, visible(event.member)), " left the cluster"]];
     case "RESTORED_CLUSTER":

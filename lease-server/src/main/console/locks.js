@@ -1,44 +1,35 @@
-// The locks page: lists held names and their holders. It is the starting point for finding a stuck lock.
+// The first page: says whether anything is wrong, and lists held names and their holders.
 
 import { call } from "./api.js";
 import { h, show } from "./dom.js";
-import { count, leaseId, readable, textOf, visible } from "./text.js";
+import { addressOf, isLongWait, isQueue, KINDS, LOCK_KINDS, troubleLabel, valueOf } from "./holds.js";
+import { status } from "./status.js";
+import { count, number, readable, visible } from "./text.js";
 
 const PAGE = 50;
 const TYPING_MILLIS = 150;
 
-export const KINDS = {
-  LOCK: "lock",
-  ELECTION: "election",
-  SEMAPHORE: "semaphore",
-  READ_WRITE_LOCK: "read-write lock",
-  SERVICE: "service",
-};
-
-/** Returns the URL of a name's page. A name that is not UTF-8 is looked up by lease ID. */
-export function addressOf(name, hold) {
-  return `#/name/${encodeURIComponent(textOf(name) ?? leaseId(hold?.lease_id))}`;
-}
-
-/** Returns whether this kind has one holder, followed by waiters. */
-export function isQueue(kind) {
-  return kind === "LOCK" || kind === "ELECTION";
-}
+/** How long the status stays valid while the user changes the filters. */
+const STATUS_MILLIS = 2000;
 
 export function open(root, argument, options, app) {
+  const top = status(app);
+  let troubled = new Map();
+  let checkedAt = -Infinity;
   const search = h("input", {
     id: "search",
     type: "search",
     value: options.get("search"),
-    placeholder: "nightly, web-3, 10.0.0.7 …",
+    placeholder: "Search by name, holder, host or address",
+    "aria-label": "Search by name, holder, host or address",
     autocapitalize: "none",
     autocomplete: "off",
     spellcheck: "false",
     "aria-keyshortcuts": "/",
     "data-first": true,
   });
-  const kind = select("kind", "Show", { "": "everything", ...plural(KINDS) });
-  const order = select("order", "Sort by", { BY_WAITERS: "waiting", BY_NAME: "name" });
+  const kind = select("kind", "Show", { "": "everything", LOCKS: "all kinds of locks", ...plural(KINDS) });
+  const order = select("order", "Sort by", { BY_WAITERS: "waiters", BY_NAME: "name" });
   const list = h("div", { "aria-live": "off" });
   const found = h("p", { class: "quiet", role: "status" });
   let after = null;
@@ -75,14 +66,19 @@ export function open(root, argument, options, app) {
   async function refresh() {
     const asked = {
       search: search.value.trim(),
-      kind: kind.lastChild.value || 0,
+      kinds: { "": [], LOCKS: LOCK_KINDS }[kind.lastChild.value] ?? [kind.lastChild.value],
       order: order.lastChild.value,
       after,
       limit: PAGE,
     };
-    const answer = await call("/leasehold/v1/holds", asked);
+    const isUnfiltered = asked.search === "" && asked.kinds.length === 0 && asked.order === "BY_WAITERS";
+    const answer = await call("/leasehold/v1/holds", { ...asked, with_acquired: true, with_totals: isUnfiltered });
+    if (performance.now() - checkedAt > STATUS_MILLIS) {
+      troubled = await top.update(isUnfiltered ? answer : await call("/leasehold/v1/holds", { order: "BY_WAITERS", limit: PAGE, with_totals: true }));
+      checkedAt = performance.now();
+    }
     const groups = answer.groups ?? [];
-    show(list, groups.length > 0 && h("ul", { class: "holds" }, heading(), groups.map(row)));
+    show(list, groups.length > 0 && h("ul", { class: "holds" }, heading(), groups.map((group) => row(group, troubled))));
     show(found, summary(groups, asked, answer.more));
     if (isSent && asked.search === search.value.trim()) {
       isSent = false;
@@ -108,16 +104,13 @@ export function open(root, argument, options, app) {
     }
   });
   root.append(
-    h("h1", {}, "Who holds what"),
-    h("search", {},
-      h("label", { for: "search", class: "find" }, "Find a lock, an election or a service by its name, or by its holder"),
-      search,
-      h("div", { class: "choices" }, kind, order)),
-    found,
+    ...top.elements,
+    h("search", {}, search, kind, order),
     list,
+    found,
     more,
   );
-  return { title: "Locks", refresh, everyTicks: 10, events: { types: ["ACQUIRED", "HANDED_OVER", "RELEASED"] } };
+  return { title: "Locks", refresh, everyTicks: 5, events: { types: ["ACQUIRED", "HANDED_OVER", "RELEASED"] } };
 }
 
 function plural(kinds) {
@@ -126,37 +119,57 @@ function plural(kinds) {
 
 function summary(groups, asked, isMore) {
   if (groups.length === 0) {
-    return asked.search ? `Nothing that is held has “${asked.search}” in its name or its holder’s.` : "Nothing is held now.";
+    return asked.search ? `Nothing matches “${asked.search}”.` : "Nothing found.";
   }
   if (!isMore) {
     return `${count(groups.length, "name")}.`;
   }
   return asked.order === "BY_NAME"
     ? `${groups.length} names on this page.`
-    : `The ${groups.length} names with the most waiting. Search, or sort by name to see all.`;
+    : `Showing ${groups.length} names, locks with waiters first. To see the rest, search or sort by name.`;
 }
 
 function heading() {
-  return h("li", { class: "heading", "aria-hidden": "true" }, ["Name", "Held by", "Asked for it", "Waiting"].map((text) => h("span", {}, text)));
+  return h("li", { class: "heading", "aria-hidden": "true" }, ["Name", "Held by", "Held for", "Queue"].map((text) => h("span", {}, text)));
 }
 
-/** Builds a row that reads as a sentence: "nightly lock, held by web-3, asked for it 3 h ago, 4 wait". */
-function row(group) {
+/** Builds a row that reads as a sentence: "nightly lock, held by web-3 for 3 h, 4 waiting". */
+function row(group, troubled) {
   const holder = group.holds?.[0] ?? {};
-  const others = (group.count ?? 1) - 1;
-  const waiting = isQueue(group.kind) ? others : 0;
-  const host = holder.holder?.host;
-  return h("li", { class: waiting > 0 ? "wanted" : null },
+  const isService = group.kind === "SERVICE";
+  const since = Number(holder.acquired_millis ?? holder.since_millis ?? 0);
+  const detail = isService ? valueOf(holder) : holder.holder?.host;
+  const holders = group.holds?.slice(0, isQueue(group.kind) ? 1 : group.count - (group.waiting ?? 0)) ?? [];
+  const trouble = holders.map((hold) => troubled.get(hold.lease_id)).find(Boolean);
+  return h("li", {},
     h("span", { class: "name" },
       h("a", { href: addressOf(group.name, holder), "data-key": group.name }, readable(group.name)),
       " ", h("small", {}, KINDS[group.kind] ?? "")),
     " ",
     h("span", { class: "holder-name" },
-      h("i", {}, "held by "), h("b", {}, visible(holder.display_name ?? "")),
-      host && host !== holder.display_name && h("small", {}, ` ${host}`),
-      !isQueue(group.kind) && others > 0 && (group.kind === "SERVICE" ? ` and ${count(others, "other")}` : `; ${others} more holding or waiting`)),
+      h("i", {}, "held by "), visible(holder.display_name ?? ""),
+      detail && detail !== holder.display_name && h("small", {}, ` ${detail}`),
+      trouble && [" ", troubleLabel(trouble.status, holders.length > 1 ? `${visible(trouble.display_name)}: ` : "")]),
     " ",
-    h("span", { class: "since" }, Number(holder.since_millis) > 0 && [h("i", {}, "asked for it "), h("span", { "data-since": holder.since_millis }), " ago"]),
+    h("span", { class: "since" }, since > 0 && [h("i", {}, "for "), h("span", { "data-since": since })]),
     " ",
-    h("span", { class: "waiting" }, waiting > 0 && [h("b", {}, waiting), h("i", {}, waiting === 1 ? " waits" : " wait")]));
+    h("span", { class: "waiting" }, queue(group)));
+}
+
+function queue(group) {
+  const others = (group.count ?? 1) - 1;
+  if (group.kind === "SERVICE") {
+    return h("small", {}, count(group.count, "instance"));
+  }
+  if (others === 0) {
+    return null;
+  }
+  if (group.kind === "ELECTION") {
+    return h("small", {}, `${number(others)} on standby`);
+  }
+  if (group.waiting > 0) {
+    return h("span", { class: isLongWait(group) ? "pill late" : "pill" }, `${number(group.waiting)} waiting`);
+  }
+  // Only its clients know how many permits a semaphore has.
+  return h("small", {}, group.kind === "SEMAPHORE" ? `${number(group.count)} holding or waiting` : count(group.count, "reader"));
 }

@@ -3,33 +3,37 @@
 import { call } from "./api.js";
 import { confirm } from "./confirm.js";
 import { h, show } from "./dom.js";
-import { isQueue, KINDS } from "./locks.js";
-import { count, duration, leaseId, now, readable, time, visible } from "./text.js";
+import { isQueue, KINDS, troubleLabel, valueOf } from "./holds.js";
+import { count, duration, joined, leaseId, now, number, readable, time, visible } from "./text.js";
 
-/** Explanations by connection state, for a holder that is late renewing or whose lease has expired. */
+/** A member pings a holder whose last renewal is older than this. */
+const FRESH_MILLIS = 5000;
+
+/** Why a lease expired, by the state of its holder's connection. */
 const CAUSES = {
-  CLOSED: "most likely its process ended: its connection was closed",
-  SILENT: "most likely its process stands still: its machine answers, the process does not",
-  UNREACHABLE: "most likely it is cut off: nothing answers at its address",
-  ANSWERS: "its process runs and can be reached",
+  CLOSED: "most likely its process ended (its connection was closed)",
+  SILENT: "most likely its process froze (its machine responded, but the process did not)",
+  UNREACHABLE: "most likely it was cut off (nothing responded at its address)",
+  ANSWERS: "its process still responded",
 };
 
 /** Describes why a hold ended. */
 function reason(end) {
-  const by = [end.by_user, end.by_address].filter(Boolean).join(" from ");
+  const by = [end.by_user, end.by_address].filter(Boolean).join(" from ") || "an unknown client";
   const cause = CAUSES[end.hold?.last_renewal?.connection];
   const words = {
-    EXPIRED: `did not renew its lease in time${cause ? `; ${cause}` : ""}`,
-    REVOKED: end.by_holder ? `ended its lease (${by})` : `lease revoked by ${by}`,
-    DELETED: end.by_holder ? `gave it back (${by})` : `taken from it by ${by}`,
+    EXPIRED: `lease expired${cause ? `; ${cause}` : ""}`,
+    REVOKED: `lease revoked by ${by}`,
+    DELETED: `${end.by_holder ? "released" : "key deleted"} by ${by}`,
     OVERWRITTEN: `key overwritten by ${by}`,
-    RESTORED: "The cluster was restored from a backup. Leases granted after it are gone.",
+    RESTORED: "The cluster was restored from a backup. Leases granted after the backup are gone.",
   };
   return visible(words[end.cause] ?? "ended");
 }
 
 export function open(root, name, options, app) {
   const answer = h("div");
+  const kind = h("span", { class: "kind" });
   const said = h("p", { role: "status" });
 
   async function refresh() {
@@ -43,18 +47,50 @@ export function open(root, name, options, app) {
     const holderCount = (why.count ?? 0) - (why.waiting ?? 0);
     const holders = holds.slice(0, holderCount);
     const waiting = holds.slice(holderCount);
-    // Only its clients know how many permits a semaphore has.
-    const label = (i) => (why.kind === "SEMAPHORE" && i > 0 ? "Held or awaited by" : "Held by");
+    const isListed = why.is_partial ? !why.is_lease : why.kind === "SERVICE" || (!why.is_lease && holders.length > 1);
+    const hasCard = holds.length > 0 && !isListed;
+    const label = why.kind === "ELECTION" ? "Leader" : "Held by";
+    const summary = h("p", { class: why.is_partial ? "warning" : "summary" }, visible(why.summary ?? ""));
+    show(kind, why.is_lease ? "lease" : KINDS[why.kind]);
     show(answer,
-      why.kind && h("p", { class: "kind" }, KINDS[why.kind]),
-      why.is_stale && h("p", { class: "warning" }, "The member has no leader, and tells what it knew last."),
-      holds.length === 0 && h("p", { class: "nobody" }, "Nobody holds it."),
-      holders.map((hold, i) => holderCard(hold, i === 0 ? why : null, label(i), isOne ? waiting[0] : null)),
-      why.waiting > 0 && [h("h2", {}, `Waiting: ${why.waiting}`), h("ol", { class: "queue" }, waiting.map(waiter))],
-      h("h2", {}, "What happened"),
-      h("p", { class: "summary" }, visible(why.summary ?? "")),
-      why.silent_members && h("p", { class: "warning" }, `Without what ${why.silent_members.join(" and ")} remembers: no answer.`),
-      timeline(holders, ends, isOne));
+      why.is_stale && h("p", { class: "warning" }, "This member could not reach a leader, so this page may be out of date."),
+      !hasCard && summary,
+      why.silent_members && h("p", { class: "warning" }, joined(why.silent_members), " did not answer, and may have received later renewals."),
+      hasCard ? holderCard(holders[0], why, label, isOne ? waiting[0] : null) : holds.length > 0 && table(why.is_partial ? holds : holders, why),
+      why.is_lease && holds[0]?.key && [h("h2", {}, count(why.count, "key")), keys(holds)],
+      !why.is_partial && why.waiting > 0 && [
+        h("h2", {}, `${number(why.waiting)} ${why.kind === "ELECTION" ? "on standby" : "waiting"}`),
+        h("ol", { class: "queue" }, waiting.map(waiter)),
+      ],
+      why.count > holds.length && h("p", { class: "quiet" }, `Showing the first ${holds.length} of ${number(why.count)}.`),
+      timeline(ends, why, hasCard && summary));
+  }
+
+  function releaseButton(hold, next) {
+    return app.overview()?.checks_rights && hold.key && hold.fencing_token
+      && h("button", { class: "danger", "data-key": `release ${hold.key}`, onclick: () => release(hold, next) }, "Release …");
+  }
+
+  /** Lists the instances of a service, or several holders. */
+  function table(holds, why) {
+    const isService = why.kind === "SERVICE";
+    const first = isService ? ["Instance", "Address or value", "Holder"] : [why.kind === "READ_WRITE_LOCK" && !why.is_partial ? "Reader" : "Holding or waiting", "Fencing token"];
+    return grid([...first, isService ? "Registered for" : "For", "Last renewal", "Lease", ""], holds.map((hold) => [
+      ...(isService ? [instance(hold), h("code", {}, valueOf(hold)), client(hold)] : [client(hold), hold.fencing_token]),
+      Number(hold.since_millis) > 0 && h("span", { "data-since": hold.since_millis }),
+      [hold.last_renewal ? [h("span", { "data-since": hold.last_renewal.millis }), " ago "] : h("small", {}, "none on record "), troubleLabel(hold.status)].flat(),
+      leaseLink(hold),
+      releaseButton(hold, null),
+    ]));
+  }
+
+  function instance(hold) {
+    const key = readable(hold.key);
+    return h("b", {}, key.startsWith(`${visible(name)}/`) ? key.slice(visible(name).length + 1) : key);
+  }
+
+  function keys(holds) {
+    return grid(["Key", "Value", ""], holds.map((hold) => [h("code", {}, readable(hold.key)), h("code", {}, valueOf(hold)), releaseButton(hold, null)]));
   }
 
   /** Deletes a holder's key only if it still has this fencing token, so the next holder is never affected. */
@@ -62,7 +98,7 @@ export function open(root, name, options, app) {
     const holder = visible(hold.display_name);
     confirm({
       title: `Release ${visible(name)}?`,
-      text: `${holder} loses it at once${next ? `, and ${visible(next.display_name)} gets it` : ""}. Work that goes on in ${holder} is not protected any more.`,
+      text: `This deletes the key ${readable(hold.key)}${next ? `, and ${visible(next.display_name)} takes over` : ""}. ${holder} is not stopped, and any work that it continues is no longer protected.`,
       word: visible(name),
       action: "Release",
       run: async () => {
@@ -71,46 +107,73 @@ export function open(root, name, options, app) {
           compare: [{ ...key, target: "CREATE", result: "EQUAL", create_revision: hold.fencing_token }],
           success: [{ request_delete_range: key }],
         });
-        show(said, done.succeeded ? `Released: ${holder} does not hold it any more.` : `Nothing was done: ${holder} did not hold it any more.`);
+        show(said, done.succeeded ? `Released: ${holder} no longer holds it.` : `Nothing was changed: ${holder} no longer held it.`);
         app.refresh();
       },
     });
   }
 
   function holderCard(hold, why, label, next) {
-    const since = Number(hold.acquired_millis ?? hold.since_millis ?? 0);
-    const canRelease = app.overview()?.checks_rights && hold.key && hold.fencing_token;
+    const since = why.is_lease ? 0 : Number(hold.acquired_millis ?? hold.since_millis ?? 0);
     return h("section", { class: "holder", "aria-label": "Holder" },
       h("p", { class: "label" }, label),
       h("p", { class: "who" }, visible(hold.display_name)),
-      why && state(hold, why),
+      state(hold, why),
       h("dl", {}, facts(hold, why, since).filter(([, value]) => value).map(([term, value]) => h("div", {}, h("dt", {}, term), h("dd", {}, value)))),
-      canRelease && h("button", { class: "danger", "data-key": `release ${hold.key}`, onclick: () => release(hold, next) }, "Release …"));
+      !why.is_lease && releaseButton(hold, next));
   }
 
   root.append(
-    h("p", {}, h("a", { href: "#/locks" }, "‹ All names")),
-    h("h1", { class: "subject" }, visible(name)),
+    h("p", { class: "back" }, h("a", { href: "#/locks" }, "‹ All names")),
+    h("h1", { class: "subject" }, visible(name), " ", kind),
     said,
     answer);
   return { title: visible(name), refresh, everyTicks: 3, events: { types: ["ACQUIRED", "HANDED_OVER", "RELEASED"] } };
 }
 
-/** Describes whether the holder is alive, and what that means for the waiters. */
+function grid(headings, rows) {
+  return h("div", { class: "grid" }, h("table", {},
+    h("thead", {}, h("tr", {}, headings.map((text) => h("th", { scope: "col" }, text)))),
+    h("tbody", {}, rows.map((cells) => h("tr", {}, cells.map((cell) => h("td", {}, cell)))))));
+}
+
+function client(hold) {
+  const host = hold.holder?.host;
+  // A holder without a name is called by its key's value.
+  const name = hold.holder?.name || !hold.value ? hold.display_name : hold.holder?.labels?.host ?? hold.holder?.user ?? host;
+  return [visible(name), host && host !== name && h("small", {}, ` ${host}`)];
+}
+
+function leaseLink(hold) {
+  return h("a", { class: "lease", href: `#/name/${leaseId(hold.lease_id)}` }, h("code", {}, leaseId(hold.lease_id)));
+}
+
+/** Describes what is known about the holder. It is green only after a recent sign of life. */
 function state(hold, why) {
   const renewal = hold.last_renewal;
   const left = Number(why.remaining_millis ?? 0);
-  if (left < 0 || !renewal) {
-    return h("p", { class: "state" }, "No member remembers a renewal of its lease.");
+  const ago = (millis) => [h("span", { "data-since": millis }), " ago"];
+  const line = (tone, ...words) => h("p", { class: `state ${tone}` }, ...words);
+  const warn = (...words) => line("late", ...words, " The lease expires in ", h("b", { "data-until": now() + left }), " unless it is renewed.");
+  switch (hold.status) {
+    case "DISCONNECTED":
+      return warn("Its connection closed ", ago(renewal.connection_millis), ", so its process may have ended.");
+    case "UNRESPONSIVE":
+      return warn(renewal.connection === "SILENT"
+        ? "Its machine responds but its process does not, so the process may be frozen."
+        : "Nothing responds at its address, so it may be cut off from the network.");
+    case "OVERDUE":
+      return warn(renewal ? "Its next renewal is overdue." : "No renewal is on record.");
+    case "RENEWED": {
+      const answers = renewal.connection === "ANSWERS";
+      const isFresh = answers || now() - Number(renewal.millis) < FRESH_MILLIS;
+      const { host, process } = hold.holder?.labels ?? {};
+      return line(isFresh ? "good" : "", "It renewed its lease ", ago(renewal.millis), answers && [", and answered a ping ", ...ago(renewal.connection_millis)], ".",
+        host && process && why.waiting > 0 && why.kind !== "ELECTION" && ` If its work is stuck, check process ${visible(process)} on ${visible(host)}.`);
+    }
+    default:
+      return line("", renewal || left < 0 ? "It is not known whether it is still renewing its lease." : "No renewal is on record, so it is not known whether its process is running.");
   }
-  if (now() - Number(renewal.millis) <= left) {
-    const { host, process } = hold.holder?.labels ?? {};
-    const place = host && process ? `process ${process} on ${host}` : "its process";
-    return h("p", { class: "state good" }, `Its process is alive and renews the lease, so it holds this until it gives it back. If the work hangs, look at ${visible(place)}.`);
-  }
-  const cause = CAUSES[renewal.connection];
-  return h("p", { class: "state late" },
-    `It is late with its renewal${cause ? `; ${cause}` : ""}. Its lease ends in `, h("b", { "data-until": now() + left }), " unless it renews.");
 }
 
 function facts(hold, why, since) {
@@ -118,14 +181,16 @@ function facts(hold, why, since) {
   const labels = Object.entries(holder.labels ?? {});
   const renewal = hold.last_renewal;
   return [
-    ["Holds it for", since > 0 && [h("span", { "data-since": since }), h("small", {}, ` since ${time(since)}`)]],
-    ...labels.map(([label, value]) => [label[0].toUpperCase() + label.slice(1), visible(value)]),
+    [why.kind === "ELECTION" ? "Leading for" : "Held for", since > 0 && [h("span", { "data-since": since }), h("small", {}, ` since ${time(since)}`)]],
+    ...labels.map(([label, value]) => [visible(label.charAt(0).toUpperCase() + label.slice(1)), visible(value)]),
     ["Address", renewal?.address || holder.host],
     ["User", visible(holder.user ?? "")],
     ["Last renewal", renewal && [h("span", { "data-since": renewal.millis }), ` ago through ${renewal.member}`]],
-    ["Lease", [hold.ttl_millis && `${duration(Number(hold.ttl_millis))} `, h("a", { href: `#/name/${leaseId(hold.lease_id)}` }, h("code", {}, leaseId(hold.lease_id)))]],
-    ["Fencing token", hold.fencing_token && h("code", {}, hold.fencing_token)],
-    ["Key", hold.key && h("code", {}, readable(hold.key))],
+    ["Lease", leaseLink(hold)],
+    ["TTL", hold.ttl_millis && duration(Number(hold.ttl_millis))],
+    ["Proposal", why.kind === "ELECTION" && h("code", {}, valueOf(hold))],
+    ["Fencing token", !why.is_lease && hold.fencing_token && h("code", {}, hold.fencing_token)],
+    ["Key", !why.is_lease && hold.key && h("code", {}, readable(hold.key))],
   ];
 }
 
@@ -133,11 +198,12 @@ function waiter(hold) {
   const host = hold.holder?.host;
   return h("li", {},
     h("b", {}, visible(hold.display_name)), host && host !== hold.display_name && h("small", {}, ` ${host}`),
-    Number(hold.since_millis) > 0 && [" for ", h("span", { "data-since": hold.since_millis })]);
+    Number(hold.since_millis) > 0 && [" for ", h("span", { "data-since": hold.since_millis })], " ", troubleLabel(hold.status));
 }
 
 /** Lists the previous holders, newest first, each with a bar proportional to its hold time. */
-function timeline(holders, ends, isOne) {
+function timeline(ends, why, summary) {
+  const isOne = isQueue(why.kind);
   if (ends.length === 0) {
     return null;
   }
@@ -147,9 +213,9 @@ function timeline(holders, ends, isOne) {
     return { end, from: asked > 0 ? Math.max(asked, before) : 0, to: Number(end.millis) };
   });
   const longest = Math.max(...spans.map((span) => (span.from > 0 ? span.to - span.from : 0)), 1);
-  const holds = ends.filter((end) => end.cause !== "RESTORED").length;
   return [
-    h("h2", {}, `Before: ${count(holds, isOne ? "holder" : "instance")}`),
+    h("h2", {}, "History", why.more_ends && h("small", {}, ` the latest ${ends.length}`)),
+    summary,
     h("ol", { class: "timeline" }, spans.map(({ end, from, to }) => {
       const kind = end.cause === "EXPIRED" || end.cause === "RESTORED" ? "late" : end.by_holder ? "own" : "taken";
       const bar = h("span", { class: `bar ${kind}`, "aria-hidden": "true" });
@@ -158,7 +224,7 @@ function timeline(holders, ends, isOne) {
         h("time", { datetime: new Date(to).toISOString() }, time(to)),
         " ",
         h("span", { class: "past" },
-          end.cause !== "RESTORED" && h("b", {}, visible(end.hold.display_name)), from > 0 && ` held it for ${duration(to - from)}`, bar,
+          end.cause !== "RESTORED" && h("b", {}, visible(end.hold.display_name)), from > 0 && ` ${why.kind === "SERVICE" ? "was registered" : why.kind === "ELECTION" ? "led" : "held it"} for ${duration(to - from)}`, bar,
           h("small", { class: kind }, reason(end))));
     })),
   ];

@@ -1,7 +1,5 @@
 // Formats names, times and IDs.
 
-const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
-
 /** Characters that are invisible or change the text direction. */
 const UNSEEN = /[\p{Cc}\p{Cf}\p{Cn}\p{Co}\p{Cs}\p{Zl}\p{Zp}]/gu;
 
@@ -13,10 +11,11 @@ const DAY = 24 * HOUR;
 let clockAheadMillis = 0;
 
 /** Decodes base64 bytes as UTF-8; returns null if they are not valid UTF-8. */
-export function textOf(base64) {
+export function textOf(base64, isCut = false) {
   const bytes = Uint8Array.from(atob(base64 ?? ""), (char) => char.charCodeAt(0));
   try {
-    return utf8.decode(bytes);
+    // A cut may split the last character, which a stream holds back.
+    return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes, { stream: isCut });
   } catch {
     return null;
   }
@@ -28,8 +27,8 @@ export function visible(text = "") {
 }
 
 /** Formats base64 bytes for display. */
-export function readable(base64) {
-  const text = textOf(base64);
+export function readable(base64, isCut = false) {
+  const text = textOf(base64, isCut);
   if (text !== null) {
     return visible(text);
   }
@@ -87,6 +86,15 @@ export function bytes(count) {
   return `${size < 10 && unit > 0 ? size.toFixed(1) : Math.round(size)} ${units[unit]}`;
 }
 
-export function count(number, one, many = `${one}s`) {
-  return `${Number(number).toLocaleString()} ${Number(number) === 1 ? one : many}`;
+export function number(value) {
+  return Number(value).toLocaleString();
+}
+
+export function count(value, one, many = `${one}s`) {
+  return `${number(value)} ${Number(value) === 1 ? one : many}`;
+}
+
+/** Joins texts, elements or lists of them: "a, b and c". */
+export function joined(parts) {
+  return parts.flatMap((part, i) => [i === 0 ? "" : i === parts.length - 1 ? " and " : ", ", part].flat());
 }

@@ -3,17 +3,23 @@ package io.leasehold.cluster;
 import static io.leasehold.cluster.Keys.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.leasehold.api.etcdserverpb.AuthEnableRequest;
 import io.leasehold.api.etcdserverpb.AuthGrpc;
 import io.leasehold.api.etcdserverpb.AuthUserAddRequest;
 import io.leasehold.api.etcdserverpb.AuthUserGrantRoleRequest;
 import io.leasehold.api.etcdserverpb.AuthenticateRequest;
+import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
+import io.leasehold.api.etcdserverpb.LeaseKeepAliveRequest;
+import io.leasehold.api.etcdserverpb.PutRequest;
 import io.leasehold.api.v3lockpb.LockGrpc;
 import io.leasehold.api.v3lockpb.LockRequest;
 import io.leasehold.api.v3lockpb.LockResponse;
@@ -75,11 +81,7 @@ final class ConsoleIT {
     Channel channel =
         ClientInterceptors.intercept(
             member.channel(), MetadataUtils.newAttachHeadersInterceptor(headers));
-    long lease =
-        LeaseGrpc.newBlockingStub(channel)
-            .withDeadlineAfter(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
-            .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build())
-            .getID();
+    long lease = grant(channel);
     return LockGrpc.newFutureStub(channel)
         .lock(LockRequest.newBuilder().setName(bytes(lock)).setLease(lease).build());
   }
@@ -128,14 +130,14 @@ final class ConsoleIT {
       browser.await("document.activeElement.id === 'typed'");
       browser.type("jobs/other");
       browser.press(Browser.Key.ENTER);
-      browser.awaitText("dialog", "Type jobs/nightly to go on");
+      browser.awaitText("dialog", "Type jobs/nightly to confirm");
       assertThat(next.isDone()).isFalse();
       browser.evaluate("document.activeElement.select()");
       browser.type("jobs/nightly");
       browser.press(Browser.Key.ENTER);
       browser.awaitText(".who", "web-1");
       assertHeld(next);
-      browser.awaitText(".timeline", "taken from it by " + ADMIN);
+      browser.awaitText(".timeline", "key deleted by " + ADMIN);
       Conditions.await(
           "the audit log names who did it",
           Duration.ofSeconds(ANSWER_SECONDS_MAX),
@@ -151,6 +153,66 @@ final class ConsoleIT {
   }
 
   @Test
+  void theFirstPageSaysWhetherAnythingIsWrong() throws Exception {
+    try (Browser browser = Browser.start(home.resolve("browser"));
+        LoopbackCluster cluster = LoopbackCluster.start(home.resolve("cluster"), "384m", 1)) {
+      MemberProcess member = cluster.member(0);
+      long leaseId = grant(member.channel());
+      long standby = grant(member.channel());
+      put(member, "scheduler/" + Long.toHexString(leaseId), "first", leaseId);
+      put(member, "scheduler/" + Long.toHexString(standby), "second", standby);
+      put(member, "services/web/1", "10.0.0.7:8080", leaseId);
+      ManagedChannel holder =
+          ManagedChannelBuilder.forTarget(member.endpoint()).usePlaintext().build();
+      try {
+        ClientCalls.blockingUnaryCall(
+            holder,
+            LeaseGrpc.getLeaseKeepAliveMethod(),
+            CallOptions.DEFAULT,
+            LeaseKeepAliveRequest.newBuilder().setID(leaseId).build());
+        browser.open("http://" + member.endpoint() + "/ui/");
+        browser.awaitText(".holds", "1 on standby");
+        browser.awaitText(".tiles", "1 candidate on standby");
+        // The test machine's disk may be slow or nearly full.
+        assertThat(browser.evaluate("document.querySelector('.verdict').innerText").asText())
+            .doesNotContain("scheduler");
+        assertThat(browser.evaluate("document.querySelectorAll('.holds .pill').length").asInt())
+            .isZero();
+      } finally {
+        holder.shutdownNow();
+      }
+
+      browser.evaluate("location.hash = '#/name/scheduler'");
+      browser.awaitText(".state.late", "its process may have ended");
+      browser.evaluate("location.hash = '#/name/services/web'");
+      browser.awaitText(".grid", "10.0.0.7:8080");
+      browser.evaluate("location.hash = '#/leases'");
+      browser.awaitText(".leases", "leads scheduler");
+      browser.evaluate("location.hash = '#/locks'");
+      browser.awaitText(".verdict", "has disconnected. It leads scheduler");
+      assertThat(browser.errors()).isEmpty();
+    }
+  }
+
+  private static long grant(Channel channel) {
+    return LeaseGrpc.newBlockingStub(channel)
+        .withDeadlineAfter(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
+        .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build())
+        .getID();
+  }
+
+  private static void put(MemberProcess member, String key, String value, long leaseId) {
+    KVGrpc.newBlockingStub(member.channel())
+        .withDeadlineAfter(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
+        .put(
+            PutRequest.newBuilder()
+                .setKey(bytes(key))
+                .setValue(bytes(value))
+                .setLease(leaseId)
+                .build());
+  }
+
+  @Test
   void theLeadershipMovesThroughAFollower() throws Exception {
     try (Browser browser = Browser.start(home.resolve("browser"));
         LoopbackCluster cluster = LoopbackCluster.start(home.resolve("cluster"))) {
@@ -161,7 +223,7 @@ final class ConsoleIT {
       browser.awaitText("#health", leader.name() + " leads, 3 of 3 members up");
       browser.evaluate("location.hash = '#/cluster'");
       String button = "[data-key='lead " + follower.name() + "']";
-      browser.awaitText(button, "Let it lead");
+      browser.awaitText(button, "Make leader");
       browser.focus(button);
       browser.press(Browser.Key.ENTER);
       browser.await("document.activeElement.id === 'typed'");

@@ -7,6 +7,8 @@ import io.leasehold.cli.command.CliCommand;
 import io.leasehold.cli.command.CommandTable;
 import io.leasehold.cli.start.StubMember;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -128,6 +130,17 @@ final class LeasectlTest {
         1,
         "no member answered within 500 ms; last error from 127.0.0.1:1: Connection refused");
     assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(5));
+  }
+
+  @Test
+  void aMemberThatHangsIsReportedWithoutGrpcsTimers() throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      String endpoint = "127.0.0.1:" + silent.getLocalPort();
+      assertFails(
+          "get a --command-timeout=300ms --endpoints=" + endpoint,
+          1,
+          "no member answered within 300 ms; last error from " + endpoint + ": timed out");
+    }
   }
 
   @Test

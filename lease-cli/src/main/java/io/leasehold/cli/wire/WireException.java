@@ -27,6 +27,11 @@ public final class WireException extends RuntimeException {
 
   /** Returns what a status says, in one line. */
   static String text(Status status) {
+    if (status.getCode() == Status.Code.DEADLINE_EXCEEDED
+        && !String.valueOf(status.getDescription()).startsWith("etcdserver: ")) {
+      // gRPC describes its own timers.
+      return "timed out";
+    }
     String description = status.getDescription();
     Throwable cause = status.getCause();
     // gRPC reports only "io exception" and omits the cause.

@@ -62,11 +62,13 @@ public final class Console implements HttpService {
           "confirm.js",
           "dom.js",
           "events.js",
+          "holds.js",
           "leases.js",
           "locks.js",
           "login.js",
           "name.js",
           "pace.js",
+          "status.js",
           "text.js");
 
   /** In the jar of uPlot, whose version it names. */

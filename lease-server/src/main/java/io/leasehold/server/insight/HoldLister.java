@@ -44,13 +44,13 @@ final class HoldLister {
             : listInOrder(view, filter, limit);
     page.setIsFiltered(!visibility.seesAllKeys());
     if (request.getWithAcquired()) {
-      addAcquired(page);
+      addAcquired(page, !request.getAfter().isEmpty());
     }
     return page;
   }
 
   /** Sets when each holder acquired its lock: for one that waited, when its predecessor ended. */
-  private void addAcquired(HoldsResponse.Builder page) {
+  private void addAcquired(HoldsResponse.Builder page, boolean isLongList) {
     Map<ByteArray, Hold.Builder> holders = new HashMap<>();
     Map<ByteArray, Long> tokens = new HashMap<>();
     long earliest = Long.MAX_VALUE;
@@ -63,7 +63,8 @@ final class HoldLister {
         earliest = Math.min(earliest, holder.getSinceMillis());
       }
     }
-    Map<ByteArray, Long> handOvers = tokens.isEmpty() ? Map.of() : past.handOvers(tokens, earliest);
+    Map<ByteArray, Long> handOvers =
+        tokens.isEmpty() ? Map.of() : past.handOvers(tokens, earliest, isLongList);
     holders.forEach(
         (name, holder) ->
             holder.setAcquiredMillis(

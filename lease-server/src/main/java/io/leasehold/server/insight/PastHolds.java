@@ -16,7 +16,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the past holders of a lock, key or lease in the stored event history. Reads the disk; any
@@ -26,7 +30,17 @@ final class PastHolds {
   /** Bytes read per batch. */
   private static final int READ_BYTES = 1 << 20;
 
+  /** Many queries need only the newest events. */
+  private static final int FIRST_READ_BYTES = 1 << 14;
+
+  /** How long the pages of a list share an index. */
+  private static final long INDEX_SECONDS = 30;
+
+  /** Holds the ends up to a log entry. */
+  private record IndexedEnds(EndIndex ends, long lastEntry) {}
+
   private final Replica replica;
+  private final AtomicReference<@Nullable IndexedEnds> shared = new AtomicReference<>();
 
   PastHolds(Replica replica) {
     this.replica = replica;
@@ -41,6 +55,7 @@ final class PastHolds {
     // Events move to an earlier record when the log is reduced, and may then be read twice.
     Set<LeaseHold.End> found = new LinkedHashSet<>();
     newestFirst(
+        Long.MIN_VALUE,
         event -> {
           addEnds(event, isWanted, found);
           return found.size() < most;
@@ -52,11 +67,16 @@ final class PastHolds {
    * Returns when the predecessor of each holder ended, where that is on record.
    *
    * @param tokens the fencing token of the holder of each name
-   * @param sinceMillis earlier ends are not read
+   * @param sinceMillis earlier ends need not be read
+   * @param isLongList whether more pages are likely to follow
    */
-  Map<ByteArray, Long> handOvers(Map<ByteArray, Long> tokens, long sinceMillis) {
+  Map<ByteArray, Long> handOvers(
+      Map<ByteArray, Long> tokens, long sinceMillis, boolean isLongList) {
+    IndexedEnds indexed = isLongList ? index() : null;
+    long afterEntry = indexed == null ? Long.MIN_VALUE : indexed.lastEntry();
     Map<ByteArray, Long> times = new HashMap<>();
     newestFirst(
+        afterEntry,
         event -> {
           List<LeaseHold.End> ends = new ArrayList<>();
           addEnds(event, held -> true, ends);
@@ -68,14 +88,49 @@ final class PastHolds {
           }
           return times.size() < tokens.size() && event.timeMillis() >= sinceMillis;
         });
+    if (indexed != null) {
+      tokens.forEach(
+          (name, token) -> times.putIfAbsent(name, indexed.ends().lastEndBefore(name, token)));
+    }
     return times;
   }
 
-  /** Visits the recorded events until the visitor returns false. */
-  private void newestFirst(Predicate<TimedEvent> visitor) {
-    List<StoredEvents> chunk = replica.eventsBefore(Long.MAX_VALUE, READ_BYTES);
+  private IndexedEnds index() {
+    IndexedEnds known = shared.get();
+    if (known != null) {
+      return known;
+    }
+    EndIndex ends = new EndIndex();
+    long[] lastEntry = {Long.MIN_VALUE};
+    newestFirst(
+        Long.MIN_VALUE,
+        event -> {
+          lastEntry[0] = Math.max(lastEntry[0], event.position().index());
+          List<LeaseHold.End> found = new ArrayList<>();
+          addEnds(event, held -> true, found);
+          for (LeaseHold.End end : found) {
+            KeyRole role = CurrentHolds.roleOf(end.held());
+            if (role.isQueue()) {
+              ends.add(role.name(), end.held().token(), end.millis());
+            }
+          }
+          return true;
+        });
+    IndexedEnds built = new IndexedEnds(ends, lastEntry[0]);
+    shared.set(built);
+    CompletableFuture.delayedExecutor(INDEX_SECONDS, TimeUnit.SECONDS)
+        .execute(() -> shared.set(null));
+    return built;
+  }
+
+  /** Visits the events recorded after a log entry, until the visitor returns false. */
+  private void newestFirst(long afterEntry, Predicate<TimedEvent> visitor) {
+    List<StoredEvents> chunk = replica.eventsBefore(Long.MAX_VALUE, FIRST_READ_BYTES);
     while (!chunk.isEmpty()) {
       for (StoredEvents entry : chunk) {
+        if (entry.index() <= afterEntry) {
+          return;
+        }
         List<TimedEvent> events = new ArrayList<>();
         EventReader.read(entry.index(), entry.record(), events::add);
         for (int i = events.size() - 1; i >= 0; i--) {

@@ -2,6 +2,8 @@ package io.leasehold.server.insight;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.api.etcdserverpb.KVGrpc;
+import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.v1.HoldKind;
 import io.leasehold.api.v1.HoldsRequest;
 import io.leasehold.api.v1.HoldsResponse;
@@ -21,12 +23,17 @@ import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.raft.Replica;
 import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.Caller;
+import io.leasehold.server.fake.KeyCalls;
+import io.leasehold.server.fake.LeaseCalls;
 import io.leasehold.server.fake.TestCluster;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -150,6 +157,49 @@ final class HoldListerTest {
     // Budgets grow in steps, so the ratio is not exactly ten. Reading all keys for each page makes
     // it 100.
     assertThat(rowsToList(3000)).isLessThan(12 * few);
+  }
+
+  @Test
+  void laterPagesShareOneReadOfTheHistory() {
+    Replica real = cluster.replica("n1");
+    AtomicInteger reads = new AtomicInteger();
+    // Returns one entry at a time, so that each one that is read counts.
+    InvocationHandler oneByOne =
+        (proxy, method, arguments) -> {
+          reads.incrementAndGet();
+          return real.eventsBefore((Long) arguments[0], Integer.MAX_VALUE).stream()
+              .limit(1)
+              .toList();
+        };
+    PastHolds past =
+        new PastHolds(
+            (Replica)
+                Proxy.newProxyInstance(
+                    Replica.class.getClassLoader(), new Class<?>[] {Replica.class}, oneByOne));
+    int locks = 50;
+    for (int i = 1; i <= locks; i++) {
+      holdAndEnd(i);
+    }
+    for (int i = 1; i <= locks; i++) {
+      assertThat(handOver(past, i, Long.MAX_VALUE)).isPositive();
+    }
+    assertThat(reads).hasValueLessThan(3 * locks);
+    assertThat(handOver(past, 1, 1)).as("the end of a later waiter").isZero();
+    holdAndEnd(locks + 1);
+    assertThat(handOver(past, locks + 1, Long.MAX_VALUE)).as("an end after the read").isPositive();
+  }
+
+  private void holdAndEnd(long id) {
+    LeaseGrpc.LeaseBlockingStub leases = cluster.leases("n1");
+    LeaseCalls.grant(leases, id, 60);
+    KVGrpc.newBlockingStub(leases.getChannel())
+        .put(KeyCalls.putRequest("lock%d/%x".formatted(id, id), "").setLease(id).build());
+    LeaseCalls.revoke(leases, id);
+  }
+
+  private static long handOver(PastHolds past, long id, long token) {
+    ByteArray name = ByteArray.utf8("lock" + id);
+    return past.handOvers(Map.of(name, token), 0, true).getOrDefault(name, 0L);
   }
 
   @Test
