@@ -59,6 +59,25 @@ class SecondFoundingTest {
   }
 
   @Test
+  void memberThatFoundsAClusterAloneUnderAnotherIdStopsWhenItsOwnCallsIt() {
+    try (LocalCluster cluster = LocalCluster.started(root, 3)) {
+      cluster.names().forEach(cluster::awaitMembersOnRecord);
+      cluster.awaitSameState();
+      cluster.stop("n1");
+      cluster.wipe("n1");
+      cluster.forget("n1", "n2");
+      cluster.forget("n1", "n3");
+      cluster.link("n1").refuse();
+      cluster.start("n1");
+      assertThat(cluster.member("n1").clusterId()).isNotEqualTo(cluster.member("n2").clusterId());
+      cluster.link("n1").heal();
+
+      cluster.awaitFatalLine("n1", MISTAKE);
+      cluster.assertGrants(1);
+    }
+  }
+
+  @Test
   void twoEmptyFoundersOfThreeStopWhenTheThirdReturns() {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);

@@ -66,13 +66,7 @@ final class HistoryCheck {
       return null;
     }
     if (knowsAnother && isStranger && log.isReplayed() && (view.hasLeader() || !isDeliberate())) {
-      quarantine.markAndStop(
-          String.format(
-              "its history was founded by mistake, from an empty or restored directory: member %s at %s belongs to"
-                  + " an older one, which knows %s with another data directory. Move this one"
-                  + " aside, and start the member once with --replace-member and the older"
-                  + " cluster's members in --initial-cluster",
-              peer.name(), PeerAddress.shown(peer.peerUrl()), roster.own().name()));
+      stopAsMistaken(peer);
     } else if (knowsAnother && log.isOpen() && view.hasLeader() && !hasLeader()) {
       quarantine.stop(
           String.format(
@@ -84,6 +78,44 @@ final class HistoryCheck {
     return String.format(
         "members %s and %s belong to different histories, which were founded or restored separately",
         peer.name(), roster.own().name());
+  }
+
+  /** Identifies a member across foundings, by the token and its name; empty if it is unknown. */
+  String label(@Nullable PeerAddress peer) {
+    Membership member = peer == null ? null : roster.at(peer);
+    return member == null ? "" : label(member.name());
+  }
+
+  private String label(String name) {
+    return Integer.toHexString((roster.own().cluster().token() + "\n" + name).hashCode());
+  }
+
+  /**
+   * Stops a member that has founded a cluster alone, where a running cluster expects it. The
+   * cluster IDs differ if the member has moved since the first founding, or was never its only
+   * founder.
+   */
+  void calledByOtherCluster(Peer peer) {
+    ClusterIdentity cluster = roster.own().cluster();
+    String recorded = peer.view().recordedIdentity();
+    boolean isExpected =
+        peer.view().hasLeader()
+            && peer.view().recipient().equals(label(roster.own().name()))
+            && !List.of("", REMOVED, directory.identity()).contains(recorded);
+    boolean beganAloneAndEmpty = cluster.raftAddresses().size() == 1 && cluster.origin().isEmpty();
+    if (isExpected && beganAloneAndEmpty && hasFounded() && !isDeliberate()) {
+      stopAsMistaken(peer);
+    }
+  }
+
+  private void stopAsMistaken(Peer peer) {
+    quarantine.markAndStop(
+        String.format(
+            "its history was founded by mistake, from an empty or restored directory: member %s at %s belongs to"
+                + " an older one, which knows %s with another data directory. Move this one"
+                + " aside, and start the member once with --replace-member and the older"
+                + " cluster's members in --initial-cluster",
+            peer.name(), PeerAddress.shown(peer.peerUrl()), roster.own().name()));
   }
 
   private boolean hasLeader() {

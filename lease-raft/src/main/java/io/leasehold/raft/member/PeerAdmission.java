@@ -79,7 +79,8 @@ public final class PeerAdmission implements PeerGuard {
         known == null || peer == null
             ? 0
             : Math.max(known.durableIndex.get(), log.acknowledgedBy(peer)),
-        known == null ? "" : known.peer.identity());
+        known == null ? "" : known.peer.identity(),
+        histories.label(peer));
   }
 
   @Override
@@ -90,6 +91,11 @@ public final class PeerAdmission implements PeerGuard {
   @Override
   public @Nullable String otherHistory(Peer peer) {
     return histories.objection(peer);
+  }
+
+  @Override
+  public void calledByOtherCluster(Peer peer) {
+    histories.calledByOtherCluster(peer);
   }
 
   @Override

@@ -32,6 +32,7 @@ public record Peer(
    *     none
    * @param durableIndex how long the sender has known the recipient's synced log to be
    * @param durableIdentity the data directory that had that log
+   * @param recipient a hash of the cluster's token and the recipient's name; empty if unknown
    */
   public record View(
       long lastLogIndex,
@@ -39,5 +40,6 @@ public record Peer(
       boolean hasLeader,
       String recordedIdentity,
       long durableIndex,
-      String durableIdentity) {}
+      String durableIdentity,
+      String recipient) {}
 }

@@ -49,6 +49,7 @@ public final class PeerIdentity {
   private static final Metadata.Key<String> DURABLE_INDEX = key("leasehold-durable-index");
   private static final Metadata.Key<String> DURABLE_IDENTITY = key("leasehold-durable-identity");
 
+  private static final Metadata.Key<String> RECIPIENT = key("leasehold-recipient");
   private static final int HEX = 16;
 
   private final String cluster;
@@ -169,6 +170,7 @@ public final class PeerIdentity {
           return refuse(call, "a peer port is for members only", null);
         }
         if (!cluster.equals(headers.get(CLUSTER))) {
+          guard.calledByOtherCluster(caller);
           String why = ClusterIdentity.mismatch(caller.name(), headers.get(CLUSTER), cluster);
           return refuse(call, why, null);
         }
@@ -238,6 +240,7 @@ public final class PeerIdentity {
     headers.put(RECORDED_IDENTITY, view.recordedIdentity());
     headers.put(DURABLE_INDEX, Long.toString(view.durableIndex()));
     headers.put(DURABLE_IDENTITY, view.durableIdentity());
+    headers.put(RECIPIENT, view.recipient());
   }
 
   private static @Nullable Peer peerOf(Metadata headers) {
@@ -261,7 +264,8 @@ public final class PeerIdentity {
               Boolean.parseBoolean(headers.get(HAS_LEADER)),
               get(headers, RECORDED_IDENTITY, ""),
               Long.parseLong(get(headers, DURABLE_INDEX, "0")),
-              get(headers, DURABLE_IDENTITY, "")));
+              get(headers, DURABLE_IDENTITY, ""),
+              get(headers, RECIPIENT, "")));
     } catch (NumberFormatException e) {
       return null;
     }

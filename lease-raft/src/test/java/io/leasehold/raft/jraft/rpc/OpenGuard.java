@@ -8,7 +8,7 @@ import io.leasehold.raft.proto.v1.RaftFrame;
 public class OpenGuard implements PeerGuard {
   @Override
   public Peer.View viewFor(PeerAddress peer) {
-    return new Peer.View(0, 0, false, "", 0, "");
+    return new Peer.View(0, 0, false, "", 0, "", "");
   }
 
   @Override
@@ -40,4 +40,7 @@ public class OpenGuard implements PeerGuard {
   public boolean accepts(PeerAddress sender, RaftFrame frame) {
     return frame.getHistory() == 0;
   }
+
+  @Override
+  public void calledByOtherCluster(Peer peer) {}
 }
