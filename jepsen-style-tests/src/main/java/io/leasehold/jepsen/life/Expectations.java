@@ -125,7 +125,8 @@ final class Expectations {
 
   /** Checks MISTAKE: a stray stops by itself, or waits without serving. It is then killed. */
   void servesNoClient(Member stray, String what) {
-    Conditions.until(STRAY_WATCH, () -> !stray.isRunning());
+    Conditions.until(
+        STRAY_WATCH, () -> !stray.isRunning() || Probe.succeeds(fleet.probe.read(stray)));
     if (Probe.succeeds(fleet.probe.read(stray))) {
       stops(stray, what + " serves, and");
     }

@@ -6,7 +6,6 @@ import io.leasehold.jepsen.nemesis.CutShape;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 
 /** Injects the faults of a life-cycle run. A fault lasts until a later step ends it. */
@@ -61,7 +60,10 @@ final class Faults {
     }
   }
 
-  /** Fails a member's syncs until it has stopped, or for a while, and starts it again. */
+  /**
+   * Fails a member's syncs until it has stopped, or for a while, and starts it without what it
+   * wrote then.
+   */
   void failDisk() {
     Member member = fleet.victim(fleet.members);
     if (!fleet.isResponsive(member)) {
@@ -72,8 +74,7 @@ final class Faults {
     member.mayExit = true;
     Fleet.mark(member.failMarker(), true);
     Conditions.until(FAILING_MAX, () -> !member.isRunning());
-    fleet.kill(member);
-    Fleet.mark(member.failMarker(), false);
+    fleet.cutPower(member);
     member.mayExit = mayExit;
     fleet.start(member);
   }
@@ -81,10 +82,8 @@ final class Faults {
   /** Kills one member or all, and drops what they have not synced. */
   void cutPower() {
     List<Member> hit = journal.chance(0.5) ? fleet.running() : List.of(fleet.victim(fleet.members));
-    Random random = new Random(journal.below(Integer.MAX_VALUE));
-    hit.forEach(fleet::kill);
-    journal.note("  " + hit + " lose what they have not synced");
-    hit.forEach(member -> UnsyncedData.drop(member.data, random));
+    journal.note("  the power of " + hit + " is cut");
+    hit.forEach(fleet::cutPower);
     journal.shuffled(hit).forEach(fleet::start);
   }
 

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -120,6 +121,18 @@ final class Fleet implements AutoCloseable {
 
   void kill(Member member) {
     end(member, false);
+  }
+
+  /** Kills a member so that no sync succeeds from now on, and drops what it has not synced. */
+  void cutPower(Member member) {
+    requireNoExit(member);
+    boolean mayExit = member.mayExit;
+    member.mayExit = true;
+    mark(member.failMarker(), true);
+    kill(member);
+    mark(member.failMarker(), false);
+    member.mayExit = mayExit;
+    UnsyncedData.drop(member.data, new Random(journal.below(Integer.MAX_VALUE)));
   }
 
   /** Ends a member with SIGTERM or SIGKILL, as chance decides. */

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** Draws the steps of one life-cycle run from its seed, takes them, and collects the verdicts. */
 final class LifeCycleRun {
   private static final String FAILING_DISK = "failing-disk";
+  private static final String POWER_CUT = "power-cut";
   private static final List<Integer> SNAPSHOT_COUNTS = List.of(10, 10, 10, 15, 50);
   private static final List<CutShape> TWO_WAY = List.of(CutShape.HALF, CutShape.BRIDGE);
   private static final List<CutShape> ONE_WAY =
@@ -104,8 +105,8 @@ final class LifeCycleRun {
         new Step("partition", 3, several, () -> faults.partition(TWO_WAY)),
         upgraded("one-way-partition", 5, several, () -> faults.partition(ONE_WAY)),
         upgraded("hanging-disk", 4, launcher::hasShim, faults::hangDisk),
-        upgraded(FAILING_DISK, 2, launcher::hasShim, faults::failDisk),
-        upgraded("power-cut", 4, launcher::canCutPower, faults::cutPower),
+        upgraded(FAILING_DISK, 2, launcher::canCutPower, faults::failDisk),
+        upgraded(POWER_CUT, 4, launcher::canCutPower, faults::cutPower),
         new Step("clock-jump", 2, launcher::hasShim, faults::jumpClocks),
         new Step("delay", 2, always, faults::delay),
         new Step("transfer-leadership", 3, voters(2), faults::transferLeadership),
@@ -186,7 +187,7 @@ final class LifeCycleRun {
     }
     verdicts.addAll(sessions.judge());
     History excuses =
-        taken.contains(FAILING_DISK)
+        taken.contains(FAILING_DISK) || taken.contains(POWER_CUT)
             ? History.of(new FaultWindow("FAILING_DISK", "", 0, 0))
             : History.of();
     verdicts.add(MemberLogs.judge(directory, excuses));

@@ -15,8 +15,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /**
  * Runs Java clients that live through all histories of a run. Each has a session that takes locks
@@ -41,7 +44,11 @@ final class SessionClients implements AutoCloseable {
   private final List<RepeatingTask> holders = new ArrayList<>();
   private final List<Holds.Hold> holds = new CopyOnWriteArrayList<>();
   private final List<Holds.Beginning> beginnings = new ArrayList<>();
-  private volatile boolean hasHeld;
+
+  /** The sessions that have not taken a lock since {@link #requireProgress} began. */
+  private final Set<String> withoutLock = ConcurrentHashMap.newKeySet();
+
+  private final List<RuntimeException> failures = new CopyOnWriteArrayList<>();
   private volatile boolean isResting;
 
   SessionClients(Fleet fleet, Expectations expect, RunClock clock) {
@@ -53,7 +60,7 @@ final class SessionClients implements AutoCloseable {
   /** Starts the clients, with the addresses of all machines. */
   void start(Journal journal) {
     for (int i = 1; i <= CLIENTS; i++) {
-      String name = "session-" + i;
+      String name = name(i);
       List<String> endpoints =
           journal.shuffled(fleet.machines).stream().map(one -> one.client().toString()).toList();
       LeaseClient client = LeaseClient.builder(endpoints.toArray(String[]::new)).name(name).build();
@@ -65,6 +72,10 @@ final class SessionClients implements AutoCloseable {
     }
   }
 
+  private static String name(int number) {
+    return "session-" + number;
+  }
+
   private void takeTurn(String name, Session session, Random random) throws InterruptedException {
     Thread.sleep(5 * LOOK_MILLIS);
     if (isResting || expect.isIdle) {
@@ -74,10 +85,13 @@ final class SessionClients implements AutoCloseable {
     DistributedLock lock = session.lock(lockName);
     try {
       if (lock.tryLock(WAIT_MAX)) {
+        withoutLock.remove(name);
         hold(name, lockName, lock, random.nextInt(random.nextInt(5) == 0 ? 5000 : 400));
       }
     } catch (LeaseholdException e) {
       // The cluster is unavailable, or the session has lost its lease and gets another.
+    } catch (RuntimeException e) {
+      failures.add(e);
     }
   }
 
@@ -90,7 +104,7 @@ final class SessionClients implements AutoCloseable {
       // The time is read first: the lock was held at that time or later.
       for (long now = fromNanos; lock.isHeld(); now = clock.nowNanos()) {
         heldNanos = now;
-        hasHeld = true;
+
         if (now > untilNanos || isResting) {
           break;
         }
@@ -113,16 +127,18 @@ final class SessionClients implements AutoCloseable {
   /** Lets the clients release their locks and take no more, or go on. */
   void rest(boolean rests) {
     isResting = rests;
-    if (!rests) {
-      hasHeld = false;
-    }
   }
 
   /**
-   * Checks CLIENTS in a healthy cluster: a lock has been taken in it, and each cache follows it.
+   * Checks CLIENTS in a healthy cluster: each session takes a lock, and each cache follows the
+   * cluster.
    */
   void requireProgress() {
-    expect.await("CLIENTS", () -> "no session gets a lock", () -> hasHeld);
+    IntStream.rangeClosed(1, CLIENTS).forEach(i -> withoutLock.add(name(i)));
+    expect.await("CLIENTS", () -> withoutLock + " get no lock", withoutLock::isEmpty);
+    if (!failures.isEmpty()) {
+      throw new BrokenPromise("CLIENTS", "a session's call has failed with " + failures.get(0));
+    }
     requireCachesFollow();
   }
 

@@ -207,7 +207,7 @@ static int simulate_sync(int descriptor) {
   /* RocksDB's background threads work for all members of a JVM, so one disk must not block them. */
   char thread[16];
   int is_shared = pthread_getname_np(pthread_self(), thread, sizeof thread) == 0 && strncmp(thread, "rocksdb:", 8) == 0;
-  while (!is_shared && has_marker(descriptor, ".hang")) {
+  while (!is_shared && has_marker(descriptor, ".hang") && !has_marker(descriptor, ".fail")) {
     usleep(10000);
   }
   if (has_marker(descriptor, ".fail")) {
