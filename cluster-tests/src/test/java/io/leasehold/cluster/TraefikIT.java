@@ -38,7 +38,8 @@ final class TraefikIT {
     OptionalPrograms.assume(
         OptionalPrograms.isInstalled("traefik", "version"),
         "traefik is not installed (conda-forge package traefik)");
-    try (LoopbackCluster cluster = LoopbackCluster.start(home, "--auth-token-ttl", "20")) {
+    try (LoopbackCluster cluster =
+        LoopbackCluster.start(home, "--auth-token-ttl", "20", "--bcrypt-cost", "4")) {
       for (String command :
           List.of(
               "user add root:secret",
@@ -89,6 +90,8 @@ final class TraefikIT {
                   Etcdctl.output(
                       cluster.endpoints(),
                       "--user=root:secret",
+                      "--dial-timeout=30s",
+                      "--command-timeout=30s",
                       "put",
                       "traefik/http/routers/" + name + "/" + field,
                       value));

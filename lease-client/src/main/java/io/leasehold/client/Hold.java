@@ -113,10 +113,10 @@ public final class Hold implements AutoCloseable {
   }
 
   /**
-   * As {@link #atMost}, and the lock is free by then even if this process dies: no renewal carries
-   * its lease past that time. A lease that already lasts longer is not shortened. Guarded work gets
-   * no time to stop, and this process counts the hold as lost a little earlier, by the {@link
-   * LeaseClient.Builder#clockDrift} of the TTL.
+   * As {@link #atMost}, and the lock is free by then even if this process dies: the last renewal is
+   * sent one TTL before. The lease ends later only if an outage delays that renewal, or if the time
+   * is shorter than the TTL. Guarded work gets no time to stop, and this process counts the hold as
+   * lost a little earlier, by the {@link LeaseClient.Builder#clockDrift} of the TTL.
    *
    * @return this
    * @throws LeaseLostException if this is not held any more

@@ -212,4 +212,15 @@ final class LeasedLocksTest {
     assertThat(hold.requireHeld()).isPositive();
     assertThat(risk).isNotDone();
   }
+
+  @Test
+  void anExtensionByLessThanTheTtlIsStillHeldToItsEnd() throws Exception {
+    Hold hold = take(NOW).orElseThrow().expireWithin(TTL);
+    cluster.pass(TTL.minusSeconds(2));
+    Hold unused = hold.expireWithin(TTL.dividedBy(2));
+    cluster.pass(TTL.dividedBy(2).minusSeconds(1));
+    assertThat(hold.requireHeld()).isPositive();
+    cluster.pass(Duration.ofSeconds(1));
+    awaitFree();
+  }
 }

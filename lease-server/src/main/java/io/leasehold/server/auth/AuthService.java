@@ -253,9 +253,11 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
           if (user != null && user.passwordHash().isEmpty()) {
             // etcd answers with success too.
             LOG.warn(
-                "a new password is ignored, since its user was added with --no-password; delete the"
-                    + " user and add it again with a password");
+                "the new password is ignored, since the user was added without one; delete the user"
+                    + " and add it again with a password");
             change.accept("");
+          } else if (request.getPassword().isEmpty() && !request.getHashedPassword().isEmpty()) {
+            answer.refuse(EtcdError.HASHED_PASSWORD);
           } else {
             hashed(request.getPassword(), answer, change);
           }

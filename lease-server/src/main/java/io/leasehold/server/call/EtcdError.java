@@ -55,6 +55,8 @@ public enum EtcdError {
       Code.RESOURCE_EXHAUSTED,
       "leasehold: too many wrong passwords came from this address; try again in a minute"),
   PASSWORD_TOO_LONG(Code.INVALID_ARGUMENT, "leasehold: a password may have at most 72 bytes"),
+  HASHED_PASSWORD(
+      Code.INVALID_ARGUMENT, "leasehold: hashedPassword is not supported; send the password"),
   PERMISSION_DENIED(Code.PERMISSION_DENIED, "etcdserver: permission denied"),
   /** Ends streams opened before login was required; clients log in and reopen them. */
   LOG_IN_NOW(Code.UNAVAILABLE, "leasehold: rights are checked from now on, connect again"),

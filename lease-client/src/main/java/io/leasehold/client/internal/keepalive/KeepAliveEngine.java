@@ -378,7 +378,7 @@ public final class KeepAliveEngine {
       audience.tell(kept, new LeaseEvent.AtRisk(kept.id, Duration.ofNanos(until - now)));
       giveUpStreamThatForgot(kept, now);
     }
-    boolean isToRenew = !kept.isInFlight && !kept.isQueued && kept.mayRenew(now);
+    boolean isToRenew = !kept.isInFlight && !kept.isQueued && kept.needsRenewal();
     if (isToRenew && now - kept.nextSendNanos >= 0) {
       if (inFlight == 0 && ready.isEmpty()) {
         // The silence timeout starts only when a response is outstanding.
@@ -408,7 +408,7 @@ public final class KeepAliveEngine {
   private void pump(long now) {
     while (isOpen && !ready.isEmpty() && stream.isReady()) {
       KeepAliveState kept = ready.remove();
-      boolean isDue = kept.isQueued && kept.mayRenew(now);
+      boolean isDue = kept.isQueued && kept.needsRenewal();
       kept.isQueued = false;
       if (!isDue) {
         continue;

@@ -20,9 +20,6 @@ public final class KeepAliveState extends AtomicLong {
 
   static final int NOWHERE = -1;
 
-  /** How late the last renewal before an end may be sent. The lease outlasts the end by as much. */
-  private static final long LATE_NANOS_MAX = 1_000_000_000;
-
   final long id;
 
   private volatile long riskNanos;
@@ -36,7 +33,9 @@ public final class KeepAliveState extends AtomicLong {
   /** When the last renewal that was answered was sent. */
   long confirmedNanos;
 
-  /** The instant past which no renewal may carry the lease; null for none. Any thread sets it. */
+  /**
+   * The instant until which the lease is to last, and no longer; null for none. Any thread sets it.
+   */
   transient volatile @Nullable Long endNanos;
 
   /** Whether the lease lasts until its end without another renewal, and so is never at risk. */
@@ -214,10 +213,9 @@ public final class KeepAliveState extends AtomicLong {
     }
   }
 
-  /** Returns whether a renewal that is sent now keeps within the lease's end. */
-  boolean mayRenew(long nowNanos) {
-    Long end = endNanos;
-    return !lastsUntilEnd && (end == null || nowNanos - (end - ttlNanos) <= LATE_NANOS_MAX);
+  /** Returns whether the lease needs another renewal. A late one carries it past its end. */
+  boolean needsRenewal() {
+    return !lastsUntilEnd;
   }
 
   void lost(LossReason why) {

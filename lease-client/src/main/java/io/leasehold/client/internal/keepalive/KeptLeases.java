@@ -86,7 +86,7 @@ public final class KeptLeases implements KeepAliveEngine.Audience {
     return subscription;
   }
 
-  /** Ensures that no renewal carries a lease past an instant, which a later call may move. */
+  /** Times the renewals of a lease so that it ends at an instant, which a later call may move. */
   public void endAt(KeptLease lease, long nanos) {
     KeepAliveState kept = ((Subscription) lease).kept();
     kept.endNanos = nanos;
