@@ -132,9 +132,9 @@ function lost(failure) {
   const others = (overview?.members ?? [])
     .filter((member) => member.name !== overview.member && /^https?:\/\//.test(member.client_urls?.[0] ?? ""))
     .map((member) => h("a", { href: `${member.client_urls[0].replace(/\/$/, "")}/ui/${location.hash}` }, member.name));
-  const text = `${overview?.member ?? "The member"} does not answer (${failure.message}), so this page is out of date. `;
+  const text = `${overview?.member ?? "The member"} is not responding (${failure.message}), so this page is out of date. `;
   show(notice, h("p", {}, text, others.length > 0 && "Continue on ", others.flatMap((link, i) => (i > 0 ? [" or ", link] : [link]))));
-  say("bad", "No answer");
+  say("bad", "No response");
   main.classList.add("stale");
 }
 

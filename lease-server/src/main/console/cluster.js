@@ -12,13 +12,13 @@ const DISK_FREE_LOW = 2 ** 30;
 
 /** Returns what an overview shows to be wrong with the cluster. */
 export function problemsOf(overview) {
-  const problems = overview.leader ? [] : [{ isSevere: true, text: `${overview.member} knows no leader. Without one, no lease is granted, renewed or expired.` }];
+  const problems = overview.leader ? [] : [{ isSevere: true, text: `${overview.member} has no leader. Without a leader, no lease can be granted, renewed or expired.` }];
   for (const alarm of overview.alarms ?? []) {
-    problems.push({ isSevere: true, text: alarm === "CORRUPT" ? "Alarm CORRUPT: a member’s state differs from that of the others." : "Alarm NOSPACE: the cluster refuses writes that add data." });
+    problems.push({ isSevere: true, text: alarm === "CORRUPT" ? "Alarm CORRUPT: a member has been reported as corrupt." : "Alarm NOSPACE: the cluster refuses writes that add data." });
   }
   for (const member of overview.members ?? []) {
     const texts = !member.name ? [`at ${visible(member.peer_address)} was added, but has not started`]
-      : !member.is_answering ? ["does not answer"]
+      : !member.is_answering ? ["is not responding"]
       : figures(member).filter((figure) => figure.problem).map((figure) => figure.problem);
     problems.push(...texts.map((text) => ({ text: `${member.name ? `Member ${visible(member.name)}` : "A member"} ${text}.` })));
   }
@@ -36,7 +36,7 @@ function figures(member) {
     { term: "Release", value: member.version },
     { term: "Log entries behind", value: lag.toLocaleString(), problem: lag > LAG_MANY && `is ${lag.toLocaleString()} log entries behind` },
     { term: "Log sync", value: sync > 0 && syncText, problem: sync > SYNC_SLOW_MICROS && `takes ${syncText} to sync its log` },
-    { term: "State", value: `${bytes(state)}${quota > 0 ? ` of ${bytes(quota)}` : ""}`, problem: quota > 0 && state > quota * QUOTA_MUCH && `uses ${Math.round((100 * state) / quota)} % of its quota` },
+    { term: "State", value: `${bytes(state)}${quota > 0 ? ` of ${bytes(quota)}` : ""}`, problem: quota > 0 && state > quota * QUOTA_MUCH && `uses ${Math.round((100 * state) / quota)}% of its quota` },
     { term: "Disk free", value: free > 0 && bytes(free), problem: free > 0 && free < DISK_FREE_LOW && `has only ${bytes(free)} of free disk space` },
   ];
 }
@@ -51,7 +51,7 @@ export function open(root, argument, options, app) {
     const overview = await call("/leasehold/v1/overview");
     examine.hidden = overview.checks_rights && !overview.is_administrator;
     show(members,
-      h("p", {}, overview.leader ? `${overview.leader} leads in term ${overview.term}. ` : `${overview.member} knows no leader, so its data may be out of date. `, count(overview.leases ?? 0, "lease"), "."),
+      h("p", {}, overview.leader ? `${overview.leader} leads in term ${overview.term}. ` : `${overview.member} has no leader, so its data may be out of date. `, count(overview.leases ?? 0, "lease"), "."),
       h("ul", { class: "members" }, (overview.members ?? []).map((member) => card(member, overview, move))));
   }
 
@@ -97,7 +97,7 @@ function card(member, overview, move) {
     h("h2", {}, member.name, isLeader && h("small", { class: "badge" }, "leader"), member.is_learner && h("small", {}, " learner, without a vote"), member.name === overview.member && h("small", {}, " serves this page")),
     member.is_answering
       ? h("dl", {}, figures(member).filter(({ value }) => value).map(({ term, value, problem }) => h("div", { class: problem ? "late" : null }, h("dt", {}, term), h("dd", {}, value))))
-      : h("p", { class: "state late" }, "It does not answer."),
+      : h("p", { class: "state late" }, "Not responding."),
     h("p", { class: "quiet" }, (member.client_urls ?? []).map(visible).join(", ")),
     !isLeader && !member.is_learner && member.is_answering && overview.leader && overview.is_administrator && overview.checks_rights
       && h("button", { "data-key": `lead ${member.name}`, onclick: () => move(member.name, overview) }, "Make leader …"));
@@ -105,7 +105,7 @@ function card(member, overview, move) {
 
 function report(findings, examined) {
   if (findings.length === 0) {
-    return h("p", { class: "state good" }, `No problems found. Checked:  ${examined.join(", ")}.`);
+    return h("p", { class: "state good" }, `No problems found. Checked: ${examined.join(", ")}.`);
   }
   return h("ul", { class: "findings" }, findings.map((finding) => h("li", { class: finding.severity },
     h("b", {}, { PROBLEM: "Problem", WARNING: "Warning", NOTE: "Note" }[finding.severity] ?? "", finding.member && ` on ${finding.member}`),

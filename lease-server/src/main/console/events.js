@@ -85,7 +85,7 @@ function sentence(event) {
     case "LEASE_REVOKED":
       return ["own", ["The ", lease, " of ", who(hold), " was revoked", by && ` by ${visible(by)}`]];
     case "LEADER_CHANGED":
-      return ["taken", [h("b", {}, visible(event.member)), ` became the cluster’s leader in term  ${event.term}`]];
+      return ["taken", [h("b", {}, visible(event.member)), ` became the cluster’s leader in term ${event.term}`]];
     case "MEMBER_CHANGED":
       return ["good", [h("b", {}, visible(event.member)), " joined the cluster or changed its address"]];
     case "MEMBER_LEFT":

@@ -59,7 +59,7 @@ export function holdings(lease) {
   const verbs = {
     ELECTION: ["leads", "is on standby for"],
     SERVICE: ["is registered under"],
-    SEMAPHORE: ["holds or awaits"],
+    SEMAPHORE: ["holds or is waiting for"],
   };
   const links = new Map();
   for (const name of lease.names ?? []) {

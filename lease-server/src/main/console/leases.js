@@ -75,7 +75,7 @@ function row(lease, soonest) {
   const host = lease.holder?.host;
   return h("li", {},
     h("span", {}, h("a", { href: `#/name/${id}`, "data-key": id }, visible(lease.display_name)), host && host !== lease.display_name && h("small", {}, ` ${host}`)),
-    h("span", { class: "holdings" }, lease.names ? holdings(lease) : h("small", {}, soonest.is_filtered ? "no keys that you may read" : "no keys")),
+    h("span", { class: "holdings" }, lease.names ? holdings(lease) : h("small", {}, soonest.is_filtered ? "no keys that you can read" : "no keys")),
     meter,
     h("span", {}, h("b", { "data-until": now() + left }), ` left of ${duration(ttl)}`));
 }

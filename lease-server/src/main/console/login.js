@@ -25,7 +25,7 @@ export function open(root, argument, options, app) {
   root.append(
     h("form", { class: "login", onsubmit: submit },
       h("h1", {}, "Log in"),
-      h("p", { class: "quiet" }, "Use the same user as for  ", h("code", {}, "leasectl --user"), "."),
+      h("p", { class: "quiet" }, "Use the same user as for ", h("code", {}, "leasectl --user"), "."),
       h("label", { for: "name" }, "User"), name,
       h("label", { for: "password" }, "Password"), password,
       !isSecureContext && h("p", { class: "warning" }, "This connection is not encrypted: others on the network can read the password."),

@@ -11,10 +11,10 @@ const FRESH_MILLIS = 5000;
 
 /** Why a lease expired, by the state of its holder's connection. */
 const CAUSES = {
-  CLOSED: "most likely its process ended (its connection was closed)",
-  SILENT: "most likely its process froze (its machine responded, but the process did not)",
-  UNREACHABLE: "most likely it was cut off (nothing responded at its address)",
-  ANSWERS: "its process still responded",
+  CLOSED: "its connection closed, so its process probably exited",
+  SILENT: "its host responded but its process did not, so the process was probably frozen",
+  UNREACHABLE: "nothing responded at its address, so its host was probably down or unreachable",
+  ANSWERS: "its process was still responding",
 };
 
 /** Describes why a hold ended. */
@@ -55,7 +55,7 @@ export function open(root, name, options, app) {
     show(answer,
       why.is_stale && h("p", { class: "warning" }, "This member could not reach a leader, so this page may be out of date."),
       !hasCard && summary,
-      why.silent_members && h("p", { class: "warning" }, joined(why.silent_members), " did not answer, and may have received later renewals."),
+      why.silent_members && h("p", { class: "warning" }, joined(why.silent_members), " did not respond, so more recent renewals may be missing."),
       hasCard ? holderCard(holders[0], why, label, isOne ? waiting[0] : null) : holds.length > 0 && table(why.is_partial ? holds : holders, why),
       why.is_lease && holds[0]?.key && [h("h2", {}, count(why.count, "key")), keys(holds)],
       !why.is_partial && why.waiting > 0 && [
@@ -157,11 +157,11 @@ function state(hold, why) {
   const warn = (...words) => line("late", ...words, " The lease expires in ", h("b", { "data-until": now() + left }), " unless it is renewed.");
   switch (hold.status) {
     case "DISCONNECTED":
-      return warn("Its connection closed ", ago(renewal.connection_millis), ", so its process may have ended.");
+      return warn("Its connection closed ", ago(renewal.connection_millis), ", so its process may have exited.");
     case "UNRESPONSIVE":
       return warn(renewal.connection === "SILENT"
-        ? "Its machine responds but its process does not, so the process may be frozen."
-        : "Nothing responds at its address, so it may be cut off from the network.");
+        ? "Its host responds but its process does not, so the process may be frozen."
+        : "Nothing responds at its address, so its host may be down or unreachable.");
     case "OVERDUE":
       return warn(renewal ? "Its next renewal is overdue." : "No renewal is on record.");
     case "RENEWED": {
@@ -185,7 +185,7 @@ function facts(hold, why, since) {
     ...labels.map(([label, value]) => [visible(label.charAt(0).toUpperCase() + label.slice(1)), visible(value)]),
     ["Address", renewal?.address || holder.host],
     ["User", visible(holder.user ?? "")],
-    ["Last renewal", renewal && [h("span", { "data-since": renewal.millis }), ` ago through ${renewal.member}`]],
+    ["Last renewal", renewal && [h("span", { "data-since": renewal.millis }), ` ago via ${renewal.member}`]],
     ["Lease", leaseLink(hold)],
     ["TTL", hold.ttl_millis && duration(Number(hold.ttl_millis))],
     ["Proposal", why.kind === "ELECTION" && h("code", {}, valueOf(hold))],

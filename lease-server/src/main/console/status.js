@@ -30,14 +30,14 @@ export function status(app) {
     const leases = (atRisk?.leases ?? []).filter(isWorthAttention);
     const problems = [
       ...problemsOf(overview).map(({ isSevere, text }) => ({ isSevere, words: [`${text} `, h("a", { href: "#/cluster" }, "Details")] })),
-      ...(overview.leader && (!atRisk || holds.is_stale) ? [{ words: "The leader did not answer." }] : []),
+      ...(overview.leader && (!atRisk || holds.is_stale) ? [{ words: "The leader is not responding." }] : []),
       ...leases.map(leaseProblem),
       ...(holds.groups ?? []).filter(isLongWait).map(waitProblem),
     ];
     verdict.className = `verdict ${problems.some((problem) => problem.isSevere) ? "bad" : problems.length > 0 ? "late" : "good"}`;
     show(verdict,
       h("h1", {}, problems.length > 0 ? `${count(problems.length, "thing needs", "things need")} attention` : "No problems found"),
-      problems.length === 0 && h("p", {}, "Every member answers, and no holder is known to be disconnected or about to expire."),
+      problems.length === 0 && h("p", {}, "Every member responds, and no holder is known to be disconnected or about to expire."),
       problems.length > 0 && h("ul", {}, problems.slice(0, LISTED_MAX).map((problem) => h("li", {}, problem.words))),
       problems.length > LISTED_MAX && h("p", {}, `${number(problems.length - LISTED_MAX)} more: see the list below, and `, h("a", { href: "#/leases" }, "the leases that expire soonest"), "."),
       caveats(holds, atRisk).map((text) => h("p", { class: "quiet" }, text)));
@@ -77,7 +77,7 @@ function waitProblem(group) {
 function caveats(holds, atRisk) {
   return [
     (!atRisk || holds.is_stale) && "Holders could not be checked, and what follows may be out of date.",
-    (holds.is_filtered || atRisk?.is_filtered) && "This covers only the names that you may read, and your own leases.",
+    (holds.is_filtered || atRisk?.is_filtered) && "This covers only the names that you can read, and your own leases.",
     holds.is_partial && "There are more than 100,000 names. Totals, searches and the order by waiters cover only that many.",
     atRisk?.more && `Only the ${AT_RISK_MAX} leases that expire soonest were checked.`,
   ].filter(Boolean);

@@ -183,7 +183,7 @@ final class ConsoleIT {
       }
 
       browser.evaluate("location.hash = '#/name/scheduler'");
-      browser.awaitText(".state.late", "its process may have ended");
+      browser.awaitText(".state.late", "its process may have exited");
       browser.evaluate("location.hash = '#/name/services/web'");
       browser.awaitText(".grid", "10.0.0.7:8080");
       browser.evaluate("location.hash = '#/leases'");

@@ -21,7 +21,7 @@ public final class BackupException extends IOException {
     try {
       return parser.parseFrom(value);
     } catch (InvalidProtocolBufferException e) {
-      throw new BackupException("the file is damaged:  " + what + " cannot be read", e);
+      throw new BackupException("the file is damaged: " + what + " cannot be read", e);
     }
   }
 }

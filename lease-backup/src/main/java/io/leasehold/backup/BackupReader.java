@@ -96,7 +96,7 @@ public final class BackupReader implements StateSource, Closeable {
     BoltReader file = BoltReader.open(path);
     try {
       if (!file.buckets().contains(Buckets.KEY)) {
-        throw new BackupException("the file is a bbolt database, but not one of Leasehold or etcd");
+        throw new BackupException("the file is a bbolt database, but not a Leasehold or etcd one");
       }
       return new BackupReader(file, path, digest, log);
     } catch (IOException | RuntimeException e) {

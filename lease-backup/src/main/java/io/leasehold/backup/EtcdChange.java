@@ -35,8 +35,7 @@ final class EtcdChange {
             && entryKey[Long.BYTES] == SEPARATOR;
     long revision = isRevision ? ByteBuffer.wrap(entryKey).getLong() : -1;
     if (revision <= 0) {
-      throw new BackupException(
-          "the file is damaged:  a revision of " + entryKey.length + " bytes");
+      throw new BackupException("the file is damaged: a revision of " + entryKey.length + " bytes");
     }
     return revision;
   }
@@ -82,8 +81,7 @@ final class EtcdChange {
               message.getVersion(),
               message.getLease()));
     } catch (InvalidProtocolBufferException e) {
-      throw new BackupException(
-          "the file is damaged:  revision " + revision + " cannot be read", e);
+      throw new BackupException("the file is damaged: revision " + revision + " cannot be read", e);
     }
   }
 

@@ -29,9 +29,9 @@ public final class Restore {
       throws BackupException, RaftStartException {
     if (member.clusterIdBySettings() == backup.summary().clusterId()) {
       throw new BackupException(
-          "the backup comes from a cluster with the same members and the same token, "
+          "the backup comes from a cluster with the same members and the same token (\""
               + member.token()
-              + "; use another --initial-cluster-token, and start the members with it");
+              + "\"); restore with a different --initial-cluster-token, and start the members with that token");
     }
     member.create(backup, new RestoreMarker(backup.savedMillis(), bump), random);
   }

@@ -61,8 +61,7 @@ public final class BoltReader implements Closeable {
 
   private void addBucket(byte[] name, byte[] value) throws BoltException {
     if (value.length < BoltFormat.BUCKET_BYTES || buckets.size() == BUCKETS_MAX) {
-      throw new BoltException(
-          "the file is damaged:  it has too many buckets, or one without pages");
+      throw new BoltException("the file is damaged: it has too many buckets, or one without pages");
     }
     buckets.put(new String(name, StandardCharsets.UTF_8), value);
   }
@@ -92,7 +91,7 @@ public final class BoltReader implements Closeable {
       page.put(value, BoltFormat.BUCKET_BYTES, page.capacity());
       tree.visitInline(page);
     } else {
-      throw new BoltException("the file is damaged:  bucket " + bucket + " has no page");
+      throw new BoltException("the file is damaged: bucket " + bucket + " has no page");
     }
   }
 

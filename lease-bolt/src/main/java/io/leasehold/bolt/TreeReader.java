@@ -133,7 +133,6 @@ final class TreeReader {
   }
 
   private static BoltException damaged(long id, String what) {
-    return new BoltException(
-        "the file is damaged:  page " + Long.toUnsignedString(id) + " " + what);
+    return new BoltException("the file is damaged: page " + Long.toUnsignedString(id) + " " + what);
   }
 }

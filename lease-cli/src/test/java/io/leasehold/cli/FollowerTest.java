@@ -75,7 +75,7 @@ final class FollowerTest {
     CommandResult led = run("top", "--once");
     assertThat(led.code()).as(led.err()).isZero();
     assertThat(led.out())
-        .contains("1 of 1 endpoint answers, leader http://leader:2379\n", "0 leases");
+        .contains("endpoints responding: 1/1, leader http://leader:2379\n", "0 leases");
 
     leader.set(0);
     CommandResult unled = run("top", "--once");
@@ -101,7 +101,8 @@ final class FollowerTest {
             request -> LeaseTimeToLiveResponse.newBuilder().setID(request.getID()).build());
     assertThat(run("top", "--once").out())
         .contains("5,000 leases; this one expires soonest", "0000000000000fff");
-    assertThat(run("lease", "list", "--holders").err()).contains("Showing 1 of 5,000 leases");
+    assertThat(run("lease", "list", "--holders").err())
+        .contains("Showing only the 1 lease that would expire soonest (of 5,000)");
   }
 
   @Test
@@ -111,7 +112,7 @@ final class FollowerTest {
         request -> HoldsResponse.newBuilder().setIsStale(true).setIsFiltered(true).build());
     CommandResult result = run("locks");
     assertThat(result.out()).isEqualTo("No locks found.\n");
-    assertThat(result.err()).contains("may be out of date", "that you may read");
+    assertThat(result.err()).contains("may be out of date", "that you can read");
     assertThat(run("locks", "-w", "json").out()).contains("\"is_stale\":true");
   }
 

@@ -81,11 +81,11 @@ final class LeasectlTest {
     assertFails(
         "lease timetolive zz",
         128,
-        "invalid lease ID \"zz\": expected a hexadecimal ID, as lease list prints it");
+        "invalid lease ID \"zz\": expected a hexadecimal ID, as printed by lease list");
     assertFails(
         "put a x --lease=zz",
         128,
-        "invalid lease ID \"zz\": expected a hexadecimal ID, as lease list prints it");
+        "invalid lease ID \"zz\": expected a hexadecimal ID, as printed by lease list");
     assertFails("put", 128, "put command needs 1 argument and input from stdin or 2 arguments");
     assertFails("put a", 128, "put command needs 1 argument and input from stdin or 2 arguments");
     assertFails(
@@ -118,7 +118,7 @@ final class LeasectlTest {
     assertFails(
         "get a --endpoints=nowhere",
         128,
-        "--endpoints nowhere: \"nowhere\" has no port between 0 and 65535; write host:port, or a URL with a port");
+        "--endpoints nowhere: \"nowhere\" has no port between 0 and 65535; use host:port, or a URL with a port");
     assertFails("get a --cacert=/no/such", 128, "/no/such: no such file; check the path");
   }
 
@@ -128,7 +128,7 @@ final class LeasectlTest {
     assertFails(
         "get a --endpoints=127.0.0.1:1 --command-timeout=500ms",
         1,
-        "no member answered within 500 ms; last error from 127.0.0.1:1: Connection refused");
+        "no member responded within 500 ms; last error from 127.0.0.1:1: Connection refused");
     assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(5));
   }
 
@@ -139,7 +139,7 @@ final class LeasectlTest {
       assertFails(
           "get a --command-timeout=300ms --endpoints=" + endpoint,
           1,
-          "no member answered within 300 ms; last error from " + endpoint + ": timed out");
+          "no member responded within 300 ms; last error from " + endpoint + ": timed out");
     }
   }
 
@@ -148,7 +148,7 @@ final class LeasectlTest {
     assertFails(
         "get a --endpoints=no-such-member.invalid:2379 --command-timeout=500ms",
         1,
-        "no member answered within 500 ms; last error from no-such-member.invalid:2379: unknown host");
+        "no member responded within 500 ms; last error from no-such-member.invalid:2379: unknown host");
   }
 
   @Test

@@ -175,7 +175,7 @@ final class SnapshotTest {
     assertThat(statusError(Files.readAllBytes(gzip("a.tgz", tar)))).contains("tar archive");
     assertThat(statusError(new byte[0])).contains("is empty");
     assertThat(statusError("<html>Access denied</html>".getBytes(StandardCharsets.US_ASCII)))
-        .contains("not a backup");
+        .contains("not a Leasehold or etcd backup");
     assertThat(run("snapshot", "status", temp.toString()).err()).contains("is a directory");
     Path bare = Files.write(temp.resolve("db"), Arrays.copyOf(sent, sent.length - 32));
     assertThat(run("snapshot", "status", bare.toString()).err()).contains("no checksum");
@@ -263,16 +263,16 @@ final class SnapshotTest {
             new CommandResult(
                 0,
                 """
-                n1: last entry 1 of term 1, applied up to 1 (this one)
-                n2: no answer
-                n3: no answer
+                n1 (this member): last index 1, term 1, applied index 1
+                n2: no response
+                n3: no response
 
-                n1 can start a new cluster with all log entries up to 1.
+                n1 can start a new cluster from its log, up to index 1.
                 Writes that the other members committed without n1 will be lost.
                 Nothing was changed. To recover, run this again with --dry-run=false.
                 """,
                 ""));
-    assertThat(run(recover).out()).contains("Start n1 as before");
+    assertThat(run(recover).out()).contains("start n1 with its usual settings");
     Path backup = data.resolve("former/recovery.db");
     assertThat(run("snapshot", "status", backup.toString()).code()).isZero();
     assertThat(run(recover).err()).contains("from before an earlier recovery");
@@ -280,7 +280,7 @@ final class SnapshotTest {
     // The backup is of a cluster with the default token and these members.
     restore[2] = backup.toString();
     restore[6] = temp.resolve("other").toString();
-    assertThat(run(restore).err()).contains("use another --initial-cluster-token");
+    assertThat(run(restore).err()).contains("a different --initial-cluster-token");
     String[] withToken = Arrays.copyOf(restore, restore.length + 2);
     withToken[restore.length] = "--initial-cluster-token";
     withToken[restore.length + 1] = "second";

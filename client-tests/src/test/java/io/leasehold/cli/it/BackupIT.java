@@ -67,7 +67,7 @@ final class BackupIT {
       assertThat(holder.lock("nightly").fencingToken()).isEqualTo(token);
       assertThat(output(cluster.endpoints(), "why", "nightly")).doesNotContain("restored");
       assertThat(output(cluster.endpoints(), "why", "other"))
-          .startsWith("The cluster was restored at ")
+          .startsWith("The cluster was restored from a backup at ")
           .contains("Nobody holds it now.");
       try (Session next = client.openSession(Duration.ofMinutes(3))) {
         assertThat(next.lock("nightly").tryLock()).isFalse();
@@ -120,10 +120,10 @@ final class BackupIT {
       List<MemberProcess> others = cluster.othersThan(survivor);
       String[] dryRun = {"recover", "--data-dir", survivor.dataDirectory().toString()};
       assertThat(survivor.stop()).isZero();
-      assertThat(refusal(dryRun)).contains("so the cluster has a majority");
+      assertThat(refusal(dryRun)).contains("so the cluster has a quorum");
       others.forEach(MemberProcess::kill);
       assertThat(output("", dryRun))
-          .contains(others.get(0).name() + ": no answer", "(this one)", "Nothing was changed");
+          .contains(others.get(0).name() + ": no response", "(this one)", "Nothing was changed");
       long begunNanos = System.nanoTime();
       assertThat(
               output(
@@ -132,7 +132,7 @@ final class BackupIT {
                   "--data-dir",
                   survivor.dataDirectory().toString(),
                   "--dry-run=false"))
-          .contains("Start " + survivor.name() + " as before");
+          .contains("start " + survivor.name() + " with its usual settings");
       survivor.start();
       Conditions.await("the survivor serves", SOON, () -> count(client, "kept") == 1);
       assertThat(Duration.ofNanos(System.nanoTime() - begunNanos)).isLessThan(SOON);

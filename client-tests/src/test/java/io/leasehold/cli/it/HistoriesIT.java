@@ -146,7 +146,7 @@ final class HistoriesIT {
             () -> view.leader().equals(Optional.of(new Leader("latter", 2))));
         listen.awaitOutput("latter");
         assertThat(watch.awaitExit(SOON)).isEqualTo(5);
-        assertThat(watch.output()).contains("restored or set up again");
+        assertThat(watch.output()).contains("restored from a backup or re-created");
       }
     }
   }

@@ -94,7 +94,7 @@ final class LockCommandIT extends WithLeasectl {
         ChildProcess program = run("lock", "busy", "--wait", wait, "--", "echo", "ran");
         assertThat(program.awaitExit(SOON)).isEqualTo(124);
         assertThat(program.output())
-            .isEqualTo("Error: the lock busy was not free within " + wait + "\n");
+            .isEqualTo("Error: could not acquire lock busy within " + wait + "\n");
       }
       ChildProcess patient = run("lock", "busy", "--", "echo", "ran");
       awaitQueue("busy/", 2);
@@ -136,7 +136,7 @@ final class LockCommandIT extends WithLeasectl {
       assertThat(program.awaitExit(SOON)).isEqualTo(125);
       assertThat(program.output())
           .isEqualTo(
-              "Error: the lock stopped was lost or about to expire, so the command was terminated\n");
+              "Error: lock stopped was lost or was about to expire, so the command was terminated\n");
       assertThat(lastMarkMillis()).isLessThan(takenMillis);
       assertThat(next.lock("stopped").isHeld()).isTrue();
     }

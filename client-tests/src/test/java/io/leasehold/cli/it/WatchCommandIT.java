@@ -117,7 +117,7 @@ final class WatchCommandIT extends WithLeasectl {
     put("top", "x");
     Result once = Tool.LEASECTL.run(cluster.endpoints(), "", List.of("top", "--once", "--cluster"));
     assertThat(once.code()).isZero();
-    assertThat(once.out()).contains("3 of 3 members answer, leader http://");
+    assertThat(once.out()).contains("members responding: 3/3, leader http://");
     assertThat(once.out()).containsSubsequence("%016x".formatted(soon), "%016x".formatted(late));
     ChildProcess live = run("top", "--interval", "500ms");
     Conditions.await(

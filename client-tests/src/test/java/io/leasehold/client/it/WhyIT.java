@@ -47,9 +47,9 @@ final class WhyIT {
   /** By the names of the locks. */
   private static final Map<String, Cause> CAUSES =
       Map.of(
-          "killed", new Cause("its process ended", "CLOSED"),
-          "frozen", new Cause("its process froze", "SILENT"),
-          "cut-off", new Cause("it was cut off", "UNREACHABLE"));
+          "killed", new Cause("its process probably exited", "CLOSED"),
+          "frozen", new Cause("the process was probably frozen", "SILENT"),
+          "cut-off", new Cause("its host was probably down or unreachable", "UNREACHABLE"));
 
   @TempDir Path home;
   @AutoClose private LoopbackCluster cluster;
@@ -91,7 +91,7 @@ final class WhyIT {
   }
 
   private void awaitCauses() {
-    CAUSES.forEach((lock, cause) -> awaitExplanation(lock, "most likely because " + cause.words()));
+    CAUSES.forEach((lock, cause) -> awaitExplanation(lock, cause.words()));
   }
 
   private void awaitExplanation(String lock, String words) {
@@ -148,7 +148,7 @@ final class WhyIT {
           eventually(
               () ->
                   assertThat(console(member, expected.getKey()))
-                      .contains("most likely because " + expected.getValue().words())
+                      .contains(expected.getValue().words())
                       .containsPattern(
                           "\"connection\":\\s*\"" + expected.getValue().connection() + "\""));
         }

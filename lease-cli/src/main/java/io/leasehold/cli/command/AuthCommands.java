@@ -32,18 +32,18 @@ final class AuthCommands {
         CliCommand.of(
             "auth enable",
             "",
-            "Enables authentication: requests without permission are refused",
+            "Enables authentication; unauthorized requests are rejected",
             AuthCommands::enable,
             Flag.toggle(
                 "report-only",
-                "reject no requests yet; members log which clients would be rejected")),
+                "do not reject requests yet; only log those that would be rejected")),
         CliCommand.of("auth disable", "", "Disables authentication", AuthCommands::disable),
         CliCommand.of(
             "auth status", "", "Shows whether authentication is enabled", AuthCommands::status),
         CliCommand.of(
             "limit set",
             "user-leases|user-watchers|user-requests|prefix-keys <user or prefix> <number>",
-            "Sets a limit for a user or a prefix; the user \"\" sets the default for all users",
+            "Sets a limit for a user or a prefix; an empty user name (\"\") sets the default for all users",
             AuthCommands::setLimit),
         CliCommand.of(
             "limit remove",
@@ -116,7 +116,7 @@ final class AuthCommands {
 
   private static void removeLimit(Invocation call) throws InterruptedException {
     List<String> arguments =
-        call.arguments(2, 2, "limit remove command needs a kind, and a user or prefix");
+        call.arguments(2, 2, "limit remove command needs a kind and a user or prefix");
     Limit limit = limit(arguments);
     boolean isSet =
         rights(call).getLimitsList().stream()

@@ -99,7 +99,7 @@ final class BackupInput implements Closeable {
                   .orElse(
                       head.length == 0
                           ? "is empty"
-                          : "is not a backup of Leasehold or etcd, or its beginning is damaged"));
+                          : "is not a Leasehold or etcd backup, or its header is damaged"));
     }
   }
 

@@ -41,7 +41,7 @@ final class CertCommands {
   private CertCommands() {}
 
   static List<CliCommand> all() {
-    Flag directory = Flag.text("dir", "certs", "directory with the authority and its certificates");
+    Flag directory = Flag.text("dir", "certs", "directory with the CA and its certificates");
     return List.of(
         CliCommand.of(
             "cert init",
@@ -49,32 +49,32 @@ final class CertCommands {
             "Creates a certificate authority for a cluster",
             CertCommands::init,
             directory,
-            Flag.number("days", "3650", "days for which it is valid")),
+            Flag.number("days", "3650", "validity period in days")),
         CliCommand.of(
             "cert member",
             "<name> <host>...",
             "Issues a member's certificate for the given hosts",
             call -> issue(call, Usage.MEMBER),
             directory,
-            Flag.number("days", "365", "days for which it is valid")),
+            Flag.number("days", "365", "validity period in days")),
         CliCommand.of(
             "cert client",
             "<name>",
-            "Issues a client certificate for the user of that name",
+            "Issues a client certificate for a user",
             call -> issue(call, Usage.CLIENT),
             directory,
-            Flag.number("days", "365", "days for which it is valid")),
+            Flag.number("days", "365", "validity period in days")),
         RevokeCommand.command(directory),
         CliCommand.of(
             "cert list",
             "",
-            "Lists all certificates that the authority has issued",
+            "Lists all certificates that the CA has issued",
             CertCommands::list,
             directory),
         CliCommand.of(
             "cert show",
             "<file>...",
-            "Shows the names and validity of certificates",
+            "Shows the names and validity periods of certificates",
             CertCommands::show));
   }
 
@@ -83,7 +83,8 @@ final class CertCommands {
     Path key = directory(call).key(AUTHORITY);
     if (Files.exists(key)) {
       throw CommandException.failed(
-          key + ": an authority already exists; to create another, use a different --dir");
+          key
+              + ": a certificate authority already exists; to create another, use a different --dir");
     }
     write(
         call,
@@ -99,7 +100,7 @@ final class CertCommands {
             isMember ? 2 : 1,
             isMember ? Integer.MAX_VALUE : 1,
             isMember
-                ? "cert member command needs a name and the hosts of the member"
+                ? "cert member command needs the member's name and hosts"
                 : "cert client command needs a name");
     String name = name(arguments.get(0));
     CertificateSpec order =
@@ -140,7 +141,7 @@ final class CertCommands {
       call.print(
           "%s of %s %s still valid. To revoke %s: leasectl cert revoke %s%s\n"
               .formatted(
-                  Words.count(serials.size(), "earlier certificate"),
+                  Words.count(serials.size(), "older certificate"),
                   name,
                   serials.size() == 1 ? "is" : "are",
                   serials.size() == 1 ? "it" : "them",
@@ -195,10 +196,10 @@ final class CertCommands {
   private static String line(X509Certificate certificate) {
     List<String> hosts = Certificates.hosts(certificate);
     return Certificates.commonName(certificate)
-        + (hosts.isEmpty() ? "" : " at " + String.join(", ", hosts))
+        + (hosts.isEmpty() ? "" : " (hosts: " + String.join(", ", hosts) + ")")
         + ", issued by "
         + certificate.getIssuerX500Principal()
-        + ", until "
+        + ", valid until "
         + date(certificate.getNotAfter().toInstant())
         + ", serial "
         + IssuedCertificates.serial(certificate);
@@ -225,9 +226,7 @@ final class CertCommands {
     Path key = directory.key(AUTHORITY);
     if (!Files.exists(key)) {
       throw CommandException.failed(
-          key
-              + ": no such file; create an authority with leasectl cert init --dir "
-              + directory.path());
+          key + ": no such file; create a CA with leasectl cert init --dir " + directory.path());
     }
     try {
       return directory.authority();

@@ -20,16 +20,19 @@ public final class CommandTable {
           Flag.text("cacert", "", "file with trusted certificate authorities; enables TLS"),
           Flag.text("cert", "", "file with the client certificate; enables TLS"),
           Flag.text("key", "", "file with the client's private key; enables TLS"),
-          Flag.toggle("insecure-skip-tls-verify", "accept any server certificate; only for tests"),
+          Flag.toggle(
+              "insecure-skip-tls-verify", "accept any server certificate; for testing only"),
           new Flag(
               "insecure-transport",
               ' ',
               Flag.Kind.SWITCH,
               "true",
-              "connect without TLS; false enables TLS with the JDK's trusted authorities"),
+              "connect without TLS; false enables TLS with the JDK's trusted CAs"),
           Flag.text(
-              "user", "", "name or name:password to log in with; prompts if there is no password"),
-          Flag.text("password", "", "password, if --user has none"),
+              "user",
+              "",
+              "name or name:password to log in with; prompts for the password if none is given"),
+          Flag.text("password", "", "password, if not included in --user"),
           Flag.toggle("help", "print help").letter('h'));
 
   private CommandTable() {}

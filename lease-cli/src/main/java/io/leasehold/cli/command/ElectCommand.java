@@ -36,7 +36,9 @@ final class ElectCommand {
         ElectCommand::run,
         Flag.toggle("listen", "print each leader instead of campaigning").letter('l'),
         Flag.seconds(
-            "ttl", "60", "lease TTL: how long the leadership outlasts a crash of this process"));
+            "ttl",
+            "60",
+            "lease TTL in seconds: leadership lasts for up to this long if this process crashes"));
   }
 
   private static void run(Invocation call) throws InterruptedException {

@@ -31,7 +31,7 @@ final class FileErrors {
       return "permission denied";
     }
     if (e instanceof FileAlreadyExistsException) {
-      return "a file is in the way";
+      return "file exists";
     }
     return e instanceof FileSystemException failure && failure.getReason() != null
         ? failure.getReason()

@@ -41,7 +41,7 @@ final class InsightCommands {
         CliCommand.of(
             "why",
             "<name or lease>",
-            "Shows who holds a lock, election, service or lease, who waits, and why earlier holders"
+            "Shows who holds a lock, election, service or lease, who is waiting, and why previous holders"
                 + " lost it",
             InsightCommands::why),
         CliCommand.of(
@@ -60,19 +60,19 @@ final class InsightCommands {
         CliCommand.of(
             "services",
             "",
-            "Lists the registered instances of services",
+            "Lists registered service instances",
             call -> list(call, "services", HoldKind.SERVICE),
             CONTAINS),
         CliCommand.of(
             "events",
             "",
-            "Prints the latest events of leases, locks and members",
+            "Prints recent lease, lock and member events",
             InsightCommands::events,
             Flag.toggle("follow", "keep printing new events").letter('f')),
         CliCommand.ending(
             "doctor",
             "",
-            "Checks the cluster and shows how to solve each problem",
+            "Checks the cluster and suggests a fix for each problem",
             InsightCommands::doctor));
   }
 
@@ -137,7 +137,7 @@ final class InsightCommands {
       call.note(InsightPrinter.STALE);
     }
     if (all.getIsFiltered()) {
-      call.note("Note: only " + command + " that you may read are listed.");
+      call.note("Note: only " + command + " that you can read are listed.");
     }
   }
 
@@ -151,10 +151,12 @@ final class InsightCommands {
     // Members of release 0.2.0 stop after one page, and report no total.
     if (answer.getMore() || (answer.getTotal() == 0 && answer.getLeasesCount() == PAGE)) {
       call.note(
-          "Showing %s of %s leases, those that expire soonest. leasectl lease list prints all IDs."
+          "Showing only the %s that would expire soonest (%s). leasectl lease list prints all IDs."
               .formatted(
-                  Words.number(answer.getLeasesCount()),
-                  answer.getTotal() == 0 ? "possibly more" : Words.number(answer.getTotal())));
+                  Words.count(answer.getLeasesCount(), "lease"),
+                  answer.getTotal() == 0
+                      ? "there may be more"
+                      : "of " + Words.number(answer.getTotal())));
     }
     if (answer.getIsFiltered()) {
       call.note("Note: only your own leases are listed.");
@@ -191,7 +193,7 @@ final class InsightCommands {
                         .setMember(endpoint)
                         .setText(problem + ", so two clients could hold the same lock")
                         .setRemedy(
-                            "remove it from the endpoints of all clients, or stop it if its cluster was replaced")));
+                            "remove this endpoint from every client's list, or stop the member if its cluster has been replaced")));
     ExamineResponse answer = examined.build();
     call.print(isJson(call) ? InsightPrinter.json(answer) : printer(call).findings(answer));
     boolean isWell =

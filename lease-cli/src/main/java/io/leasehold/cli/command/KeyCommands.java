@@ -20,7 +20,7 @@ final class KeyCommands {
         CliCommand.of(
             "put",
             "<key> [value]",
-            "Writes a key; without a value, reads it from standard input",
+            "Writes a key; reads the value from standard input if none is given",
             KeyCommands::put,
             KeyRequests.PUT_FLAGS),
         CliCommand.of(
@@ -28,7 +28,7 @@ final class KeyCommands {
         CliCommand.of(
             "del",
             "<key> [range_end]",
-            "Deletes keys and prints their number",
+            "Deletes keys and prints how many were deleted",
             KeyCommands::delete,
             KeyRequests.DELETE_FLAGS),
         CliCommand.of(
@@ -36,7 +36,7 @@ final class KeyCommands {
             "<revision>",
             "Compacts the history before a revision",
             KeyCommands::compact,
-            Flag.toggle("physical", "wait until the space is free")));
+            Flag.toggle("physical", "wait until the old revisions are physically removed")));
   }
 
   private static void put(Invocation call) throws InterruptedException {

@@ -18,7 +18,7 @@ final class KeyRequests {
   static final ByteString NUL = ByteString.copyFrom(new byte[1]);
 
   static final Flag[] PUT_FLAGS = {
-    Flag.text("lease", "0", "lease ID in hexadecimal to attach the key to"),
+    Flag.text("lease", "0", "ID of the lease to attach the key to, in hexadecimal"),
     Flag.toggle("prev-kv", "print the previous key and value"),
     Flag.toggle("ignore-value", "leave the value as it is"),
     Flag.toggle("ignore-lease", "leave the lease as it is")
@@ -29,9 +29,9 @@ final class KeyRequests {
     Flag.text("order", "", "ASCEND or DESCEND"),
     Flag.text("sort-by", "", "CREATE, KEY, MODIFY, VALUE or VERSION"),
     Flag.number("limit", "0", "maximum number of keys; 0 for all"),
-    Flag.number("rev", "0", "the revision to read; 0 for the newest"),
+    Flag.number("rev", "0", "the revision to read; 0 for the latest"),
     Flag.toggle("prefix", "all keys with this prefix"),
-    Flag.toggle("from-key", "all keys from this one on"),
+    Flag.toggle("from-key", "all keys greater than or equal to the given key"),
     Flag.toggle("keys-only", "print only the keys"),
     Flag.toggle("count-only", "print how many keys there are"),
     Flag.toggle("print-value-only", "print only the values")
@@ -39,7 +39,7 @@ final class KeyRequests {
 
   static final Flag[] DELETE_FLAGS = {
     Flag.toggle("prefix", "all keys with this prefix"),
-    Flag.toggle("from-key", "all keys from this one on"),
+    Flag.toggle("from-key", "all keys greater than or equal to the given key"),
     Flag.toggle("prev-kv", "print the keys that were deleted")
   };
 

@@ -29,12 +29,12 @@ final class LeaseCommands {
         CliCommand.of(
             "lease revoke",
             "<leaseID>",
-            "Ends a lease and deletes its keys",
+            "Revokes a lease and deletes its keys",
             LeaseCommands::revoke),
         CliCommand.of(
             "lease timetolive",
             "<leaseID>",
-            "Shows the remaining time of a lease",
+            "Shows a lease's remaining TTL",
             LeaseCommands::timeToLive,
             Flag.toggle("keys", "list the attached keys")),
         CliCommand.of(
@@ -44,7 +44,7 @@ final class LeaseCommands {
             LeaseCommands::list,
             Flag.toggle(
                 "holders",
-                "show holders and remaining times, for the 100,000 leases that expire soonest")),
+                "show holders and remaining TTLs for the 100,000 leases that expire soonest")),
         CliCommand.ending(
             "lease keep-alive",
             "<leaseID>",

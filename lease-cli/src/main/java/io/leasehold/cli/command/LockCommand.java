@@ -51,7 +51,10 @@ final class LockCommand {
         "<name> [-- command...]",
         "Holds a lock while a command runs, or until interrupted",
         LockCommand::run,
-        Flag.seconds("ttl", "10", "lease TTL: how long the lock outlasts a crash of this process"),
+        Flag.seconds(
+            "ttl",
+            "10",
+            "lease TTL in seconds: the lock is held for up to this long if this process crashes"),
         Flag.text(
             "wait", "", "how long to wait for the lock, such as 30s or 0; forever if not given"));
   }
@@ -115,7 +118,7 @@ final class LockCommand {
     } else if (!(wait.isZero() ? lock.tryLock() : lock.tryLock(wait))) {
       throw new CommandException(
           ExitCode.NOT_ACQUIRED,
-          "the lock " + name + " was not free within " + call.flags().text("wait"));
+          "could not acquire lock " + name + " within " + call.flags().text("wait"));
     }
     try {
       return words.isEmpty() ? holdUntilSignalled(lock) : runUnder(session, lock);
@@ -171,7 +174,7 @@ final class LockCommand {
     if (ending.wasEnded()) {
       throw new CommandException(
           ExitCode.LOST,
-          "the lock " + name + " was lost or about to expire, so the command was terminated");
+          "lock " + name + " was lost or was about to expire, so the command was terminated");
     }
     return ending.code();
   }

@@ -37,7 +37,7 @@ final class MemberCommands {
   private static final Duration DEFRAGMENTING_MAX = Duration.ofMinutes(30);
 
   private static final Flag CLUSTER =
-      Flag.toggle("cluster", "ask all members of the cluster instead of --endpoints");
+      Flag.toggle("cluster", "use all cluster members instead of --endpoints");
 
   private MemberCommands() {}
 
@@ -66,14 +66,10 @@ final class MemberCommands {
                 "Prints each member's hash of the keys and their history",
                 MemberCommands::hash,
                 CLUSTER,
-                Flag.number("rev", "0", "the revision up to which to hash; 0 for the newest"))
+                Flag.number("rev", "0", "the revision up to which to hash; 0 for the latest"))
             .withTable(),
         CliCommand.ending(
-            "defrag",
-            "",
-            "Defragments the storage of members",
-            MemberCommands::defragment,
-            CLUSTER),
+            "defrag", "", "Defragments member storage", MemberCommands::defragment, CLUSTER),
         CliCommand.of(
             "move-leader",
             "<memberID>",
@@ -247,8 +243,9 @@ final class MemberCommands {
       }
     }
     throw CommandException.badArguments(
-        "the leader is not among the endpoints that answer; add it to --endpoints, which is "
-            + String.join(",", endpoints));
+        "none of the responding endpoints (--endpoints="
+            + String.join(",", endpoints)
+            + ") is the leader; add the leader to --endpoints");
   }
 
   private static void listAlarms(Invocation call) throws InterruptedException {

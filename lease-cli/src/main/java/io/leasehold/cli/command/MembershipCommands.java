@@ -55,7 +55,7 @@ final class MembershipCommands {
         CliCommand.of(
             "member promote",
             "<memberID>",
-            "Promotes a learner that has caught up to a voter",
+            "Promotes a caught-up learner to a voter",
             MembershipCommands::promote),
         CliCommand.of(
             "member force-add",

@@ -32,7 +32,7 @@ final class Numbers {
       throw invalid(
           "lease ID",
           text,
-          "expected a hexadecimal ID, as lease list prints it",
+          "expected a hexadecimal ID, as printed by lease list",
           ExitCode.BAD_ARGUMENTS);
     }
   }

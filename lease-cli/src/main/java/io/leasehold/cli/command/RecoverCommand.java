@@ -43,15 +43,19 @@ final class RecoverCommand {
     return CliCommand.of(
             "recover",
             "",
-            "Makes a stopped member the first of a new cluster after the majority is lost",
+            "Starts a new cluster from a stopped member's data after permanent loss of quorum",
             RecoverCommand::run,
             Flag.text("data-dir", "", "data directory of the stopped member"),
             Flag.text(
                 "lost",
                 "",
-                "comma-separated members that are lost even though their addresses accept connections"),
+                "comma-separated members to treat as lost even if their addresses accept connections"),
             new Flag(
-                "dry-run", ' ', Flag.Kind.SWITCH, "true", "only show the plan; false executes it"))
+                "dry-run",
+                ' ',
+                Flag.Kind.SWITCH,
+                "true",
+                "only show the plan; use --dry-run=false to execute it"))
         .withEngine();
   }
 
@@ -126,9 +130,10 @@ final class RecoverCommand {
     call.print(
         """
 
-        Done. Start %s as before; it will serve clients at once. Then stop the other members, and start them one at a
-        time with an empty data directory and --replace-member true. All members need --initial-cluster-token %s.
-        The old data is in %s; delete it once the cluster works.
+        Done. Make sure that the other members are stopped, then start %s with its usual settings; it will serve clients
+        immediately. Start the other members one at a time, each with an empty data directory and --replace-member true.
+        Every member needs --initial-cluster-token %s, as before.
+        The old data is in %s; delete it once the cluster is healthy.
         """
             .formatted(name, survivor.token(), survivor.former()));
   }
@@ -136,7 +141,7 @@ final class RecoverCommand {
   /** Returns what would be kept, and what lost. */
   private String outlook() {
     long uncertain = survivor.lastIndex() - survivor.appliedIndex();
-    return "\n%1$s can start a new cluster with all log entries up to %2$d.\n"
+    return "\n%1$s can start a new cluster from its log, up to index %2$d.\n"
             .formatted(survivor.name(), survivor.lastIndex())
         + (uncertain == 0
             ? ""
@@ -160,7 +165,7 @@ final class RecoverCommand {
       }
       LogResponse answer = ask(name);
       if (answer == null) {
-        call.print(name + ": no answer\n");
+        call.print(name + ": no response\n");
       } else {
         running.add(answer);
         print(name, answer.getLastTerm(), answer.getLastIndex(), answer.getAppliedIndex());
@@ -170,9 +175,12 @@ final class RecoverCommand {
 
   private void print(String name, long term, long index, long applied) {
     call.print(
-        "%s: last entry %d of term %d, applied up to %d%s\n"
+        "%s: last index %d, term %d, applied index %d\n"
             .formatted(
-                name, index, term, applied, name.equals(survivor.name()) ? " (this one)" : ""));
+                name.equals(survivor.name()) ? name + " (this member)" : name,
+                index,
+                term,
+                applied));
   }
 
   private @Nullable LogResponse ask(String name) throws InterruptedException {
@@ -194,7 +202,7 @@ final class RecoverCommand {
     }
     if (mayRun && !List.of(call.flags().text("lost").split(" *, *", -1)).contains(name)) {
       throw failed(
-          ("%1$s may be running, but its log could not be read. If it needs credentials, add --user, or --cacert, --cert and --key; if it is lost, add --lost %1$s")
+          ("%1$s may be running, but its log could not be read. If it needs credentials, add --user, or --cacert, --cert and --key; if it is permanently lost, add --lost %1$s")
               .formatted(name));
     }
     return null;
@@ -205,13 +213,13 @@ final class RecoverCommand {
       if (!other.getLeader().isEmpty()) {
         throw failed(
             other.getLeader()
-                + " is the leader, so the cluster has a majority and needs no recovery");
+                + " is the leader, so the cluster has a quorum and needs no recovery");
       }
     }
     int members = survivor.names().size();
     if (running.size() + 1 > members / 2) {
       throw failed(
-          "no recovery is needed: start %s, and a majority (%d of %d) will be running"
+          "no recovery is needed: start %s, and a quorum (%d of %d) will be running"
               .formatted(survivor.name(), running.size() + 1, members));
     }
   }

@@ -65,7 +65,7 @@ final class ReplaceCommand {
     String name =
         answer.getComplete() ? answer.getName() : follow(members, answer.getMemberId(), replacedId);
     say(
-        "%s has replaced %s. If %s is still running, it will stop by itself\n"
+        "%s has replaced %s. If %s is still running, it will shut down when it learns of its removal\n"
             .formatted(name, replaced, replaced));
   }
 
@@ -114,7 +114,7 @@ final class ReplaceCommand {
         }
       }
       throw CommandException.failed(
-          "cannot follow the replacement, which continues in the cluster; run this command again to see its progress ("
+          "lost track of the replacement, which may still be in progress; run this command again to see its progress ("
               + failure.getMessage()
               + ")");
     }

@@ -48,13 +48,15 @@ final class RestoreCommand {
                 "number to add to the revision; 0 computes it from the backup's age"),
             Flag.toggle("mark-compacted", "no effect: older revisions are always compacted"),
             Flag.toggle(
-                "skip-hash-check", "accept a file without a checksum, from etcd's data directory"),
+                "skip-hash-check",
+                "accept a file with no checksum, such as one copied from etcd's data directory"),
             Flag.text(
                 "etcd-wal-dir",
                 "",
-                "etcd's write-ahead log, if it is not in member/wal beside the file"),
+                "etcd's WAL directory, if not member/wal in the same etcd data directory"),
             Flag.toggle(
-                "skip-wal", "do without the changes that are only in etcd's write-ahead log"),
+                "skip-wal",
+                "ignore etcd's write-ahead log; changes that exist only there are lost"),
             Flag.text("wal-dir", "", "no effect: the log is in the data directory"),
             Flag.number("initial-memory-map-size", "0", "no effect"))
         .withEngine();
@@ -115,7 +117,7 @@ final class RestoreCommand {
       return "Restoring leases and users";
     }
     return changesRead < changes
-        ? "Restoring keys: " + 100 * changesRead / changes + " %"
+        ? "Restoring keys: " + 100 * changesRead / changes + "%"
         : "Indexing keys and writing them to disk";
   }
 
@@ -160,7 +162,7 @@ final class RestoreCommand {
       return new PeerAddress(address.host(), address.port());
     } catch (IllegalArgumentException e) {
       throw CommandException.badArguments(
-          "the peer URL " + url + " " + e.getMessage() + "; write http://HOST:PORT");
+          "the peer URL " + url + " " + e.getMessage() + "; use http://HOST:PORT");
     }
   }
 }

@@ -44,7 +44,7 @@ final class RevokeCommand {
     return CliCommand.of(
         "cert revoke",
         "[name|serial|file...]",
-        "Revokes certificates and renews the revocation list; a name stands for all its certificates",
+        "Revokes certificates and reissues the revocation list; a name revokes all certificates issued to it",
         call -> {
           try {
             new RevokeCommand(call).run();
@@ -53,10 +53,10 @@ final class RevokeCommand {
           }
         },
         directory,
-        Flag.number("days", "30", "days until the next list is due"),
+        Flag.number("days", "30", "days until the revocation list must be reissued"),
         Flag.toggle(
             "keep-current",
-            "revoke only the earlier certificates of a name, not the one in NAME.pem"),
+            "revoke only the older certificates of a name, not the one in NAME.pem"),
         Flag.text("serial", "", "serial number of a certificate that is not on record"));
   }
 
@@ -85,13 +85,16 @@ final class RevokeCommand {
     PemText.write(list, authority.revocationList(revoked, now, validity));
     call.print(
         report
-            + "wrote %s: %s; the next list is due by %s\n"
+            + "wrote %s: %s; reissue the list before %s\n"
                 .formatted(
                     list,
                     Words.count(revoked.size(), "revoked certificate"),
                     CertCommands.date(now.plus(validity))));
     if (revoked.size() > before) {
-      call.print("Copy " + list + " to all members: the revocation takes effect only there.\n");
+      call.print(
+          "Copy "
+              + list
+              + " to every member; a member enforces the revocation only once it has the new list.\n");
     }
   }
 
@@ -127,9 +130,9 @@ final class RevokeCommand {
       }
       if (found.isEmpty()) {
         throw CommandException.failed(
-            "no earlier certificate of "
+            "no older certificate of "
                 + argument
-                + " is on record; name its file, or use --serial. Nothing was revoked");
+                + " is on record; specify its file, or use --serial. Nothing was revoked");
       }
       return found;
     }
@@ -154,12 +157,12 @@ final class RevokeCommand {
     if (certificate.equals(authority.own().certificate())) {
       throw CommandException.failed(
           file
-              + " is the authority's own certificate, which cannot be revoked; to replace it, see docs/security.md");
+              + " is the CA's own certificate, which cannot be revoked; to replace it, see docs/security.md");
     }
     if (!issued.isOwn(certificate)) {
       throw CommandException.failed(
           file
-              + " was not issued by the authority in "
+              + " was not issued by the CA in "
               + directory.path()
               + "; check --dir. Nothing was revoked");
     }

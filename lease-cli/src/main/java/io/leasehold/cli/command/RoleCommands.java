@@ -19,8 +19,9 @@ import java.util.Locale;
 
 /** Implements the {@code role} commands. */
 final class RoleCommands {
-  private static final Flag PREFIX = Flag.toggle("prefix", "all keys that begin with the key");
-  private static final Flag FROM_KEY = Flag.toggle("from-key", "all keys from the key on");
+  private static final Flag PREFIX = Flag.toggle("prefix", "all keys with the given prefix");
+  private static final Flag FROM_KEY =
+      Flag.toggle("from-key", "all keys greater than or equal to the given key");
 
   private RoleCommands() {}
 
@@ -37,14 +38,14 @@ final class RoleCommands {
         CliCommand.of(
             "role grant-permission",
             "<role name> read|write|readwrite <key> [endkey]",
-            "Grants a role permission for keys",
+            "Grants a role access to keys",
             RoleCommands::grantPermission,
             PREFIX,
             FROM_KEY),
         CliCommand.of(
             "role revoke-permission",
             "<role name> <key> [endkey]",
-            "Revokes a permission of a role",
+            "Revokes a permission from a role",
             RoleCommands::revokePermission,
             PREFIX,
             FROM_KEY));

@@ -46,7 +46,7 @@ final class SnapshotCommands {
   private static void save(Invocation call) throws InterruptedException {
     Path file = Path.of(call.argument("snapshot save expects one argument"));
     if (Files.isDirectory(file)) {
-      throw CommandException.failed(file + ": this is a directory; name the file to write");
+      throw CommandException.failed(file + ": this is a directory; specify the output file");
     }
     Iterator<Source> sources = sources(call).iterator();
     while (true) {
@@ -111,7 +111,11 @@ final class SnapshotCommands {
         .forEach(
             (endpoint, problem) -> {
               throw CommandException.failed(
-                  "endpoint " + endpoint + ": " + problem + "; name the endpoints of one cluster");
+                  "endpoint "
+                      + endpoint
+                      + ": "
+                      + problem
+                      + "; all --endpoints must belong to the same cluster");
             });
     sources.sort(
         Comparator.comparingInt(Source::rank).thenComparingLong(source -> -source.appliedIndex()));

@@ -66,7 +66,7 @@ final class TopCommand {
         Flag.duration("interval", "2s", "time between updates"),
         Flag.toggle("once", "print once and exit, without rates"),
         Flag.number("leases", "10", "number of leases to show, at most 1000"),
-        Flag.toggle("cluster", "ask all members of the cluster instead of --endpoints"),
+        Flag.toggle("cluster", "use all cluster members instead of --endpoints"),
         Flag.text(
             "metrics",
             "",
@@ -140,7 +140,7 @@ final class TopCommand {
         call.flags().isSet("cluster"),
         leader,
         leader.isEmpty()
-            ? TopView.Leases.unknown("no leader was reached")
+            ? TopView.Leases.unknown("cannot reach a leader")
             : SoonestLeases.find(call, shown));
   }
 

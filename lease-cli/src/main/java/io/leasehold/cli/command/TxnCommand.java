@@ -34,9 +34,9 @@ final class TxnCommand {
     return CliCommand.of(
         "txn",
         "",
-        "Runs the transaction on standard input",
+        "Runs a transaction read from standard input",
         TxnCommand::run,
-        Flag.toggle("interactive", "ask for each part").letter('i'));
+        Flag.toggle("interactive", "prompt for each part").letter('i'));
   }
 
   private static void run(Invocation call) throws InterruptedException {

@@ -22,7 +22,7 @@ final class UserCommands {
           ' ',
           Flag.Kind.SWITCH,
           "true",
-          "ask for the password; false reads it from standard input");
+          "prompt for the password; false reads it from standard input");
 
   private UserCommands() {}
 
@@ -34,8 +34,9 @@ final class UserCommands {
             "Adds a user",
             UserCommands::add,
             INTERACTIVE,
-            Flag.text("new-user-password", "", "the password, instead of asking for it"),
-            Flag.toggle("no-password", "the user logs in only with a certificate")),
+            Flag.text("new-user-password", "", "password for the new user, instead of prompting"),
+            Flag.toggle(
+                "no-password", "create the user without a password (certificate login only)")),
         CliCommand.of("user delete", "<user name>", "Deletes a user", UserCommands::delete),
         CliCommand.of(
             "user get",
@@ -58,7 +59,7 @@ final class UserCommands {
         CliCommand.of(
             "user revoke-role",
             "<user name> <role name>",
-            "Revokes a role of a user",
+            "Revokes a role from a user",
             UserCommands::revokeRole));
   }
 

@@ -32,7 +32,7 @@ public final class Durations {
       end = part.end();
     }
     if (end == 0 || end != text.length() || nanos > Long.MAX_VALUE) {
-      throw new IllegalArgumentException("no duration: " + text);
+      throw new IllegalArgumentException("invalid duration \"" + text + "\"");
     }
     return Duration.ofNanos((long) nanos);
   }

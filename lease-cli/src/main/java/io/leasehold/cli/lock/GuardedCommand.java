@@ -104,7 +104,7 @@ public final class GuardedCommand {
             new InputStreamReader(guard.getInputStream(), StandardCharsets.US_ASCII));
     if (!"ready".equals(said.readLine())) {
       guard.destroyForcibly();
-      throw new IOException("cannot supervise the command: cannot create a FIFO in  " + directory);
+      throw new IOException("cannot supervise the command: cannot create a FIFO in " + directory);
     }
     List<String> gated =
         new ArrayList<>(

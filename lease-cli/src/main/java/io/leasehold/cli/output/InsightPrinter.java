@@ -37,7 +37,7 @@ public final class InsightPrinter {
 
   /** Qualifies an answer that no leader has confirmed. */
   public static final String STALE =
-      "Warning: this member could not reach a leader, so the answer may be out of date.";
+      "Warning: this member could not reach a leader, so this information may be out of date.";
 
   /** The labels that {@link #holder(Holder, String)} shows. */
   private static final Set<String> PLACE_LABELS = Set.of("host", "process", "service");
@@ -73,21 +73,20 @@ public final class InsightPrinter {
       out.append(ends(answer));
     }
     if (answer.getMoreEnds()) {
-      out.append(
-          "Showing the latest %s; earlier ones are left out.\n".formatted(answer.getEndsCount()));
+      out.append("Showing only the %s most recent holders.\n".formatted(answer.getEndsCount()));
     }
     if (answer.getSilentMembersCount() > 0) {
       out.append(plain(Words.list(answer.getSilentMembersList())))
-          .append(" did not answer, and may have received later renewals.\n");
+          .append(" did not respond, so more recent renewals may be missing.\n");
     }
     return Text.of(out.toString());
   }
 
   private String queue(WhyResponse answer) {
     boolean showsKeys = answer.getIsLease() || answer.getKind() == HoldKind.SERVICE;
-    List<String> headings = new ArrayList<>(List.of("client", "state", "for"));
+    List<String> headings = new ArrayList<>(List.of("client", "state", "duration"));
     headings.addAll(showsKeys ? List.of("key", "value") : List.of("token"));
-    headings.addAll(List.of("lease", "left", "last renewal"));
+    headings.addAll(List.of("lease", "ttl left", "last renewal"));
     TextTable table = new TextTable(headings.toArray(String[]::new));
     for (int i = 0; i < answer.getHoldsCount(); i++) {
       Hold hold = answer.getHolds(i);
@@ -139,14 +138,18 @@ public final class InsightPrinter {
         ? ""
         : plain(
                 labels.entrySet().stream()
-                    .map(Object::toString)
+                    .map(
+                        label ->
+                            label.getKey().equals(Words.ELLIPSIS)
+                                ? "and " + label.getValue()
+                                : label.toString())
                     .collect(
                         Collectors.joining(", ", "Labels of " + hold.getDisplayName() + ": ", "")))
             + "\n";
   }
 
   private String ends(WhyResponse answer) {
-    TextTable table = new TextTable("earlier holder", "token", "ended", "reason", "by");
+    TextTable table = new TextTable("previous holder", "token", "ended", "reason", "by");
     for (End end : answer.getEndsList()) {
       table.row(
           List.of(
@@ -193,7 +196,7 @@ public final class InsightPrinter {
     if (answer.getLeasesCount() == 0) {
       return Text.of("No leases found.\n");
     }
-    TextTable table = new TextTable("lease", "holder", "ttl", "left");
+    TextTable table = new TextTable("lease", "holder", "ttl", "ttl left");
     for (EndingSoonResponse.EndingLease lease : answer.getLeasesList()) {
       table.row(
           List.of(
@@ -278,14 +281,14 @@ public final class InsightPrinter {
           case RESTORED, END_CAUSE_UNSPECIFIED, UNRECOGNIZED -> "";
         };
     String lease = "lease " + GoText.leaseId(event.getHold().getLeaseId());
-    String held = lease + (now.isEmpty() ? "" : " of " + now);
+    String held = lease + (now.isEmpty() ? "" : " (" + now + ")");
     return switch (event.getType()) {
       case LEASE_GRANTED -> lease + " granted" + (now.isEmpty() ? "" : " to " + now);
       case LEASE_AT_RISK -> held + " is at risk: less than a third of its TTL is left";
       case LEASE_EXPIRED -> held + " expired";
       case LEASE_REVOKED -> held + " revoked" + actor;
       case ACQUIRED -> name + " acquired by " + now;
-      case HANDED_OVER -> name + " handed over to " + now + " from " + former + because;
+      case HANDED_OVER -> name + " passed from " + former + because + " to " + now;
       case RELEASED -> name + " is free, last held by " + former + because;
       case LEADER_CHANGED ->
           plain(event.getMember()) + " became the cluster's leader in term " + event.getTerm();
@@ -293,7 +296,7 @@ public final class InsightPrinter {
           plain(event.getMember()) + " joined the cluster or changed its address";
       case MEMBER_LEFT -> plain(event.getMember()) + " left the cluster";
       case RESTORED_CLUSTER -> "cluster restored from a backup";
-      case TYPE_UNSPECIFIED, UNRECOGNIZED -> "unknown event; a newer leasectl can show it";
+      case TYPE_UNSPECIFIED, UNRECOGNIZED -> "unknown event; upgrade leasectl to display it";
     };
   }
 
@@ -326,7 +329,7 @@ public final class InsightPrinter {
   }
 
   private String renewal(LastRenewal renewal) {
-    return age(renewal.getMillis()) + " ago through " + plain(renewal.getMember());
+    return age(renewal.getMillis()) + " ago via " + plain(renewal.getMember());
   }
 
   private static String by(String user, String address) {

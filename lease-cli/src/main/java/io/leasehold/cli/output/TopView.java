@@ -100,11 +100,11 @@ public final class TopView {
     StringBuilder out = new StringBuilder();
     out.append(Instant.ofEpochMilli(frame.wallMillis()).truncatedTo(ChronoUnit.SECONDS))
         .append(
-            "  %d of %s %s, leader %s\n\n"
+            "  %s responding: %d/%d, leader %s\n\n"
                 .formatted(
+                    frame.isWholeCluster() ? "members" : "endpoints",
                     answering,
-                    Words.count(members.size(), frame.isWholeCluster() ? "member" : "endpoint"),
-                    answering == 1 ? "answers" : "answer",
+                    members.size(),
                     leader));
     List<List<String>> rows = new ArrayList<>();
     rows.add(
@@ -141,16 +141,15 @@ public final class TopView {
       return "Leases: unknown (" + leases.problem() + ")";
     }
     String total =
-        Words.count(leases.total(), "lease") + (leases.isOwnOnly() ? " of your own" : "");
+        Words.count(leases.total(), "lease") + (leases.isOwnOnly() ? " owned by you" : "");
     if (leases.soonest().isEmpty() || leases.total() == 1) {
       return total;
     }
     return total
+        + (leases.soonest().size() == 1 ? "; this one expires soonest" : "; these expire soonest")
         + (leases.compared() < leases.total()
-            ? "; of a sample of " + Words.number(leases.compared()) + ", "
-            : "; ")
-        + (leases.soonest().size() == 1 ? "this one expires" : "these expire")
-        + " soonest";
+            ? " in a sample of " + Words.number(leases.compared())
+            : "");
   }
 
   private static List<String> row(MemberLine one) {

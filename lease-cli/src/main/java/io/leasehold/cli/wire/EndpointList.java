@@ -30,7 +30,7 @@ public final class EndpointList {
                 + endpoint
                 + "\" "
                 + e.getMessage()
-                + "; write host:port, or a URL with a port",
+                + "; use host:port, or a URL with a port",
             e);
       }
       endpoints.add(endpoint);

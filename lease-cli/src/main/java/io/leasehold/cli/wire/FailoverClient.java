@@ -142,7 +142,7 @@ public final class FailoverClient implements AutoCloseable {
             status.getCode(),
             (isFromMember(status)
                     ? "no member could serve the request within "
-                    : "no member answered within ")
+                    : "no member responded within ")
                 + settings.commandTimeout().toMillis()
                 + " ms; last error from "
                 + problem);
@@ -342,7 +342,8 @@ public final class FailoverClient implements AutoCloseable {
                     new Attempt<>(
                         status.isOk() ? answer : null,
                         status.isOk() && answer == null
-                            ? Status.UNAVAILABLE.withDescription("the call ended without an answer")
+                            ? Status.UNAVAILABLE.withDescription(
+                                "the call ended without a response")
                             : status,
                         trailers,
                         tracer.wasSent));

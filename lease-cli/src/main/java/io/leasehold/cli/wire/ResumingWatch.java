@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ResumingWatch implements AutoCloseable {
   /** The reason with which a watch is cancelled when the command moves to another history. */
-  public static final String HISTORY_CHANGED = "the cluster was restored or set up again";
+  public static final String HISTORY_CHANGED =
+      "the cluster was restored from a backup or re-created";
 
   private static final Duration PAUSE = Duration.ofMillis(200);
 

@@ -56,7 +56,7 @@ final class CertCommandsTest {
   void anAuthorityIssuesRenewsAndRevokes() throws Exception {
     assertThat(run(0, "cert init")).contains("do not copy it to the members");
     assertThat(run(0, "cert member n1 n1.example 10.0.0.1"))
-        .contains("n1 at n1.example, 10.0.0.1, issued by CN=Leasehold CA, until ");
+        .contains("n1 (hosts: n1.example, 10.0.0.1), issued by CN=Leasehold CA, valid until ");
     run(0, "cert client billing --days 7");
     X509TrustManager trust =
         TrustManagers.of(Certificates.read(file("ca.pem")), CertificateRules.NONE);
@@ -169,10 +169,10 @@ final class CertCommandsTest {
   @Test
   void harmfulOperationsAreRejected() throws Exception {
     run(1, "cert client billing");
-    assertThat(err).contains("create an authority with leasectl cert init --dir ");
+    assertThat(err).contains("create a CA with leasectl cert init --dir ");
     run(0, "cert init");
     run(1, "cert init");
-    assertThat(err).contains("an authority already exists");
+    assertThat(err).contains("a certificate authority already exists");
     run(128, "cert client ../billing");
     assertThat(err).contains("invalid name \"../billing\"");
     run(128, "cert client ca");

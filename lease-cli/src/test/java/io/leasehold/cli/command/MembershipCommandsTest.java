@@ -135,7 +135,8 @@ final class MembershipCommandsTest {
         .startsWith("Start the new member:")
         .contains("n1=http://n1:2380,n2=http://n2:2380,NAME=http://n3:2380")
         .contains("leasectl member remove a\n", "n3 is catching up\n")
-        .endsWith("n3 has replaced n2. If n2 is still running, it will stop by itself\n");
+        .endsWith(
+            "n3 has replaced n2. If n2 is still running, it will shut down when it learns of its removal\n");
 
     assertThat(replacements.get(0).getMemberId()).isEqualTo(0xbeef);
     // Run again after its end, when the names are free.

@@ -37,13 +37,13 @@ final class TopViewTest {
     assertThat(TopView.text(frame))
         .isEqualTo(
             """
-            2023-11-14T22:13:20Z  1 of 2 members answers, leader 127.0.0.1:2379
+            2023-11-14T22:13:20Z  members responding: 1/2, leader 127.0.0.1:2379
 
             MEMBER           ROLE    TERM  INDEX  LAG  DB SIZE  RENEW/S  GRANT/S  END/S  KEYS/S  PROBLEM
             127.0.0.1:2379   leader     3    152    0    37 kB    120.3      0.0      -     3.0
             127.0.0.1:22379  down       -      -    -        -        -        -      -       -  refused
 
-            2,000 leases; of a sample of 1,000, this one expires soonest
+            2,000 leases; this one expires soonest in a sample of 1,000
 
             LEASE             LEFT  TTL  KEYS
             0000000000001234    3s  10s     2

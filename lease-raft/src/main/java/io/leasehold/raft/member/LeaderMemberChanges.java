@@ -113,7 +113,7 @@ public final class LeaderMemberChanges {
     if (version < ClusterVersion.MEMBER_CHANGES) {
       return reply(
           Result.TOO_EARLY,
-          "members cannot be changed until all of them run this release; the cluster version is "
+          "membership cannot be changed until all members run this release; the cluster version is "
               + version);
     }
     if (!roster.isRecorded()) {
@@ -207,7 +207,7 @@ public final class LeaderMemberChanges {
       case BEING_REPLACED ->
           reply(
               Result.REFUSED,
-              "this member is already being replaced. To cancel that, find the new member with leasectl member list,"
+              "that member is already being replaced. To cancel the replacement, find the new member with leasectl member list,"
                   + " and run leasectl member remove with its ID");
       case NOT_A_VOTER ->
           reply(

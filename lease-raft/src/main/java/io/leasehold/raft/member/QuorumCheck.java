@@ -67,10 +67,11 @@ record QuorumCheck(List<Membership> members, Collection<String> answering) {
     }
     List<String> silent = voters.stream().filter(name -> !answering.contains(name)).toList();
     if (size == 1) {
-      return "%s, the only voter would be %s, which does not answer".formatted(when, silent.get(0));
+      return "%s, the only voter would be %s, which is not responding"
+          .formatted(when, silent.get(0));
     }
-    return "%s, a majority would need %s of %s voters, but %s %s not answer"
-        .formatted(when, quorum, size, Words.list(silent), silent.size() == 1 ? "does" : "do");
+    return "%s, quorum would be %s of %s voters, but %s %s not responding"
+        .formatted(when, quorum, size, Words.list(silent), silent.size() == 1 ? "is" : "are");
   }
 
   private int answering(List<String> voters) {

@@ -50,13 +50,12 @@ class QuorumCheckTest {
   @Test
   void changeThatWouldLoseQuorumIsRejectedAndNamesTheMissingMembers() {
     assertThat(objection(ADD, 3, "n1", "n2"))
-        .isEqualTo(
-            "with one more member, a majority would need 3 of 4 voters, but n3 does not answer");
+        .isEqualTo("with one more member, quorum would be 3 of 4 voters, but n3 is not responding");
     assertThat(objection(new MemberChange.Remove(2), 3, "n1", "n2"))
-        .isEqualTo("without n2, a majority would need 2 of 2 voters, but n3 does not answer");
+        .isEqualTo("without n2, quorum would be 2 of 2 voters, but n3 is not responding");
     assertThat(objection(new MemberChange.Remove(1), 2, "n1"))
-        .isEqualTo("without n1, the only voter would be n2, which does not answer");
+        .isEqualTo("without n1, the only voter would be n2, which is not responding");
     assertThat(objection(new MemberChange.Remove(1), 5, "n1", "n2", "n3"))
-        .isEqualTo("without n1, a majority would need 3 of 4 voters, but n4 and n5 do not answer");
+        .isEqualTo("without n1, quorum would be 3 of 4 voters, but n4 and n5 are not responding");
   }
 }

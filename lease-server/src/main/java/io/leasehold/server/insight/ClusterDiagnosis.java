@@ -101,7 +101,8 @@ record ClusterDiagnosis(
           finding(
               Severity.PROBLEM,
               "",
-              "no majority: %s reaches %s of %s, and a majority is %s. Unless the other members have a majority among themselves, no lease is granted, renewed or expired"
+              ("no quorum: %s can reach %s of %s and needs %s. Unless the other members have a quorum among"
+                      + " themselves, no lease can be granted, renewed or expired")
                   .formatted(
                       ownName,
                       voters.size() - silentVoters().size(),
@@ -109,24 +110,25 @@ record ClusterDiagnosis(
                       voters.size() / 2 + 1),
               "start or reconnect "
                   + Words.list(silentVoters())
-                  + "; nothing is lost. Only if a majority has lost its data for good, stop a surviving member and run leasectl recover --data-dir DIR on its machine"));
+                  + "; no data is lost if they return with their data. Only if a majority of the members is permanently"
+                  + " lost: stop a surviving member and run leasectl recover --data-dir DIR on its machine"));
     } else if (!hasLeader) {
       found.add(
           finding(
               Severity.PROBLEM,
               "",
               ownName
-                  + " knows no leader, although a majority answers; without one, no lease is granted, renewed or expired",
+                  + " has no leader, although a quorum is responding; without a leader, no lease can be granted, renewed or expired",
               "an election may be under way, so run leasectl doctor again; if this persists, check the members' logs and disks"));
     }
     for (String member : silent) {
       String effect =
           !voters.contains(member)
-              ? "; it has no vote, so the majority is not affected"
+              ? "; it is not a voter, so quorum is not affected"
               : tolerance() < 0
                   ? ""
                   : tolerance() == 0
-                      ? "; if one more voter fails, the cluster stops"
+                      ? "; if one more voter fails, the cluster loses quorum"
                       : "; the cluster can tolerate " + Words.count(tolerance(), "more failure");
       String ifLost =
           tolerance() < 0
@@ -138,7 +140,7 @@ record ClusterDiagnosis(
           finding(
               Severity.PROBLEM,
               member,
-              "it does not answer" + effect,
+              "not responding" + effect,
               "check its log and its network, and start it if it has stopped" + ifLost));
     }
     for (ClusterMembers.Member member : unstarted) {
@@ -157,7 +159,7 @@ record ClusterDiagnosis(
 
   /** Members can be changed only with a majority. */
   private String replace(String member) {
-    return (tolerance() < 0 ? "restore the majority, then " : "")
+    return (tolerance() < 0 ? "restore quorum, then " : "")
         + "run leasectl member replace "
         + member
         + " PEER-URL";
@@ -168,15 +170,16 @@ record ClusterDiagnosis(
         ? finding(
             Severity.PROBLEM,
             "",
-            "alarm CORRUPT: a member's state differs from that of the others",
-            "find the member with leasectl alarm list, "
+            "alarm CORRUPT: a member has been reported as corrupt",
+            "find the member with leasectl alarm list and confirm with leasectl endpoint hashkv --cluster; "
                 + replace("NAME")
-                + ", and then leasectl alarm disarm")
+                + "; then run leasectl alarm disarm")
         : finding(
             Severity.PROBLEM,
             "",
             "alarm NOSPACE: the cluster refuses writes that add data",
-            "delete keys that are not needed, or raise --quota-backend-bytes; the alarm then clears by itself");
+            "delete unneeded keys or raise --quota-backend-bytes. If the alarm does not clear by itself, run leasectl"
+                + " compaction REVISION, leasectl defrag --cluster and leasectl alarm disarm");
   }
 
   private void clocks(List<Finding> found) {
@@ -189,11 +192,11 @@ record ClusterDiagnosis(
                     member,
                     String.format(
                         Locale.ROOT,
-                        "its clock runs %.1f %% %s than %s's, so leases may expire early",
+                        "its clock runs %.1f%% %s than %s's, so leases may expire early or late",
                         Math.abs(rate) * 100,
                         rate > 0 ? "faster" : "slower",
                         ownName),
-                    "run chronyc tracking on both machines, and move the member whose clock is faulty"));
+                    "run chronyc tracking on both machines, and fix the faulty clock or move that member to another machine"));
           }
         });
     clockOffsets.forEach(
@@ -203,12 +206,12 @@ record ClusterDiagnosis(
                 finding(
                     Severity.NOTE,
                     member,
-                    "its time of day is "
+                    "its wall clock is "
                         + HoldExplanation.duration(Math.abs(millis))
                         + (millis > 0 ? " ahead of " : " behind ")
                         + ownName
                         + "'s; leases are not affected, but event times may be wrong",
-                    "synchronize the clocks, for example with chronyc makestep"));
+                    "synchronize the clocks with NTP; check with chronyc tracking"));
           }
         });
   }
@@ -250,8 +253,8 @@ record ClusterDiagnosis(
               member,
               "its state uses "
                   + 100 * told.getStateBytes() / told.getQuotaBytes()
-                  + " % of the quota; at 100 %, writes that add data are refused",
-              "delete keys that are not needed and run leasectl compact REVISION and leasectl defrag, or raise --quota-backend-bytes"));
+                  + "% of the quota; at 100%, writes that add data are refused",
+              "delete unneeded keys, then run leasectl compaction REVISION and leasectl defrag --cluster; or raise --quota-backend-bytes"));
     }
     if (told.getDiskFreeBytes() < Math.max(DISK_FREE_MIN_BYTES, 2 * told.getStateBytes())) {
       found.add(
@@ -266,10 +269,11 @@ record ClusterDiagnosis(
           finding(
               Severity.PROBLEM,
               member,
-              "any client that reaches "
+              "any client that can reach "
                   + String.join(" or ", told.getOpenPortsList())
                   + " can read and change everything",
-              CLOSE_PORTS));
+              "issue certificates with leasectl cert, use https:// URLs, and require client certificates or enable"
+                  + " authentication; see docs/security.md"));
     }
     if (told.getReadablePortsCount() > 0) {
       found.add(
@@ -298,7 +302,7 @@ record ClusterDiagnosis(
               Severity.WARNING,
               "",
               "members run different releases: " + Words.list(List.copyOf(versions)),
-              "find the older members with leasectl endpoint status --cluster --versions, upgrade each, and run leasehold-restart on its machine"));
+              "find the older members with leasectl endpoint status --cluster --versions, then upgrade and restart them one at a time (leasehold-restart on each machine)"));
     }
     if (timeouts.size() > 1) {
       found.add(
@@ -315,7 +319,7 @@ record ClusterDiagnosis(
           finding(
               Severity.NOTE,
               "",
-              members + " voters tolerate no more failures than " + (members - 1) + " would",
+              members + " voters tolerate the same number of failures as " + (members - 1),
               "use an odd number of voters: run leasectl member add or leasectl member remove"));
     }
   }

@@ -37,16 +37,16 @@ record HoldExplanation(
   String text() {
     List<String> sentences = new ArrayList<>();
     if (!found.name().equals(found.subject())) {
-      sentences.add(found.subject() + " is a key of " + found.name() + ".");
+      sentences.add("Key " + found.subject() + " belongs to " + found.name() + ".");
     }
     if (found.coverage() != SubjectHolds.Coverage.COMPLETE && !found.isLease()) {
       // The first key that was found may be a waiter's.
       sentences.add(
           found.coverage() == SubjectHolds.Coverage.RESTRICTED
-              ? "You may read only some keys of "
+              ? "You can read only some of the keys under "
                   + found.name()
                   + ", so its holder cannot be determined."
-              : "There are too many keys below "
+              : "There are too many keys under "
                   + found.name()
                   + " to read them all, so its holder cannot be determined.");
       return String.join(" ", sentences);
@@ -68,11 +68,13 @@ record HoldExplanation(
   private String absence() {
     if (found.isLease()) {
       return found.isUnknown()
-          ? "Lease " + found.name() + " does not exist, and there is no record of its end."
+          ? "Lease "
+              + found.name()
+              + " does not exist, and there is no record of it expiring or being revoked."
           : "";
     }
     if (found.ends().isEmpty()) {
-      return "Nobody holds " + found.name() + ", and no earlier holder is on record.";
+      return "Nobody holds " + found.name() + ", and no previous holder is on record.";
     }
     return switch (found.kind()) {
       case ELECTION -> "There is no leader now.";
@@ -88,7 +90,9 @@ record HoldExplanation(
           case ELECTION -> since > 0 ? " has been the leader" : " is the leader";
           case SERVICE -> since > 0 ? " has been registered" : " is registered";
           default ->
-              found.isLease() ? " holds this lease" : since > 0 ? " has held it" : " holds it";
+              found.isLease()
+                  ? " holds this lease"
+                  : since > 0 ? " has held " + object() : " holds " + object();
         };
     ClusterLastRenewals.Contact contact = contact(first());
     return first().name()
@@ -96,12 +100,16 @@ record HoldExplanation(
         + (since > 0 ? " since " + time(since) : "")
         + (contact == null
             ? ""
-            : ", and last renewed %s at %s through %s"
+            : ", and last renewed %s at %s via %s"
                 .formatted(
                     found.isLease() ? "it" : "its lease",
                     time(contact.record().getRenewedMillis()),
                     contact.member()))
         + ".";
+  }
+
+  private String object() {
+    return found.name().equals(found.subject()) ? "it" : found.name();
   }
 
   private HolderStatus status() {
@@ -126,11 +134,11 @@ record HoldExplanation(
           case DISCONNECTED ->
               "Its connection closed at "
                   + time(last.getConnectionMillis())
-                  + ", so its process may have ended.";
+                  + ", so its process may have exited.";
           case UNRESPONSIVE ->
               last.getConnection() == ConnectionRecord.CONNECTION_SILENT
-                  ? "Its machine responds but its process does not, so the process may be frozen."
-                  : "Nothing responds at its address, so it may be cut off from the network.";
+                  ? "Its host responds but its process does not, so the process may be frozen."
+                  : "Nothing responds at its address, so its host may be down or unreachable.";
           case OVERDUE ->
               contact == null
                   ? "No renewal is on record."
@@ -148,11 +156,11 @@ record HoldExplanation(
     int size = found.queue().size();
     if (found.isLease()) {
       long keys = first().key().key().isEmpty() ? 0 : size;
-      String count = keys == 0 ? "no keys" : Words.count(keys, "key");
+      String count = keys == 0 ? "no attached keys" : Words.count(keys, "attached key");
       return switch (found.coverage()) {
-        case COMPLETE -> "It has " + count + ".";
-        case RESTRICTED -> "It has " + count + " that you may read.";
-        case TOO_MANY_KEYS -> "It has at least " + count + ".";
+        case COMPLETE -> "The lease has " + count + ".";
+        case RESTRICTED -> "The lease has " + count + " that you can read.";
+        case TOO_MANY_KEYS -> "The lease has at least " + count + ".";
       };
     }
     int waiting = found.waiting();
@@ -162,7 +170,9 @@ record HoldExplanation(
             ? ""
             : found.kind() == HoldKind.SEMAPHORE
                 ? Words.count(
-                        sharing, "other client holds or awaits", "other clients hold or await")
+                        sharing,
+                        "other client holds or is waiting for",
+                        "other clients hold or are waiting for")
                     + " a permit. "
                 : Words.count(sharing, "other client shares", "other clients share") + " it. ";
     String queued =
@@ -196,10 +206,10 @@ record HoldExplanation(
     String at = time(end.millis());
     boolean isOwn = end.isByHolder(contact);
     // Without a renewal to compare with, only the host and the user are known to be the holder's.
-    String actor =
-        contact == null
-            ? name + ", or another process on its host (" + end.by().address() + "),"
-            : name;
+    String by =
+        isOwn
+            ? " from its own host (" + end.by().address() + "), by " + name + " or another process"
+            : by(end);
     String released =
         found.isLease() || found.kind() == HoldKind.SERVICE
             ? " deleted its key at "
@@ -208,16 +218,18 @@ record HoldExplanation(
         switch (end.cause()) {
           case EXPIRED -> expiry(name, contact, at);
           case REVOKED ->
-              isOwn
-                  ? actor + " revoked its lease at " + at
-                  : name + "'s lease was revoked at " + at + by(end);
+              isOwn && contact != null
+                  ? name + " revoked its lease at " + at
+                  : name + "'s lease was revoked at " + at + by;
           case DELETED ->
-              isOwn ? actor + released + at : name + "'s key was deleted at " + at + by(end);
+              isOwn && contact != null
+                  ? name + released + at
+                  : name + "'s key was deleted at " + at + by;
           case OVERWRITTEN -> name + "'s key was overwritten at " + at + by(end);
           case RESTORED ->
-              "The cluster was restored at "
+              "The cluster was restored from a backup at "
                   + at
-                  + ", and leases granted after the backup are gone";
+                  + "; leases granted after the backup was taken no longer exist";
         };
     return what + "." + successor(end);
   }
@@ -225,29 +237,26 @@ record HoldExplanation(
   private String expiry(
       String name, ClusterLastRenewals.@Nullable Contact contact, String endedAt) {
     if (contact == null) {
-      return name + "'s lease expired at " + endedAt + "; no renewal of it is on record";
+      return name + "'s lease expired at " + endedAt + "; no renewal is on record";
     }
-    return name
-        + " stopped renewing at "
-        + time(contact.record().getRenewedMillis())
-        + " (last seen through "
-        + contact.member()
-        + ")"
-        + because(contact)
-        + "; the lease expired at "
-        + endedAt;
+    return "%s's last recorded renewal was at %s (via %s).%s The lease expired at %s"
+        .formatted(
+            name,
+            time(contact.record().getRenewedMillis()),
+            contact.member(),
+            because(contact),
+            endedAt);
   }
 
   /** Explains a client's silence from its connection state. */
   private static String because(ClusterLastRenewals.Contact contact) {
     return switch (contact.record().getConnection()) {
-      case CONNECTION_CLOSED ->
-          ", most likely because its process ended (its connection was closed)";
+      case CONNECTION_CLOSED -> " Its connection closed, so its process probably exited.";
       case CONNECTION_SILENT ->
-          ", most likely because its process froze (its machine responded, but the process did not)";
+          " Its host responded but its process did not, so the process was probably frozen.";
       case CONNECTION_UNREACHABLE ->
-          ", most likely because it was cut off (nothing responded at its address)";
-      case CONNECTION_ANSWERS -> ", although its process still responded";
+          " Nothing responded at its address, so its host was probably down or unreachable.";
+      case CONNECTION_ANSWERS -> " Its process was still responding.";
       case CONNECTION_UNKNOWN, UNRECOGNIZED -> "";
     };
   }
@@ -270,7 +279,7 @@ record HoldExplanation(
     return " "
         + first().name()
         + (gap <= 0
-            ? " was next in the queue and took over at once."
+            ? " was next in the queue and took over immediately."
             : " took over " + duration(gap) + " later.");
   }
 

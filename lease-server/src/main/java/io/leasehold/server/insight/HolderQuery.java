@@ -90,7 +90,8 @@ final class HolderQuery {
     if (found.isUnknown() && !mayKnowAbsence(visibility, subject)) {
       refused.accept(
           EtcdError.PERMISSION_DENIED.because(
-              "you may not read " + Words.shortened(subject, SUBJECT_LENGTH_MAX)));
+              "you do not have permission to read "
+                  + Words.shortened(subject, SUBJECT_LENGTH_MAX)));
       return;
     }
     Consumer<HoldExplanation> respond =

@@ -57,7 +57,7 @@ public final class InsightService extends InsightGrpc.InsightImplBase {
     } catch (DateTimeException e) {
       answer.fail(
           Status.INVALID_ARGUMENT.withDescription(
-              "leasehold: unknown time zone:  " + request.getTimeZone()));
+              "leasehold: unknown time zone: " + request.getTimeZone()));
       return;
     }
     insight.why(

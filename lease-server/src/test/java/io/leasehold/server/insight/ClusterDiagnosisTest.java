@@ -52,8 +52,8 @@ final class ClusterDiagnosisTest {
     assertThat(findings(healthy())).isEmpty();
     assertFinds(healthy().setSyncMicros(50_000), "50 ms", "--data-dir");
     assertFinds(healthy().setAppliedIndex(20_000), "30,000 log entries", "member replace n2");
-    assertFinds(healthy().setStall("the disk is stalled"), "the disk hangs", "--data-dir");
-    assertFinds(healthy().setStateBytes(900), "90 %", "--quota-backend-bytes");
+    assertFinds(healthy().setStall("the disk is stalled"), "the disk is stalled", "--data-dir");
+    assertFinds(healthy().setStateBytes(900), "90%", "--quota-backend-bytes");
     assertFinds(healthy().setDiskFreeBytes(5 << 20), "5 MiB", "--data-dir");
     assertFinds(healthy().addOpenPorts("the client port"), "the client port", "leasectl cert");
     assertFinds(healthy().setVersion("2"), "releases: 1 and 2", "leasehold-restart");
@@ -78,9 +78,9 @@ final class ClusterDiagnosisTest {
     assertThat(all.findings().stream().map(Finding::getText).toList().toString())
         .containsSubsequence(
             "no leader",
-            "does not answer",
+            "not responding",
             "CORRUPT",
-            "2.0 % faster than n1's",
+            "2.0% faster than n1's",
             "7 leases",
             "5.0 s ahead of n1's");
   }
@@ -109,14 +109,14 @@ final class ClusterDiagnosisTest {
     assertThat(advice(5, List.of(), "n2"))
         .contains("can tolerate 1 more failure ", "member replace n2");
     assertThat(advice(3, List.of(), "n2"))
-        .contains("if one more voter fails, the cluster stops")
+        .contains("if one more voter fails, the cluster loses quorum")
         .doesNotContain("recover");
     assertThat(advice(3, List.of(), "n9"))
-        .contains("it has no vote")
+        .contains("it is not a voter")
         .doesNotContain("member replace");
     for (int voters : List.of(3, 4)) {
       assertThat(advice(voters, List.of(), "n2", "n3"))
-          .startsWith("no majority: n1 reaches")
+          .startsWith("no quorum: n1 can reach")
           .contains("start or reconnect n2 and n3", "leasectl recover")
           .doesNotContain("leasectl member");
     }

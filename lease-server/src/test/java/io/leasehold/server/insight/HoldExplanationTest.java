@@ -74,9 +74,9 @@ final class HoldExplanationTest {
     assertThat(ofHolder(frozen, 37_000)).contains("may be frozen. The lease expires in 37.0 s");
     assertThat(ofHolder(seen(ConnectionRecord.CONNECTION_UNKNOWN), 37_000))
         .contains("renewal is overdue.");
-    assertThat(ofHolder(frozen, -1)).as("without a leader").endsWith("through n2.");
+    assertThat(ofHolder(frozen, -1)).as("without a leader").endsWith("via n2.");
     ClusterLastRenewals withoutN3 = new ClusterLastRenewals(frozen.latest(), List.of("n3"));
-    assertThat(ofHolder(withoutN3, 85_000)).as("renewed through n3").endsWith("through n2.");
+    assertThat(ofHolder(withoutN3, 85_000)).as("renewed through n3").endsWith("via n2.");
     assertThat(ofHolder(withoutN3, 37_000)).contains("may be frozen");
   }
 
@@ -90,7 +90,8 @@ final class HoldExplanationTest {
         .isEqualTo("web-3 has held it since 02:12:30. 1 client is waiting.");
     assertThat(text.apply(HoldKind.ELECTION))
         .isEqualTo("web-3 has been the leader since 02:12:30. 1 candidate is on standby.");
-    assertThat(text.apply(HoldKind.SEMAPHORE)).endsWith("1 other client holds or awaits a permit.");
+    assertThat(text.apply(HoldKind.SEMAPHORE))
+        .endsWith("1 other client holds or is waiting for a permit.");
     assertThat(text.apply(HoldKind.SERVICE)).isEqualTo("2 instances are registered.");
   }
 
@@ -101,21 +102,21 @@ final class HoldExplanationTest {
   @Test
   void theCauseOfAnExpiryIsWhatTheConnectionSays() {
     LeaseHold.End end = ended(EndCause.EXPIRED, "");
-    String seenLast = "web-3 stopped renewing at 02:14:07 (last seen through n2)";
+    String seenLast = "web-3's last recorded renewal was at 02:14:07 (via n2).";
     String after =
-        "; the lease expired at 02:14:17. web-1 was next in the queue and took over at once.";
+        " The lease expired at 02:14:17. web-1 was next in the queue and took over immediately.";
     assertThat(text(List.of(WEB_1), end, seen(ConnectionRecord.CONNECTION_CLOSED)))
-        .startsWith(seenLast + ", most likely because its process ended")
+        .startsWith(seenLast + " Its connection closed, so its process probably exited.")
         .contains(after)
         .contains("web-1 has held it since 02:14:17.");
     assertThat(text(List.of(WEB_1), end, seen(ConnectionRecord.CONNECTION_SILENT)))
-        .startsWith(seenLast + ", most likely because its process froze")
+        .startsWith(seenLast + " Its host responded but its process did not")
         .contains(after);
     assertThat(text(List.of(WEB_1), end, seen(ConnectionRecord.CONNECTION_UNREACHABLE)))
-        .startsWith(seenLast + ", most likely because it was cut off")
+        .startsWith(seenLast + " Nothing responded at its address")
         .contains(after);
     assertThat(text(List.of(), end, seen(ConnectionRecord.CONNECTION_UNKNOWN)))
-        .isEqualTo(seenLast + "; the lease expired at 02:14:17. Nobody holds it now.");
+        .isEqualTo(seenLast + " The lease expired at 02:14:17. Nobody holds it now.");
   }
 
   @Test
@@ -123,7 +124,7 @@ final class HoldExplanationTest {
     ClusterLastRenewals none = new ClusterLastRenewals(Map.of(), List.of());
     assertThat(text(List.of(), ended(EndCause.EXPIRED, ""), none))
         .isEqualTo(
-            "web-3's lease expired at 02:14:17; no renewal of it is on record. Nobody holds it now.");
+            "web-3's lease expired at 02:14:17; no renewal is on record. Nobody holds it now.");
   }
 
   @Test
@@ -145,7 +146,7 @@ final class HoldExplanationTest {
     assertThat(restore.isByHolder(null)).isFalse();
     ClusterLastRenewals seen = new ClusterLastRenewals(Map.of(), List.of());
     String restored =
-        "The cluster was restored at 02:14:17, and leases granted after the backup are gone";
+        "The cluster was restored from a backup at 02:14:17; leases granted after the backup was taken no longer exist";
     assertThat(text(List.of(), restore, seen)).isEqualTo(restored + ". Nobody holds it now.");
     assertThat(text(List.of(held(1, "web-1", 9, NIGHT + 20_000)), restore, seen))
         .isEqualTo(restored + ". web-1 took over 3.0 s later. web-1 has held it since 02:14:20.");
@@ -169,6 +170,6 @@ final class HoldExplanationTest {
                 List.of(),
                 ended(EndCause.REVOKED, "10.0.0.3:99"),
                 new ClusterLastRenewals(Map.of(), List.of())))
-        .contains("web-3, or another process on its host (10.0.0.3:99), revoked its lease");
+        .contains("from its own host (10.0.0.3:99), by web-3 or another process");
   }
 }

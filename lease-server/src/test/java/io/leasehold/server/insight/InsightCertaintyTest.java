@@ -79,7 +79,7 @@ final class InsightCertaintyTest {
 
     holder.shutdownNow();
     await().until(() -> why(n1, "nightly").getHolds(0).getStatus() == HolderStatus.DISCONNECTED);
-    assertThat(why(n1, "nightly").getSummary()).contains("its process may have ended");
+    assertThat(why(n1, "nightly").getSummary()).contains("its process may have exited");
     assertThat(insight(cluster.channel("n2")).endingSoon(atRisk).getLeasesList())
         .singleElement()
         .satisfies(
@@ -117,12 +117,13 @@ final class InsightCertaintyTest {
     for (String subject :
         List.of("secret/payroll", "secret/free", "000000000000000b", "000000000000000c")) {
       assertThatThrownBy(() -> why(app, subject))
-          .hasMessageContainingAll("PERMISSION_DENIED", "you may not read", subject);
+          .hasMessageContainingAll(
+              "PERMISSION_DENIED", "you do not have permission to read", subject);
     }
     assertThat(why(app, "app/free").getSummary()).startsWith("Nobody holds app/free");
     assertThat(why(app, "app/jobs").getIsPartial()).isFalse();
     assertThat(why(users.as("narrow", "n1"), "secret/payroll").getSummary())
-        .contains("You may read only some")
+        .contains("You can read only some")
         .doesNotContain("has held");
     HoldsRequest all = HoldsRequest.newBuilder().setWithTotals(true).build();
     assertThat(insight(app).holds(all).getIsFiltered()).isTrue();
@@ -165,8 +166,9 @@ final class InsightCertaintyTest {
     heldAndAwaited("nightly");
     put("services/web/2", "10.0.0.2:80", 0xb);
     assertThat(why(n1, "nightly/b").getSummary())
-        .startsWith("nightly/b is a key of nightly. web-1 has held it since");
-    assertThat(why(n1, "b").getSummary()).isEqualTo("web-2 holds this lease. It has 2 keys.");
+        .startsWith("Key nightly/b belongs to nightly. web-1 has held nightly since");
+    assertThat(why(n1, "b").getSummary())
+        .isEqualTo("web-2 holds this lease. The lease has 2 attached keys.");
     assertThat(
             insight(n1)
                 .endingSoon(EndingSoonRequest.newBuilder().setWithNames(true).build())

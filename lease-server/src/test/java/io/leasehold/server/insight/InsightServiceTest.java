@@ -169,8 +169,8 @@ final class InsightServiceTest {
         .allMatch(contact -> contact.getMember().equals("n3"))
         .extracting(ContactRecord::getConnection)
         .containsExactly(ConnectionRecord.CONNECTION_CLOSED, ConnectionRecord.CONNECTION_ANSWERS);
-    assertThat(why("n3", "gone").getSummary()).contains("because its process ended");
-    assertThat(why("n3", "alive").getSummary()).contains("although its process still responded");
+    assertThat(why("n3", "gone").getSummary()).contains("its process probably exited");
+    assertThat(why("n3", "alive").getSummary()).contains("Its process was still responding");
   }
 
   @Test
