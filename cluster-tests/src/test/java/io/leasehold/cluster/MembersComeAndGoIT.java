@@ -45,7 +45,7 @@ final class MembersComeAndGoIT {
         load.addMember(joiner);
         killLeader(cluster, joiner, joiner);
         requests.awaitVote(joiner);
-        assertThat(joiner.logText()).doesNotContain("--initial-cluster names");
+        assertThat(joiner.logText()).doesNotContain("--initial-cluster lists");
         report(load, name + " was added");
       }
 

@@ -107,8 +107,7 @@ final class EtcdLog {
     throw new BackupException(
         "etcd's write-ahead log is not in "
             + directory
-            + "; name its directory with --etcd-wal-dir, or accept the loss of the changes that are"
-            + " only in it with --skip-wal");
+            + "; specify its directory with --etcd-wal-dir, or use --skip-wal and lose any changes that exist only in the log");
   }
 
   private static String name(Path file) {
@@ -125,7 +124,7 @@ final class EtcdLog {
         FileLock lock = channel.tryLock(0, Long.MAX_VALUE, true)) {
       if (lock == null) {
         throw new BackupException(
-            "etcd is still running on it; stop etcd, or restore a file from \"snapshot save\"");
+            "still in use by etcd; stop etcd, or restore a file created by \"snapshot save\"");
       }
     }
   }

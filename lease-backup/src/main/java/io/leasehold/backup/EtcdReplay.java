@@ -60,8 +60,7 @@ final class EtcdReplay {
     return new BackupException(
         "etcd's write-ahead log cannot be applied: "
             + reason
-            + ". Start etcd, and restore a file from \"snapshot save\"; or add --skip-wal to"
-            + " accept the loss of the changes that are only in the log");
+            + ". Start etcd, run \"snapshot save\" and restore that file; or use --skip-wal and lose any changes that exist only in the log");
   }
 
   /** Returns the steps for these requests, in order. */
@@ -110,7 +109,7 @@ final class EtcdReplay {
           hasAlarm |= AlarmRequest.parseFrom(body).getAction() == AlarmRequest.AlarmAction.ACTIVATE;
       default -> {
         if (!WITHOUT_EFFECT.contains(field)) {
-          throw cannotApply("it has a change of users or roles, or a request of an unknown type");
+          throw cannotApply("it contains a user or role change, or a request of an unknown type");
         }
       }
     }
@@ -131,13 +130,13 @@ final class EtcdReplay {
     String name = header.bytes(USER).toStringUtf8();
     User user = auth.user(name);
     if (user == null || !user.isAdmin() || header.number(AUTH_REVISION) < auth.revision()) {
-      throw cannotApply("it has a change by user \"" + name + "\", which etcd may have refused");
+      throw cannotApply("it contains a write by user \"" + name + "\" that etcd may have rejected");
     }
   }
 
   private void requireNoAlarm() throws BackupException {
     if (hasAlarm) {
-      throw cannotApply("it has a change during an alarm, which etcd may have refused");
+      throw cannotApply("it contains a write made during an alarm, which etcd may have rejected");
     }
   }
 }

@@ -142,6 +142,6 @@ class EtcdDatabaseTest {
     assertThatThrownBy(() -> steps(request(4, "app"), false)).hasMessageContaining("user \"app\"");
     assertThatThrownBy(() -> steps(request(4, "root"), true)).hasMessageContaining("alarm");
     assertThatThrownBy(() -> steps(request(1100, "root"), false))
-        .hasMessageContaining("users or roles");
+        .hasMessageContaining("user or role change");
   }
 }

@@ -65,12 +65,12 @@ public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     long others = throttle.next();
     if (others != LogThrottle.SILENT) {
       LOG.warn(
-          "refused a connection to the {}: {} ({} more since the last warning)",
+          "refused a connection to the {}: {}{}",
           port,
           isInMemory
-              ? "the remaining file descriptors are reserved for storage; raise the limit of open files (ulimit -n)"
+              ? "the remaining file descriptors are reserved for storage; raise the open file limit (ulimit -n)"
               : connectionsMax + " connections are open, the most that the heap allows (-Xmx)",
-          others);
+          LogThrottle.suppressed(others));
     }
   }
 }

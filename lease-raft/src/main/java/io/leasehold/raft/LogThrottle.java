@@ -35,4 +35,9 @@ public final class LogThrottle {
     heldBack = 0;
     return count;
   }
+
+  /** Returns the end of a log line that stands for others too; empty if there were none. */
+  public static String suppressed(long others) {
+    return others == 0 ? "" : " (similar warnings suppressed: " + others + ")";
+  }
 }

@@ -26,7 +26,7 @@ final class UnknownMemberChannel extends Channel {
     Executor known = options.getExecutor();
     return new FailedCall<>(
         known == null ? ForkJoinPool.commonPool() : known,
-        Status.UNAVAILABLE.withDescription("no member is named " + name + " here"));
+        Status.UNAVAILABLE.withDescription("unknown member " + name));
   }
 
   @Override

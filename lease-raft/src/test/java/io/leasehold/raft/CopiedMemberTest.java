@@ -170,7 +170,8 @@ class CopiedMemberTest {
       cluster.prepareTwin("empty", "n3");
 
       assertThatThrownBy(() -> cluster.start("empty", ClusterState.EXISTING, true))
-          .hasMessageContaining("member n3 is alive at " + PeerAddress.ofUrl(record.peerUrl()));
+          .hasMessageContaining(
+              "member n3 is still running at " + PeerAddress.ofUrl(record.peerUrl()));
 
       cluster.stop("n3");
       assertThatThrownBy(() -> cluster.start("empty", ClusterState.EXISTING, false))

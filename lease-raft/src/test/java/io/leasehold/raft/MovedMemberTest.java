@@ -124,7 +124,7 @@ class MovedMemberTest {
       // It does not know the first member's initial address.
       cluster.tell("n3", "n1", address);
       assertThatThrownBy(() -> cluster.start("n3"))
-          .hasMessageContaining("formed at other addresses")
+          .hasMessageContaining("bootstrapped at different addresses")
           .hasMessageContaining("--initial-cluster-state existing");
       assertThatThrownBy(() -> cluster.start("n3", ClusterState.EXISTING, false))
           .hasMessageContaining("may not vote again");

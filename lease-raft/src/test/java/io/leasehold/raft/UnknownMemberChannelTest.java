@@ -18,12 +18,12 @@ class UnknownMemberChannelTest {
                 MembershipGrpc.newBlockingStub(channel)
                     .register(RegisterRequest.getDefaultInstance()))
         .isInstanceOf(StatusRuntimeException.class)
-        .hasMessage("UNAVAILABLE: no member is named n9 here");
+        .hasMessage("UNAVAILABLE: unknown member n9");
     assertThatThrownBy(
             () ->
                 MembershipGrpc.newFutureStub(channel)
                     .register(RegisterRequest.getDefaultInstance())
                     .get(20, TimeUnit.SECONDS))
-        .hasMessageContaining("no member is named n9 here");
+        .hasMessageContaining("unknown member n9");
   }
 }

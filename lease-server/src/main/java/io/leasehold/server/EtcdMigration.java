@@ -32,11 +32,11 @@ final class EtcdMigration {
     Path database = absolute(etcd).resolve("member").resolve("snap").resolve("db");
     Map<String, String> members = members(config, database);
     return absolute(etcd)
-        + ": holds etcd's data, without which this member would start empty. "
+        + ": holds etcd's data, which has not been migrated; refusing to start empty. "
         + (members.size() > 1
-            ? "Stop the clients and then all etcd members, and migrate each member"
-            : "Stop etcd, and migrate the data")
-        + " with this command, as the user that runs the member; etcd's files are not changed: "
+            ? "Stop the clients, then all etcd members. On each member, run"
+            : "Stop etcd, then run")
+        + " this command as the user that runs Leasehold (it does not modify etcd's files): "
         + command(config, database, members);
   }
 

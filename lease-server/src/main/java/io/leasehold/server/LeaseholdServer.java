@@ -355,7 +355,12 @@ public final class LeaseholdServer implements AutoCloseable {
       InetSocketAddress address = new InetSocketAddress(url.host(), url.port());
       if (address.isUnresolved()) {
         throw new StartException(
-            option + " " + url + ": host " + url.host() + " cannot be resolved; correct the name");
+            option
+                + " "
+                + url
+                + ": cannot resolve host "
+                + url.host()
+                + "; check the name and DNS");
       }
       addresses.add(address);
     }
@@ -371,6 +376,6 @@ public final class LeaseholdServer implements AutoCloseable {
             + all
             + ": cannot listen: "
             + cause.getMessage()
-            + "; stop the process that uses the port, or choose another address");
+            + "; check that the address belongs to this machine and that the port is free and allowed for this user");
   }
 }

@@ -102,7 +102,7 @@ final class StartCheck {
       try (ServerSocket socket = new ServerSocket()) {
         socket.bind(new InetSocketAddress(url.host(), port));
       } catch (IOException e) {
-        problems.add("cannot listen on " + url + " on this machine now: " + e.getMessage());
+        problems.add("cannot currently listen on " + url + " on this machine: " + e.getMessage());
       }
     }
     return problems;

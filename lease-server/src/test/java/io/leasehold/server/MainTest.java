@@ -159,7 +159,8 @@ final class MainTest {
               "leasehold: --listen-client-urls http://127.0.0.1:"
                   + taken.getLocalPort()
                   + ": cannot listen:")
-          .endsWith("; stop the process that uses the port, or choose another address");
+          .endsWith(
+              "; check that the address belongs to this machine and that the port is free and allowed for this user");
       assertThat(errors()).doesNotContain("\tat ");
     }
   }

@@ -117,7 +117,7 @@ final class StartCheckTest {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String url = "http://127.0.0.1:" + taken.getLocalPort();
       assertThat(StartCheck.addresses(config("--listen-client-urls " + url)))
-          .anyMatch(line -> line.startsWith("cannot listen on " + url));
+          .anyMatch(line -> line.startsWith("cannot currently listen on " + url));
     }
   }
 }

@@ -185,7 +185,8 @@ final class CertificateEncoder {
       case "EC" -> Der.sequence(Der.identifier("1.2.840.10045.4.3.2"));
       case "RSA" -> Der.sequence(Der.identifier("1.2.840.113549.1.1.11"), Der.nothing());
       case "EdDSA", "Ed25519" -> Der.sequence(Der.identifier("1.3.101.112"));
-      default -> throw new CertificateException("no way to sign with " + signer.getAlgorithm());
+      default ->
+          throw new CertificateException("cannot sign with a key of type " + signer.getAlgorithm());
     };
   }
 

@@ -114,7 +114,7 @@ public final class ClientTls {
       try {
         loaded = load(trustedCa, certificate, key, contents);
       } catch (TlsException e) {
-        refusals.accept(e.getMessage() + "; the former files stay in use");
+        refusals.accept(e.getMessage() + "; the previous files stay in use");
       }
     }
     return loaded;

@@ -37,11 +37,7 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain) {
         return new Credentials(key, chain(certificate, all));
       }
     }
-    throw new TlsException(
-        keyFile
-            + ": is not the key of the certificate in "
-            + certificateFile
-            + "; give a matching pair");
+    throw new TlsException(keyFile + ": does not match the certificate in " + certificateFile);
   }
 
   /** Returns a certificate, its issuer, and so on, as far as they are known. */

@@ -39,15 +39,14 @@ final class PrivateKeys {
         if (block.isEncrypted()) {
           throw new TlsException(
               file
-                  + ": the key is encrypted, and there is no password prompt; write it"
-                  + " without one: openssl pkey -in "
+                  + ": encrypted keys are not supported; decrypt the key with: openssl pkey -in "
                   + file
                   + " -out FILE");
         }
         return key(file, block, curve);
       }
     }
-    throw new TlsException(file + ": no private key in it; check the path");
+    throw new TlsException(file + ": contains no private key; check the path");
   }
 
   private static PrivateKey key(Path file, PemBlock block, byte[] curve) throws TlsException {
@@ -81,7 +80,7 @@ final class PrivateKeys {
 
   private static PrivateKey decode(byte[] encoded) throws GeneralSecurityException {
     PKCS8EncodedKeySpec key = new PKCS8EncodedKeySpec(encoded);
-    InvalidKeySpecException last = new InvalidKeySpecException("of an unknown kind");
+    InvalidKeySpecException last = new InvalidKeySpecException("unknown key type");
     for (String algorithm : List.of("EC", "RSA", "Ed25519")) {
       try {
         return KeyFactory.getInstance(algorithm).generatePrivate(key);

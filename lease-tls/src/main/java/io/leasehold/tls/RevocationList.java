@@ -96,6 +96,8 @@ public record RevocationList(Map<CertificateId, Instant> revoked, @Nullable Inst
   /** Shows only the size, since the list may be very long. */
   @Override
   public String toString() {
-    return revoked.size() + " revoked certificates, next update " + nextUpdate;
+    return "revoked certificates: "
+        + revoked.size()
+        + (nextUpdate == null ? "" : ", next update: " + nextUpdate);
   }
 }

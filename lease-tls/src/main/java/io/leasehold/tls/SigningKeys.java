@@ -43,7 +43,7 @@ public final class SigningKeys {
     }
     throw new TlsException(
         file
-            + ": has no public key or certificate; openssl pkey -pubout makes one of a private key");
+            + ": contains no public key or certificate; to extract the public key from a private key, use openssl pkey -pubout");
   }
 
   private static PublicKey decode(Path file, byte[] encoded) throws TlsException {

@@ -129,8 +129,8 @@ final class ClientTlsTest {
     assertThat(refusals)
         .singleElement()
         .asString()
-        .startsWith(file("key.pem") + ": no private key in it")
-        .endsWith("the former files stay in use");
+        .startsWith(file("key.pem") + ": contains no private key")
+        .endsWith("the previous files stay in use");
 
     // Trusting another authority alone ends it: the server is not of that one.
     write(issue(authority, "third"));

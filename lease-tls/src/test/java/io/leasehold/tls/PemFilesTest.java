@@ -156,11 +156,11 @@ final class PemFilesTest {
     assertThatThrownBy(() -> read("see the wiki\n", key))
         .hasMessage("no certificate in " + certificateFile + "; check the path");
     assertThatThrownBy(() -> read(certificates, certificates))
-        .hasMessage(keyFile + ": no private key in it; check the path");
+        .hasMessage(keyFile + ": contains no private key; check the path");
     assertThatThrownBy(() -> read(certificates, key.substring(0, key.length() / 2)))
         .hasMessage(keyFile + ": ends in the middle of a block; copy the whole file");
     assertThatThrownBy(() -> read(PemText.of(authority.own().chain()), key))
-        .hasMessageStartingWith(keyFile + ": is not the key of the certificate in ");
+        .hasMessageStartingWith(keyFile + ": does not match the certificate in ");
     for (String encrypted :
         List.of(
             PemText.of("ENCRYPTED PRIVATE KEY", new byte[40]),
@@ -168,7 +168,7 @@ final class PemFilesTest {
                 .replaceFirst("\n", "\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-256-CBC,00FF\n\n"))) {
       assertThatThrownBy(() -> read(certificates, encrypted))
           .isInstanceOf(TlsException.class)
-          .hasMessageStartingWith(keyFile + ": the key is encrypted");
+          .hasMessageStartingWith(keyFile + ": encrypted keys are not supported");
     }
   }
 

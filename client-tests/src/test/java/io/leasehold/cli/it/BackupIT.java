@@ -181,7 +181,7 @@ final class BackupIT {
                   cluster.member(0).dataDirectory() + "/member/snap/db",
                   "--skip-hash-check",
                   "--data-dir=" + home.resolve("early")))
-          .contains("etcd is still running");
+          .contains("still in use by etcd");
       for (int i = 0; i < 20; i++) {
         client.keys().put(Bytes.of("app/" + i), Bytes.of("v"));
       }

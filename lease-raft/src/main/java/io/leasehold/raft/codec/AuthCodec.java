@@ -201,7 +201,7 @@ public final class AuthCodec {
         Limit named = limit(record.getRemoveLimit());
         yield new AuthChange.RemoveLimit(named.kind(), named.subject());
       }
-      case CHANGE_NOT_SET -> throw EntryCodec.newer("an unknown change of users or roles");
+      case CHANGE_NOT_SET -> throw EntryCodec.newer("an unknown user or role change");
     };
   }
 

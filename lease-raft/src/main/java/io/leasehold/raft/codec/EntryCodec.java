@@ -136,7 +136,7 @@ public final class EntryCodec {
           "the entry is not a well-formed message: " + e.getMessage(), e);
     }
     if (entry.getSchema() == 0 || entry.getCommandsCount() == 0) {
-      throw new CorruptEntryException("the entry names no schema or holds no command");
+      throw new CorruptEntryException("the entry has no schema or no command");
     }
     if (Integer.compareUnsigned(entry.getSchema(), SCHEMA) > 0) {
       throw new CorruptEntryException(
@@ -153,8 +153,7 @@ public final class EntryCodec {
       try {
         commands.add(new LoggedCommand(request(record), client(record), command(record)));
       } catch (IllegalArgumentException e) {
-        throw new CorruptEntryException(
-            "the entry holds an impossible command: " + e.getMessage(), e);
+        throw new CorruptEntryException("the entry holds an invalid command: " + e.getMessage(), e);
       }
     }
     return new LoggedEntry(entry.getTimeMillis(), commands);
@@ -328,7 +327,7 @@ public final class EntryCodec {
           case REVOKE_CAUSE_EXPIRED -> RevokeCause.EXPIRED;
           default ->
               throw new CorruptEntryException(
-                  NEWER_VERSION + ": it names the cause " + revoke.getCauseValue());
+                  NEWER_VERSION + ": it has an unknown revoke cause, " + revoke.getCauseValue());
         };
     return new Command.Revoke(ids(revoke.getLeaseIdsList()), cause, revoke.getFenceTerm());
   }
@@ -365,7 +364,7 @@ public final class EntryCodec {
 
   /** Returns the exception for a value that this version does not know. */
   static CorruptEntryException newer(String named) {
-    return new CorruptEntryException(NEWER_VERSION + ": it names " + named);
+    return new CorruptEntryException(NEWER_VERSION + ": it uses " + named);
   }
 
   /** A field ignored here but applied by a newer member would make their states diverge. */

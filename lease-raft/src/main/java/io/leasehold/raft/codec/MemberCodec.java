@@ -75,7 +75,7 @@ public final class MemberCodec {
       case REMOVE -> new MemberChange.Remove(record.getRemove());
       case JOINED -> new MemberChange.Joined(record.getJoined());
       case LEFT -> new MemberChange.Left(record.getLeft());
-      case CHANGE_NOT_SET -> throw EntryCodec.newer("an unknown change of members");
+      case CHANGE_NOT_SET -> throw EntryCodec.newer("an unknown membership change");
     };
   }
 

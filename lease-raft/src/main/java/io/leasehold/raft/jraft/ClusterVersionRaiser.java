@@ -93,7 +93,7 @@ final class ClusterVersionRaiser {
       log.propose(first, led.term(), result -> {});
     } else if (applied.get().clusterVersion() < ClusterVersion.NEWEST
         && roster.present().stream().allMatch(member -> understandsNewest(member, by))) {
-      LOG.info("all members understand cluster version {}", ClusterVersion.NEWEST);
+      LOG.info("all members support cluster version {}", ClusterVersion.NEWEST);
       log.propose(new Command.SetClusterVersion(ClusterVersion.NEWEST), led.term(), result -> {});
     }
   }

@@ -82,7 +82,7 @@ final class DiskSpaceGuard {
       refuses = refusesNow;
       LOG.warn(
           refusesNow
-              ? "refusing grants and puts: too few members have disk space; these are short of it: {}"
+              ? "refusing grants and puts: too few members are known to have enough disk space (members low on space: {})"
               : "accepting grants and puts again: enough members have disk space",
           lacking);
     }

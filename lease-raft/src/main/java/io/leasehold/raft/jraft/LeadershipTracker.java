@@ -138,7 +138,7 @@ final class LeadershipTracker {
         listener.accept(changed);
       } catch (RuntimeException e) {
         // A bug in the listener must not stop replication.
-        LOG.error("a listener failed on {}", changed, e);
+        LOG.error("a listener failed while handling leadership change {}", changed, e);
       }
     }
   }

@@ -185,7 +185,7 @@ final class LeadershipTransfer {
         pending.cancel(false);
       }
       if (successor == null) {
-        LOG.warn("cannot transfer leadership: no other voter answers");
+        LOG.warn("cannot transfer leadership: no other voter is responding");
         return;
       }
       Status status = leader.transferLeadershipTo(successor);

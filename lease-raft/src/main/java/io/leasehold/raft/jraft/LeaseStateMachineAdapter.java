@@ -261,7 +261,7 @@ final class LeaseStateMachineAdapter extends StateMachineAdapter {
     try {
       notification.accept(listener);
     } catch (RuntimeException e) {
-      LOG.error("a listener failed on the log up to entry {}", index, e);
+      LOG.error("a listener failed after entries up to {} were applied", index, e);
     }
   }
 

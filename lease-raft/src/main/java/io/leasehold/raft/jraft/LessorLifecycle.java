@@ -123,7 +123,7 @@ final class LessorLifecycle implements LeaseChangeListener {
     if (lessor != null && thread != null) {
       lessor.demote();
       thread.stop();
-      LOG.info("no longer leading term {}: {}", lessor.term(), why);
+      LOG.info("lost leadership at term {}: {}", lessor.term(), why);
       lessor = null;
       formerThread = thread;
       thread = null;
@@ -205,7 +205,7 @@ final class LessorLifecycle implements LeaseChangeListener {
     long tookNanos = clock.nanoTime() - begunNanos;
     observer.promoted(tookNanos);
     LOG.info(
-        "leading term {}: took over {} in {} ms",
+        "became leader at term {}: took over {} in {} ms",
         term,
         Words.count(leases.get().size(), "lease"),
         tookNanos / 1_000_000);

@@ -213,9 +213,9 @@ final class MembershipReconciler {
     PeerId peer = promote.peer();
     PeerId replaced = promote.replaced();
     LOG.info(
-        "{} has caught up and becomes a voter{}",
+        "{} has caught up; promoting it to voter{}",
         described(promote.member()),
-        replaced == null ? "" : ", in place of another member");
+        replaced == null ? "" : " to replace another member");
     isPromoting = true;
     changes.change(
         configuration -> configuration.removeLearner(peer),

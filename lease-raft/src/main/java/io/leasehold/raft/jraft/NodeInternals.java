@@ -86,7 +86,8 @@ final class NodeInternals {
     try {
       Method method = NodeImpl.class.getDeclaredMethod("increaseTermTo", long.class, Status.class);
       method.setAccessible(true);
-      method.invoke(node, term, new Status(RaftError.ERAFTTIMEDOUT, "nothing is committed"));
+      method.invoke(
+          node, term, new Status(RaftError.ERAFTTIMEDOUT, "no entries are being committed"));
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("JRaft's node cannot step down", e);
     }

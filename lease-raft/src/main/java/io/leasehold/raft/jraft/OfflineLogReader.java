@@ -121,7 +121,8 @@ public final class OfflineLogReader implements AutoCloseable {
     for (long index = store.appliedIndex() + 1; index <= last; index++) {
       LogEntry entry = log.getEntry(index);
       if (entry == null || entry.isCorrupted()) {
-        throw new IOException("log entry " + index + " of " + last + " is missing or damaged");
+        throw new IOException(
+            "log entry " + index + " is missing or damaged (last index: " + last + ")");
       }
       long term = entry.getId().getTerm();
       if (entry.getType() == EntryType.ENTRY_TYPE_DATA) {

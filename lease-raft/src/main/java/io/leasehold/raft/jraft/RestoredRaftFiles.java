@@ -78,7 +78,7 @@ public final class RestoredRaftFiles {
                 .setChecksum(FileChecksum.of(file))
                 .build();
         if (!writer.addFile(Snapshots.FOLDER + "/" + file.getFileName(), meta)) {
-          throw new IOException(file + ": cannot be listed in the snapshot");
+          throw new IOException(file + ": cannot be added to the snapshot's file list");
         }
       }
       SnapshotMeta.Builder meta =

@@ -116,7 +116,7 @@ final class RoleChangeDispatcher implements LeaseStateMachineAdapter.Roles {
     try {
       if (state.clusterVersion() > directory.clusterVersion()) {
         directory.requireClusterVersion(state.clusterVersion());
-        LOG.info("the cluster has version {}", state.clusterVersion());
+        LOG.info("cluster version is {}", state.clusterVersion());
       }
       long history = state.history().id();
       if (history != 0 && history != directory.history()) {

@@ -149,7 +149,7 @@ final class Snapshots {
       store.replaceWith(folder, replaced);
       loaded.incrementAndGet();
       LOG.info(
-          "state replaced by the snapshot at index {}, now at {}",
+          "restored the state from the snapshot at index {}; the applied index is now {}",
           snapshotIndex,
           store.appliedIndex());
       return true;

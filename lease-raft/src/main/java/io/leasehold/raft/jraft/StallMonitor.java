@@ -74,7 +74,7 @@ final class StallMonitor {
     return applyNanos < ELECTIONS * electionNanos
         ? null
         : String.format(
-            "nothing was applied for %s, though %d more entries are committed",
+            "nothing was applied for %s (committed entries waiting: %d)",
             seconds(applyNanos), committed - applied);
   }
 

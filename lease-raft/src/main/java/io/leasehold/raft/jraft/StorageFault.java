@@ -42,7 +42,8 @@ final class StorageFault {
       known = probe();
     }
     if (known != null && known.contains(NO_SPACE)) {
-      return known + "; make room on its disk and start the member again: nothing is lost";
+      return known
+          + "; free up disk space and restart the member; a full disk does not lose acknowledged writes";
     }
     return (known == null ? otherwise : known) + advice;
   }

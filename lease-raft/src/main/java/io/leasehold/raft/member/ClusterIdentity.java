@@ -117,7 +117,7 @@ public record ClusterIdentity(
   /** Returns why a member of another cluster is refused; the IDs are in hexadecimal. */
   public static String mismatch(String member, @Nullable String itsCluster, String ownCluster) {
     return String.format(
-        "member %s belongs to cluster %s, but this is cluster %s; they differ in --initial-cluster, in --initial-cluster-token, or in the backup or recovery that they started from",
+        "member %s belongs to cluster %s, but this is cluster %s; they were started with a different --initial-cluster or --initial-cluster-token, or from a different backup or recovery",
         member, itsCluster, ownCluster);
   }
 

@@ -236,7 +236,7 @@ public final class ClusterJoin implements MembershipService.Self {
       }
       stopIfOdd(others);
       report(
-          "a new cluster needs {} of its members; waiting for {}",
+          "{} members must be up to bootstrap the cluster; waiting for {}",
           majority,
           String.join(", ", silent));
       pause();
@@ -304,7 +304,9 @@ public final class ClusterJoin implements MembershipService.Self {
                   + " --initial-cluster and --initial-cluster-token",
               formed.id(),
               identity.isAdded() ? "a member at " + config.ownAddress() : "these members",
-              formed.origin().isEmpty() ? "formed at other addresses" : "restored from a backup",
+              formed.origin().isEmpty()
+                  ? "bootstrapped at different addresses"
+                  : "restored from a backup",
               config.name()));
     }
     throw new OtherClusterException(
@@ -361,7 +363,7 @@ public final class ClusterJoin implements MembershipService.Self {
         case CONFLICT ->
             throw new RaftStartException(
                 directory.root()
-                    + ": holds no data of this member; if the data is elsewhere, correct --data-dir. Otherwise: "
+                    + ": holds no data for this member; if the data is elsewhere, fix --data-dir. The cluster reports: "
                     + reply.getDetail());
         case RUNS_ELSEWHERE -> throw new RaftStartException(quarantine.mark(reply.getDetail()));
         case REFUSED -> refused(member, reply, others);
@@ -391,7 +393,7 @@ public final class ClusterJoin implements MembershipService.Self {
       throw new RaftStartException(reply.getDetail());
     } else if (reply.getLacksLeader()) {
       // It may be left over from a cluster that was recovered without it.
-      report("member {} is waiting for the cluster of {} to have a leader", config.name(), peer);
+      report("member {} is waiting for {}'s cluster to elect a leader", config.name(), peer);
     } else if (reply.getIsMember() || formed.hasMembersOf(cluster)) {
       // A member of an earlier release does not report the member list.
       adopt(new MemberIdentity(formed, config.name(), reply.getMemberId(), members(reply)));

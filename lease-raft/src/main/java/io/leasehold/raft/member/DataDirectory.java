@@ -420,7 +420,8 @@ public final class DataDirectory implements AutoCloseable {
     }
     if (lock == null) {
       throw new DataDirectoryException(
-          root + ": another member runs on this data directory; stop it first");
+          root
+              + ": another member runs on this data directory; check --data-dir, or stop that member");
     }
     return lock;
   }

@@ -163,7 +163,7 @@ public final class DiskSpace {
       long shortBytes = limit(SHORT_BYTES_MAX, SHORT_PART);
       long free = fullest();
       if (free < neededBytes() && Files.deleteIfExists(reserve)) {
-        LOG.warn("{}: the disk is full; the reserve was deleted", root);
+        LOG.warn("{}: the disk is full; deleted the reserve file to free up space", root);
         free = fullest();
       }
       freeBytes = free;
@@ -174,7 +174,7 @@ public final class DiskSpace {
             root,
             free >> 20,
             isLowNow
-                ? "; below " + (shortBytes >> 20) + " MiB this member counts as out of space"
+                ? "; below " + (shortBytes >> 20) + " MiB, this member is considered out of space"
                 : "");
       }
       boolean isShortNow = free < shortBytes;
@@ -183,7 +183,7 @@ public final class DiskSpace {
         LOG.warn(
             "{}: {}",
             root,
-            isShortNow ? "out of disk space; free some" : "has enough disk space again");
+            isShortNow ? "out of disk space; free up space" : "has enough disk space again");
       }
       if (isLowNow && free > 2 * shortBytes && !Files.exists(reserve)) {
         fill(reserve, limit(RESERVE_BYTES_MAX, RESERVE_PART));

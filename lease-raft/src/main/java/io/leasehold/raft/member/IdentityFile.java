@@ -54,10 +54,10 @@ record IdentityFile(
     }
     int last = text.lastIndexOf(CHECKSUM_KEY);
     if (last < 0 || !text.substring(last).equals(checksumLine(text.substring(0, last)))) {
-      throw new IOException("damaged, its checksum does not match");
+      throw new IOException("damaged: checksum mismatch");
     }
     if (!VERSION.matcher(version).matches()) {
-      throw new IOException("damaged, it holds no version");
+      throw new IOException("damaged: the version is missing");
     }
     IdentityFile file =
         new IdentityFile(
@@ -67,7 +67,7 @@ record IdentityFile(
             Integer.parseInt(version) - FORMAT_WITHOUT_VERSION,
             history(values.getOrDefault("history", "0")));
     if (!IDENTITY.matcher(file.identity).matches() || file.name.isEmpty()) {
-      throw new IOException("damaged, it holds no name or no identity");
+      throw new IOException("damaged: the name or identity is missing");
     }
     return file;
   }
@@ -76,7 +76,7 @@ record IdentityFile(
     try {
       return Long.parseUnsignedLong(hex, 16);
     } catch (NumberFormatException e) {
-      throw new IOException("damaged, its history is not a number", e);
+      throw new IOException("damaged: the \"history\" field is not a number", e);
     }
   }
 

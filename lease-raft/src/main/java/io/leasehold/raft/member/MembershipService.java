@@ -166,7 +166,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
 
   private static String alive(String name, String url) {
     return String.format(
-        "--replace-member: member %s is alive at %s; check --name, or stop that process first",
+        "--replace-member: member %s is still running at %s; check --name, or stop that process first",
         name, PeerAddress.shown(url));
   }
 
@@ -401,7 +401,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         + " is new, but the cluster knows "
         + name
         + " with another one: it may not vote again without its data; if that is lost for good, start the member once with --replace-member"
-        + " (./leasehold restart N --replace)";
+        + " (in a local ./leasehold cluster: ./leasehold restart N --replace)";
   }
 
   private static void answer(StreamObserver<RegisterReply> answers, Result result, String detail) {

@@ -71,12 +71,12 @@ record RaftFolders(Path root) {
     boolean voted = !contents(meta()).isEmpty();
     boolean logged = holdsEntries(log());
     if (logged && !voted) {
-      return meta() + " has lost the member's vote";
+      return meta() + " no longer has the Raft term and vote";
     }
     if (voted
         && !Files.exists(log().resolve("CURRENT"))
         && !new LogResetMarker(this).isDisconnected()) {
-      return log() + " has lost the log";
+      return log() + " no longer has the Raft log";
     }
     return null;
   }

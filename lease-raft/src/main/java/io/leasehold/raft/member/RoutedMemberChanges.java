@@ -216,7 +216,7 @@ public final class RoutedMemberChanges implements ClusterMembers {
       if (Status.fromThrowable(error).getCode() == Status.Code.UNIMPLEMENTED) {
         end(
             Answer.TOO_EARLY,
-            "members can be changed once all of them run this release; the leader does not",
+            "membership changes require all members to run this release; the leader runs an older one",
             0);
       } else {
         askLater();

@@ -54,9 +54,9 @@ public final class SettingsCheck {
     if (isReplayed && replica.lessor() != null && roster.everMembers() == 1) {
       throw new RaftStartException(
           String.format(
-              "%s: holds a cluster of %s alone, but --initial-cluster names %s. To found that"
+              "%s: holds a cluster of %s alone, but --initial-cluster names %s. To bootstrap that"
                   + " cluster, move the data directory aside. To keep the data, start with"
-                  + " --initial-cluster-state existing, and add the others with \"member add\"",
+                  + " --initial-cluster-state existing, and add the other members with \"leasectl member add\"",
               config.dataDirectory().toAbsolutePath(),
               config.name(),
               String.join(", ", config.initialCluster().keySet())));
@@ -87,7 +87,7 @@ public final class SettingsCheck {
           List<String> strangers = strangers();
           if (!strangers.isEmpty()) {
             LOG.warn(
-                "--initial-cluster names {}, which the cluster does not have. The list has no effect after the first start; use \"leasectl member add\" to add a member",
+                "--initial-cluster lists members that are not in the cluster: {}. The flag is ignored after the first start; use \"leasectl member add\" to add a member",
                 String.join(", ", strangers));
           }
         });

@@ -56,14 +56,13 @@ public final class ShortLog {
       }
       if (held < index) {
         LOG.warn(
-            "the log ends at entry {}, but this member has acknowledged entry {}: its data"
-                + " directory is an old copy. It does not vote until a leader has sent it the rest",
+            "the log ends at entry {}, but this member has acknowledged entry {}: its data directory is an old copy, or the disk lost writes. It does not vote until a leader has sent it the rest",
             held,
             index);
         marked = index;
         IdentityFile.replace(file, index + "\n");
       } else {
-        LOG.info("the log has reached entry {}: this member votes again", index);
+        LOG.info("the log has reached entry {}: this member can vote again", index);
         marked = 0;
         Files.deleteIfExists(file);
       }

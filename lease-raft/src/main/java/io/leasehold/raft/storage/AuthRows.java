@@ -151,7 +151,7 @@ final class AuthRows {
   /** Decodes one row. */
   void add(byte[] key, byte[] value) {
     if (value.length == 0) {
-      throw new DamagedValueException("an empty record of users or roles");
+      throw new DamagedValueException("an empty user or role record");
     }
     StateCodec.checkVersion(value[0]);
     ByteString message = UnsafeByteOperations.unsafeWrap(value, 1, value.length - 1);
@@ -164,7 +164,7 @@ final class AuthRows {
         default -> throw new IllegalArgumentException("no record of users or roles: " + key[0]);
       }
     } catch (CorruptEntryException | IllegalArgumentException e) {
-      throw new DamagedValueException("a record of users or roles: " + e.getMessage());
+      throw new DamagedValueException("an invalid user or role record: " + e.getMessage());
     }
   }
 

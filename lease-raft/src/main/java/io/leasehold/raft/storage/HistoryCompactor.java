@@ -231,7 +231,7 @@ final class HistoryCompactor {
         waiter.done().accept(isPurged);
       } catch (RuntimeException e) {
         // A bug in the callback must not stop compaction.
-        LOG.error("a callback of a compaction failed", e);
+        LOG.error("a compaction callback failed", e);
       }
     }
   }

@@ -56,7 +56,7 @@ final class HolderCodec {
       while (buffer.hasRemaining()) {
         int length = buffer.getInt();
         if (length < 0 || length > buffer.remaining()) {
-          throw new DamagedValueException("a text of " + length + " bytes");
+          throw new DamagedValueException("a holder field of " + length + " bytes");
         }
         byte[] text = new byte[length];
         buffer.get(text);

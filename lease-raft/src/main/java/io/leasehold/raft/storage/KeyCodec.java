@@ -254,7 +254,8 @@ final class KeyCodec {
   private static void checkVersionRow(byte[] row) {
     int end = row.length - Long.BYTES;
     if (end < 1 + END_BYTES || row[end - 1] != END || row[end - 2] != 0) {
-      throw new DamagedValueException("a version's row of " + row.length + " bytes without end");
+      throw new DamagedValueException(
+          "a key version row of " + row.length + " bytes with no terminator");
     }
   }
 
@@ -304,7 +305,7 @@ final class KeyCodec {
 
   static long revisionOfHistory(byte[] row) {
     if (row.length != HISTORY_KEY_BYTES) {
-      throw new DamagedValueException("a history's key of " + row.length + " bytes");
+      throw new DamagedValueException("a history key of " + row.length + " bytes");
     }
     return ByteBuffer.wrap(row).getLong(1);
   }
@@ -371,7 +372,7 @@ final class KeyCodec {
 
   static long leaseIdOfAttached(byte[] row) {
     if (row.length < ATTACHED_PREFIX_BYTES) {
-      throw new DamagedValueException("an attached key's row of " + row.length + " bytes");
+      throw new DamagedValueException("an attached-key row of " + row.length + " bytes");
     }
     return ByteBuffer.wrap(row).getLong(1) ^ Long.MIN_VALUE;
   }

@@ -244,7 +244,7 @@ final class KeyCounter {
       intervals.split(interval, part.keys(), end);
       return;
     }
-    LOG.error("there are fewer keys than were counted in {}; recounting", intervals);
+    LOG.error("the cached key count is too high ({}); recounting", intervals);
     forget();
   }
 

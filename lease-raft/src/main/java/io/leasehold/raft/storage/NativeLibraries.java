@@ -43,7 +43,10 @@ public final class NativeLibraries {
     if (given != null && !given.isEmpty()) {
       if (!isUsable(Path.of(given))) {
         throw new IOException(
-            VARIABLE + " " + given + ": not a writable directory, or mounted noexec; name another");
+            VARIABLE
+                + " "
+                + given
+                + ": not a writable directory, or mounted noexec; specify another");
       }
       return Path.of(given);
     }

@@ -110,7 +110,7 @@ public final class RestoredStateWriter {
       }
       default -> {
         if (kind <= StateCodec.KIND_ATTACHED) {
-          throw new DamagedValueException("a record of kind " + kind + " about a key");
+          throw new DamagedValueException("a key record of kind " + kind);
         }
         put(key, value);
       }

@@ -442,7 +442,7 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
           database
               + ": rewriting the state may temporarily need "
               + stateBytes
-              + " more bytes, and the disk has only "
+              + " more bytes, but the disk has only "
               + usableBytes);
     }
     database.defragment();
@@ -461,7 +461,7 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
           database
               + ": copying the state may temporarily need "
               + stateBytes
-              + " more bytes, and the disk has only "
+              + " more bytes, but the disk has only "
               + usableBytes);
     }
     return BackupStateCopy.of(database, StateFiles.copy(dir, copies.incrementAndGet()), clusterId);

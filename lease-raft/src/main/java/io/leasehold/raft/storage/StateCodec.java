@@ -177,7 +177,7 @@ final class StateCodec {
 
   static long indexOfEvents(byte[] key) {
     if (key.length != LEASE_KEY_BYTES) {
-      throw new DamagedValueException("a key of events of " + key.length + " bytes");
+      throw new DamagedValueException("an event key of " + key.length + " bytes");
     }
     return (long) LONG.get(key, 1) ^ Long.MIN_VALUE;
   }

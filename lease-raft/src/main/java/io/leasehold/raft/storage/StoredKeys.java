@@ -396,7 +396,7 @@ final class StoredKeys {
       byte[] record = source.db().get(source.readOptions(), version);
       if (record == null) {
         throw new DamagedValueException(
-            "revision " + revision + " of a key that it changed is missing");
+            "a change at revision " + revision + " whose key version is missing");
       }
       events.add(new KeyEvent.Put(KeyCodec.keyValue(change.key(), record)));
       bytes += record.length;

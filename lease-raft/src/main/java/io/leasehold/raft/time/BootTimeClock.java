@@ -39,7 +39,7 @@ public final class BootTimeClock implements NanoClock {
     } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
       LOG.warn(
           "cannot read the clock that counts suspended time: {}; if this machine is suspended,"
-              + " leases are extended by the time of the suspension, and responses may briefly be stale",
+              + " leases are extended by the time spent suspended, and responses may briefly be stale",
           e.toString());
       return new ProcessTime();
     }

@@ -41,11 +41,11 @@ final class HandshakeLog {
     long others = failures.next();
     if (others != LogThrottle.SILENT) {
       LOG.warn(
-          "{}: TLS handshake with {} failed: {} ({} more since the last warning)",
+          "{}: TLS handshake with {} failed: {}{}",
           port,
           connection.remoteAddress(),
           reason(cause),
-          others);
+          LogThrottle.suppressed(others));
     }
   }
 
@@ -66,11 +66,10 @@ final class HandshakeLog {
     long others = plainTexts.next();
     if (others != LogThrottle.SILENT) {
       LOG.warn(
-          "{}: {} sent plain text to a TLS port; give it https:// endpoints"
-              + " ({} more since the last warning)",
+          "{}: {} sent plain text to a TLS port; the client must use https://{}",
           port,
           connection.remoteAddress(),
-          others);
+          LogThrottle.suppressed(others));
     }
   }
 
@@ -80,12 +79,11 @@ final class HandshakeLog {
     long others = crowds.next();
     if (others != LogThrottle.SILENT) {
       LOG.warn(
-          "{}: refused {}: {} connections are waiting for their TLS handshakes"
-              + " ({} more since the last warning)",
+          "{}: refused {}: {} connections are waiting for their TLS handshakes{}",
           port,
           connection.remoteAddress(),
           HandshakeLimiter.WAITING_MAX,
-          others);
+          LogThrottle.suppressed(others));
     }
   }
 

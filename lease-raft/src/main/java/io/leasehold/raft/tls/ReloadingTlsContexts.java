@@ -139,7 +139,7 @@ final class ReloadingTlsContexts {
     if (isListOverdue() && due != null && !due.equals(named)) {
       named = due;
       LOG.warn(
-          "{}: {} was due to be replaced at {}; it is still enforced",
+          "{}: revocation list {} is past its next update time ({}); it is still being enforced",
           port,
           settings.files().revocations(),
           due);

@@ -49,7 +49,7 @@ final class SecuredConnections {
     for (CertificateId id : chain) {
       if (current.contains(id)) {
         LOG.warn(
-            "{}: closed the connection of {}: its certificate {} is revoked",
+            "{}: closed the connection from {}: its certificate {} has been revoked",
             port,
             connection.remoteAddress(),
             id);

@@ -55,7 +55,7 @@ class RaftLogStorageTest {
     killWhileResetting(SNAPSHOT - 1);
     assertThatThrownBy(this::open)
         .isInstanceOf(DataDirectoryException.class)
-        .hasMessageContaining("has lost the log");
+        .hasMessageContaining("no longer has the Raft log");
   }
 
   @Test

@@ -41,8 +41,7 @@ class StallMonitorTest {
     assertThat(after(2)).isNull();
     applied = 2;
     assertThat(after(2)).isNull();
-    assertThat(after(1))
-        .isEqualTo("nothing was applied for 3 s, though 5 more entries are committed");
+    assertThat(after(1)).isEqualTo("nothing was applied for 3 s (committed entries waiting: 5)");
   }
 
   @Test

@@ -18,7 +18,7 @@ class StorageFaultTest {
     fault.note("what failed because of that");
     assertThat(fault.describe("Corrupted LogStorage", ADVICE))
         .startsWith("While appending to file: /data/raft/log/000004.log: No space left on device")
-        .contains("make room")
+        .contains("free up disk space")
         .doesNotContain("--replace-member");
   }
 

@@ -137,7 +137,8 @@ class DataDirectoryTest {
   @Test
   void aSecondMemberOnTheSameDirectoryIsRefused() throws Exception {
     try (DataDirectory first = open()) {
-      assertRefused("another member runs on this data directory; stop it first");
+      assertRefused(
+          "another member runs on this data directory; check --data-dir, or stop that member");
       first.establish();
     }
     open().close();

@@ -69,10 +69,13 @@ public final class EtcdGauges {
         "etcd.mvcc.db.total.size.in.use.in.bytes",
         "Estimated size of the state after a defragmentation.",
         () -> quota.bytesInUse(replica.status().stateBytes()));
-    gauge("etcd.debugging.mvcc.current.revision", "Revision of the keys.", replica::revision);
+    gauge(
+        "etcd.debugging.mvcc.current.revision",
+        "Current revision of the key space.",
+        replica::revision);
     gauge(
         "etcd.debugging.mvcc.compact.revision",
-        "Revision up to which the history of keys is compacted.",
+        "Revision of the last compaction.",
         () -> MemberGauges.compactedRevision(replica));
   }
 

@@ -145,9 +145,9 @@ public final class HealthChecks {
     CompletableFuture<Check> answer = new CompletableFuture<>();
     router.readBarrier(
         () -> answer.complete(new Check(name, null)),
-        why -> answer.complete(new Check(name, "no read barrier: " + why)));
+        why -> answer.complete(new Check(name, "linearizable read failed: " + why)));
     return answer.completeOnTimeout(
-        new Check(name, "no read barrier within " + BARRIER_SECONDS + " s"),
+        new Check(name, "linearizable read timed out after " + BARRIER_SECONDS + " s"),
         BARRIER_SECONDS,
         TimeUnit.SECONDS);
   }

@@ -30,21 +30,26 @@ public final class MemberGauges implements AutoCloseable {
       OpenStreams openStreams,
       WatchHub watchHub) {
     Gauge.builder("leasehold.version", () -> 1)
-        .description("1, with the release of Leasehold as a label.")
+        .description("Always 1; the version label holds the Leasehold version.")
         .tag("version", Version.leasehold())
         .register(registry);
     gauge(
         registry,
         "leasehold.cluster.version",
-        "Version of the formats that all members share.",
+        "Cluster version: the format version that all members support.",
         replica,
         Replica::clusterVersion);
     gauge(registry, "leasehold.leases", "Live leases.", replica, r -> r.leases().size());
-    gauge(registry, "leasehold.key.revision", "Revision of the keys.", replica, Replica::revision);
+    gauge(
+        registry,
+        "leasehold.key.revision",
+        "Current revision of the key space.",
+        replica,
+        Replica::revision);
     gauge(
         registry,
         "leasehold.key.compacted.revision",
-        "Revision up to which the history of keys is compacted.",
+        "Revision of the last compaction.",
         replica,
         MemberGauges::compactedRevision);
     gauge(
@@ -56,13 +61,13 @@ public final class MemberGauges implements AutoCloseable {
     gauge(
         registry,
         "leasehold.lessor.waiting",
-        "Renewals, revokes and checkpoints of the lessor that wait for the log.",
+        "Lease renewals, revokes and checkpoints waiting to be committed.",
         replica,
         MemberGauges::lessorWaiting);
     gauge(
         registry,
         "leasehold.requests.waiting",
-        "Requests that wait for the leader, the log or a proof of leadership.",
+        "Requests waiting for the leader, a commit or a leadership confirmation.",
         router,
         RequestRouter::waiting);
     gauge(registry, "leasehold.streams.open", "Client streams.", openStreams, OpenStreams::size);
@@ -70,7 +75,7 @@ public final class MemberGauges implements AutoCloseable {
     gauge(
         registry,
         "leasehold.watchers.slow",
-        "Watchers that are behind: their clients do not read, or they are reading history.",
+        "Unsynced watchers: their client is slow, or they are catching up on history.",
         watchHub,
         WatchHub::slowWatchers);
     gauge(
@@ -80,18 +85,18 @@ public final class MemberGauges implements AutoCloseable {
         watchHub,
         WatchHub::lag);
     FunctionCounter.builder("leasehold.watch.events", watchHub, WatchHub::eventsSent)
-        .description("Events sent, counted for each watcher.")
+        .description("Events sent, counted once per watcher.")
         .register(registry);
     gauge(
         registry,
         "leasehold.raft.leader",
-        "1 when this member leads.",
+        "1 if this member is the leader.",
         replica,
         r -> r.leadership().isLeader() ? 1 : 0);
     gauge(
         registry,
         "leasehold.raft.leader.known",
-        "1 when this member knows a leader.",
+        "1 if this member has a leader.",
         replica,
         r -> r.leadership().leader() == null ? 0 : 1);
     gauge(registry, "leasehold.raft.term", "Raft term.", replica, r -> r.leadership().term());
@@ -124,7 +129,7 @@ public final class MemberGauges implements AutoCloseable {
       gauge(
           registry,
           "leasehold.engine." + figure.replace('_', '.'),
-          "The engine: storage and proposals.",
+          "Internal storage and proposal statistic.",
           replica,
           r -> r.figures().getOrDefault(figure, 0L));
     }

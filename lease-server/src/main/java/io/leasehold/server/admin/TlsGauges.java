@@ -31,21 +31,21 @@ public final class TlsGauges {
         port,
         tls,
         "leasehold.tls.revocations.overdue",
-        "1 when the revocation list in use should have been replaced.",
+        "1 if the revocation list in use is past its next update time.",
         secured -> secured.isRevocationListOverdue() ? 1 : 0);
     gauge(
         registry,
         port,
         tls,
         "leasehold.tls.handshakes.under.way",
-        "TLS handshakes that are under way or wait for their turn.",
+        "TLS handshakes in progress or queued.",
         TlsPort::handshakesInProgress);
     gauge(
         registry,
         port,
         tls,
         "leasehold.tls.plain.text.connections",
-        "Connections in plain text to a port that takes both.",
+        "Plain-text connections to a port that also accepts TLS.",
         TlsPort::plainTextConnections);
     String reloads = "Reloads of TLS files, by result.";
     counter(registry, port, tls, "leasehold.tls.reloads", "loaded", reloads, TlsPort::reloads);

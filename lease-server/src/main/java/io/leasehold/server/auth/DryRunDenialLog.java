@@ -55,7 +55,7 @@ public final class DryRunDenialLog {
     return Counter.builder(METRIC)
         .tag("user", origin.user())
         .tag("address", origin.host())
-        .description("Requests that were carried out and would be refused if rights were checked.")
+        .description("Requests that were allowed but would be denied if permissions were enforced.")
         .register(registry);
   }
 }

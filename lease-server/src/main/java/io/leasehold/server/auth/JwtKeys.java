@@ -134,7 +134,7 @@ final class JwtKeys {
     try {
       keys = JWKSet.parse(new String(bytes, StandardCharsets.UTF_8));
     } catch (ParseException e) {
-      throw new KeyFileException(file, "not a set of JSON web keys: " + e.getMessage());
+      throw new KeyFileException(file, "not a JSON Web Key Set: " + e.getMessage());
     }
     if (keys.getKeys().isEmpty()) {
       throw new KeyFileException(file, "has no keys");

@@ -62,7 +62,9 @@ public final class BackupSender implements AutoCloseable {
     router.readBarrier(
         () -> start(stream),
         why -> {
-          LOG.warn("a backup may lack the last changes: no leader has confirmed them ({})", why);
+          LOG.warn(
+              "the backup may be missing recent changes: cannot confirm with a leader that this member is up to date ({})",
+              why);
           start(stream);
         });
   }
@@ -103,7 +105,7 @@ public final class BackupSender implements AutoCloseable {
     threads.shutdownNow();
     try {
       if (!threads.awaitTermination(END_SECONDS, TimeUnit.SECONDS)) {
-        LOG.warn("a backup is still running while the member stops");
+        LOG.warn("the member is stopping while a backup is still in progress");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -27,7 +27,7 @@ public final class LeaderTransferService extends LeaderTransferGrpc.LeaderTransf
     } else {
       observer.onError(
           Status.FAILED_PRECONDITION
-              .withDescription("this member does not lead term " + request.getTerm())
+              .withDescription("this member is not the leader for term " + request.getTerm())
               .asRuntimeException());
     }
   }

@@ -224,7 +224,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
       quota.check();
       LOG.info("defragmented the state from {} to {} bytes", before, replica.status().stateBytes());
     } catch (StateStoreException e) {
-      LOG.error("defragmenting failed", e);
+      LOG.error("defragmentation failed", e);
       answer.fail(EtcdError.FAILED);
       return;
     }

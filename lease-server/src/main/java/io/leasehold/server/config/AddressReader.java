@@ -92,7 +92,7 @@ final class AddressReader {
       return otherwise;
     }
     if (setting.value().replace(",", "").isBlank()) {
-      error(setting.wrong("names no URL", "write http://HOST:PORT"));
+      error(setting.wrong("contains no URL", "use http://HOST:PORT"));
     }
     List<HttpUrl> urls = urls(option);
     return urls.isEmpty() ? otherwise : urls;
@@ -114,14 +114,15 @@ final class AddressReader {
     Setting listenSetting = settings.given(Option.LISTEN_PEER_URLS);
     Setting advertiseSetting = settings.given(Option.INITIAL_ADVERTISE_PEER_URLS);
     if (listened.size() > 1) {
-      report.warn(listenSetting.complaint("a member has one peer URL", "using " + listen));
+      report.warn(listenSetting.complaint("only one peer URL is supported", "using " + listen));
     }
     if (advertised.size() > 1) {
       report.warn(
-          advertiseSetting.complaint("a member has one peer URL", "using " + advertised.get(0)));
+          advertiseSetting.complaint(
+              "only one peer URL is supported", "using " + advertised.get(0)));
     }
     if (listen.port() == 0) {
-      error(listenSetting.wrong("has port 0", "name the port that other members connect to"));
+      error(listenSetting.wrong("has port 0", "specify the port that other members connect to"));
     }
     if (advertised.get(0).isWildcard()) {
       error(notConnectable(advertiseSetting, advertised.get(0)));
@@ -223,7 +224,7 @@ final class AddressReader {
       if (equals <= 0) {
         throw setting.wrong(
             part.isBlank() ? "has an empty entry" : part.strip() + " is not NAME=URL",
-            "write NAME=http://HOST:PORT for each member");
+            "use NAME=http://HOST:PORT for each member");
       }
       String member = part.substring(0, equals).strip();
       if (!NAME.matcher(member).matches()) {
@@ -261,17 +262,17 @@ final class AddressReader {
     if (advertised != null && !own.equals(advertisedPeer)) {
       throw setting.wrong(
           name + " is at " + own + " here and at " + advertisedPeer + " in " + advertised.origin(),
-          "make them the same");
+          "they must match");
     }
   }
 
   private static ConfigurationException portZero(Setting setting, HttpUrl url) {
-    return setting.wrong(url + " has port 0", "name the port that other members connect to");
+    return setting.wrong(url + " has port 0", "specify the port that other members connect to");
   }
 
   private static ConfigurationException notConnectable(Setting setting, HttpUrl url) {
     return setting.wrong(
-        "other members cannot connect to " + url, "name the host that they should use");
+        "other members cannot connect to " + url, "specify the host that they should use");
   }
 
   private void error(ConfigurationException wrong) {

@@ -66,7 +66,7 @@ final class AuthReader {
       return TokenSettings.simple(ttlMillis);
     }
     if (!kind.equals("jwt")) {
-      throw setting.wrong("unknown token type", "write simple, or jwt,sign-method=...");
+      throw setting.wrong("unknown token type", "use simple, or jwt,sign-method=...");
     }
     Map<String, String> given = new LinkedHashMap<>();
     for (int i = 1; i < parts.length; i++) {
@@ -74,7 +74,8 @@ final class AuthReader {
       String name = equals < 0 ? parts[i] : parts[i].substring(0, equals).strip();
       if (equals < 0 || !JWT_PARTS.contains(name)) {
         throw setting.wrong(
-            "unknown part " + parts[i], "write NAME=VALUE with " + String.join(", ", JWT_PARTS));
+            "unknown option " + parts[i],
+            "use NAME=VALUE, where NAME is one of " + String.join(", ", JWT_PARTS));
       }
       given.put(name, parts[i].substring(equals + 1).strip());
     }
@@ -87,17 +88,17 @@ final class AuthReader {
     boolean hasIssuer = given.containsKey("jwks");
     if ((method == null) != hasIssuer) {
       throw setting.wrong(
-          method == null ? "names no keys" : "has both sign-method and jwks",
-          "give either sign-method with its keys, or jwks=FILE");
+          method == null ? "specifies no keys" : "has both sign-method and jwks",
+          "specify either sign-method with its keys, or jwks=FILE");
     }
     if (method != null && !METHODS.contains(method.toUpperCase(Locale.ROOT))) {
       throw setting.wrong(
-          "unknown sign-method " + method, "write one of " + String.join(", ", METHODS));
+          "unknown sign-method " + method, "use one of " + String.join(", ", METHODS));
     }
     String ttl = given.get("ttl");
     OptionalLong ttlGiven = ttl == null ? OptionalLong.of(ttlMillis) : Quantities.millis(ttl);
     if (ttlGiven.isEmpty() || ttlGiven.getAsLong() <= 0) {
-      throw setting.wrong("ttl is not a duration", "write 5m or 1h");
+      throw setting.wrong("ttl is not a duration", "use 5m or 1h");
     }
     return new TokenSettings(
         method == null ? null : method.toUpperCase(Locale.ROOT),

@@ -37,17 +37,13 @@ public record BrowserAccess(Set<String> origins, Set<String> hosts) {
                 hostWhitelist,
                 HOST,
                 "is not a host",
-                "write a name without http:// and port",
+                "use a host name without a scheme or port",
                 report));
     urls.forEach(url -> hosts.add(url.host()));
     return new BrowserAccess(
         new LinkedHashSet<>(
             list(
-                cors,
-                ORIGIN,
-                "is not an origin",
-                "write https://HOST without a path, or *",
-                report)),
+                cors, ORIGIN, "is not an origin", "use https://HOST without a path, or *", report)),
         hosts);
   }
 

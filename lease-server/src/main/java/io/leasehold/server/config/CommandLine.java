@@ -17,7 +17,7 @@ final class CommandLine {
       if (!argument.startsWith("-")) {
         // A container's command for etcd begins with the program's name.
         if (i > 0 || !(argument.equals("etcd") || argument.endsWith("/etcd"))) {
-          report.error(argument + ": not an option; options begin with --, see --help");
+          report.error(argument + ": not an option; options begin with -- (see --help)");
         }
         continue;
       }
@@ -38,12 +38,12 @@ final class CommandLine {
       } else if (value == null && needsValue) {
         Option option = Option.ofFlag(flag);
         String form = option == null ? "VALUE" : option.valueName();
-        report.error("--" + written + ": has no value; write --" + written + " " + form);
+        report.error("--" + written + ": has no value; use --" + written + " " + form);
       } else {
         Setting setting = new Setting(value == null ? "true" : value, "--" + written);
         Setting earlier = found.put(flag, setting);
         if (earlier != null && !earlier.value().equals(setting.value())) {
-          report.warn("--" + flag + " is given more than once; the last value counts");
+          report.warn("--" + flag + " is given more than once; using the last value");
         }
       }
     }
@@ -52,7 +52,8 @@ final class CommandLine {
 
   private static String advice(String written) {
     return written.contains(" ")
-        ? "flag and value are one argument here; write --" + written.replaceFirst(" +", "=")
+        ? "the flag and its value were passed as a single argument; use --"
+            + written.replaceFirst(" +", "=")
         : SettingNames.suggestion(written, "--");
   }
 }

@@ -203,7 +203,7 @@ final class ConfigurationReader {
       report.error(
           settings
               .given(Option.LEASE_CHECKPOINT_INTERVAL)
-              .wrong("out of range", "give at least " + CHECKPOINT_INTERVAL_MIN_MILLIS + "ms"));
+              .wrong("out of range", "specify at least " + CHECKPOINT_INTERVAL_MIN_MILLIS + "ms"));
     }
     return millis;
   }

@@ -37,7 +37,7 @@ public record DataLocation(Path directory, @Nullable Path etcdDirectory) {
         return new DataLocation(Path.of(name + ".leasehold"), holdsEtcd(etcd) ? etcd : null);
       }
       if (given.value().isEmpty()) {
-        throw given.wrong("is empty", "name a directory");
+        throw given.wrong("is empty", "specify a directory");
       }
       Path named = Path.of(given.value());
       Path etcd = holdsEtcd(named) ? named : null;
@@ -46,7 +46,7 @@ public record DataLocation(Path directory, @Nullable Path etcdDirectory) {
       return new DataLocation(isInside ? inside : named, etcd);
     } catch (InvalidPathException e) {
       throw (given == null ? new Setting(name, "--name") : given)
-          .wrong("not a path", "name a directory");
+          .wrong("not a path", "specify a directory");
     }
   }
 

@@ -16,11 +16,10 @@ enum EtcdFlag {
           + " recover\" on the data directory of the stopped member",
       "force-new-cluster?"),
   PROXY(
-      "a member cannot be a v2 proxy, and would found a cluster of its own; give clients the"
-          + " members' endpoints, or run \"etcd grpc-proxy\" in front of them",
+      "v2 proxy mode is not supported, and ignoring the flag would bootstrap a new cluster; point clients at the members' endpoints, or run \"etcd grpc-proxy\" in front of them",
       "proxy"),
   DISCOVERY(
-      "discovery is not supported, and this member would found a cluster of its own; list all"
+      "discovery is not supported, and ignoring the flag would bootstrap a separate cluster; list all"
           + " members in --initial-cluster",
       "discovery discovery-srv discovery-endpoints"),
   DISCOVERY_DETAILS(
@@ -57,7 +56,7 @@ enum EtcdFlag {
       "there are no feature gates; lease checkpoints and storage checksums are always enabled",
       "feature-gates"),
   RAFT_TIMING(
-      "Raft's timeouts follow from --election-timeout",
+      "Raft timeouts are derived from --election-timeout",
       "initial-election-tick-advance? raft-read-timeout raft-write-timeout"),
   LEARNERS("the number of learners is not limited", "max-learners"),
   DOWNGRADE("there is no downgrade procedure", "*downgrade-check-time"),
@@ -69,13 +68,13 @@ enum EtcdFlag {
       "the JSON gateway needs no certificate of its own", "client-cert-file client-key-file"),
   PEER_ADDRESS_CHECK(
       "a member's certificate is never compared with the address that it connects from;"
-          + " --peer-cert-allowed-cn and --peer-cert-allowed-hostname restrict members",
+          + " --peer-cert-allowed-cn and --peer-cert-allowed-hostname restrict which peers may connect",
       "*peer-skip-client-san-verification?"),
   LOGGING(
       "the log goes to standard error; see --log-level and --log-format",
       "logger log-outputs enable-log-rotation? log-rotation-config-json"),
   SLOW_REQUESTS(
-      "slow requests show in the metrics, not in the log",
+      "slow requests appear in the metrics, not in the log",
       "*warning-apply-duration *warning-unary-request-duration"),
   METRICS("all metrics are always exported", "metrics"),
   PROFILING("use Java Flight Recorder to profile a member", "enable-pprof?"),

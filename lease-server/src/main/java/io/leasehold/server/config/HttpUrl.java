@@ -60,7 +60,7 @@ public record HttpUrl(String host, int port, boolean isTls) {
       Address address = Address.parseUrl(text);
       return new HttpUrl(address.host(), address.port(), address.isTls());
     } catch (IllegalArgumentException e) {
-      throw wrong(setting, text, String.valueOf(e.getMessage()), "write http://HOST:PORT");
+      throw wrong(setting, text, String.valueOf(e.getMessage()), "use http://HOST:PORT");
     }
   }
 

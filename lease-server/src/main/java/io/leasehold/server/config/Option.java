@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public enum Option {
   NAME("name", "NAME", "default", "Name of this member, unique in the cluster."),
   DATA_DIR(
-      "data-dir", "DIR", "NAME.leasehold", "Directory of this member's log, state and identity."),
+      "data-dir", "DIR", "NAME.leasehold", "Directory for this member's log, state and identity."),
   LISTEN_CLIENT_URLS(
       "listen-client-urls",
       "URL,...",
@@ -20,11 +20,11 @@ public enum Option {
       "listen-client-http-urls",
       "URL,...",
       "",
-      "More URLs for clients. Unlike in etcd, every client URL serves both gRPC and HTTP."),
+      "Additional client URLs. Unlike in etcd, every client URL serves both gRPC and HTTP."),
   ADVERTISE_CLIENT_URLS(
       "advertise-client-urls",
       "URL,...",
-      "as listen-client-urls",
+      "same as listen-client-urls",
       "URLs that this member advertises to clients."),
   LISTEN_PEER_URLS(
       "listen-peer-urls",
@@ -34,14 +34,14 @@ public enum Option {
   INITIAL_ADVERTISE_PEER_URLS(
       "initial-advertise-peer-urls",
       "URL",
-      "as listen-peer-urls",
+      "same as listen-peer-urls",
       "URL at which other members reach this one. It must match initial-cluster at the first"
           + " start."),
   INITIAL_CLUSTER(
       "initial-cluster",
       "NAME=URL,...",
       "NAME=PEER_URL",
-      "All members, including this one, with their peer URLs. Only the first start uses the list."),
+      "All members, including this one, with their peer URLs. Used only on the first start."),
   INITIAL_CLUSTER_STATE(
       "initial-cluster-state",
       "new|existing",
@@ -56,15 +56,15 @@ public enum Option {
       "replace-member",
       "true|false",
       "false",
-      "true for one start: this member replaces one of the same name whose data is lost."),
+      "Set for one start only, to replace a member of the same name that has lost its data."),
   HEARTBEAT_INTERVAL(
-      "heartbeat-interval", "MS", "100", "Milliseconds between two heartbeats of the leader."),
+      "heartbeat-interval", "MS", "100", "Time between leader heartbeats, in milliseconds."),
   ELECTION_TIMEOUT(
       "election-timeout",
       "MS",
       "1000",
       "Milliseconds without a heartbeat after which a member starts an election."),
-  SNAPSHOT_COUNT("snapshot-count", "N", "100000", "Number of log entries between two snapshots."),
+  SNAPSHOT_COUNT("snapshot-count", "N", "100000", "Number of log entries between snapshots."),
   QUOTA_BACKEND_BYTES(
       "quota-backend-bytes",
       "BYTES",
@@ -79,38 +79,39 @@ public enum Option {
   AUTO_COMPACTION_RETENTION(
       "auto-compaction-retention",
       "DURATION|N",
-      "1h and 10000 revisions",
-      "Age of the key history that is kept, such as 30m or 1h (a plain number means hours), or"
-          + " with the mode revision a number of revisions. 0 disables automatic compaction."),
+      "1h, but at least 10000 revisions",
+      "How much key history to keep: a duration such as 30m or 1h (a plain number means hours) or, in revision mode, a number of revisions. 0 disables automatic compaction."),
   MAX_REQUEST_BYTES("max-request-bytes", "BYTES", "1572864", "Maximum size of a client's request."),
   MAX_TXN_OPS(
-      "max-txn-ops", "N", "128", "Maximum number of operations in each list of a transaction."),
+      "max-txn-ops",
+      "N",
+      "128",
+      "Maximum number of operations in each of a transaction's compare, success and failure lists."),
   LEASE_CHECKPOINT_INTERVAL(
       "lease-checkpoint-interval",
       "DURATION",
       "60s",
-      "How often the remaining time of leases that are not renewed is saved in the log."),
+      "How often the remaining TTL of unrenewed leases is checkpointed to the log."),
   LEASE_REVOKE_RATE(
       "lease-revoke-rate",
       "N",
       "0",
-      "Maximum number of leases that expire in a second; 0 means no limit."),
+      "Maximum number of lease expirations per second; 0 means no limit."),
   LEADER_LEASE(
       "leader-lease",
       "true|false",
       "true",
-      "false: the leader confirms its leadership with a majority for each answer. Use it for"
-          + " virtual machines that are paused or migrated with all their clocks."),
+      "If false, the leader confirms its leadership with a quorum before each response. Set to false on virtual machines whose clocks all stop during a pause or migration."),
   MIN_LEASE_TTL(
       "min-lease-ttl",
       "SECONDS",
       "1.5 election timeouts",
-      "Shortest TTL of a lease; shorter requests are raised to it."),
+      "Minimum lease TTL; shorter TTLs are raised to this value."),
   WATCH_PROGRESS_NOTIFY_INTERVAL(
       "watch-progress-notify-interval",
       "DURATION",
       "10m",
-      "Interval of progress notifications for watchers without events."),
+      "Interval between progress notifications for idle watchers."),
   MAX_CONCURRENT_STREAMS(
       "max-concurrent-streams",
       "N",
@@ -152,24 +153,23 @@ public enum Option {
       "cert-file",
       "FILE",
       "",
-      "Certificate chain of the client and metrics ports, for https URLs."),
-  KEY_FILE("key-file", "FILE", "", "Private key of cert-file, without a password."),
+      "Certificate chain for the client and metrics ports, for https URLs."),
+  KEY_FILE("key-file", "FILE", "", "Unencrypted private key for cert-file."),
   TRUSTED_CA_FILE(
       "trusted-ca-file",
       "FILE",
       "",
-      "Certificate authorities of clients. If set, clients need a certificate from one of them."),
+      "Trusted CAs for client certificates. If set, clients need a certificate from one of them."),
   CLIENT_CERT_AUTH(
       "client-cert-auth",
       "true|false",
       "false",
-      "Requires client certificates; setting trusted-ca-file does so too."),
+      "Requires client certificates; implied by trusted-ca-file."),
   CLIENT_CRL_FILE(
       "client-crl-file",
       "FILE",
       "",
-      "Revocation list for client certificates. Open connections of revoked certificates are"
-          + " closed."),
+      "Revocation list for client certificates. Existing connections that use a revoked certificate are closed."),
   CLIENT_CERT_ALLOWED_CN(
       "client-cert-allowed-cn",
       "NAME,...",
@@ -184,42 +184,45 @@ public enum Option {
       "metrics-client-cert-auth",
       "true|false",
       "false",
-      "Requires client certificates on the metrics port too; health probes have none."),
+      "Requires client certificates on the metrics port too. Health probes usually cannot present one."),
   AUTO_TLS(
       "auto-tls",
       "true|false",
       "false",
       "Serves clients with a self-signed certificate unless cert-file is set."),
-  PEER_CERT_FILE("peer-cert-file", "FILE", "", "Certificate chain of the peer port."),
-  PEER_KEY_FILE("peer-key-file", "FILE", "", "Private key of peer-cert-file, without a password."),
+  PEER_CERT_FILE("peer-cert-file", "FILE", "", "Certificate chain for the peer port."),
+  PEER_KEY_FILE("peer-key-file", "FILE", "", "Unencrypted private key for peer-cert-file."),
   PEER_CLIENT_CERT_FILE(
       "peer-client-cert-file",
       "FILE",
-      "as peer-cert-file",
+      "same as peer-cert-file",
       "Certificate for connections from this member to others."),
   PEER_CLIENT_KEY_FILE(
-      "peer-client-key-file", "FILE", "as peer-key-file", "Private key of peer-client-cert-file."),
+      "peer-client-key-file",
+      "FILE",
+      "same as peer-key-file",
+      "Private key for peer-client-cert-file."),
   PEER_TRUSTED_CA_FILE(
       "peer-trusted-ca-file",
       "FILE",
       "",
-      "Certificate authorities of members. If set, members need a certificate from one of them."),
+      "Trusted CAs for peer certificates. If set, members need a certificate from one of them."),
   PEER_CLIENT_CERT_AUTH(
       "peer-client-cert-auth",
       "true|false",
       "false",
-      "Requires certificates of other members; setting peer-trusted-ca-file does so too."),
-  PEER_CRL_FILE("peer-crl-file", "FILE", "", "Revocation list for certificates of members."),
+      "Requires peers to present certificates; implied by peer-trusted-ca-file."),
+  PEER_CRL_FILE("peer-crl-file", "FILE", "", "Revocation list for peer certificates."),
   PEER_CERT_ALLOWED_CN(
       "peer-cert-allowed-cn",
       "NAME,...",
       "",
-      "If set, certificates of members must have one of these common names."),
+      "If set, peer certificates must have one of these common names."),
   PEER_CERT_ALLOWED_HOSTNAME(
       "peer-cert-allowed-hostname",
       "HOST,...",
       "",
-      "If set, certificates of members must be valid for one of these hosts."),
+      "If set, peer certificates must be valid for one of these hosts."),
   PEER_AUTO_TLS(
       "peer-auto-tls",
       "true|false",
@@ -229,31 +232,30 @@ public enum Option {
       "self-signed-cert-validity",
       "YEARS",
       "1",
-      "Validity of the certificates of auto-tls and peer-auto-tls; they are renewed"
+      "Validity period of the certificates generated by auto-tls and peer-auto-tls; they are renewed"
           + " automatically."),
   CIPHER_SUITES(
       "cipher-suites",
       "NAME,...",
-      "those of HTTP/2",
-      "Cipher suites for TLS 1.2, in order of preference. TLS 1.3 has its own."),
+      "the suites allowed by HTTP/2",
+      "Cipher suites for TLS 1.2, in order of preference. Does not affect TLS 1.3."),
   TLS_MIN_VERSION("tls-min-version", "TLS1.2|TLS1.3", "TLS1.2", "Oldest accepted TLS version."),
   TLS_MAX_VERSION("tls-max-version", "TLS1.2|TLS1.3", "TLS1.3", "Newest accepted TLS version."),
   TLS_MIGRATION(
       "tls-migration",
       "true|false",
       "false",
-      "Accepts both TLS and plain text while a running cluster changes to TLS."),
+      "Accepts both TLS and plain text while a running cluster migrates to TLS."),
   AUTH_TOKEN(
       "auth-token",
       "simple|jwt,NAME=FILE,...",
       "simple",
-      "Tokens of logged-in users: signed with the cluster's secret, or JSON web tokens with the"
-          + " given keys."),
+      "Auth token type: simple (signed with the cluster's secret) or jwt (signed with the given keys)."),
   AUTH_TOKEN_TTL(
       "auth-token-ttl",
       "SECONDS",
       "300",
-      "Time for which a token is valid for new calls; open streams continue."),
+      "How long a token is valid for new calls; open streams are not affected."),
   BCRYPT_COST(
       "bcrypt-cost",
       "N",
@@ -269,18 +271,18 @@ public enum Option {
       "audit-log",
       "FILE",
       "",
-      "File that records each change and each refusal, as one JSON object per line; empty disables"
+      "File that records every change and every denied request, as one JSON object per line; empty disables"
           + " it."),
   AUDIT_LOG_MAX_BYTES(
       "audit-log-max-bytes", "BYTES", "104857600", "Maximum size of an audit log file."),
-  AUDIT_LOG_FILES("audit-log-files", "N", "10", "Number of audit log files that are kept."),
+  AUDIT_LOG_FILES("audit-log-files", "N", "10", "Number of audit log files to keep."),
   LOG_LEVEL("log-level", "LEVEL", "info", "trace, debug, info, warn or error."),
   LOG_FORMAT("log-format", "text|json", "text", "text, or json with one object per line."),
   CONFIG_FILE(
       "config-file",
       "FILE",
       "",
-      "YAML file with these settings, or etcd's. Flags and LEASEHOLD_ variables take precedence.");
+      "YAML configuration file, in Leasehold's or etcd's format. Flags and LEASEHOLD_ variables take precedence.");
 
   static final String ENVIRONMENT_PREFIX = "LEASEHOLD_";
 

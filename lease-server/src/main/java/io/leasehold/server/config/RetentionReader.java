@@ -28,7 +28,7 @@ final class RetentionReader {
       if (!isNumber) {
         throw setting.wrong(
             "not a number of revisions",
-            "write one such as 1000, or set --"
+            "use one such as 1000, or set --"
                 + Option.AUTO_COMPACTION_MODE.flag()
                 + " to periodic");
       }
@@ -37,7 +37,7 @@ final class RetentionReader {
     long millis =
         isNumber ? Long.parseLong(setting.value()) * HOUR_MILLIS : durationMillis(setting);
     if (millis > Command.TTL_MAX_MILLIS) {
-      throw setting.wrong("out of range", "give a shorter time");
+      throw setting.wrong("out of range", "specify a shorter time");
     }
     return HistoryRetention.ofMillis(millis);
   }
@@ -45,6 +45,6 @@ final class RetentionReader {
   private static long durationMillis(Setting setting) throws ConfigurationException {
     return Quantities.millis(setting.value())
         .orElseThrow(
-            () -> setting.wrong("not a duration", "write 30m, 1h or 1h30m, or a number of hours"));
+            () -> setting.wrong("not a duration", "use 30m, 1h or 1h30m, or a number of hours"));
   }
 }

@@ -80,7 +80,7 @@ final class Settings {
       report.warn(
           "ignoring "
               + String.join(", ", changes)
-              + ": release 0.2 ran this member without them, and its data in "
+              + ": release 0.2 did not apply etcd's settings, so this member's data in "
               + formerData.directory()
               + " may not match them. To apply them, create the file "
               + formerData.directory().resolve(DataLocation.VARIABLES_MARKER));

@@ -82,7 +82,7 @@ final class SettingsFile {
       reader.error("not valid YAML: " + e.getMessage());
     } catch (StackOverflowError e) {
       // The parser is recursive, and has no limit of its own.
-      reader.error("not a file of settings: it is nested too deeply");
+      reader.error("not a configuration file: it is nested too deeply");
     } catch (NoSuchFileException e) {
       reader.error("no such file; check the path");
     } catch (AccessDeniedException e) {
@@ -98,7 +98,7 @@ final class SettingsFile {
   private void read(boolean isOnlySource) throws IOException {
     Path path = Path.of(file.value());
     if (Files.size(path) > BYTES_MAX) {
-      error("not a file of settings: it is larger than " + BYTES_MAX + " bytes");
+      error("not a configuration file: it is larger than " + BYTES_MAX + " bytes");
       return;
     }
     String text = TextFile.read(path);
@@ -107,7 +107,7 @@ final class SettingsFile {
     if (root instanceof Map<?, ?> entries) {
       entries.forEach((key, value) -> entry(String.valueOf(key), value));
     } else if (root != null) {
-      error("not a file of settings; write one KEY: VALUE per line");
+      error("not a configuration file; use one KEY: VALUE per line");
     } else if (text.isBlank() || isOnlySource) {
       report.doubt(named() + ": the file is empty; check the path, or add the settings");
     }
@@ -153,7 +153,7 @@ final class SettingsFile {
           String flag = flags.get(String.valueOf(key));
           if (flag == null) {
             String known = flags.keySet().stream().sorted().collect(Collectors.joining(", "));
-            error("unknown key " + name + "." + key + "; the section has " + known);
+            error("unknown key " + name + "." + key + "; valid keys are " + known);
           } else {
             put(flag, name + "." + key, value);
           }
@@ -163,7 +163,7 @@ final class SettingsFile {
   private void put(String flag, String key, @Nullable Object value) {
     String text = value instanceof Map<?, ?> && EtcdFlag.of(flag) != null ? "{...}" : text(value);
     if (text == null) {
-      error("key " + key + " has nested values; write one value, or a list");
+      error("key " + key + " has nested values; use one value, or a list");
       return;
     }
     Setting setting = new Setting(text, key + " in " + file.value());
@@ -173,7 +173,7 @@ final class SettingsFile {
     }
     Setting other = found.put(flag, setting);
     if (other != null && !other.value().equals(setting.value())) {
-      report.error(other.origin() + " contradicts " + key + "; remove one of them");
+      report.error(other.origin() + " conflicts with " + key + "; remove one of them");
     }
   }
 

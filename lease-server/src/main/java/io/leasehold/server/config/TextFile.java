@@ -70,7 +70,7 @@ final class TextFile {
     private final String message;
 
     ForeignTextException(int line, Charset expected) {
-      this.message = "line " + line + " is not in " + expected.name();
+      this.message = "line " + line + " is not valid " + expected.name();
     }
 
     @Override

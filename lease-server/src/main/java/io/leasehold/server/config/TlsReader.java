@@ -28,7 +28,7 @@ final class TlsReader {
       Pattern.compile("TLS_\\w+_WITH_(RC4_128_SHA|3DES_EDE_CBC_SHA|AES_128_CBC_SHA256)");
 
   private static final String NO_HTTPS = "protects nothing without an https URL";
-  private static final String NO_CA = "needs a certificate authority to verify certificates with";
+  private static final String NO_CA = "requires a trusted CA";
 
   private static final int VALIDITY_YEARS_MAX = 100;
   private static final int DAYS_OF_YEAR = 365;
@@ -67,7 +67,7 @@ final class TlsReader {
     TlsSettings peer = settings(TlsOptions.PEER, peers, mayBeSecured, versions);
     if (isMigration && client == null && peer == null) {
       report.error(
-          "--tls-migration: there is no certificate to change to; give --cert-file and --key-file,"
+          "--tls-migration: no certificate is configured; set --cert-file and --key-file,"
               + " --peer-cert-file and --peer-key-file, or both pairs");
     }
     if (!mayBeSecured && client != null && !hasTls(urls.listenClient())) {
@@ -113,12 +113,16 @@ final class TlsReader {
       refuseUnenforced(
           Stream.concat(Stream.of(side.trustedCa()), side.restrictions().stream()).toList(),
           "not enforced with --" + side.isAutomatic().flag(),
-          "give --" + side.certificate().flag() + " and --" + side.key().flag() + ", or remove it");
+          "set --"
+              + side.certificate().flag()
+              + " and --"
+              + side.key().flag()
+              + " instead, or remove this option");
       return selfSigned(side, urls, versions);
     }
     if (secured != null) {
       report.error(
-          "%s: TLS needs a certificate; give --%s and --%s, or --%s"
+          "%s: TLS needs a certificate; set --%s and --%s, or --%s"
               .formatted(
                   secured,
                   side.certificate().flag(),
@@ -152,7 +156,7 @@ final class TlsReader {
   }
 
   private static String httpsAdvice(TlsOptions side) {
-    return "write https:// in --" + side.urls().flag() + ", or set --tls-migration";
+    return "use https:// in --" + side.urls().flag() + ", or set --tls-migration";
   }
 
   /**
@@ -233,8 +237,8 @@ final class TlsReader {
             && (one.port() == other.port() || one.port() == 0 || other.port() == 0)) {
           error(
               option,
-              one + " and " + other + " cannot be told apart",
-              "give http and https different ports, other than 0");
+              one + " and " + other + " may share a port",
+              "use distinct, non-zero ports for http and https");
         }
       }
     }
@@ -249,9 +253,8 @@ final class TlsReader {
             url ->
                 error(
                     Option.LISTEN_PEER_URLS,
-                    "the peer URL " + url + " has another scheme",
-                    "use either http or https in all peer URLs, or set --tls-migration while the"
-                        + " cluster changes from one to the other"));
+                    "the peer URL " + url + " uses a different scheme",
+                    "use either http or https in all peer URLs, or set --tls-migration while migrating the cluster"));
   }
 
   private List<String> versions() {

@@ -13,7 +13,7 @@ public final class Usage {
         .append("Runs one member of a Leasehold cluster. Every option can also be set in the file")
         .append(" named by\n--config-file, or as an environment variable LEASEHOLD_<OPTION>.")
         .append(
-            " The flags, the file and the\nETCD_<OPTION> variables of etcd 3.5 and 3.6 are read too.\n\n");
+            " The flags, files and\nETCD_<OPTION> variables of etcd 3.5 and 3.6 are also accepted.\n\n");
     for (Option option : Option.values()) {
       text.append("  --").append(option.flag()).append(' ').append(option.valueName()).append('\n');
       text.append("        ").append(option.purpose()).append('\n');
@@ -21,9 +21,9 @@ public final class Usage {
         text.append("        Default: ").append(option.defaultValue()).append('\n');
       }
     }
-    return text.append("  --help\n        Print this and exit.\n")
+    return text.append("  --help\n        Print this help and exit.\n")
         .append(
-            "  --check-config\n        Check the settings, the files that they name and the data directory, and exit.\n")
+            "  --check-config\n        Check the settings, the files they refer to and the data directory, and exit.\n")
         .append("  --version\n        Print the version and exit.\n")
         .toString();
   }
@@ -64,7 +64,7 @@ public final class Usage {
   /** Returns the table of {@code docs/configuration.md}. */
   public static String markdownTable() {
     StringBuilder table = new StringBuilder(4096);
-    table.append("| flag and file key | environment | value | default | what for |\n");
+    table.append("| flag and file key | environment | value | default | description |\n");
     table.append("|---|---|---|---|---|\n");
     for (Option option : Option.values()) {
       table

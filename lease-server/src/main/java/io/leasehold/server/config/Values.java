@@ -36,7 +36,7 @@ final class Values {
       case "true", "t", "yes", "y", "on", "1" -> true;
       case "false", "f", "no", "n", "off", "0" -> false;
       default -> {
-        report.error(setting.wrong("not a boolean", "write true or false"));
+        report.error(setting.wrong("not a boolean", "use true or false"));
         yield false;
       }
     };
@@ -56,7 +56,7 @@ final class Values {
         return word;
       }
     }
-    report.error(setting.wrong("unknown value", "write one of " + String.join(", ", words)));
+    report.error(setting.wrong("unknown value", "use one of " + String.join(", ", words)));
     return option.defaultValue();
   }
 
@@ -80,7 +80,7 @@ final class Values {
     try {
       return text == null ? null : Path.of(text);
     } catch (InvalidPathException e) {
-      report.error(setting.wrong("not a path", "name a file"));
+      report.error(setting.wrong("not a path", "specify a file"));
       return null;
     }
   }
@@ -116,9 +116,9 @@ final class Values {
     OptionalLong value = parser.apply(setting.value());
     String range = max == Long.MAX_VALUE ? "of at least " + min : "from " + min + " to " + max;
     if (value.isEmpty()) {
-      report.error(setting.wrong("not a whole number", "give one " + range));
+      report.error(setting.wrong("not a whole number", "specify one " + range));
     } else if (value.getAsLong() < min || value.getAsLong() > max) {
-      report.error(setting.wrong("out of range", "give a number " + range));
+      report.error(setting.wrong("out of range", "specify a number " + range));
     } else {
       return value.getAsLong();
     }
@@ -149,9 +149,9 @@ final class Values {
             ? OptionalLong.of(nanos.getAsLong() / NANOS_PER_MILLI)
             : Quantities.millis(setting.value());
     if (millis.isEmpty()) {
-      report.error(setting.wrong("not a duration", "write 500ms, 5s, 2m or 1h"));
+      report.error(setting.wrong("not a duration", "use 500ms, 5s, 2m or 1h"));
     } else if (millis.getAsLong() > Command.TTL_MAX_MILLIS) {
-      report.error(setting.wrong("out of range", "give a shorter time"));
+      report.error(setting.wrong("out of range", "specify a shorter time"));
     } else {
       return millis.getAsLong();
     }

@@ -81,8 +81,7 @@ final class Variables {
           }
         });
     if (!unknown.isEmpty()) {
-      report.warn(
-          "ignoring variables that are not settings of etcd: " + String.join(", ", unknown));
+      report.warn("ignoring unrecognized ETCD_* variables: " + String.join(", ", unknown));
     }
     return found;
   }

@@ -139,8 +139,8 @@ public final class Console implements HttpService {
       exchange.send(
           Page.text(
               HttpResponseStatus.FORBIDDEN.code(),
-              "While login is not required, the console is served on loopback only.\n"
-                  + "Open it on the machine of this member, or through ssh -L;"
+              "Authentication is disabled, so the console is served on loopback only.\n"
+                  + "Open it on this member's machine, or through ssh -L;"
                   + " or add users and run: leasectl auth enable\n"));
     } else if (exchange.path().equals(PATH) || exchange.path().equals(ROOT)) {
       exchange.headers().set(HttpHeaderNames.LOCATION, PATHS);

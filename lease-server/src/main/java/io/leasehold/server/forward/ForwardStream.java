@@ -197,7 +197,7 @@ final class ForwardStream {
         requests = isTooLate ? null : stream;
       }
       if (isTooLate) {
-        stream.cancel("the stream was closed before it was open", null);
+        stream.cancel("the stream was closed before it was established", null);
       }
     }
 

@@ -79,7 +79,7 @@ final class JsonReader {
 
   private void read(Message.Builder message, JsonParser json) throws IOException {
     if (!json.hasToken(JsonToken.START_OBJECT)) {
-      throw new JsonParseException(json, "an object is expected");
+      throw new JsonParseException(json, "expected a JSON object");
     }
     Map<String, FieldDescriptor> fields = names.of(message.getDescriptorForType()).byName();
     while (json.nextToken() == JsonToken.FIELD_NAME) {
@@ -164,7 +164,7 @@ final class JsonReader {
     try {
       return UnsafeByteOperations.unsafeWrap(decoder.decode(text));
     } catch (IllegalArgumentException e) {
-      throw new JsonParseException(json, field.getName() + " is not in base64", e);
+      throw new JsonParseException(json, field.getName() + " is not valid base64", e);
     }
   }
 
@@ -175,7 +175,7 @@ final class JsonReader {
     }
     EnumValueDescriptor value = field.getEnumType().findValueByName(text(field, json));
     if (value == null) {
-      throw new JsonParseException(json, field.getName() + " has no value of that name");
+      throw new JsonParseException(json, field.getName() + " has an unknown enum value");
     }
     return value;
   }

@@ -77,7 +77,9 @@ public final class AccessInterceptor implements ServerInterceptor {
       ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
     Rule rule = rules.of(call.getMethodDescriptor());
     if (rule == null) {
-      LOG.error("{} has no rule and is refused", call.getMethodDescriptor().getFullMethodName());
+      LOG.error(
+          "denied {}: the method has no access rule",
+          call.getMethodDescriptor().getFullMethodName());
       call.close(EtcdError.PERMISSION_DENIED.status(), new Metadata());
       return new ServerCall.Listener<>() {};
     }

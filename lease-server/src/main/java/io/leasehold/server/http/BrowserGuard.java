@@ -57,11 +57,11 @@ public final class BrowserGuard implements HttpService {
       exchange.send(
           Page.text(
               HttpResponseStatus.MISDIRECTED_REQUEST.code(),
-              "This port is on loopback and does not know the host "
+              "This loopback port does not allow the host "
                   + host
-                  + ".\nIf it is a name of this member, start it with --host-whitelist="
+                  + ".\nIf that name refers to this member, start the member with --host-whitelist="
                   + host
-                  + ", or with TLS.\nThis check stops web pages in a local browser from using the port.\n"));
+                  + ", or enable TLS.\nThis check stops web pages in a local browser from using the port.\n"));
       return HttpExchange.SKIPS_BODY;
     }
     @Nullable String origin = headers.get(HttpHeaderNames.ORIGIN);
@@ -69,9 +69,9 @@ public final class BrowserGuard implements HttpService {
       exchange.send(
           Page.text(
               HttpResponseStatus.FORBIDDEN.code(),
-              "Pages of "
+              "Origin "
                   + origin
-                  + " may not use this port. To let them, start the member with --cors="
+                  + " is not allowed to use this port. To allow it, start the member with --cors="
                   + origin
                   + "\n"));
       return HttpExchange.SKIPS_BODY;

@@ -202,12 +202,12 @@ public final class HttpConnection extends ChannelDuplexHandler {
     if (cause instanceof TooLongHttpLineException) {
       return Page.text(
           HttpResponseStatus.REQUEST_URI_TOO_LONG.code(),
-          "the first line has more than " + LINE_BYTES_MAX + " bytes\n");
+          "the request line exceeds " + LINE_BYTES_MAX + " bytes\n");
     }
     if (cause instanceof TooLongHttpHeaderException) {
       return Page.text(
           HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE.code(),
-          "the headers have more than " + HEADER_BYTES_MAX + " bytes\n");
+          "the headers exceed " + HEADER_BYTES_MAX + " bytes\n");
     }
     if (cause instanceof TooManyRequestsException) {
       return Page.text(

@@ -210,7 +210,7 @@ final class FramedKeepAlive extends KeepAliveStream {
     }
     keepRest(input);
     if (isInputEnded && rest != null && !isHeldUp) {
-      refuse(Status.INTERNAL.withDescription("the stream ended within a message"));
+      refuse(Status.INTERNAL.withDescription("the stream ended in the middle of a message"));
     }
   }
 

@@ -65,7 +65,7 @@ public final class KeyMetrics implements KeyListener {
           call,
           Timer.builder("leasehold.key.request.duration")
               .tag("rpc", call.label())
-              .description("Time from the arrival of a request on keys to its answer.")
+              .description("Latency of key-value requests.")
               .serviceLevelObjectives(ServerMetrics.ANSWER_BUCKETS)
               .register(registry));
     }
@@ -77,7 +77,7 @@ public final class KeyMetrics implements KeyListener {
     return Counter.builder("leasehold.key.events")
         .tag("type", type)
         .description(
-            "Keys written and deleted, as applied by this member, except those deleted with a lease that has many keys.")
+            "Keys written and deleted, as applied by this member, excluding keys deleted when a lease with many keys ends.")
         .register(registry);
   }
 

@@ -106,46 +106,44 @@ public final class ServerMetrics implements ReplicaObserver, ForwardObserver {
             .register(registry);
     this.renewalAnswers =
         Timer.builder("leasehold.renewal.duration")
-            .description(
-                "Time from a renewal's arrival to its answer; of those served from memory one in"
-                    + " 64 is measured.")
+            .description("Renewal latency; renewals served from memory are sampled 1 in 64.")
             .serviceLevelObjectives(ANSWER_BUCKETS)
             .register(registry);
     this.granted = counter(registry, "leasehold.grants", "result", "granted", "Grants answered.");
     this.grantsRefused =
         counter(registry, "leasehold.grants", "result", "refused", "Grants answered.");
-    String revokesHelp = "Leases ended: on request through this member, or by expiry decided here.";
+    String revokesHelp = "Leases revoked through this member or expired by it.";
     this.revokesRequested =
         counter(registry, "leasehold.revokes", "reason", "requested", revokesHelp);
     this.revokesExpired = counter(registry, "leasehold.revokes", "reason", "expired", revokesHelp);
     this.expiryLag =
         Timer.builder("leasehold.expiry.lag")
-            .description("How long after its deadline a lease was gone.")
+            .description("Delay between a lease's deadline and its removal.")
             .serviceLevelObjectives(LAG_BUCKETS)
             .register(registry);
     this.checkpoints =
         Counter.builder("leasehold.checkpoints")
-            .description("Remaining times recorded.")
+            .description("Lease checkpoints written.")
             .register(registry);
     this.checkpointLag =
         Timer.builder("leasehold.checkpoint.lag")
-            .description("How long after it was due a remaining time was recorded, at most.")
+            .description("Upper bound on how late a lease checkpoint was written.")
             .serviceLevelObjectives(LAG_BUCKETS)
             .register(registry);
     this.applies =
         Timer.builder("leasehold.raft.apply.duration")
-            .description("How long the apply thread took for entries that it applied together.")
+            .description("Time to apply a batch of entries.")
             .serviceLevelObjectives(ANSWER_BUCKETS)
             .register(registry);
     this.promotions =
         Timer.builder("leasehold.promotion.duration")
-            .description("How long this member took to set all deadlines when it began to lead.")
+            .description("Time to set all lease deadlines after becoming leader.")
             .register(registry);
     this.batchesSent = batchSummary(registry, "sent");
     this.batchesReceived = batchSummary(registry, "received");
     this.clientBatches =
         DistributionSummary.builder("leasehold.renewal.batch.size")
-            .description("Leases in a message by which a client renews many at once.")
+            .description("Leases per batch renewal message.")
             .serviceLevelObjectives(BATCH_BUCKETS)
             .register(registry);
     FunctionCounter.builder(
@@ -154,7 +152,7 @@ public final class ServerMetrics implements ReplicaObserver, ForwardObserver {
             nanos -> nanos.sum() / (double) Duration.ofSeconds(1).toNanos())
         .baseUnit("seconds")
         .description(
-            "Time for which this member was paused while leading; every lease was extended by it.")
+            "Time this member spent paused while leader; all leases were extended by that amount.")
         .register(registry);
     this.fencedOff =
         Counter.builder("leasehold.fenced.off")
@@ -162,7 +160,7 @@ public final class ServerMetrics implements ReplicaObserver, ForwardObserver {
             .register(registry);
     String proposals = "leasehold.proposals";
     String proposalsHelp =
-        "Grants, revokes and commands on keys proposed here as the leader, by result.";
+        "Grants, revokes and key commands proposed by this member as leader, by result.";
     this.proposalsApplied = counter(registry, proposals, "result", "applied", proposalsHelp);
     this.proposalsRejected = counter(registry, proposals, "result", "rejected", proposalsHelp);
     this.proposalsUnknown = counter(registry, proposals, "result", "unknown", proposalsHelp);
@@ -176,7 +174,7 @@ public final class ServerMetrics implements ReplicaObserver, ForwardObserver {
   private static DistributionSummary batchSummary(MeterRegistry registry, String direction) {
     return DistributionSummary.builder("leasehold.forward.batch.size")
         .tag("direction", direction)
-        .description("Requests in a message between a follower and the leader.")
+        .description("Requests per message forwarded between a follower and the leader.")
         .serviceLevelObjectives(BATCH_BUCKETS)
         .register(registry);
   }

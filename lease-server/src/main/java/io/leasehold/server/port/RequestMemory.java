@@ -47,12 +47,11 @@ final class RequestMemory implements BodyMemory {
     long others = throttle.next();
     if (others != LogThrottle.SILENT) {
       LOG.warn(
-          "refused a request of {} bytes: requests in progress already use {} of {} bytes, a limit that follows from the heap size (-Xmx)"
-              + " ({} more since the last warning)",
+          "refused a request of {} bytes: requests in progress already use {} of {} bytes, a limit derived from the heap size (-Xmx){}",
           bytes,
           before,
           bytesMax,
-          others);
+          LogThrottle.suppressed(others));
     }
     return false;
   }

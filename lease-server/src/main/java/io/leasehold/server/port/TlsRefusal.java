@@ -37,10 +37,9 @@ final class TlsRefusal extends ChannelInboundHandlerAdapter {
     long others = throttle.next();
     if (others != LogThrottle.SILENT) {
       LOG.warn(
-          "a client at {} tried TLS on a plain-text port; give it http:// endpoints"
-              + " ({} more since the last warning)",
+          "a client at {} tried TLS on a plain-text port; the client must use http://{}",
           ctx.channel().remoteAddress(),
-          others);
+          LogThrottle.suppressed(others));
     }
   }
 

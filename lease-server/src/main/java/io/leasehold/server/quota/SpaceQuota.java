@@ -56,7 +56,7 @@ public final class SpaceQuota {
             memberId,
             endsAlarm
                 ? "delete keys, or raise --quota-backend-bytes"
-                : "compact, defragment, and disarm it",
+                : "compact, defragment, then run \"leasectl alarm disarm\"",
             replica,
             router);
     this.executor = executor;

@@ -149,7 +149,7 @@ final class EtcdSettingsTest {
             """);
     assertThat(report.warnings())
         .containsExactly(
-            "ignoring variables that are not settings of etcd: ETCD_, ETCD_CLIENT_CERT_AUT (did you"
+            "ignoring unrecognized ETCD_* variables: ETCD_, ETCD_CLIENT_CERT_AUT (did you"
                 + " mean ETCD_CLIENT_CERT_AUTH?), ETCD_VERSION");
   }
 

@@ -144,7 +144,7 @@ final class ServerConfigTest {
     // Left by a first start that never reached the other members, so its settings cannot be
     // trusted.
     Files.writeString(directory.resolve("member.properties"), "");
-    assertThatThrownBy(() -> config(settings)).hasMessageContaining("make them the same");
+    assertThatThrownBy(() -> config(settings)).hasMessageContaining("they must match");
     for (String mark : List.of("started", "recorded")) {
       Path file = Files.writeString(directory.resolve(mark), "");
       assertThat(config(settings).initialCluster())
@@ -226,21 +226,20 @@ final class ServerConfigTest {
         "--nmae n1 | --nmae: unknown option; did you mean --name?",
         "--election-timout=5 | --election-timout: unknown option; did you mean --election-timeout?",
         "--zzzzzzzzz 1 | --zzzzzzzzz: unknown option; --help lists all options",
-        "stray | stray: not an option; options begin with --, see --help",
-        "--name | --name: has no value; write --name NAME",
+        "stray | stray: not an option; options begin with -- (see --help)",
+        "--name | --name: has no value; use --name NAME",
         "--name a/b | --name a/b: not a valid name; use up to 63 letters, digits, dots, dashes and"
             + " underscores",
-        "--listen-client-urls nonsense | --listen-client-urls nonsense: is not an http URL; write"
-            + " http://HOST:PORT",
-        "--listen-client-urls https://h:1 | https://h:1: TLS needs a certificate; give --cert-file"
+        "--listen-client-urls nonsense | --listen-client-urls nonsense: is not an http URL; use http://HOST:PORT",
+        "--listen-client-urls https://h:1 | https://h:1: TLS needs a certificate; set --cert-file"
             + " and --key-file, or --auto-tls",
         "--listen-client-urls http://h | --listen-client-urls http://h: has no port between 0 and"
-            + " 65535; write http://HOST:PORT",
+            + " 65535; use http://HOST:PORT",
         "--listen-client-urls http://h:70000 | --listen-client-urls http://h:70000: has no port"
-            + " between 0 and 65535; write http://HOST:PORT",
+            + " between 0 and 65535; use http://HOST:PORT",
         "--listen-client-urls http://h:1/x | --listen-client-urls http://h:1/x: has a path or"
-            + " query; write http://HOST:PORT",
-        "--listen-peer-urls http://a:0 | --listen-peer-urls http://a:0: has port 0; name the port that other members connect to",
+            + " query; use http://HOST:PORT",
+        "--listen-peer-urls http://a:0 | --listen-peer-urls http://a:0: has port 0; specify the port that other members connect to",
         "--listen-peer-urls http://0.0.0.0:2379 | --listen-peer-urls http://0.0.0.0:2379: the member also listens on http://localhost:2379; give each URL a port of its own",
         "--initial-cluster default=http://a:1,default=http://b:2 | --initial-cluster"
             + " default=http://a:1,default=http://b:2: two members are named default; give each its"
@@ -251,37 +250,34 @@ final class ServerConfigTest {
         "--name c --initial-cluster a=http://a:1 | --initial-cluster a=http://a:1: does not name"
             + " this member, c; add c=http://localhost:2380, or correct --name",
         "--listen-client-urls http://::1:2379 | --listen-client-urls http://::1:2379: has an IPv6"
-            + " address without brackets, as in [::1]:2379; write http://HOST:PORT",
+            + " address without brackets, as in [::1]:2379; use http://HOST:PORT",
         "--initial-cluster default=http://0.0.0.0:1 | --initial-cluster default=http://0.0.0.0:1:"
-            + " other members cannot connect to http://0.0.0.0:1; name the host that they should use",
+            + " other members cannot connect to http://0.0.0.0:1; specify the host that they should use",
         "--initial-advertise-peer-urls http://[::]:1 | --initial-advertise-peer-urls http://[::]:1:"
-            + " other members cannot connect to http://[::]:1; name the host that they should use",
+            + " other members cannot connect to http://[::]:1; specify the host that they should use",
         "--initial-advertise-peer-urls http://b:1 --initial-cluster default=http://a:1 |"
             + " --initial-cluster default=http://a:1: default is at http://a:1 here and at"
-            + " http://b:1 in --initial-advertise-peer-urls; make them the same",
-        "--initial-cluster a | --initial-cluster a: a is not NAME=URL; write NAME=http://HOST:PORT"
+            + " http://b:1 in --initial-advertise-peer-urls; they must match",
+        "--initial-cluster a | --initial-cluster a: a is not NAME=URL; use NAME=http://HOST:PORT"
             + " for each member",
         "--election-timeout 300 | --election-timeout 300: less than 5 heartbeat intervals of 100"
             + " ms; raise it to 500 or lower --heartbeat-interval",
-        "--heartbeat-interval ten | --heartbeat-interval ten: not a whole number; give one from 5"
+        "--heartbeat-interval ten | --heartbeat-interval ten: not a whole number; specify one from 5"
             + " to 50000",
-        "--heartbeat-interval 0 | --heartbeat-interval 0: out of range; give a number from 5 to"
+        "--heartbeat-interval 0 | --heartbeat-interval 0: out of range; specify a number from 5 to"
             + " 50000",
-        "--lease-checkpoint-interval 5 | --lease-checkpoint-interval 5: not a duration; write"
-            + " 500ms, 5s, 2m or 1h",
-        "--auto-compaction-retention 1x | --auto-compaction-retention 1x: not a duration; write"
-            + " 30m, 1h or 1h30m, or a number of hours",
+        "--lease-checkpoint-interval 5 | --lease-checkpoint-interval 5: not a duration; use 500ms, 5s, 2m or 1h",
+        "--auto-compaction-retention 1x | --auto-compaction-retention 1x: not a duration; use 30m, 1h or 1h30m, or a number of hours",
         "--auto-compaction-mode revision --auto-compaction-retention 1h |"
-            + " --auto-compaction-retention 1h: not a number of revisions; write one such as 1000,"
+            + " --auto-compaction-retention 1h: not a number of revisions; use one such as 1000,"
             + " or set --auto-compaction-mode to periodic",
-        "--auto-compaction-mode hourly | --auto-compaction-mode hourly: unknown value; write one of periodic, revision",
-        "--min-lease-ttl 1 | --min-lease-ttl 1: out of range; give a number from 2 to 9000000000",
-        "--log-level loud | --log-level loud: unknown value; write one of trace, debug, info, warn, error",
-        "--cors *,x.example | --cors *,x.example: x.example is not an origin; write https://HOST"
+        "--auto-compaction-mode hourly | --auto-compaction-mode hourly: unknown value; use one of periodic, revision",
+        "--min-lease-ttl 1 | --min-lease-ttl 1: out of range; specify a number from 2 to 9000000000",
+        "--log-level loud | --log-level loud: unknown value; use one of trace, debug, info, warn, error",
+        "--cors *,x.example | --cors *,x.example: x.example is not an origin; use https://HOST"
             + " without a path, or *",
-        "--host-whitelist n1:2379 | --host-whitelist n1:2379: n1:2379 is not a host; write a name"
-            + " without http:// and port",
-        "--initial-cluster-state old | --initial-cluster-state old: unknown value; write one of new, existing",
+        "--host-whitelist n1:2379 | --host-whitelist n1:2379: n1:2379 is not a host; use a host name without a scheme or port",
+        "--initial-cluster-state old | --initial-cluster-state old: unknown value; use one of new, existing",
         "--config-file /no/such/file | --config-file /no/such/file: no such file; check the path"
       })
   void badFlagIsOneLineThatNamesItAndSaysWhatToDo(String line, String message) {
@@ -345,7 +341,7 @@ final class ServerConfigTest {
     assertThat(config.isReplacement()).isTrue();
     assertThat(config("--replace-member=off").isReplacement()).isFalse();
     assertThatThrownBy(() -> config("--replace-member=maybe"))
-        .hasMessage("--replace-member maybe: not a boolean; write true or false");
+        .hasMessage("--replace-member maybe: not a boolean; use true or false");
   }
 
   @Test
@@ -387,7 +383,8 @@ final class ServerConfigTest {
     }
     Files.write(file, yaml.getBytes(StandardCharsets.ISO_8859_1));
     assertThatThrownBy(() -> config("--config-file", file.toString()))
-        .hasMessage("--config-file " + file + ": line 3 is not in UTF-8; save the file as UTF-8");
+        .hasMessage(
+            "--config-file " + file + ": line 3 is not valid UTF-8; save the file as UTF-8");
   }
 
   @Test

@@ -126,32 +126,30 @@ final class TlsReaderTest {
       delimiter = '|',
       value = {
         "--cert-file c | --cert-file c: has no key; add --key-file FILE",
-        "--cert-file c --key-file k | --cert-file c: protects nothing without an https URL; write"
-            + " https:// in --listen-client-urls, or set --tls-migration",
-        "--auto-tls | --auto-tls true: protects nothing without an https URL; write https:// in"
+        "--cert-file c --key-file k | --cert-file c: protects nothing without an https URL; use https:// in --listen-client-urls, or set --tls-migration",
+        "--auto-tls | --auto-tls true: protects nothing without an https URL; use https:// in"
             + " --listen-client-urls, or set --tls-migration",
-        "--listen-peer-urls https://a:2 | https://a:2: TLS needs a certificate; give"
-            + " --peer-cert-file and --peer-key-file, or --peer-auto-tls",
+        "--listen-peer-urls https://a:2 | https://a:2: TLS needs a certificate; set --peer-cert-file and --peer-key-file, or --peer-auto-tls",
         "--listen-client-urls https://a:1 --cert-file c --key-file k --client-cert-auth |"
-            + " --client-cert-auth true: needs a certificate authority to verify certificates with; add"
+            + " --client-cert-auth true: requires a trusted CA; add"
             + " --trusted-ca-file FILE",
         "--listen-client-urls https://a:1 --cert-file c --key-file k --client-crl-file r |"
-            + " --client-crl-file r: needs a certificate authority to verify certificates with; add --trusted-ca-file"
+            + " --client-crl-file r: requires a trusted CA; add --trusted-ca-file"
             + " FILE",
         "--listen-client-urls https://a:1 --auto-tls --tls-min-version TLS1.3 --tls-max-version"
             + " TLS1.2 | --tls-min-version TLS1.3: newer than --tls-max-version TLS1.2; correct one"
             + " of them",
         "--listen-client-urls https://a:1 --auto-tls --tls-min-version TLS1.1 | --tls-min-version"
-            + " TLS1.1: unknown value; write one of TLS1.2, TLS1.3",
+            + " TLS1.1: unknown value; use one of TLS1.2, TLS1.3",
         "--listen-client-urls https://a:1 --auto-tls --self-signed-cert-validity 0 |"
-            + " --self-signed-cert-validity 0: out of range; give a number of at least 1",
-        "--client-cert-auth | --client-cert-auth true: protects nothing without an https URL; write https:// in --listen-client-urls, or set --tls-migration",
-        "--peer-cert-allowed-cn n1 | --peer-cert-allowed-cn n1: protects nothing without an https URL; write https:// in --listen-peer-urls, or set --tls-migration",
-        "--listen-metrics-urls https://a:1 --cert-file c --key-file k --trusted-ca-file ca --client-cert-auth | --client-cert-auth true: protects nothing without an https URL; write https:// in --listen-client-urls, or set --tls-migration",
-        "--listen-client-urls https://a:1 --auto-tls --trusted-ca-file ca | --trusted-ca-file ca: not enforced with --auto-tls; give --cert-file and --key-file, or remove it",
+            + " --self-signed-cert-validity 0: out of range; specify a number of at least 1",
+        "--client-cert-auth | --client-cert-auth true: protects nothing without an https URL; use https:// in --listen-client-urls, or set --tls-migration",
+        "--peer-cert-allowed-cn n1 | --peer-cert-allowed-cn n1: protects nothing without an https URL; use https:// in --listen-peer-urls, or set --tls-migration",
+        "--listen-metrics-urls https://a:1 --cert-file c --key-file k --trusted-ca-file ca --client-cert-auth | --client-cert-auth true: protects nothing without an https URL; use https:// in --listen-client-urls, or set --tls-migration",
+        "--listen-client-urls https://a:1 --auto-tls --trusted-ca-file ca | --trusted-ca-file ca: not enforced with --auto-tls; set --cert-file and --key-file instead, or remove this option",
         "--listen-client-urls https://a:1,http://b:1 --auto-tls | --listen-client-urls"
-            + " https://a:1,http://b:1: https://a:1 and http://b:1 cannot be told apart; give http and https different ports, other than 0",
-        "--tls-migration | --tls-migration: there is no certificate to change to; give --cert-file"
+            + " https://a:1,http://b:1: https://a:1 and http://b:1 may share a port; use distinct, non-zero ports for http and https",
+        "--tls-migration | --tls-migration: no certificate is configured; set --cert-file"
             + " and --key-file, --peer-cert-file and --peer-key-file, or both pairs"
       })
   void whatWouldLeaveAPortOpenIsRefused(String line, String message) {
@@ -166,6 +164,6 @@ final class TlsReaderTest {
             () ->
                 read("--name a --initial-cluster a=https://a:2,b=http://b:2 " + PEERS + PEER_PAIR))
         .hasMessageStartingWith(
-            "--listen-peer-urls https://a:2: the peer URL http://b:2 has another scheme");
+            "--listen-peer-urls https://a:2: the peer URL http://b:2 uses a different scheme");
   }
 }

@@ -119,7 +119,7 @@ final class FirstBytesTest {
           .singleElement()
           .extracting(ILoggingEvent::getFormattedMessage)
           .asString()
-          .contains("tried TLS", "give it http:// endpoints");
+          .contains("tried TLS", "the client must use http://");
     } finally {
       log.detachAppender(lines);
     }

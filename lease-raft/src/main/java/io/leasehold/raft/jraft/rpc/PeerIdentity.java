@@ -167,7 +167,7 @@ public final class PeerIdentity {
           ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         Peer caller = peerOf(headers);
         if (caller == null) {
-          return refuse(call, "a peer port is for members only", null);
+          return refuse(call, "this is a peer port; only cluster members may connect", null);
         }
         if (!cluster.equals(headers.get(CLUSTER))) {
           guard.calledByOtherCluster(caller);

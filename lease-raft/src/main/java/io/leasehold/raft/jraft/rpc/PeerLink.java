@@ -232,7 +232,8 @@ final class PeerLink {
         }
       }
     }
-    fail(overdue, () -> new InvokeTimeoutException("no answer in time from " + peer));
+    fail(
+        overdue, () -> new InvokeTimeoutException("timed out waiting for a response from " + peer));
     fail(aborted, () -> new RemotingException("no response from " + peer));
   }
 
@@ -477,8 +478,7 @@ final class PeerLink {
     private void ignoreEarlierRelease() {
       if (companion == null) { // the other link meets the same member
         LOG.warn(
-            "member {} runs an earlier release: stop all members of that release, then start them"
-                + " with this one",
+            "member {} runs an earlier release: stop all members running it, then restart them on this release",
             peer);
       }
     }

@@ -132,7 +132,7 @@ final class ResumingCopier extends SnapshotCopier {
     }
     kept.retain(Set.copyOf(paths.values()));
     long index = list.getMeta().getLastIncludedIndex();
-    LOG.info("fetching the snapshot at index {} from {}: {} files", index, source, files.size());
+    LOG.info("fetching the snapshot at index {} from {} (files: {})", index, source, files.size());
     linkFromLast(files, paths);
     for (Map.Entry<String, Path> file : paths.entrySet()) {
       String name = file.getKey();
@@ -196,9 +196,9 @@ final class ResumingCopier extends SnapshotCopier {
       Files.delete(file);
       if (fetches == FETCHES_MAX) {
         throw new DamagedSourceException(
-            "the leader's "
+            "snapshot file "
                 + name
-                + " is damaged: checksum "
+                + " from the leader has checksum "
                 + checksum.value()
                 + " instead of "
                 + expected);
@@ -229,7 +229,7 @@ final class ResumingCopier extends SnapshotCopier {
       throws IOException {
     SnapshotWriter writer = storage.create(true);
     if (writer == null) {
-      throw new IOException("cannot create a folder for the snapshot");
+      throw new IOException("cannot create a directory for the snapshot");
     }
     try {
       for (Map.Entry<String, Path> file : paths.entrySet()) {

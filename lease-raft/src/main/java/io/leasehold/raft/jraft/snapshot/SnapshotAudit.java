@@ -102,12 +102,13 @@ public final class SnapshotAudit implements Replicator.ReplicatorStateListener {
       }
     }
     if (damaged.isEmpty()) {
-      LOG.warn("this member's snapshot is intact, so it was damaged in transit");
+      LOG.warn(
+          "this member's snapshot is intact; the follower's copy may have been damaged in transit or on its disk");
     } else {
       LOG.error(
-          "{}: damaged on this member's disk (other damaged files in the snapshot: {}); transferring leadership. Check the disk, and replace this member",
+          "{}: damaged on this member's disk (damaged files in the snapshot: {}); transferring leadership. Check the disk, and replace this member",
           damaged.get(0),
-          damaged.size() - 1);
+          damaged.size());
     }
     return damaged.size();
   }
