@@ -45,7 +45,10 @@ final class MembersComeAndGoIT {
         load.addMember(joiner);
         killLeader(cluster, joiner, joiner);
         requests.awaitVote(joiner);
-        assertThat(joiner.logText()).doesNotContain("--initial-cluster lists");
+        for (MemberProcess member : cluster.members()) {
+          assertThat(member.logText())
+              .doesNotContain("--initial-cluster lists", "different --initial-cluster");
+        }
         report(load, name + " was added");
       }
 

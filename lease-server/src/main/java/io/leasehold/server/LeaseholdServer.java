@@ -62,6 +62,7 @@ public final class LeaseholdServer implements AutoCloseable {
   private final ClientPort clientPort;
   private final AdminPort adminPort;
   private final Pages operatorPages;
+  private final CountDownLatch isReady = new CountDownLatch(1);
   private final AtomicBoolean isStopping = new AtomicBoolean();
 
   /**
@@ -183,7 +184,9 @@ public final class LeaseholdServer implements AutoCloseable {
               services.services(),
               services.interceptors(),
               services::connected,
-              http1(StatusPages.forClients(registry, checks, threads.scrapes)),
+              http1(
+                  StatusPages.forClients(
+                      registry, checks, threads.scrapes, config.connections().servesJson())),
               tls.client(),
               new TrafficCounter(metrics.etcd()::receivedFromClient, metrics.etcd()::sentToClient),
               loops,
@@ -346,6 +349,12 @@ public final class LeaseholdServer implements AutoCloseable {
         config.name(),
         config.listenClient().get(0).withPort(port),
         leader);
+    isReady.countDown();
+  }
+
+  /** Blocks until the member has first caught up and knows a leader. */
+  void awaitReady() throws InterruptedException {
+    isReady.await();
   }
 
   private static List<SocketAddress> addresses(String option, List<HttpUrl> urls)

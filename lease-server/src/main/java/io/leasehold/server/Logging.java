@@ -7,7 +7,10 @@ import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.filter.Filter;
+import ch.qos.logback.core.spi.FilterReply;
 import io.leasehold.server.config.ServerConfig;
+import java.util.regex.Pattern;
 import net.logstash.logback.encoder.LogstashEncoder;
 import net.logstash.logback.fieldnames.LogstashCommonFieldNames;
 import org.slf4j.LoggerFactory;
@@ -45,7 +48,9 @@ public final class Logging {
     Logger raft = context.getLogger("com.alipay.sofa");
     raft.setLevel(Level.ERROR);
     raft.setAdditive(false);
-    raft.addAppender(console(context, format, false));
+    ConsoleAppender<ILoggingEvent> raftConsole = console(context, format, false);
+    raftConsole.addFilter(new WithoutUnreachableMembers());
+    raft.addAppender(raftConsole);
     // An error each half second for each member that is down.
     context.getLogger("com.alipay.sofa.jraft.rpc").setLevel(Level.OFF);
     context.getLogger("com.alipay.sofa.jraft.core.Replicator").setLevel(Level.OFF);
@@ -55,6 +60,20 @@ public final class Logging {
     // gone.
     context.getLogger("io.grpc.internal.ManagedChannelImpl").setLevel(Level.ERROR);
     context.getLogger("io.netty").setLevel(Level.WARN);
+  }
+
+  /** Drops JRaft's errors about a member that is down or has not started yet; it retries. */
+  private static final class WithoutUnreachableMembers extends Filter<ILoggingEvent> {
+    private static final Pattern NOT_CONNECTED =
+        Pattern.compile(
+            "start the (learner )?replicator failed|Fail to add a (learner )?replicator");
+
+    @Override
+    public FilterReply decide(ILoggingEvent event) {
+      return NOT_CONNECTED.matcher(String.valueOf(event.getMessage())).find()
+          ? FilterReply.DENY
+          : FilterReply.NEUTRAL;
+    }
   }
 
   private static ConsoleAppender<ILoggingEvent> console(

@@ -142,6 +142,8 @@ public final class Main {
               "cannot keep the jar files open; do not replace them while the member runs: {}",
               e.toString());
     }
+    server.awaitReady();
+    SystemdNotifier.ready(System.getenv("NOTIFY_SOCKET"));
     new CountDownLatch(1).await();
   }
 

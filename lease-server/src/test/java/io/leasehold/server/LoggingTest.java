@@ -42,6 +42,16 @@ final class LoggingTest {
     System.setErr(before);
   }
 
+  @Test
+  void aMemberThatHasNotStartedYetIsNoError() {
+    var raft = LoggerFactory.getLogger("com.alipay.sofa.jraft.core.NodeImpl");
+    raft.error("Node {} start the learner replicator failed, peer={}.", "n1", "n4");
+    raft.error("another error");
+    assertThat(written.toString(StandardCharsets.UTF_8))
+        .contains("another error")
+        .doesNotContain("n4");
+  }
+
   /** Its container may be gone for long, and is asked for all the time. */
   @Test
   void memberWhoseNameIsUnknownIsNoStackTraceEachTimeItIsLookedFor() throws Exception {

@@ -63,7 +63,9 @@ public final class NativeLibraries {
     throw new IOException(
         "cannot load native libraries: "
             + temporary()
-            + (existing == null ? " is" : " and " + existing + " are")
+            + (existing == null || existing.equals(temporary())
+                ? " is"
+                : " and " + existing + " are")
             + " mounted noexec or not writable; set "
             + VARIABLE
             + " to a directory in which this user may create and execute files");

@@ -57,13 +57,17 @@ public final class StatusPages implements Pages {
    * @param scrapes collects metrics, which is slow; may reject tasks
    */
   public static StatusPages forClients(
-      PrometheusMeterRegistry registry, HealthChecks checks, Executor scrapes) {
+      PrometheusMeterRegistry registry, HealthChecks checks, Executor scrapes, boolean servesJson) {
     return new StatusPages(
         registry,
         checks,
         scrapes,
         "{" + etcdVersion() + "}",
-        "this port serves etcd's API as gRPC, which needs HTTP/2, and as JSON under /v3/. It also serves the console at /ui, and /health, /livez, /readyz, /version and /metrics\n");
+        "this port serves etcd's API as gRPC, which needs HTTP/2"
+            + (servesJson
+                ? ", and as JSON under /v3/. It also serves the console at /ui, and"
+                : "; the JSON gateway is disabled. It also serves")
+            + " /health, /livez, /readyz, /version and /metrics\n");
   }
 
   /** Returns the pages for the metrics port: the same, but with this member's own version. */

@@ -156,6 +156,17 @@ final class AdminPortTest {
   }
 
   @Test
+  void withoutTheGatewayTheClientPortStillAnswersProbes() throws Exception {
+    try (TestCluster cluster =
+        TestCluster.startWith(List.of("--enable-grpc-gateway=false"), "n1")) {
+      String port = "http://127.0.0.1:" + cluster.server("n1").clientPort();
+      assertThat(get(port + "/readyz").statusCode()).isEqualTo(200);
+      assertThat(get(port + "/ui").body()).contains("the JSON gateway is disabled");
+      assertThat(get(port + "/v3/kv/range").statusCode()).isEqualTo(404);
+    }
+  }
+
+  @Test
   void etcdsAlertsAndDashboardFindTheirMetrics() throws Exception {
     try (TestCluster cluster = TestCluster.start("n1")) {
       var leases = cluster.leases("n1");

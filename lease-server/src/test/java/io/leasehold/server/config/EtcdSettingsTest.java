@@ -163,7 +163,7 @@ final class EtcdSettingsTest {
     assertThat(report.warnings())
         .singleElement()
         .asString()
-        .startsWith("ignoring ETCD_CONFIG_FILE, ETCD_NAME, ETCD_PROXY: release 0.2 ran");
+        .startsWith("ignoring ETCD_CONFIG_FILE, ETCD_NAME, ETCD_PROXY: release 0.2 did not");
     assertThat(valid("LEASEHOLD_DEFAULT_DATA_DIR=DIR/old ETCD_DATA_DIR=DIR/new").dataDirectory())
         .as("its directory stays")
         .endsWithRaw(Path.of("old"));

@@ -77,7 +77,7 @@ final class PeerLink {
 
   private @Nullable Stream stream;
   private boolean closed;
-  private String lastRefusal = "";
+  private final Refusals refusals = new Refusals();
 
   /** Whether the link has been trying to connect, since {@link #triedSinceNanos}. */
   private boolean trying;
@@ -323,10 +323,12 @@ final class PeerLink {
         wasRejected =
             brokenStream.accepted.getCount() > 0 && status.getCode() != Status.Code.UNAVAILABLE;
       }
-      if (status.getCode() == Status.Code.FAILED_PRECONDITION
-          && !lastRefusal.equals(status.getDescription())) {
-        lastRefusal = String.valueOf(status.getDescription());
-        LOG.warn("cannot connect to member {}: {}", peer, lastRefusal);
+      // The other link meets the same refusal.
+      if (status.getCode() == Status.Code.FAILED_PRECONDITION && companion == null) {
+        String refusal = String.valueOf(status.getDescription());
+        if (refusals.isWorthAWarning(refusal, transport.clock().nanoTime())) {
+          LOG.warn("the member at {} refuses this one: {}", dialled, refusal);
+        }
       }
     }
     fail(
@@ -445,7 +447,7 @@ final class PeerLink {
           peerVersion = frame.getVersion();
           accepted.countDown();
           trying = false;
-          lastRefusal = "";
+          refusals.clear();
           transport.callbacks().execute(connected);
           return;
         }
