@@ -40,6 +40,9 @@ final class SettingsFile {
   private final SettingsReport report;
   private final Map<String, Setting> found = new LinkedHashMap<>();
 
+  /** Follows a syntax error, whose cause may be invisible. */
+  private String hint = "";
+
   private SettingsFile(Setting file, SettingsReport report) {
     this.file = file;
     this.report = report;
@@ -77,7 +80,7 @@ final class SettingsFile {
           e.getProblemMark()
               .map(at -> " at line " + (at.getLine() + 1) + ", column " + (at.getColumn() + 1))
               .orElse("");
-      reader.error("not valid YAML" + where + ": " + e.getProblem());
+      reader.error("not valid YAML" + where + ": " + e.getProblem() + reader.hint);
     } catch (YamlEngineException e) {
       reader.error("not valid YAML: " + e.getMessage());
     } catch (StackOverflowError e) {
@@ -102,6 +105,9 @@ final class SettingsFile {
       return;
     }
     String text = TextFile.read(path);
+    if (text.indexOf('\u00a0') >= 0) {
+      hint = "; the file contains non-breaking spaces, as text copied from a web page may";
+    }
     Object root =
         new Load(LoadSettings.builder().setAllowDuplicateKeys(false).build()).loadFromString(text);
     if (root instanceof Map<?, ?> entries) {

@@ -304,6 +304,13 @@ final class EtcdSettingsTest {
   }
 
   @Test
+  void anInvisibleCauseOfASyntaxErrorIsNamed() throws IOException {
+    write("f.yaml", "name:\u00a0a\nlog-level: info\n");
+    var unused = read("--config-file DIR/f.yaml");
+    assertThat(report.errors()).singleElement().asString().contains("non-breaking spaces");
+  }
+
+  @Test
   void anEmptyFileIsDoubted() throws IOException {
     write("empty.yaml", "\n");
     write("comments.yaml", "# name: x\n");
