@@ -143,7 +143,7 @@ final class KeepAliveFramesTest {
     try (RawCall call = open("n1")) {
       call.data(Arrays.copyOf(request(1), 4));
       call.halfClose();
-      assertEnd(call, "13", "within a message");
+      assertEnd(call, "13", "in the middle of a message");
     }
   }
 
