@@ -104,7 +104,7 @@ class ClusterJoinTest {
 
       assertThatThrownBy(() -> cluster.start(wiped))
           .hasMessageContaining("member " + wiped)
-          .hasMessageContaining("correct --data-dir")
+          .hasMessageContaining("fix --data-dir")
           .hasMessageContaining("may not vote again")
           .hasMessageContaining("--replace-member")
           .satisfies(e -> assertThat(e.getMessage().lines()).hasSize(1));

@@ -107,7 +107,9 @@ class MemberChangesTest {
       String healthy = cluster.follower();
       ChangeResult refused = cluster.change(new MemberChange.Remove(cluster.memberId(healthy)));
       assertThat(refused.answer()).isEqualTo(Answer.UNHEALTHY);
-      assertThat(refused.detail()).contains("without " + healthy).contains(gone + " does not");
+      assertThat(refused.detail())
+          .contains("without " + healthy)
+          .contains(gone + " is not responding");
       cluster.join("n4", false, gone);
       await("the new member votes in its place")
           .until(

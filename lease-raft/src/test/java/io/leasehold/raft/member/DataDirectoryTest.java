@@ -259,7 +259,7 @@ class DataDirectoryTest {
       for (boolean confirmed : new boolean[] {true, false}) {
         memberThatRan(confirmed);
         Files.delete(dir().resolve(lost));
-        assertRefused("has lost", "may not vote", "--replace-member");
+        assertRefused("no longer has", "may not vote", "--replace-member");
         deleteTree(dir());
       }
     }

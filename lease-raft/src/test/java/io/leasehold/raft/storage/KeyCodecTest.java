@@ -129,7 +129,7 @@ class KeyCodecTest {
     assertRefused(() -> KeyCodec.changes(Arrays.copyOf(history, 3)), "ends early");
     assertRefused(() -> KeyCodec.changes(Arrays.copyOf(history, 6)), "a changed key of 1 bytes");
     assertRefused(() -> KeyCodec.changes(new byte[] {1, 9, 0, 0, 0, 0}), "a change of kind 9");
-    assertRefused(() -> KeyCodec.revisionOfVersion(new byte[] {6, 1}), "without end");
+    assertRefused(() -> KeyCodec.revisionOfVersion(new byte[] {6, 1}), "with no terminator");
     byte[] badEscape = KeyCodec.versionKey(ByteArray.wrap(new byte[] {0, 5}), 1);
     badEscape[2] = 3;
     assertRefused(() -> KeyCodec.keyOfVersion(badEscape), "bad escape");

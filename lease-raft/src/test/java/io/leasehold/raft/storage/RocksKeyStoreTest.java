@@ -529,7 +529,7 @@ class RocksKeyStoreTest {
     damage(KeyCodec.versionKey(key(1), 2), null);
     try (RocksStateStore store = RocksStateStore.open(dir());
         KeyReadTransaction reading = store.openKeys()) {
-      assertDamaged(() -> events(reading, 2, 2), "revision 2 of a key");
+      assertDamaged(() -> events(reading, 2, 2), "revision 2 whose key");
     }
     damage(KeyCodec.numbersKey(), new byte[] {9});
     assertDamaged(() -> RocksStateStore.open(dir()).close(), "a value of layout 9");

@@ -152,7 +152,7 @@ class RocksStateStoreTest {
       long tooFew = store.sizeBytes() / 2;
       assertThatThrownBy(() -> store.defragment(tooFew))
           .isInstanceOf(StateStoreException.class)
-          .hasMessageContaining("the disk has " + tooFew);
+          .hasMessageContaining("the disk has only " + tooFew);
     }
   }
 
