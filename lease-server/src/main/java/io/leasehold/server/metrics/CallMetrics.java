@@ -79,7 +79,7 @@ public final class CallMetrics implements ServerInterceptor {
         super.onCancel();
       }
 
-      /** The call was closed past this interceptor, after an exception. */
+      // The call was closed past this interceptor, after an exception.
       @Override
       public void onComplete() {
         counted.ended(Status.Code.INTERNAL);

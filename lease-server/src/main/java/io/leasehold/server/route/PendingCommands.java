@@ -180,7 +180,6 @@ public final class PendingCommands implements EntryListener {
     }
   }
 
-  /** Removes an attempt that was applied, and prevents any further attempt of its request. */
   /** Returns how many commands wait for the log, or for their turn. */
   public synchronized int size() {
     return attempts.size() + queued.size();
@@ -191,6 +190,7 @@ public final class PendingCommands implements EntryListener {
     return failures.sum();
   }
 
+  /** Removes an attempt that was applied, and prevents any further attempt of its request. */
   private synchronized @Nullable Request decide(long number) {
     Request request = remove(number);
     if (request != null) {
