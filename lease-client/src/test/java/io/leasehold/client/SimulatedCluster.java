@@ -365,7 +365,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
   /** Does the first step of closing the client: from then on leases can be revoked alone. */
   void beginToCloseClient() {
     isClientClosing = true;
-    sessions.endAll();
+    var unused = sessions.endAll();
   }
 
   /** Closes the client, as a user would while other threads wait. */

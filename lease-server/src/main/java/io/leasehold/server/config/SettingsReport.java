@@ -3,7 +3,6 @@ package io.leasehold.server.config;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the errors and remarks about a member's settings, so that one run reports all of them.
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class SettingsReport {
   /** Reads or checks one setting. */
   @FunctionalInterface
-  interface Reading<T extends @Nullable Object> {
+  interface Reading<T> {
     T read() throws ConfigurationException;
   }
 
@@ -70,17 +69,11 @@ public final class SettingsReport {
 
   /** Returns the value read. Records an error and returns the substitute if the value is wrong. */
   <T> T read(Reading<T> reading, T substitute) {
-    T value = readOrNull(reading::read);
-    return value == null ? substitute : value;
-  }
-
-  /** Returns the value read. Records an error and returns null if the value is wrong. */
-  <T> @Nullable T readOrNull(Reading<@Nullable T> reading) {
     try {
       return reading.read();
     } catch (ConfigurationException e) {
       error(e);
-      return null;
+      return substitute;
     }
   }
 
