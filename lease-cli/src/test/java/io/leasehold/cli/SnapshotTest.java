@@ -201,7 +201,8 @@ final class SnapshotTest {
               backup.forEachRecord(visitor);
             }
 
-            /** Keeps the files as a kill would leave them. */
+            // Keeps the files as a kill would leave them.
+
             @Override
             public void forEachChange(ChangeVisitor visitor) throws IOException {
               try (Stream<Path> files = Files.walk(data)) {

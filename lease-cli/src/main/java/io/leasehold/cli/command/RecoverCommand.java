@@ -202,7 +202,7 @@ final class RecoverCommand {
     }
     if (mayRun && !List.of(call.flags().text("lost").split(" *, *", -1)).contains(name)) {
       throw failed(
-          ("%1$s may be running, but its log could not be read. If it needs credentials, add --user, or --cacert, --cert and --key; if it is permanently lost, add --lost %1$s")
+          "%1$s may be running, but its log could not be read. If it needs credentials, add --user, or --cacert, --cert and --key; if it is permanently lost, add --lost %1$s"
               .formatted(name));
     }
     return null;

@@ -74,7 +74,7 @@ final class NameOrderScan {
   private boolean visit(VersionedKeyValue keyValue) {
     ByteArray key = keyValue.key();
     ByteArray relevant = page.size() < names ? key : firstRelevant(key, page.lastKey());
-    if (!key.equals(relevant)) {
+    if (relevant == null || !relevant.equals(key)) {
       next = relevant;
       return false;
     }
