@@ -123,7 +123,7 @@ final class BackupIT {
       assertThat(refusal(dryRun)).contains("so the cluster has a quorum");
       others.forEach(MemberProcess::kill);
       assertThat(output("", dryRun))
-          .contains(others.get(0).name() + ": no response", "(this one)", "Nothing was changed");
+          .contains(others.get(0).name() + ": no response", "(this member)", "Nothing was changed");
       long begunNanos = System.nanoTime();
       assertThat(
               output(
@@ -294,7 +294,7 @@ final class BackupIT {
       String data = "--data-dir=" + survivor.dataDirectory();
       String user = "--user=root:secret";
       assertThat(refusal("recover", data, "--dry-run=false")).contains("n2 may be running");
-      assertThat(refusal("recover", data, user)).contains("the cluster has its majority");
+      assertThat(refusal("recover", data, user)).contains("the cluster has a quorum");
       cluster.member(1).kill();
       cluster.member(2).kill();
       output("", "recover", data, "--dry-run=false");
