@@ -142,7 +142,14 @@ final class ReadBarrier implements ReadIndexSource {
       done.accept(UNKNOWN);
       return;
     }
-    PeerId to = peers.apply(leader);
+    PeerId to;
+    try {
+      to = peers.apply(leader);
+    } catch (IllegalArgumentException e) {
+      // A member that replays the log may be at an entry before its leader was added.
+      done.accept(UNKNOWN);
+      return;
+    }
     ReadIndexRequest request =
         ReadIndexRequest.newBuilder()
             .setGroupId(RaftSettings.GROUP)
