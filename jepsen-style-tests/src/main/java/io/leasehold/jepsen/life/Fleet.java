@@ -84,6 +84,10 @@ final class Fleet implements AutoCloseable {
                 member.replaces ? ", replace-member" : "",
                 member.isFormerRelease ? ", former release" : ""));
     List<String> flags = new ArrayList<>(commonFlags);
+    if (member.isFormerRelease && members.size() < 3) {
+      // As an only voter, that release can send a new member one snapshot after the other for ever.
+      flags.removeIf(flag -> flag.startsWith("--snapshot-count"));
+    }
     flags.addAll(member.flags());
     if (launcher.canCutPower()) {
       UnsyncedData.flush(member.data);

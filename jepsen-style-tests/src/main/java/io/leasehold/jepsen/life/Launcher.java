@@ -116,6 +116,11 @@ final class Launcher implements AutoCloseable {
         "-XX:+UseSerialGC",
         "--enable-native-access=ALL-UNNAMED",
         "-Dcom.google.protobuf.use_unsafe_pre22_gencode=true",
+        // JRaft's timers are shared in a JVM, and a member whose disk hangs blocks their threads.
+        "-Djraft.timer.global_election_timer_workers=32",
+        "-Djraft.timer.global_vote_timer_workers=32",
+        "-Djraft.timer.global_step_down_timer_workers=32",
+        "-Djraft.timer.global_snapshot_timer_workers=32",
         // leasectl would start one more JVM for commands that open a data directory.
         "-Dleasehold.cli.engine=true",
         "-cp",
