@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HealthChecks {
   static final String LEADER = "leader";
+  static final String NON_LEARNER = "non_learner";
   static final String LINEARIZABLE_READ = "linearizable_read";
 
   /**
@@ -33,7 +34,7 @@ public final class HealthChecks {
           "progress",
           LEADER,
           "data_corruption",
-          "non_learner",
+          NON_LEARNER,
           "serializable_read",
           LINEARIZABLE_READ);
 
@@ -90,7 +91,7 @@ public final class HealthChecks {
               replica.alarms().stream().anyMatch(raised -> raised.alarm() == Alarm.CORRUPT)
                   ? "alarm activated: CORRUPT"
                   : null;
-          case "non_learner" -> isLearner.getAsBoolean() ? "not supported for learner" : null;
+          case NON_LEARNER -> isLearner.getAsBoolean() ? "not supported for learner" : null;
           case "serializable_read" -> localReadProblem();
           default -> null; // process, which has answered
         };

@@ -121,6 +121,8 @@ public final class StatusPages implements Pages {
 
   private CompletableFuture<Page> probe(List<String> names, String query) {
     Set<String> excluded = new HashSet<>(parameter(query, "exclude"));
+    // Unlike in etcd, a learner serves clients.
+    excluded.add(HealthChecks.NON_LEARNER);
     if (excluded.contains(HealthChecks.LINEARIZABLE_READ)) {
       // That is how a probe of etcd accepts a member without a leader.
       excluded.add(HealthChecks.LEADER);
