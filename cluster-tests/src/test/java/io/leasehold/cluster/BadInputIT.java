@@ -148,7 +148,7 @@ final class BadInputIT extends OnSharedCluster {
     Files.writeString(yaml, "name: n1\nheartbeat-intervall: 100\n");
     assertStartRefused("heartbeat-intervall", "--config-file", yaml.toString());
     Files.writeString(yaml, "name: [n1\n");
-    assertStartRefused("not YAML", "--config-file", yaml.toString());
+    assertStartRefused("not valid YAML", "--config-file", yaml.toString());
     assertStartRefused("no such file", "--config-file", home.resolve("none.yaml").toString());
   }
 

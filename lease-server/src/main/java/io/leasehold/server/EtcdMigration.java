@@ -60,8 +60,8 @@ final class EtcdMigration {
   }
 
   /**
-   * Returns the peer URL of each member. etcd's own record counts where it has several members: the
-   * settings of a cluster that grew differ from member to member, and the first lists only itself.
+   * Returns the peer URL of each member. etcd's own record counts unless it ran alone: the settings
+   * of a cluster that grew differ from member to member, and the first lists only itself.
    */
   private static Map<String, String> members(ServerConfig config, Path database) {
     SortedMap<String, String> recorded = new TreeMap<>();
@@ -80,7 +80,8 @@ final class EtcdMigration {
       // The command reports what is wrong with the file.
       recorded.clear();
     }
-    if (recorded.size() < 2 || !recorded.containsKey(config.name())) {
+    boolean isAlone = recorded.size() < 2 && config.initialCluster().size() < 2;
+    if (isAlone || !recorded.containsKey(config.name())) {
       recorded.clear();
       config.initialCluster().forEach((name, url) -> recorded.put(name, url.toString()));
     }

@@ -3,6 +3,8 @@ package io.leasehold.raft.member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.commons.io.FileUtils;
 
@@ -12,6 +14,17 @@ import org.apache.commons.io.FileUtils;
  */
 public final class UnfinishedRestore {
   private static final String FILE = "restoring";
+
+  /** What a restore writes. Nothing else is ever deleted. */
+  private static final Set<String> WRITTEN =
+      Set.of(
+          "raft",
+          "state",
+          "reserve",
+          "started",
+          ClusterFile.FILE,
+          IdentityFile.FILE,
+          DataDirectory.VARIABLES_MARKER);
 
   private UnfinishedRestore() {}
 
@@ -27,7 +40,8 @@ public final class UnfinishedRestore {
 
   /** A restore writes the identity last, so a directory that has one is complete. */
   static boolean isIn(Path root) {
-    return Files.exists(root.resolve(FILE)) && !Files.exists(root.resolve(IdentityFile.FILE));
+    return Files.isRegularFile(root.resolve(FILE))
+        && !Files.exists(root.resolve(IdentityFile.FILE));
   }
 
   /** Returns whether a file may be in a directory that counts as empty. */
@@ -47,7 +61,13 @@ public final class UnfinishedRestore {
       }
       // The other restore may have finished before it released the lock.
       if (isIn(root)) {
-        for (Path file : files.filter(one -> !isHarmless(one) && !one.endsWith(FILE)).toList()) {
+        List<Path> left = files.filter(one -> !isHarmless(one) && !one.endsWith(FILE)).toList();
+        for (Path file : left) {
+          if (!WRITTEN.contains(String.valueOf(file.getFileName()).replaceFirst("\\.tmp$", ""))) {
+            throw new IOException(file + " was not written by a restore; move it elsewhere");
+          }
+        }
+        for (Path file : left) {
           FileUtils.forceDelete(file.toFile());
         }
         end(root);

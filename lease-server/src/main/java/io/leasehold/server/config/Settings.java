@@ -70,7 +70,13 @@ final class Settings {
     SettingsReport ofEtcdFile = new SettingsReport();
     Map<String, Setting> etcdFile =
         SettingsFile.read(ownFile == null ? etcd.get(fileFlag) : null, isOnlySource, ofEtcdFile);
-    Settings current = new Settings(List.of(defaults, etcd, etcdFile, file, own, flags), true);
+    Map<String, Setting> fallback = new LinkedHashMap<>(defaults);
+    String listen = Option.LISTEN_PEER_URLS.flag();
+    if (!former.location().hasRun() && (etcd.containsKey(listen) || etcdFile.containsKey(listen))) {
+      // The image's default of localhost would replace the address at which etcd listened.
+      fallback.remove(Option.INITIAL_ADVERTISE_PEER_URLS.flag());
+    }
+    Settings current = new Settings(List.of(fallback, etcd, etcdFile, file, own, flags), true);
     List<String> changes = current.originsThatDifferFrom(former);
     DataLocation formerData = former.location();
     if (!changes.isEmpty()
@@ -85,6 +91,14 @@ final class Settings {
               + " may not match them. To apply them, create the file "
               + formerData.directory().resolve(DataLocation.VARIABLES_MARKER));
       return former;
+    }
+    if (formerData.hasRun() && !current.location().hasRun()) {
+      report.warn(
+          "not using the member's data in "
+              + formerData.directory()
+              + ": etcd's settings select "
+              + current.location().directory()
+              + "; check the name and the data directory");
     }
     report.addAll(ofEtcdFile);
     current.reportUseOf(etcd, report);

@@ -167,7 +167,11 @@ final class TlsReader {
     for (Option option : options) {
       if (values.isGiven(option)) {
         Setting setting = settings.given(option);
-        if (data.hasRun() && !setting.origin().startsWith(Variables.ETCD_PREFIX)) {
+        boolean wasRead =
+            option != Option.CLIENT_CERT_ALLOWED_CN
+                && !setting.origin().contains("-transport-security")
+                && !setting.origin().startsWith(Variables.ETCD_PREFIX);
+        if (data.hasRun() && wasRead) {
           report.doubt(setting.complaint(what, advice));
         } else {
           report.error(setting.complaint(what, advice));

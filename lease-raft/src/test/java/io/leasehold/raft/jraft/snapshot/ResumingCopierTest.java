@@ -156,7 +156,7 @@ class ResumingCopierTest {
     flipByte(damaged);
     Status status = copy();
     assertThat(status.getCode()).isEqualTo(ResumingCopier.DAMAGED);
-    assertThat(status.getErrorMsg()).contains(LARGE).contains("damaged");
+    assertThat(status.getErrorMsg()).contains(LARGE).contains("has checksum");
     assertThat(follower.open()).isNull();
 
     List<String> transfers = new ArrayList<>();
