@@ -230,6 +230,9 @@ final class SnapshotTest {
     assertThatThrownBy(() -> DataDirectory.open(interrupted, "default", 1, () -> 1).close())
         .hasMessageContaining("restore into it was interrupted");
     restore[4] = interrupted.toString();
+    Path foreign = Files.createFile(interrupted.resolve("backup.db"));
+    assertThat(run(restore).err()).contains("backup.db was not written by a restore");
+    Files.delete(foreign);
     assertThat(run(restore).out()).startsWith("Restored revision 12");
     assertThat(run(restore).err()).contains("is not empty");
   }

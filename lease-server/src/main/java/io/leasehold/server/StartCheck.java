@@ -1,6 +1,6 @@
 package io.leasehold.server;
 
-import io.leasehold.raft.storage.NativeLibraries;
+import io.leasehold.raft.NativeLibraries;
 import io.leasehold.raft.time.SystemWallClock;
 import io.leasehold.raft.tls.TlsPort;
 import io.leasehold.server.auth.KeyFileException;
