@@ -1,6 +1,6 @@
 package io.leasehold.server;
 
-import io.leasehold.raft.NativeLibraries;
+import io.leasehold.raft.NativeCode;
 import io.leasehold.raft.time.SystemWallClock;
 import io.leasehold.raft.tls.TlsPort;
 import io.leasehold.server.auth.KeyFileException;
@@ -30,7 +30,7 @@ final class StartCheck {
   static List<String> files(ServerConfig config) {
     List<String> problems = new ArrayList<>();
     try {
-      NativeLibraries.prepare(config.dataDirectory());
+      NativeCode.prepare(config.dataDirectory());
     } catch (IOException e) {
       problems.add(String.valueOf(e.getMessage()));
     }

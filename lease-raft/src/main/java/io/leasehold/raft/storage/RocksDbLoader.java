@@ -1,6 +1,5 @@
 package io.leasehold.raft.storage;
 
-import io.leasehold.raft.NativeLibraries;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.leasehold.raft;
+package io.leasehold.raft.storage;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +38,7 @@ public final class NativeLibraries {
    *
    * @param data a directory of the member, which need not exist yet; null if none is known
    */
-  public static Path directory(@Nullable Path data) throws IOException {
+  static Path directory(@Nullable Path data) throws IOException {
     String given = System.getenv(VARIABLE);
     if (given != null && !given.isEmpty()) {
       if (!isUsable(Path.of(given))) {
