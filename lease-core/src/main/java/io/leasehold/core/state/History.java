@@ -38,6 +38,9 @@ public record History(long id, List<Long> predecessors) {
 
   /** Adds the cluster ID, if any, that stands for a predecessor without a history ID. */
   public History after(OptionalLong formerClusterId) {
+    if (formerClusterId.isEmpty()) {
+      return this;
+    }
     return new History(
         id, Stream.concat(formerClusterId.stream().boxed(), predecessors.stream()).toList());
   }

@@ -53,6 +53,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -75,6 +76,7 @@ public final class JraftReplica implements Replica {
 
   private final RaftMemberConfig config;
   private final Roster roster;
+  private final OptionalLong formerClusterId;
   private final DataDirectory directory;
   private final ScheduledExecutorService timer;
   private final RaftNode node;
@@ -125,6 +127,7 @@ public final class JraftReplica implements Replica {
       FatalErrorHandler fatal) {
     this.config = config;
     this.roster = roster;
+    this.formerClusterId = roster.own().cluster().formerClusterId();
     this.directory = directory;
     this.wallClock = environment.wallClock();
     NanoClock clock = environment.clock();
@@ -438,7 +441,7 @@ public final class JraftReplica implements Replica {
     History history = applied().history();
     // After a crash, the state may lack the entry that the directory has seen applied.
     long id = history.isBound() ? history.id() : directory.history();
-    return new History(id, history.predecessors()).after(roster.own().cluster().formerClusterId());
+    return new History(id, history.predecessors()).after(formerClusterId);
   }
 
   @Override

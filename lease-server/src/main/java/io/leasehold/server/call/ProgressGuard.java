@@ -82,7 +82,7 @@ public final class ProgressGuard implements ServerInterceptor {
   private void check(Runnable changed) {
     String stall = replica.stall();
     if (stall != null && !wasStalled) {
-      LOG.warn("this member is stalled: {}", stall);
+      LOG.warn("this member is making no progress: {}", stall);
     } else if (stall == null && wasStalled) {
       LOG.info("this member is making progress again");
     }
