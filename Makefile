@@ -18,7 +18,7 @@ help: ## Show this list.
 
 .PHONY: fmt
 fmt: ## Format all sources; fixes a failed format check.
-	$(MVN) -q -P client-tests,services -pl '!leasehold-bom' spotless:apply
+	$(MVN) -q -P client-tests,services -pl '!libs/bom' spotless:apply
 
 .PHONY: check
 check: ## Run all static checks without tests; includes Error Prone and NullAway on JDK 21 or newer.
@@ -34,11 +34,11 @@ verify: ## Run the static checks, unit tests and cluster tests, except those of 
 
 .PHONY: verify-tools
 verify-tools: ## Test clients, scripts, the console, the integrations and the tools against real members.
-	$(MVN) -P tools,client-tests,services -pl '!integrations/tests/boot-3' verify
+	$(MVN) -P tools,client-tests,services -pl '!clients/integrations/tests/boot-3' verify
 
 .PHONY: verify-long
 verify-long: ## Run the long tests, and those of verify-tools.
-	./scripts/former-release
+	./tools/former-release
 	$(MVN) -T1 -P long,client-tests,services verify
 
 .PHONY: sim
@@ -49,12 +49,12 @@ sim: ## Run the simulation; SEED=n traces one run, RUNS=n sets the count, VARIAN
 
 .PHONY: it
 it: ## Run the cluster tests (members, kills, snapshots, clients); TEST=Name runs one, SEED=n replays.
-	$(MVN) -T1 -P client-tests -pl cluster-tests,compat-tests,client-tests -am verify -Dtest=NoUnitTest $(IN) -Dit.excludedGroups=none -Dleasehold.servers=$(SERVERS) $(if $(TEST),-Dit.test=$(TEST)) $(if $(SEED),-Dseed=$(SEED))
+	$(MVN) -T1 -P client-tests -pl tests/cluster,tests/client -am verify -Dtest=NoUnitTest $(IN) -Dit.excludedGroups=none -Dleasehold.servers=$(SERVERS) $(if $(TEST),-Dit.test=$(TEST)) $(if $(SEED),-Dseed=$(SEED))
 
 .PHONY: it-services
 it-services: ## Test the integrations on Spring Boot 3 and 4, and the examples; TEST=Name runs one.
-	$(MVN) -P services -pl integrations/tests/boot-3,integrations/tests/boot-4 -am verify -Dtest=NoUnitTest $(IN) $(if $(TEST),-Dit.test=$(TEST))
-	$(if $(TEST),,./integrations/examples/check)
+	$(MVN) -P services -pl clients/integrations/tests/boot-3,clients/integrations/tests/boot-4 -am verify -Dtest=NoUnitTest $(IN) $(if $(TEST),-Dit.test=$(TEST))
+	$(if $(TEST),,./clients/examples/check)
 
 .PHONY: jepsen-build
 jepsen-build: ## Build the server and the fault-injection tests.
@@ -74,7 +74,7 @@ soak: jepsen-build ## Run fault-injection tests of all kinds for HOURS=h hours a
 
 .PHONY: jepsen-life
 jepsen-life: jepsen-build ## Run life-cycle runs with fresh seeds; ARGS="--hours 2", ARGS=--processes, SEED=n.
-	./scripts/former-release
+	./tools/former-release
 	./jepsen-style-tests/jepsen life $(if $(SEED),--seed $(SEED)) $(ARGS)
 
 .PHONY: jepsen-renewals
@@ -95,28 +95,28 @@ jepsen-bugs: jepsen-build ## Run members with known bugs, each of which must be 
 
 .PHONY: bench-locks
 bench-locks: bench-build ## Benchmark locks with jetcd and with our client; ARGS="10 ETCD" runs against etcd.
-	./lease-bench/bench client-locks $(ARGS)
+	./tests/bench/bench client-locks $(ARGS)
 
 .PHONY: bench-build
 bench-build: ## Build the load generator and the members it starts.
-	$(MVN) -q -pl lease-bench -am package -DskipTests
+	$(MVN) -q -pl tests/bench -am package -DskipTests
 
 .PHONY: bench
 bench: bench-build ## Run benchmarks, ARGS="renew-leader grant-256 --target etcd"; ARGS=list lists them.
-	./lease-bench/bench $(if $(filter list ceiling help,$(firstword $(ARGS))),,run) $(ARGS)
+	./tests/bench/bench $(if $(filter list ceiling help,$(firstword $(ARGS))),,run) $(ARGS)
 
 .PHONY: bench-compare
 bench-compare: bench-build ## Benchmark Leasehold and Debian's etcd alternately, ARGS="renew-leader --rounds 3".
-	./lease-bench/bench compare $(ARGS)
+	./tests/bench/bench compare $(ARGS)
 
 .PHONY: bench-jmh
 bench-jmh: ## Run micro-benchmarks, ARGS="LessorBenchmark -p leases=1000000"; ARGS=-l lists them.
-	$(MVN) -q -pl lease-jmh -am package -DskipTests
-	java -cp "lease-jmh/target/classes:lease-jmh/target/lib/*" org.openjdk.jmh.Main $(ARGS)
+	$(MVN) -q -pl tests/jmh -am package -DskipTests
+	java -cp "tests/jmh/target/classes:tests/jmh/target/lib/*" org.openjdk.jmh.Main $(ARGS)
 
 .PHONY: bench-client
 bench-client: bench-build ## Benchmark one Java client that renews 100 000 leases; ARGS="10000 10 kill" kills members.
-	./lease-bench/bench client-leases $(ARGS)
+	./tests/bench/bench client-leases $(ARGS)
 
 .PHONY: dist
 dist: ## Build a release in dist/target (archive, Debian package, chart, image), plus Javadoc and source jars.
@@ -128,7 +128,7 @@ image: ## Build the image leasehold:local; without a registry, base images are b
 
 .PHONY: it-containers
 it-containers: ## Run the container tests on the existing image; TEST=Name runs one.
-	$(MVN) -T1 -P services -pl deploy-tests,jepsen-style-tests,integrations/tests/boot-4 -am verify -Dtest=NoUnitTest $(IN) -Dit.groups=containers -Dit.excludedGroups=none $(if $(TEST),-Dit.test=$(TEST))
+	$(MVN) -T1 -P services -pl tests/deploy,jepsen-style-tests,clients/integrations/tests/boot-4 -am verify -Dtest=NoUnitTest $(IN) -Dit.groups=containers -Dit.excludedGroups=none $(if $(TEST),-Dit.test=$(TEST))
 
 .PHONY: up
 up: ## Start a local cluster; NODES=1, 3 or 5.

@@ -12,7 +12,7 @@ MAVEN_ZIP_SHA512=03e2d65d4483a3396980629f260e25cac0d8b6f7f2791e4dc20bc83f9514db8
 MAVEN_ARCHIVE=https://archive.apache.org/dist/maven/maven-3
 
 root=$(cd "$(dirname "$0")" && pwd)
-. "$root/scripts/jdk.sh"
+. "$root/deploy/scripts/jdk.sh"
 
 fail() {
   echo "mvnw: $*" >&2
@@ -56,7 +56,7 @@ if [ ! -f "$home/.complete" ]; then
   elif command -v wget >/dev/null 2>&1; then
     wget -q --tries=3 --timeout=60 -O "$zip.part" "$url" && mv "$zip.part" "$zip" || :
   fi
-  "$JAVA_HOME/bin/java" "$root/scripts/Fetch.java" "$url" "$zip" "$MAVEN_ZIP_SHA512" ||
+  "$JAVA_HOME/bin/java" "$root/tools/Fetch.java" "$url" "$zip" "$MAVEN_ZIP_SHA512" ||
     fail "no Maven. Install Maven $MAVEN_LEAST or newer, or set MVNW_REPOURL to a Maven repository that can be reached."
   (cd "$work" && "$JAVA_HOME/bin/jar" xf maven.zip)
   chmod +x "$work/apache-maven-$MAVEN_VERSION/bin/mvn"

@@ -29,33 +29,33 @@
     <url>${leasehold.url}/leasehold.git</url>
   </scm>
 
-  <!-- Module dependencies are acyclic. lease-core, lease-tls, lease-bolt and the two proto modules depend on no other
-       module. lease-raft builds on lease-core, and lease-backup on lease-raft and lease-bolt. lease-server assembles
-       them, and lease-testkit embeds the server in a test's JVM. lease-client depends only on lease-api and lease-tls;
-       lease-cli builds on lease-client and lease-backup. -->
   <modules>
-    <module>leasehold-bom</module>
-    <module>lease-api</module>
-    <module>lease-raft-proto</module>
+    <!-- A member -->
     <module>lease-core</module>
-    <module>lease-tls</module>
     <module>lease-raft</module>
-    <module>lease-bolt</module>
-    <module>lease-backup</module>
     <module>lease-server</module>
-    <module>lease-launcher</module>
-    <module>lease-client</module>
-    <module>lease-cli</module>
-    <module>examples</module>
-    <module>lease-testkit</module>
-    <module>lease-harness</module>
-    <module>cluster-tests</module>
-    <module>compat-tests</module>
-    <module>lease-bench</module>
-    <module>lease-jmh</module>
+
+    <module>libs/api</module>
+    <module>libs/backup</module>
+    <module>libs/bolt</module>
+    <module>libs/bom</module>
+    <module>libs/raft-proto</module>
+    <module>libs/tls</module>
+
+    <module>clients/java</module>
+    <module>clients/leasectl</module>
+    <module>clients/launcher</module>
+    <module>clients/testkit</module>
+    <module>clients/examples/java</module>
+
+    <module>tests/harness</module>
+    <module>tests/cluster</module>
+    <module>tests/bench</module>
+    <module>tests/jmh</module>
     <module>jepsen-style-tests</module>
-    <module>deploy-tests</module>
-    <module>integrations</module>
+    <module>tests/deploy</module>
+
+    <module>clients/integrations</module>
   </modules>
 
   <properties>
@@ -97,11 +97,11 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
 
-    <!-- The etcd client for compat-tests and lease-bench. gRPC and Vert.x need different Netty versions, so all of
+    <!-- The etcd client for tests/cluster and tests/bench. gRPC and Vert.x need different Netty versions, so all of
          jetcd's Netty modules are pinned to one. -->
     <jetcd.version>0.8.7</jetcd.version>
     <jetcd.netty.version>4.2.17.Final</jetcd.netty.version>
-    <!-- Used only by deploy-tests. -->
+    <!-- Used only by tests/deploy. -->
     <testcontainers.version>2.0.5</testcontainers.version>
     <kubernetes-model.version>8.0.0</kubernetes-model.version>
     <helm-java.version>0.0.21</helm-java.version>
@@ -137,7 +137,7 @@
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <!-- Layer rules name packages only, so ArchUnit need not read the classes of libraries. -->
     <test.archunit>-Darchunit.resolveMissingDependenciesFromClassPath=false</test.archunit>
-    <test.jvm.args>-Xmx1g ${test.archunit} -XX:+UseSerialGC ${test.jit} -Dleasehold.member.jit=${test.jit} -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</test.jvm.args>
+    <test.jvm.args>-Dleasehold.root="${maven.multiModuleProjectDirectory}" -Xmx1g ${test.archunit} -XX:+UseSerialGC ${test.jit} -Dleasehold.member.jit=${test.jit} -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</test.jvm.args>
     <test.native.args/>
     <unit.skip>false</unit.skip>
     <!-- How many test classes run in parallel, each in its own JVM. Tests spend most of their time waiting. -->
@@ -419,6 +419,24 @@
     </dependencies>
   </dependencyManagement>
 
+  <dependencies>
+    <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
   <build>
     <pluginManagement>
       <plugins>
@@ -615,7 +633,7 @@
           <configuration>
             <failOnUnsupportedJava>false</failOnUnsupportedJava>
             <signaturesFiles>
-              <signaturesFile>${maven.multiModuleProjectDirectory}/gates/forbidden-apis.txt</signaturesFile>
+              <signaturesFile>${maven.multiModuleProjectDirectory}/tools/forbidden-apis.txt</signaturesFile>
             </signaturesFiles>
             <excludes>
               <exclude>io/leasehold/raft/time/*.class</exclude>
@@ -680,17 +698,17 @@
 
   <profiles>
     <profile>
-      <!-- Needed only by this build, not by the published artifacts. See third_party/README.md. -->
+      <!-- Needed only by this build, not by the published artifacts. See tools/stand-in-poms/README.md. -->
       <id>stand-in-poms</id>
       <activation>
         <file>
-          <exists>${maven.multiModuleProjectDirectory}/third_party/m2</exists>
+          <exists>${maven.multiModuleProjectDirectory}/tools/stand-in-poms/m2</exists>
         </file>
       </activation>
       <repositories>
         <repository>
           <id>stand-in-poms</id>
-          <url>file://${maven.multiModuleProjectDirectory}/third_party/m2</url>
+          <url>file://${maven.multiModuleProjectDirectory}/tools/stand-in-poms/m2</url>
           <releases>
             <checksumPolicy>ignore</checksumPolicy>
           </releases>
@@ -704,16 +722,16 @@
       <!-- Adds several minutes of tests against real members, for work on the client: -P client-tests. -->
       <id>client-tests</id>
       <modules>
-        <module>client-tests</module>
-        <module>client-tests/beside/older</module>
-        <module>client-tests/beside/newer</module>
+        <module>tests/client</module>
+        <module>tests/client/beside/older</module>
+        <module>tests/client/beside/newer</module>
       </modules>
     </profile>
     <profile>
       <!-- Builds the release packages in dist/target, and a Javadoc jar next to each jar: -P dist. -->
       <id>dist</id>
       <modules>
-        <module>dist</module>
+        <module>deploy/package</module>
       </modules>
       <build>
         <plugins>

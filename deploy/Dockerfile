@@ -17,21 +17,21 @@ ARG RUNTIME_IMAGE=eclipse-temurin:25-jre
 FROM ${BUILD_IMAGE} AS sources
 COPY . /all
 RUN mkdir /poms /sources && cd /all \
- && tar -cf - mvnw leasectl leasehold* .mvn scripts third_party gates lease-api/src lease-raft-proto/src \
-    lease-server/src/main/routes $(find . -name pom.xml) | tar -xf - -C /poms \
- && tar -cf - */src/main | tar -xf - -C /sources
+ && tar -cf - mvnw leasectl leasehold* .mvn tools deploy/scripts deploy/leasehold-restart deploy/package/src/layout \
+    libs/api/src libs/raft-proto/src lease-server/src/main/routes $(find . -name pom.xml) | tar -xf - -C /poms \
+ && tar -cf - */src/main libs/*/src/main clients/*/src/main | tar -xf - -C /sources
 
 FROM ${BUILD_IMAGE} AS build
 ARG MAVEN_ARGS=
 # What is checked is ./mvnw verify's business; here only what runs is wanted.
-ENV PACKAGE="-B -q -P !static-analysis -DskipTests -Dspotless.check.skip=true -Denforcer.skip=true -Dforbiddenapis.skip=true -pl lease-server,lease-launcher,lease-cli -am package"
+ENV PACKAGE="-B -q -P !static-analysis -DskipTests -Dspotless.check.skip=true -Denforcer.skip=true -Dforbiddenapis.skip=true -pl :lease-server,:lease-launcher,:lease-cli -am package"
 COPY --from=sources /poms /src
 WORKDIR /src
 RUN ./mvnw $MAVEN_ARGS $PACKAGE
 COPY --from=sources /sources /src
 RUN ./mvnw $MAVEN_ARGS $PACKAGE
 COPY deploy/image /src/deploy/image
-RUN scripts/layout /src /tree && deploy/image/layout /tree /image
+RUN deploy/package/src/layout /src /tree && deploy/image/layout /tree /image
 
 # Runs members as the image will, and keeps what the JVM learned from it.
 FROM ${RUNTIME_IMAGE} AS trained

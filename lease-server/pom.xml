@@ -116,16 +116,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
@@ -189,7 +179,7 @@
             <sourceDirectory>${project.basedir}/src/main/routes</sourceDirectory>
           </sourceDirectories>
           <importPaths>
-            <importPath>${maven.multiModuleProjectDirectory}/lease-api/src/main/proto</importPath>
+            <importPath>${maven.multiModuleProjectDirectory}/libs/api/src/main/proto</importPath>
           </importPaths>
           <javaEnabled>false</javaEnabled>
           <binaryMavenPlugins combine.self="override"/>

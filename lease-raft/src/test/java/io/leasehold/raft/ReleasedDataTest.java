@@ -60,7 +60,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReleasedDataTest {
   private static final String UNVERSIONED = "without-cluster-version";
 
-  /** Made by {@code scripts/released-data}: has users, events, an added and a removed member. */
+  /** Made by {@code tools/released-data}: has users, events, an added and a removed member. */
   private static final String LAST_RELEASE = "0.2.0";
 
   private static final List<String> NAMES = List.of("n1", "n2", "n3");

@@ -65,7 +65,7 @@ public enum ServerProgram {
 
   /** Prints the JDK that {@code ./leasehold} would use. */
   private static final String FIND_JDK =
-      ". \"$1/scripts/jdk.sh\"; jdk_newest || { jdk_complaint; exit 1; }";
+      ". \"$1/deploy/scripts/jdk.sh\"; jdk_newest || { jdk_complaint; exit 1; }";
 
   /** Returns a one-line reason why this is unavailable on this machine; null if it is available. */
   public abstract @Nullable String reasonMissing();

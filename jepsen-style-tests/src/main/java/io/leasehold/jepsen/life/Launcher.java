@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts the members and commands of one run after another, as processes or in a shared JVM. */
 final class Launcher implements AutoCloseable {
-  private static final String CLI_LIBRARIES = "lease-cli/target/dist/lib";
+  private static final String CLI_LIBRARIES = "clients/leasectl/target/dist/lib";
 
   private final boolean usesProcesses;
   private final List<Path> classesFirst;

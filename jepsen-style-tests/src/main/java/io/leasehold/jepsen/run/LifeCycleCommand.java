@@ -55,7 +55,7 @@ final class LifeCycleCommand {
   boolean run(PrintStream to) {
     boolean isFormerBuilt = Files.isDirectory(Distribution.FORMER);
     if (!isFormerBuilt && !skipsFormerRelease) {
-      to.println("left out: upgrades, since scripts/former-release has not built that release");
+      to.println("left out: upgrades, since tools/former-release has not built that release");
     }
     LifeCyclePlan plan =
         new LifeCyclePlan(

@@ -429,12 +429,12 @@ final class ServerConfigTest {
     Path root = Path.of("..");
     List<Path> files =
         new ArrayList<>(List.of(root.resolve("leasehold"), root.resolve("docker-compose.yml")));
-    for (String name : List.of("deploy", "docs", "scripts")) {
+    for (String name : List.of("deploy", "docs", "tools")) {
       try (Stream<Path> all = Files.walk(root.resolve(name))) {
         files.addAll(all.filter(Files::isRegularFile).toList());
       }
     }
-    try (Stream<Path> all = Files.list(root.resolve("examples"))) {
+    try (Stream<Path> all = Files.list(root.resolve("clients/examples/java"))) {
       files.addAll(all.filter(Files::isRegularFile).toList());
     }
     return files;

@@ -220,6 +220,8 @@ final class WatchServiceTest {
   @Test
   void aWatchThatRequiresALeaderAndOpensDuringAnElectionLivesOn() throws Exception {
     try (TestCluster electing = TestCluster.start("n1", "n2")) {
+      // A member creates no watch before a leader has told it the current revision once.
+      WatchClient.open(electing.channel("n2")).created(key("caught up", 0));
       electing.elect(null);
       WatchClient requiring = WatchClient.openRequiringLeader(electing.channel("n2"));
       assertThat(requiring.created(key("electing", 0)).getCanceled()).isFalse();

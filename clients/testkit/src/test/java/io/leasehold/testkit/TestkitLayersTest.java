@@ -1,0 +1,53 @@
+package io.leasehold.testkit;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import org.junit.jupiter.api.Test;
+
+/** Tests the dependencies between the packages of lease-testkit. */
+final class TestkitLayersTest {
+  private static final JavaClasses KIT =
+      new ClassFileImporter()
+          .withImportOption(new ImportOption.DoNotIncludeTests())
+          .importPackages("io.leasehold.testkit");
+
+  @Test
+  void kitEmbedsTheServerThroughItsPublicFace() {
+    classes()
+        .should()
+        .onlyDependOnClassesThat()
+        .resideInAnyPackage(
+            "io.leasehold.testkit",
+            "io.leasehold.server",
+            "io.leasehold.server.config",
+            "io.leasehold.raft",
+            "io.leasehold.raft.time",
+            "io.leasehold.core..",
+            "io.leasehold.tls..",
+            "org.junit.jupiter.api..",
+            "org.junit.platform.commons..",
+            "org.slf4j..",
+            "at.favre.lib.crypto.bcrypt",
+            "org.jspecify..",
+            "java..")
+        .because("whoever embeds a member can do the same; nothing in the product knows of tests")
+        .check(KIT);
+  }
+
+  @Test
+  void usersMeetFourTypes() {
+    assertThat(
+            KIT.stream()
+                .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
+                .map(JavaClass::getSimpleName)
+                .toList())
+        .containsExactlyInAnyOrder(
+            "LeaseholdCluster", "Member", "ClusterException", "LeaseholdTest");
+  }
+}

@@ -1,0 +1,189 @@
+package io.leasehold.bench.run;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.leasehold.bench.clients.KeptLeasesBench;
+import io.leasehold.bench.clients.LocksBench;
+import io.leasehold.bench.cluster.BenchCluster;
+import io.leasehold.bench.cluster.BenchCluster.SecurityMode;
+import io.leasehold.bench.cluster.BenchException;
+import io.leasehold.bench.cluster.BenchTarget;
+import io.leasehold.bench.report.Measurement;
+import io.leasehold.bench.report.ResultComparison;
+import io.leasehold.bench.report.ResultTable;
+import io.leasehold.bench.report.SizingTables;
+import io.leasehold.bench.report.Table;
+import io.leasehold.bench.scenario.BenchProgress;
+import io.leasehold.bench.scenario.Scenario;
+import io.leasehold.bench.scenario.Scenarios;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Runs the benchmark commands. Exits with 0 if all measurements succeeded. Main thread only. */
+@Command(
+    name = "bench",
+    description = "Puts load on Leasehold or etcd and prints throughput, latency and CPU time.",
+    subcommands = {LocksBench.class, KeptLeasesBench.class, HelpCommand.class})
+public final class BenchCommands {
+  private static final int COMPARE_ROUNDS = 2;
+
+  /** The scenarios in which the generator must be fastest. */
+  private static final List<String> CEILING =
+      List.of(
+          "renew-leader", "renew-leader-streams", "renew-batch-leader", "grant-256", "json-put-64");
+
+  private final PrintStream out;
+  private final BenchProgress progress;
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      description = "print this help")
+  boolean help;
+
+  BenchCommands(PrintStream out, boolean isTerminal) {
+    this.out = out;
+    this.progress = new BenchProgress(out, isTerminal);
+  }
+
+  public static void main(String[] words) {
+    int code =
+        new BenchCommands(System.out, Boolean.getBoolean("bench.terminal")).parser().execute(words);
+    System.out.flush();
+    // Threads of gRPC and jetcd may still be running.
+    System.exit(code);
+  }
+
+  /** Returns the parser. A missing or unknown command exits with 2, any other failure with 1. */
+  CommandLine parser() {
+    return new CommandLine(this)
+        .setCaseInsensitiveEnumValuesAllowed(true)
+        .setOverwrittenOptionsAllowed(true)
+        .setParameterExceptionHandler(
+            (e, words) -> {
+              if (e.getCommandLine().getParent() != null) {
+                return failed(e.getMessage() + "; see bench help " + words[0]);
+              }
+              out.print(
+                  words.length == 0
+                      ? e.getCommandLine().getUsageMessage()
+                      : "bench: no command " + words[0] + "; see bench help\n");
+              return ExitCode.USAGE;
+            })
+        .setExecutionExceptionHandler(
+            (e, command, parsed) -> {
+              if (e instanceof BenchException) {
+                return failed(String.valueOf(e.getMessage()));
+              }
+              throw e;
+            });
+  }
+
+  private static int failed(String why) {
+    System.err.println("bench: " + why);
+    return ExitCode.SOFTWARE;
+  }
+
+  @Command(description = "list the scenarios")
+  void list() {
+    Table table = new Table().ofWords();
+    for (Scenario scenario : Scenarios.all()) {
+      table.row(scenario.name(), scenario.what(), scenario.isFresh() ? "a fresh cluster" : "");
+    }
+    out.print(table);
+  }
+
+  @Command(description = "measure; without names, all scenarios that need no fresh cluster")
+  int run(@Mixin RunOptions options) throws InterruptedException {
+    Supplier<BenchCluster> external =
+        options.endpoints.isEmpty() ? null : () -> BenchCluster.at(options.endpoints);
+    return measure(options, Scenarios.simple(), external, ResultTable::of);
+  }
+
+  @Command(description = "measure what leases, keys and renewals cost, and what a cluster holds")
+  int sizing(@Mixin RunOptions options) throws InterruptedException {
+    if (!options.endpoints.isEmpty()) {
+      throw new BenchException("--endpoints: sizing measures members that it starts");
+    }
+    return measure(options, SizingTables.SCENARIOS, null, SizingTables::of);
+  }
+
+  @Command(description = "measure the generator itself, against a stub server")
+  int ceiling(@Mixin RunOptions options) throws InterruptedException {
+    if (options.access() != SecurityMode.OPEN) {
+      throw new BenchException("ceiling: the stub server supports only plain text");
+    }
+    try (StubServerProcess stub = StubServerProcess.start()) {
+      return measure(options, CEILING, stub::cluster, ResultTable::of);
+    }
+  }
+
+  @Command(name = StubServerProcess.COMMAND, hidden = true)
+  void serveStub() throws IOException {
+    StubServerProcess.serve(out);
+  }
+
+  /** Runs all rounds, and prints the results in the given format. */
+  private int measure(
+      RunOptions options,
+      List<String> byDefault,
+      @Nullable Supplier<BenchCluster> external,
+      Function<List<Measurement>, ?> format)
+      throws InterruptedException {
+    List<Scenario> scenarios = options.scenarios(byDefault);
+    List<Measurement> results = new ArrayList<>();
+    try (Runner runner = new Runner(options, options.target, external, progress, out)) {
+      for (int round = 1; round <= requireNonNullElse(options.rounds, 1); round++) {
+        runner.round(round, scenarios, results::add);
+      }
+      out.println();
+      out.print(format.apply(results));
+      return runner.failures() == 0 ? 0 : 1;
+    }
+  }
+
+  @Command(description = "measure Leasehold and another server in turn, and compare them")
+  int compare(
+      @Mixin RunOptions options,
+      @Option(
+              names = "--against",
+              paramLabel = "etcd|former",
+              defaultValue = "etcd",
+              description = "former: the release that tools/former-release has built; default etcd")
+          BenchTarget second)
+      throws InterruptedException {
+    List<Scenario> scenarios = options.scenarios(Scenarios.simple());
+    int rounds = requireNonNullElse(options.rounds, COMPARE_ROUNDS);
+    BenchTarget first = BenchTarget.LEASEHOLD;
+    if (second == first) {
+      throw new BenchException("--against: choose etcd or former");
+    }
+    ResultComparison comparison = new ResultComparison(first.label(), second.label());
+    int failures = 0;
+    for (int round = 1; round <= rounds; round++) {
+      for (BenchTarget target : List.of(first, second)) {
+        out.printf("round %d of %d: %s%n", round, rounds, target.label());
+        BenchProgress here = progress.of(round + "/" + rounds + " " + target.label());
+        try (Runner runner = new Runner(options, target, null, here, out)) {
+          runner.round(
+              round, scenarios, target == first ? comparison::addFirst : comparison::addSecond);
+          failures += runner.failures();
+        }
+      }
+    }
+    out.println();
+    out.print(comparison);
+    return failures == 0 ? 0 : 1;
+  }
+}

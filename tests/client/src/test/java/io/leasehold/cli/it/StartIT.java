@@ -1,0 +1,61 @@
+package io.leasehold.cli.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.harness.ChildProcess;
+import io.leasehold.harness.Distribution;
+import io.leasehold.harness.HostPrograms.Ended;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the {@code ./leasectl} launcher when it has no writable directory. */
+@Timeout(180)
+final class StartIT {
+
+  @TempDir Path home;
+
+  private Path checkout() throws Exception {
+    Path script = Files.copy(Distribution.ROOT.resolve("leasectl"), home.resolve("leasectl"));
+    Files.createSymbolicLink(home.resolve("deploy"), Distribution.ROOT.resolve("deploy"));
+    Path target = Files.createDirectories(home.resolve("clients/leasectl/target"));
+    Files.createSymbolicLink(
+        target.resolve("dist"), Distribution.ROOT.resolve("clients/leasectl/target/dist"));
+    return script;
+  }
+
+  private static Ended run(Path script, String... words) {
+    return ChildProcess.start(Map.of(), List.of("sh", script.toString()), words).finish();
+  }
+
+  @Test
+  void whereNoArchiveCanBeWrittenItStartsAllTheSame() throws Exception {
+    Path script = checkout();
+    // Not even root can create a directory at the path of a file.
+    Path start = Files.writeString(home.resolve("clients/leasectl/target/start"), "in the way");
+    Ended version = run(script, "version");
+    assertThat(version.output()).startsWith("leasectl version: ");
+    assertThat(version.exitCode()).isZero();
+    // Its words and its exit code pass through.
+    assertThat(run(script, "lease", "grant").exitCode()).isEqualTo(128);
+    assertThat(start).hasContent("in the way");
+  }
+
+  @Test
+  void anArchiveIsMadeOnceAndUsed() throws Exception {
+    Path script = checkout();
+    Ended first = run(script, "version");
+    assertThat(first.exitCode()).isZero();
+    Path arguments = home.resolve("clients/leasectl/target/start/jvm.args");
+    assertThat(arguments).content().contains("start.archive");
+    byte[] made = Files.readAllBytes(arguments);
+    var at = Files.getLastModifiedTime(arguments);
+    assertThat(run(script, "version")).isEqualTo(first);
+    assertThat(Files.getLastModifiedTime(arguments)).isEqualTo(at);
+    assertThat(Files.readAllBytes(arguments)).isEqualTo(made);
+  }
+}

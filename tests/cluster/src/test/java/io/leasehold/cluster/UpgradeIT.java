@@ -1,0 +1,168 @@
+package io.leasehold.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
+import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
+import io.leasehold.api.etcdserverpb.StatusRequest;
+import io.leasehold.api.history.ClusterHistory;
+import io.leasehold.api.history.HistoryHeaders;
+import io.leasehold.api.history.HistoryReport;
+import io.leasehold.harness.BulkGrants;
+import io.leasehold.harness.ChildProcess;
+import io.leasehold.harness.Conditions;
+import io.leasehold.harness.Distribution;
+import io.leasehold.harness.FreePorts;
+import io.leasehold.harness.LoopbackCluster;
+import io.leasehold.harness.MemberProcess;
+import io.leasehold.harness.MetricsPage;
+import io.leasehold.harness.OptionalPrograms;
+import io.leasehold.harness.RenewalLoad;
+import io.leasehold.harness.Server;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests a rolling upgrade from the last release and a rollback, under load. */
+@Tag("long")
+@Timeout(600)
+final class UpgradeIT {
+  private static final Duration TTL = Duration.ofSeconds(10);
+  private static final Duration SOON = Duration.ofSeconds(60);
+  private static final int FORMER_VERSION = 3;
+  private static final int NEWEST_VERSION = 4;
+  private static final int LEASES = 1000;
+  private static final String CLUSTER_VERSION = "leasehold_cluster_version";
+
+  @TempDir Path home;
+
+  @Test
+  void aMemberOfTheFormerReleaseGoesOnWithoutEtcdsVariables() {
+    OptionalPrograms.assume(
+        Files.isDirectory(Distribution.FORMER),
+        "the last release is not built (tools/former-release)");
+    int port = FreePorts.run(2);
+    Path data = home.resolve("data");
+    List<String> flags =
+        List.of(
+            "--data-dir=" + data,
+            "--listen-client-urls=http://127.0.0.1:" + port,
+            "--listen-peer-urls=http://127.0.0.1:" + (port + 1),
+            "--listen-metrics-urls=");
+    Map<String, String> variables = Map.of("ETCD_NAME", "other", "ETCD_CLIENT_CERT_AUTH", "true");
+    assertThat(logUntilReady(variables, Distribution.formerCommand("256m", flags)))
+        .contains("name=default");
+    for (int start = 0; start < 2; start++) {
+      assertThat(logUntilReady(variables, Distribution.command("256m", flags)))
+          .contains("ignoring ETCD_CLIENT_CERT_AUTH, ETCD_NAME", "name=default");
+    }
+    assertThat(logUntilReady(Map.of(), Distribution.command("256m", flags)))
+        .doesNotContain("ETCD_");
+    assertThat(
+            logUntilReady(
+                Map.of("ETCD_SNAPSHOT_COUNT", "500"), Distribution.command("256m", flags)))
+        .contains("using ETCD_SNAPSHOT_COUNT");
+  }
+
+  private static String logUntilReady(Map<String, String> variables, List<String> command) {
+    try (ChildProcess member = ChildProcess.start(variables, command)) {
+      Conditions.await(
+          "it is ready", SOON, () -> !member.isRunning() || member.output().contains(" ready "));
+      member.kill();
+      assertThat(member.output()).contains(" ready ");
+      return member.output();
+    }
+  }
+
+  @Test
+  void aClusterGoesToThisReleaseAndBackUntilAllMembersHaveIt() throws Exception {
+    OptionalPrograms.assume(
+        Files.isDirectory(Distribution.FORMER),
+        "the last release is not built (tools/former-release)");
+    try (LoopbackCluster cluster = LoopbackCluster.start(Server.FORMER, home);
+        RenewalLoad load = new RenewalLoad(cluster.members(), TTL, Duration.ofSeconds(2));
+        KeyWriter writer = new KeyWriter(cluster.members())) {
+      List<Long> leases =
+          BulkGrants.many(cluster.members(), LEASES, TTL.toSeconds(), 64, load::add);
+      MemberProcess first = cluster.member(0);
+      MemberProcess second = cluster.member(1);
+      for (MemberProcess member : cluster.members()) {
+        awaitVersion(member, FORMER_VERSION);
+      }
+
+      move(cluster, load, Server.LEASEHOLD, first, second);
+      assertThat(MetricsPage.value(first, CLUSTER_VERSION)).isEqualTo(FORMER_VERSION);
+      assertThat(history(first).id()).as("a history ID while a member may go back").isZero();
+
+      move(cluster, load, Server.FORMER, second, first);
+      move(cluster, load, Server.LEASEHOLD, first, second, cluster.member(2));
+
+      for (MemberProcess member : cluster.members()) {
+        awaitVersion(member, NEWEST_VERSION);
+        Conditions.await(
+            member.name() + " has the history ID",
+            SOON,
+            () -> history(member).id() != 0 && history(member).equals(history(first)));
+      }
+      MemberRequests requests = new MemberRequests(cluster);
+      MemberProcess joiner = cluster.prepare("n4");
+      joiner.runBy(Server.LEASEHOLD);
+      requests.add(joiner);
+      joiner.start();
+      requests.awaitVote(joiner);
+
+      assertThat(first.stop()).isZero();
+      first.runBy(Server.FORMER);
+      first.start();
+      assertThat(first.awaitExit()).as("exit code where it is too late to go back").isNotZero();
+      first.runBy(Server.LEASEHOLD);
+      cluster.startAgain(first);
+
+      assertThat(load.ended()).isEmpty();
+      assertThat(writer.stop()).isGreaterThan(100);
+      for (MemberProcess member : cluster.members()) {
+        assertThat(LoopbackCluster.leaseIds(member)).containsAll(leases);
+        writer.assertAllAreIn(member);
+      }
+    }
+  }
+
+  /** Has members run another release, one after the other. */
+  private static void move(
+      LoopbackCluster cluster, RenewalLoad load, Server release, MemberProcess... members) {
+    for (MemberProcess member : members) {
+      assertThat(member.stop()).as(member.lastLines()).isZero();
+      member.runBy(release);
+      cluster.startAgain(member);
+      assertThat(load.ended()).as("leases lost with %s on %s", member.name(), release).isEmpty();
+    }
+  }
+
+  private static void awaitVersion(MemberProcess member, int version) {
+    Conditions.await(
+        member.name() + " has cluster version " + version,
+        SOON,
+        () -> MetricsPage.value(member, CLUSTER_VERSION) == version);
+  }
+
+  private static ClusterHistory history(MemberProcess member) {
+    StatusRuntimeException refusal =
+        assertThrows(
+            StatusRuntimeException.class,
+            () ->
+                MaintenanceGrpc.newBlockingStub(member.channel())
+                    .withInterceptors(
+                        MetadataUtils.newAttachHeadersInterceptor(
+                            HistoryHeaders.expecting(HistoryHeaders.NONE)))
+                    .status(StatusRequest.getDefaultInstance()));
+    return HistoryReport.of(refusal.getTrailers()).orElseThrow().history();
+  }
+}

@@ -1,0 +1,61 @@
+package io.leasehold.harness;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Builds the command line that starts a member process, of the current build or of the last
+ * release.
+ */
+public final class Distribution {
+  public static final Path ROOT = Repository.root();
+
+  private static final String HOME = System.getProperty("java.home");
+
+  /** The first call for a build trains a start-up archive, which the script ends after 180 s. */
+  private static final long TRAINING_SECONDS_MAX = 240;
+
+  private Distribution() {}
+
+  /** Where {@code tools/former-release} builds the last release. */
+  public static final Path FORMER = ROOT.resolve("target/former-release");
+
+  /** Returns the command of a member's JVM with the given heap and server arguments. */
+  public static List<String> command(String heap, List<String> arguments) {
+    return command(JvmArguments.OF_A_MEMBER, heap, arguments);
+  }
+
+  /** As {@link #command}, for a member of the last release. */
+  public static List<String> formerCommand(String heap, List<String> arguments) {
+    return command(FormerJvmArguments.OF_A_MEMBER, heap, arguments);
+  }
+
+  private static List<String> command(List<String> jvm, String heap, List<String> arguments) {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(HOME, "bin", "java").toString());
+    command.add("-Xmx" + heap);
+    command.add(System.getProperty("leasehold.member.jit", "-XX:TieredStopAtLevel=4"));
+    command.addAll(jvm);
+    command.add("io.leasehold.server.Main");
+    command.addAll(arguments);
+    return command;
+  }
+
+  /** Found once, since it may take seconds: see the script. */
+  private static final class JvmArguments {
+    static final List<String> OF_A_MEMBER = jvmArguments(ROOT, HOME);
+  }
+
+  private static final class FormerJvmArguments {
+    static final List<String> OF_A_MEMBER = jvmArguments(FORMER, HOME);
+  }
+
+  /** Returns the arguments with which a JDK runs a member; the class path comes last. */
+  public static List<String> jvmArguments(Path root, String javaHome) {
+    Path scripts = Files.exists(root.resolve("deploy/scripts")) ? root.resolve("deploy") : root;
+    String script = scripts.resolve("scripts/member-jvm").toString();
+    return HostPrograms.run(TRAINING_SECONDS_MAX, "sh", script, javaHome).lines().toList();
+  }
+}

@@ -1,0 +1,30 @@
+package io.leasehold.harness;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/** Locates this source checkout and its build output, for tests and tools. */
+public final class Repository {
+  private static final String MARK = "deploy/scripts/jdk.sh";
+
+  private Repository() {}
+
+  /**
+   * Returns the root from the property {@code leasehold.root}, or else by searching parent
+   * directories.
+   */
+  public static Path root() {
+    String told = System.getProperty("leasehold.root");
+    if (told != null) {
+      return Path.of(told).toAbsolutePath().normalize();
+    }
+    for (@Nullable Path at = Path.of("").toAbsolutePath(); at != null; at = at.getParent()) {
+      if (Files.exists(at.resolve(MARK))) {
+        return at;
+      }
+    }
+    throw new HarnessException(
+        "no Leasehold in " + Path.of("").toAbsolutePath() + " or above; run it in the repository");
+  }
+}
