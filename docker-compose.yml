@@ -3,7 +3,7 @@
 # A second cluster that requires a client certificate and a user: docker compose up --build -d secured
 #
 # The client ports 2379, 22379 and 32379 are published on loopback only, because the members accept any client. Set
-# LEASEHOLD_BIND to publish them on another address. See docs/operations.md.
+# LEASEHOLD_BIND to publish them on another address. See docs/run/operations.md.
 
 x-cluster: &cluster
   LEASEHOLD_INITIAL_CLUSTER: n1=http://n1:2380,n2=http://n2:2380,n3=http://n3:2380

@@ -11,7 +11,7 @@ services:
         MAVEN_ARGS: ${LEASEHOLD_MAVEN_ARGS:-}
     environment:
       LEASEHOLD_INITIAL_CLUSTER_TOKEN: compose
-      # Set to true for one start of a member that has lost its volume; see docs/operations.md.
+      # Set to true for one start of a member that has lost its volume; see docs/run/operations.md.
       LEASEHOLD_REPLACE_MEMBER: ${LEASEHOLD_REPLACE_MEMBER:-false}
     restart: unless-stopped
     # Longer than a member's timeout for transferring leadership.

@@ -1,5 +1,5 @@
 # Shared service definitions for the secured compose cluster (profile "tls"). All certificates and the CA's private key
-# are in one volume, so this is a demo. For production, see docs/security.md.
+# are in one volume, so this is a demo. For production, see docs/run/security.md.
 services:
   # Issues the certificates and exits. Each run reissues all of them except the CA's.
   certificates:

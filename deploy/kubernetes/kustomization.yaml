@@ -13,7 +13,7 @@
 #     --from-file=tls.crt=certs/root.pem --from-file=tls.key=certs/root.key
 #
 # Clients in other namespaces connect to leasehold.NAMESPACE.svc, so add that name to the member certificate too. See
-# docs/security.md for details.
+# docs/run/security.md for details.
 #
 # To use another image: kustomize edit set image leasehold=registry.example/leasehold:0.3.0
 resources:

@@ -11,7 +11,7 @@ imagePullSecrets: []
 # Distinguishes clusters that can reach each other. Never change it after the first start.
 clusterToken: kubernetes
 
-# Additional member settings, named as in docs/configuration.md, such as quota-backend-bytes: 4GiB.
+# Additional member settings, named as in docs/reference/configuration.md, such as quota-backend-bytes: 4GiB.
 settings: {}
 # Options for the members' JVMs.
 javaOptions: ""

@@ -10,7 +10,7 @@ import java.util.concurrent.ThreadFactory;
 
 /**
  * Owns the thread pools of a member's services, so that one call stops them all. {@code
- * docs/threads.md} says what runs on each. A pool starts its threads on first use.
+ * docs/internals/threads.md} says what runs on each. A pool starts its threads on first use.
  */
 final class ServerThreads implements AutoCloseable {
   /** One reader for old history, and one for previous key values. */

@@ -27,7 +27,7 @@ final class UnsecuredPorts {
     String warning = warning(config, checksRights);
     if (!warning.isEmpty()) {
       LOG.warn(
-          "OPEN TO THE NETWORK: {}; enable TLS with client certificates, then enable authentication; see docs/security.md",
+          "OPEN TO THE NETWORK: {}; enable TLS with client certificates, then enable authentication; see docs/run/security.md",
           warning);
     }
   }

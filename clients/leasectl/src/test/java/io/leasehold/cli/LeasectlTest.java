@@ -278,6 +278,6 @@ final class LeasectlTest {
   @Test
   void theReferencePageListsAllCommands() throws Exception {
     Path root = Path.of(System.getProperty("leasehold.root")).toAbsolutePath();
-    assertThat(root.resolve("docs/leasectl.md")).content().contains(Reference.markdown());
+    assertThat(root.resolve("docs/reference/leasectl.md")).content().contains(Reference.markdown());
   }
 }

@@ -7,7 +7,7 @@ import io.leasehold.cli.flag.Flag;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Prints the generated part of {@code docs/leasectl.md}. */
+/** Prints the generated part of {@code docs/reference/leasectl.md}. */
 final class Reference {
   private Reference() {}
 

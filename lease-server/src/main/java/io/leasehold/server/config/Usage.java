@@ -45,7 +45,7 @@ public final class Usage {
     return option.flag() + ": " + value + "\n";
   }
 
-  /** Returns the table of etcd's other flags in {@code docs/in-place-of-etcd.md}. */
+  /** Returns the table of etcd's other flags in {@code docs/start/in-place-of-etcd.md}. */
   static String etcdTable() {
     StringBuilder table = new StringBuilder("| flags | treatment | reason |\n|---|---|---|\n");
     for (EtcdFlag group : EtcdFlag.values()) {
@@ -61,7 +61,7 @@ public final class Usage {
     return table.toString();
   }
 
-  /** Returns the table of {@code docs/configuration.md}. */
+  /** Returns the table of {@code docs/reference/configuration.md}. */
   public static String markdownTable() {
     StringBuilder table = new StringBuilder(4096);
     table.append("| flag and file key | environment | value | default | description |\n");

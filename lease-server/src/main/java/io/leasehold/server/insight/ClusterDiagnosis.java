@@ -46,7 +46,7 @@ record ClusterDiagnosis(
   private static final long DISK_FREE_MIN_BYTES = 1L << 30;
 
   private static final String CLOSE_PORTS =
-      "issue certificates with leasectl cert, and use https:// URLs; see docs/security.md";
+      "issue certificates with leasectl cert, and use https:// URLs; see docs/run/security.md";
 
   /** The checks that the diagnosis runs. */
   static final List<String> EXAMINED =
@@ -273,7 +273,7 @@ record ClusterDiagnosis(
                   + String.join(" or ", told.getOpenPortsList())
                   + " can read and change everything",
               "issue certificates with leasectl cert, use https:// URLs, and require client certificates or enable"
-                  + " authentication; see docs/security.md"));
+                  + " authentication; see docs/run/security.md"));
     }
     if (told.getReadablePortsCount() > 0) {
       found.add(

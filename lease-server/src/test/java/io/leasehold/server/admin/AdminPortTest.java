@@ -195,7 +195,7 @@ final class AdminPortTest {
           .containsPattern("process_resident_memory_bytes [1-9]");
       Set<String> documented =
           names(
-              Files.readString(Path.of("../docs/metrics.md")),
+              Files.readString(Path.of("../docs/reference/metrics.md")),
               "(?m)^\\| `((?:etcd|grpc|process)_(?!network_peer)\\w+)[`{]");
       assertThat(names(metrics, "(?m)^# TYPE (\\w+) ")).containsAll(documented);
       assertThat(documented)
@@ -210,7 +210,9 @@ final class AdminPortTest {
       assertThat(metrics).contains("leasehold_leases 0.0").contains("jvm_memory_used_bytes");
       assertThat(names(metrics, "(?m)^# TYPE (leasehold_(?!engine_rocksdb_)\\w+) "))
           .isEqualTo(
-              names(Files.readString(Path.of("../docs/metrics.md")), "`(leasehold_\\w+)[`{]"));
+              names(
+                  Files.readString(Path.of("../docs/reference/metrics.md")),
+                  "`(leasehold_\\w+)[`{]"));
     }
   }
 

@@ -476,9 +476,9 @@ final class ServerConfigTest {
 
   @Test
   void documentationListsEveryOption() throws Exception {
-    String page = Files.readString(Path.of("../docs/configuration.md"));
+    String page = Files.readString(Path.of("../docs/reference/configuration.md"));
     assertThat(page)
-        .as("docs/configuration.md holds the table that Usage.markdownTable() makes")
+        .as("docs/reference/configuration.md holds the table that Usage.markdownTable() makes")
         .contains(Usage.markdownTable());
   }
 

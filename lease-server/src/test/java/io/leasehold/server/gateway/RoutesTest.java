@@ -47,7 +47,7 @@ final class RoutesTest {
 
   @Test
   void documentationListsEachRoute() throws Exception {
-    assertThat(Files.readString(Path.of("../docs/gateway.md")))
+    assertThat(Files.readString(Path.of("../docs/use/gateway.md")))
         .contains(Routes.read().keySet().stream().map(path -> "`" + path + "`").toList());
   }
 

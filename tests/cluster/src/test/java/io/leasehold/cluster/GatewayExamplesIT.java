@@ -22,12 +22,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that the commands in {@code docs/gateway.md} run unchanged and print what the page shows.
+ * Tests that the commands in {@code docs/use/gateway.md} run unchanged and print what the page
+ * shows.
  */
 @Timeout(120)
 @Tag("tools")
 final class GatewayExamplesIT {
-  private static final Path PAGE = Distribution.ROOT.resolve("docs/gateway.md");
+  private static final Path PAGE = Distribution.ROOT.resolve("docs/use/gateway.md");
 
   /** Where the page finds a member. */
   private static final String URL = "http://127.0.0.1:2379";

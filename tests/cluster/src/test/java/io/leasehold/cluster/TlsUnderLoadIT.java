@@ -33,7 +33,7 @@ final class TlsUnderLoadIT {
 
   @TempDir Path home;
 
-  /** The recipe of docs/security.md. */
+  /** The recipe of docs/run/security.md. */
   @Test
   void threeRollingRestartsLeadFromPlainTextToTls() throws Exception {
     TlsFixtures files = new TlsFixtures(home.resolve("tls"));

@@ -43,7 +43,7 @@ final class DocumentsTest {
     Set<String> missing = new TreeSet<>();
     int named = 0;
     for (String document : List.of("architecture.md", "threads.md", "testing.md")) {
-      Matcher matcher = CLASS.matcher(Files.readString(ROOT.resolve("docs").resolve(document)));
+      Matcher matcher = CLASS.matcher(Files.readString(ROOT.resolve("docs/internals/" + document)));
       while (matcher.find()) {
         named++;
         String method = matcher.group(2);

@@ -46,7 +46,7 @@ final class DeploymentFilesTest {
 
   @Test
   void operationsSayWhatToDoAboutEveryAlert() throws IOException {
-    String operations = SourceTree.text("docs/operations.md");
+    String operations = SourceTree.text("docs/run/operations.md");
     assertThat(alerts())
         .hasSizeGreaterThan(10)
         .allSatisfy(alert -> assertThat(operations).contains("`" + alert + "`"));

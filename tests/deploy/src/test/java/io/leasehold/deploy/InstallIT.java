@@ -21,8 +21,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the Debian package on three machines: installation as in docs/deployment.md, a simultaneous
- * upgrade, and an upgrade while a member is down. Each test continues from the previous one.
+ * Tests the Debian package on three machines: installation as in docs/run/deployment.md, a
+ * simultaneous upgrade, and an upgrade while a member is down. Each test continues from the
+ * previous one.
  */
 @Tag("long")
 @Timeout(900)

@@ -44,16 +44,16 @@ final class Packages {
     OptionalPrograms.assume(Files.exists(file), "no " + file + "; build it with make dist");
   }
 
-  /** Returns the lines of the code in docs/deployment.md that contains a text. */
+  /** Returns the lines of the code in docs/run/deployment.md that contains a text. */
   static List<String> code(String text) {
     // Such code has no empty lines.
-    for (String part : SourceTree.text("docs/deployment.md").split("\n\n", -1)) {
+    for (String part : SourceTree.text("docs/run/deployment.md").split("\n\n", -1)) {
       boolean isCode = part.startsWith("    ") || part.startsWith("```");
       if (isCode && part.contains(text)) {
         return part.lines().filter(line -> !line.startsWith("```")).map(String::strip).toList();
       }
     }
-    throw new AssertionError("docs/deployment.md has no code with " + text);
+    throw new AssertionError("docs/run/deployment.md has no code with " + text);
   }
 
   /**

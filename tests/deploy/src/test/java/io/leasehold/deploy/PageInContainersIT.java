@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.testcontainers.DockerClientFactory;
 
-/** Tests the Compose instructions in docs/deployment.md with the release packages. */
+/** Tests the Compose instructions in docs/run/deployment.md with the release packages. */
 @Tag("containers")
 @Timeout(600)
 final class PageInContainersIT {

@@ -85,7 +85,7 @@ final class VersionTest {
     files.add(SourceTree.path("README.md"));
     files.add(SourceTree.path("deploy/package/compose.yaml"));
     for (String directory : List.of("docs", "deploy/kubernetes")) {
-      try (Stream<Path> all = Files.list(SourceTree.path(directory))) {
+      try (Stream<Path> all = Files.walk(SourceTree.path(directory))) {
         all.filter(Files::isRegularFile)
             .filter(file -> !file.toString().endsWith(".png"))
             .forEach(files::add);

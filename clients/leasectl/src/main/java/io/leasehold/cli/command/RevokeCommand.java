@@ -157,7 +157,7 @@ final class RevokeCommand {
     if (certificate.equals(authority.own().certificate())) {
       throw CommandException.failed(
           file
-              + " is the CA's own certificate, which cannot be revoked; to replace it, see docs/security.md");
+              + " is the CA's own certificate, which cannot be revoked; to replace it, see docs/run/security.md");
     }
     if (!issued.isOwn(certificate)) {
       throw CommandException.failed(

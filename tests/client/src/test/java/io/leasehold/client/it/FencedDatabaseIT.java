@@ -18,7 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the example in docs/client.md: a database that rejects writes from earlier lock holders.
+ * Tests the example in docs/use/client.md: a database that rejects writes from earlier lock
+ * holders.
  */
 final class FencedDatabaseIT extends WithClient {
   private static final Duration TTL = Duration.ofSeconds(5);
