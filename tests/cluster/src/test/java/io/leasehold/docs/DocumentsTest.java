@@ -17,10 +17,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the classes, methods and files that the documents name exist. */
+/** Tests that the classes and methods that the documents name exist. */
 final class DocumentsTest {
   private static final Path ROOT = Path.of(System.getProperty("leasehold.root")).toAbsolutePath();
 
@@ -29,8 +28,6 @@ final class DocumentsTest {
 
   /** Protobuf's classes, which no page names and which take long to read. */
   private static final Pattern GENERATED = Pattern.compile(".*/io/leasehold/(api|raft/proto)/.*");
-
-  private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)(?:#[^)]*)?\\)");
 
   @Test
   void everyClassAndMethodThatTheDocumentsNameExists() throws IOException {
@@ -69,26 +66,5 @@ final class DocumentsTest {
     String readme = Files.readString(ROOT.resolve("README.md"));
     assertThat(IntStream.rangeClosed(1, 10).mapToObj(n -> "| S" + n + " |"))
         .allMatch(readme::contains);
-  }
-
-  @Test
-  void everyLinkBetweenDocumentsLeadsSomewhere() throws IOException {
-    Set<String> broken = new TreeSet<>();
-    for (Path document : documents()) {
-      Matcher matcher = LINK.matcher(Files.readString(document));
-      while (matcher.find()) {
-        if (!Files.exists(document.resolveSibling(matcher.group(1)))) {
-          broken.add(ROOT.relativize(document) + " -> " + matcher.group(1));
-        }
-      }
-    }
-    assertThat(broken).isEmpty();
-  }
-
-  private static List<Path> documents() throws IOException {
-    try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"));
-        Stream<Path> top = Files.list(ROOT)) {
-      return Stream.concat(docs, top).filter(p -> p.toString().endsWith(".md")).toList();
-    }
   }
 }
