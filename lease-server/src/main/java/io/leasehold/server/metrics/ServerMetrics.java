@@ -152,7 +152,7 @@ public final class ServerMetrics implements ReplicaObserver, ForwardObserver {
             nanos -> nanos.sum() / (double) Duration.ofSeconds(1).toNanos())
         .baseUnit("seconds")
         .description(
-            "Time this member spent paused while leader; all leases were extended by that amount.")
+            "Time this member spent paused while leader; expiry is postponed after a pause.")
         .register(registry);
     this.fencedOff =
         Counter.builder("leasehold.fenced.off")
