@@ -55,22 +55,7 @@ public class UnaryAnswer<T> {
 
   /** Returns a reply that completes this call, and propagates failures to it. */
   public final <A> Reply<A> then(Consumer<A> answered) {
-    return new Reply<>() {
-      @Override
-      public void answered(A answer) {
-        answered.accept(answer);
-      }
-
-      @Override
-      public void failed(RequestFailure why) {
-        UnaryAnswer.this.failed(why);
-      }
-
-      @Override
-      public boolean isGivenUp() {
-        return UnaryAnswer.this.isGivenUp();
-      }
-    };
+    return Reply.of(answered, this::failed, this::isGivenUp);
   }
 
   /**

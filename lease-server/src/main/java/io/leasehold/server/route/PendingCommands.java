@@ -1,41 +1,56 @@
 package io.leasehold.server.route;
 
-import io.leasehold.core.command.ClientIdentity;
-import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.command.RequestId;
-import io.leasehold.core.key.KeyRefusal;
 import io.leasehold.core.log.ProposalResult.Rejection;
 import io.leasehold.raft.EntryListener;
-import io.leasehold.raft.propose.CommandSize;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ensures that each client command is applied once, and finds its outcome in the log.
+ * Ensures that each client command is applied at most once, and finds its outcome in the log.
  *
- * <p>Each attempt to append a command has a number in its request ID, and is for the leader of one
- * term. It was applied when this member applies an entry with that ID. It was not, and never will
- * be, when this member applies an entry of a later term, and has applied every entry since the
- * attempt began. A leader's refusal proves the same for a command that was sent once. Only then is
- * there another attempt.
+ * <p>An <em>attempt</em> asks the leader of one term to append a command under a new number, which
+ * is part of its request ID. It is open until this member knows whether it was applied. This class
+ * owns the {@link CommandState} of each request, and each transition is one of its methods:
  *
- * <p>When the stream to the leader breaks and the term is unchanged, the same ID is sent again; the
- * leader appends it once. Numbers below {@link #oldest} are never sent again.
+ * <pre>
+ * method       from                     to
+ * enqueue      READY, ADMITTED          QUEUED    if there is no capacity, or others came first
+ * admitQueued  QUEUED                   ADMITTED  in order of arrival
+ * send         READY, ADMITTED          SENT      opens an attempt
+ *              IN_DOUBT                 RESENT    under the same number, in the same term
+ * streamEnded  SENT, RESENT             IN_DOUBT
+ * refused      SENT                     READY     or DECIDED, if the leader has no space
+ *              RESENT                   IN_DOUBT
+ * applied      SENT, IN_DOUBT, RESENT   DECIDED   the entry has its request ID
+ * termReached  SENT, IN_DOUBT, RESENT   READY     or DECIDED, if a snapshot may contain its entry
+ * abandon      any                      DECIDED   the deadline has passed, or the member stops
+ * </pre>
  *
- * <p>Any thread. The lock guards the attempts of all requests, and is never held during outside
- * calls.
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>A request has at most one open attempt, and the next one needs proof that the last was not
+ *       applied. One proof is the refusal of its only copy. The other is an applied entry of a
+ *       later term, if this member has applied every entry since the attempt began.
+ *   <li>The leader appends a number once. It may forget numbers below {@link #oldest}, which are
+ *       never sent again.
+ *   <li>A request that is READY, ADMITTED or IN_DOUBT has exactly one retry pending or running. No
+ *       other has one that could send it.
+ * </ul>
+ *
+ * <p>Any thread. Transitions happen under the lock, and retries and answers after it is released. A
+ * retry may run in between, which is why a request is DECIDED before it is answered.
  */
 public final class PendingCommands implements EntryListener {
   /**
-   * Maximum attempts with an unknown outcome. Further commands are queued, so that a few members
-   * cannot overload the leader.
+   * Maximum open attempts. Further commands are queued, so that they cannot overload the leader.
    */
   static final int ATTEMPTS_MAX = 1 << 14;
 
@@ -44,17 +59,21 @@ public final class PendingCommands implements EntryListener {
 
   private final long member;
   private final long start;
-  private final LongAdder failures = new LongAdder();
 
-  /** Requests whose last attempt has an unknown outcome, by its number, ascending. */
-  private final LinkedHashMap<Long, Request> attempts = new LinkedHashMap<>();
+  /** Requests with an open attempt, by its number, ascending. */
+  private final LinkedHashMap<Long, CommandRequest> attempts = new LinkedHashMap<>();
 
   private int attemptsWeight;
 
-  /** Requests that wait for an attempt slot, in order. The router has a limit on them. */
-  private final LinkedHashSet<Request> queued = new LinkedHashSet<>();
+  /** Requests that are QUEUED or ADMITTED, in order. The router has a limit on them. */
+  private final LinkedHashSet<CommandRequest> queue = new LinkedHashSet<>();
 
   private long lastNumber;
+
+  /** The entries of attempts up to this number may be in a snapshot that replaced the state. */
+  private long lastSkippedNumber;
+
+  private long failures;
   private volatile long appliedTerm;
 
   /**
@@ -66,47 +85,76 @@ public final class PendingCommands implements EntryListener {
     this.start = start;
   }
 
-  /** Returns a request that proposes a client's command. */
-  RoutedRequest request(
-      RequestRouter router,
-      long deadlineNanos,
-      ClientIdentity client,
-      Command command,
-      Reply<Outcome> reply) {
-    return new Request(router, deadlineNanos, client, command, reply);
+  /** Queues a request that has to wait for its turn, and returns whether it has to. */
+  synchronized boolean enqueue(CommandRequest request) {
+    boolean mustWait =
+        switch (request.state) {
+          case READY, QUEUED -> isFull(attempts.size(), attemptsWeight) || !queue.isEmpty();
+          case ADMITTED -> isFull(attempts.size(), attemptsWeight);
+          case SENT, IN_DOUBT, RESENT, DECIDED -> false;
+        };
+    if (mustWait) {
+      queue.add(request); // one that was admitted keeps its position
+      request.state = CommandState.QUEUED;
+    }
+    return mustWait;
   }
 
-  /** Returns the lowest number that may be sent again. */
-  public synchronized long oldest() {
-    Iterator<Long> numbers = attempts.keySet().iterator();
-    return numbers.hasNext() ? numbers.next() : lastNumber + 1;
-  }
-
-  /** Records that the leader has not appended a command that was sent to it. */
-  public void refused(long number, Rejection why) {
-    Request request;
-    boolean isFinal;
+  /** Retries queued requests as capacity allows, and returns whether any request is queued. */
+  boolean admitQueued() {
+    List<CommandRequest> admitted = new ArrayList<>();
+    boolean isAnyQueued;
     synchronized (this) {
-      request = attempts.get(number);
-      if (request == null || !request.isSent) {
-        return;
+      int count = attempts.size();
+      int weight = attemptsWeight;
+      for (CommandRequest request : queue) {
+        if (isFull(count, weight)) {
+          break;
+        }
+        count++;
+        weight += request.weight();
+        if (request.state == CommandState.QUEUED) {
+          request.state = CommandState.ADMITTED;
+          admitted.add(request);
+        }
       }
-      request.isSent = false;
-      // Of a command that was sent twice, the other copy may have been appended.
-      isFinal = request.copies == 1;
-      if (isFinal) {
-        remove(number);
-        request.isDecided = why == Rejection.NO_SPACE;
-      }
+      isAnyQueued = !queue.isEmpty();
     }
-    if (isFinal && why == Rejection.NO_SPACE) {
-      // The same response as under the NOSPACE alarm.
-      long revision = request.router.replica().revision();
-      RequestRouter.guarded(
-          request, () -> request.answer(new Outcome.KeysRefused(KeyRefusal.NO_SPACE, revision)));
+    admitted.forEach(RoutedRequest::park);
+    return isAnyQueued;
+  }
+
+  private static boolean isFull(int count, int weight) {
+    return count >= ATTEMPTS_MAX || weight >= WEIGHT_MAX;
+  }
+
+  /**
+   * Records that a command is being sent to the leader of a term, before it can be applied.
+   *
+   * @return the command with its request ID; null when it must not be sent now
+   */
+  synchronized @Nullable LoggedCommand send(CommandRequest request, long term) {
+    boolean isAllowed =
+        switch (request.state) {
+          case READY, ADMITTED -> !isFull(attempts.size(), attemptsWeight);
+          case IN_DOUBT -> request.term == term && request.number > lastSkippedNumber;
+          case QUEUED, SENT, RESENT, DECIDED -> false;
+        };
+    if (!isAllowed || term < appliedTerm) {
+      return null;
+    }
+    if (request.state == CommandState.IN_DOUBT) {
+      request.state = CommandState.RESENT;
     } else {
-      request.router.park(request);
+      queue.remove(request);
+      request.state = CommandState.SENT;
+      request.number = ++lastNumber;
+      request.term = term;
+      attempts.put(request.number, request);
+      attemptsWeight += request.weight();
     }
+    return new LoggedCommand(
+        new RequestId(member, start, request.number), request.client, request.command);
   }
 
   /**
@@ -115,28 +163,50 @@ public final class PendingCommands implements EntryListener {
    * @param term the last term for which commands were sent on that stream
    */
   public void streamEnded(long term) {
-    List<Request> again = new ArrayList<>();
+    List<CommandRequest> retries = new ArrayList<>();
     synchronized (this) {
-      for (Request request : attempts.values()) {
-        if (request.isSent && request.term <= term) {
-          request.isSent = false;
-          again.add(request);
+      for (CommandRequest request : attempts.values()) {
+        if (request.state != CommandState.IN_DOUBT && request.term <= term) {
+          request.state = CommandState.IN_DOUBT;
+          retries.add(request);
         }
       }
     }
-    again.forEach(request -> request.router.park(request));
+    retries.forEach(RoutedRequest::park);
+  }
+
+  /** Records that the leader has not appended a copy of a command. */
+  public void refused(long number, Rejection why) {
+    CommandRequest request;
+    boolean isDecided = false;
+    synchronized (this) {
+      request = attempts.get(number);
+      if (request == null || request.state == CommandState.IN_DOUBT) {
+        return;
+      } else if (request.state == CommandState.RESENT) {
+        request.state = CommandState.IN_DOUBT;
+      } else {
+        isDecided = why == Rejection.NO_SPACE;
+        closeAttempt(number, isDecided ? CommandState.DECIDED : CommandState.READY);
+      }
+    }
+    if (isDecided) {
+      request.isolated(request::answerNoSpace);
+    } else {
+      request.park();
+    }
   }
 
   @Override
   public void applied(long term, List<LoggedCommand> commands, List<Outcome> outcomes) {
-    termReaches(term);
+    termReached(term);
     for (int i = 0; i < commands.size(); i++) {
       RequestId id = commands.get(i).request();
       if (id.start() == start && id.member() == member) {
-        Request request = decide(id.number());
+        CommandRequest request = closeAttempt(id.number(), CommandState.DECIDED);
         if (request != null) {
           Outcome outcome = outcomes.get(i);
-          RequestRouter.guarded(request, () -> request.answer(outcome));
+          request.isolated(() -> request.answer(outcome));
         }
       }
     }
@@ -145,242 +215,78 @@ public final class PendingCommands implements EntryListener {
   @Override
   public void skipped(long term) {
     synchronized (this) {
-      attempts.values().forEach(request -> request.isMaybeSkipped = true);
+      lastSkippedNumber = lastNumber;
     }
-    termReaches(term);
+    termReached(term);
   }
 
-  /** Records that no entry of an earlier term will be applied: its attempts are over. */
-  private void termReaches(long term) {
+  /** Closes the attempts of earlier terms, since no entry of those terms will be applied. */
+  private void termReached(long term) {
     if (term <= appliedTerm) {
       return;
     }
-    List<Request> over = new ArrayList<>();
-    List<Request> lost = new ArrayList<>();
-    List<Request> again = new ArrayList<>();
+    List<CommandRequest> closed;
+    List<CommandRequest> unknown = new ArrayList<>();
+    List<CommandRequest> retries = new ArrayList<>();
     synchronized (this) {
       appliedTerm = term;
-      attempts.values().stream().filter(request -> request.term < term).forEach(over::add);
-      for (Request request : over) {
-        remove(request.number);
-        if (request.isMaybeSkipped) {
-          request.isDecided = true;
-          lost.add(request);
-        } else if (request.isSent) {
-          again.add(request);
-        } // else it is parked already
+      closed = attempts.values().stream().filter(request -> request.term < term).toList();
+      for (CommandRequest request : closed) {
+        boolean isSkipped = request.number <= lastSkippedNumber;
+        if (isSkipped) {
+          unknown.add(request);
+        } else if (request.state != CommandState.IN_DOUBT) { // else it is parked already
+          retries.add(request);
+        }
+        closeAttempt(request.number, isSkipped ? CommandState.DECIDED : CommandState.READY);
       }
     }
-    for (Request request : lost) {
-      RequestRouter.guarded(request, () -> request.end(RequestFailure.UNKNOWN_OUTCOME));
+    for (CommandRequest request : unknown) {
+      request.isolated(() -> request.end(RequestFailure.UNKNOWN_OUTCOME));
     }
-    again.forEach(request -> request.router.park(request));
-    if (!over.isEmpty()) {
-      over.get(0).router.retryNow();
+    retries.forEach(RoutedRequest::park);
+    if (!closed.isEmpty()) {
+      closed.get(0).retryAllNow();
     }
+  }
+
+  /** Ends a request that fails, and returns whether its command was or may yet be applied. */
+  synchronized boolean abandon(CommandRequest request) {
+    boolean mayBeApplied =
+        switch (request.state) {
+          case READY, QUEUED, ADMITTED -> false;
+          case SENT, IN_DOUBT, RESENT, DECIDED -> true;
+        };
+    closeAttempt(request.number, CommandState.DECIDED);
+    queue.remove(request);
+    request.state = CommandState.DECIDED;
+    failures++;
+    return mayBeApplied;
+  }
+
+  /** Closes an attempt, and returns its request; null if it is not open. */
+  private synchronized @Nullable CommandRequest closeAttempt(long number, CommandState next) {
+    CommandRequest request = attempts.remove(number);
+    if (request != null) {
+      request.state = next;
+      attemptsWeight -= request.weight();
+    }
+    return request;
+  }
+
+  /** Returns the lowest number that may be sent again. */
+  public synchronized long oldest() {
+    Iterator<Long> numbers = attempts.keySet().iterator();
+    return numbers.hasNext() ? numbers.next() : lastNumber + 1;
   }
 
   /** Returns how many commands wait for the log, or for their turn. */
   public synchronized int size() {
-    return attempts.size() + queued.size();
+    return attempts.size() + queue.size();
   }
 
   /** Returns how many commands have failed without an outcome. */
-  public long failures() {
-    return failures.sum();
-  }
-
-  /** Removes an attempt that was applied, and prevents any further attempt of its request. */
-  private synchronized @Nullable Request decide(long number) {
-    Request request = remove(number);
-    if (request != null) {
-      request.isDecided = true;
-    }
-    return request;
-  }
-
-  private synchronized @Nullable Request remove(long number) {
-    Request request = attempts.remove(number);
-    if (request != null) {
-      request.number = 0;
-      attemptsWeight -= request.weight;
-    }
-    return request;
-  }
-
-  /**
-   * Retries queued requests as capacity allows.
-   *
-   * @return whether any request is queued
-   */
-  boolean admitQueued() {
-    List<Request> admitted = new ArrayList<>();
-    boolean isAnyQueued;
-    synchronized (this) {
-      int attemptsThen = attempts.size();
-      int weightThen = attemptsWeight;
-      for (Iterator<Request> inOrder = queued.iterator(); inOrder.hasNext(); ) {
-        Request next = inOrder.next();
-        if (next.isCompleted()) {
-          inOrder.remove();
-        } else if (isFull(attemptsThen, weightThen)) {
-          break;
-        } else {
-          attemptsThen++;
-          weightThen += next.weight;
-          if (!next.isAdmitted) {
-            next.isAdmitted = true;
-            admitted.add(next);
-          }
-        }
-      }
-      isAnyQueued = !queued.isEmpty();
-    }
-    admitted.forEach(request -> request.router.park(request));
-    return isAnyQueued;
-  }
-
-  private static boolean isFull(int attempts, int weight) {
-    return attempts >= ATTEMPTS_MAX || weight >= WEIGHT_MAX;
-  }
-
-  /** Proposes one command, and tracks its attempts. */
-  private final class Request extends RoutedRequest {
-    private final ClientIdentity client;
-    private final Command command;
-    private final int weight;
-    private final Reply<Outcome> reply;
-    private final long beganNanos;
-
-    /* The last attempt. Guarded by the lock. */
-
-    /** Its number; 0 when the outcome of all attempts is known. */
-    private long number;
-
-    /** The term that it is for. */
-    private long term;
-
-    /** How often it was sent, at least in part. */
-    private int copies;
-
-    /** Whether a copy is with the leader, or on its way there, as far as this member knows. */
-    private boolean isSent;
-
-    /** Whether its entry may have been replaced by a snapshot. */
-    private boolean isMaybeSkipped;
-
-    /**
-     * Whether its answer is known. The answer is sent outside the lock, and a retry that runs
-     * before that must not send the command again.
-     */
-    private boolean isDecided;
-
-    /** Whether it is in the queue, and its turn has come. */
-    private boolean isAdmitted;
-
-    Request(
-        RequestRouter router,
-        long deadlineNanos,
-        ClientIdentity client,
-        Command command,
-        Reply<Outcome> reply) {
-      super(router, deadlineNanos);
-      this.client = client;
-      this.command = command;
-      this.weight = 1 + CommandSize.of(command).bytes() / RequestRouter.REQUEST_BYTES;
-      this.reply = reply;
-      this.beganNanos = router.nanoTime();
-    }
-
-    @Override
-    int weight() {
-      return weight;
-    }
-
-    @Override
-    void attempt(LeaderOperations leader, long termNow) {
-      if (joinsQueue()) {
-        router.retrySoon();
-        return;
-      }
-      // A client that has given up may have written something else through another member.
-      LoggedCommand sent = router.mayMissReset(beganNanos) ? null : send(termNow);
-      if (sent == null) {
-        router.park(this);
-      } else {
-        leader.append(sent, termNow);
-      }
-    }
-
-    /**
-     * Queues the request and returns true if there is no capacity or other requests are waiting.
-     */
-    private boolean joinsQueue() {
-      synchronized (PendingCommands.this) {
-        boolean isItsTurn =
-            number != 0
-                || (!isFull(attempts.size(), attemptsWeight) && (isAdmitted || queued.isEmpty()));
-        if (!isItsTurn) {
-          queued.add(this); // where it is already, if it had its turn and others were quicker
-          isAdmitted = false;
-        }
-        return !isItsTurn;
-      }
-    }
-
-    /**
-     * Records that the command is being sent to the leader of a term, before it can be applied.
-     *
-     * @return the command with its request ID; null when it must not be sent now
-     */
-    private @Nullable LoggedCommand send(long termNow) {
-      synchronized (PendingCommands.this) {
-        boolean isRepeated = number != 0;
-        boolean isMaybeApplied = isRepeated && (term != termNow || isMaybeSkipped);
-        if (termNow < appliedTerm || isMaybeApplied || isDecided || isCompleted()) {
-          return null;
-        }
-        if (!isRepeated) {
-          if (isFull(attempts.size(), attemptsWeight)) {
-            return null;
-          }
-          queued.remove(this);
-          isAdmitted = false;
-          attemptsWeight += weight;
-          number = ++lastNumber;
-          term = termNow;
-          copies = 0;
-          isMaybeSkipped = false;
-          attempts.put(number, this);
-        }
-        copies++;
-        isSent = true;
-        return new LoggedCommand(new RequestId(member, start, number), client, command);
-      }
-    }
-
-    /** The command was applied on this member, or refused permanently. */
-    void answer(Outcome outcome) {
-      if (tryComplete()) {
-        reply.answered(outcome);
-      }
-    }
-
-    @Override
-    public boolean isGivenUp() {
-      return reply.isGivenUp();
-    }
-
-    @Override
-    void fail(RequestFailure failure) {
-      boolean mayBeApplied;
-      synchronized (PendingCommands.this) {
-        mayBeApplied = number != 0 && remove(number) != null;
-      }
-      failures.increment();
-      boolean isOverdue =
-          failure == RequestFailure.TIMED_OUT || failure == RequestFailure.NO_LEADER;
-      reply.failed(mayBeApplied && isOverdue ? RequestFailure.UNKNOWN_OUTCOME : failure);
-    }
+  public synchronized long failures() {
+    return failures;
   }
 }

@@ -109,7 +109,7 @@ final class RenewalRequest extends RoutedRequest {
         isParked |= isRetryDue;
       }
       if (isRetryDue) {
-        router.park(RenewalRequest.this);
+        park();
       }
     }
   }

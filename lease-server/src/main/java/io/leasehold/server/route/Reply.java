@@ -1,5 +1,6 @@
 package io.leasehold.server.route;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -12,12 +13,16 @@ public interface Reply<T> {
   void failed(RequestFailure why);
 
   /** Returns whether the client has given up, so that the request must not be tried any more. */
-  default boolean isGivenUp() {
-    return false;
-  }
+  boolean isGivenUp();
 
   /** Returns a reply of two functions, for requests that no client can cancel. */
   static <T> Reply<T> of(Consumer<? super T> answered, Consumer<RequestFailure> failed) {
+    return of(answered, failed, () -> false);
+  }
+
+  /** Returns a reply of three functions. */
+  static <T> Reply<T> of(
+      Consumer<? super T> answered, Consumer<RequestFailure> failed, BooleanSupplier isGivenUp) {
     return new Reply<>() {
       @Override
       public void answered(T answer) {
@@ -27,6 +32,11 @@ public interface Reply<T> {
       @Override
       public void failed(RequestFailure why) {
         failed.accept(why);
+      }
+
+      @Override
+      public boolean isGivenUp() {
+        return isGivenUp.getAsBoolean();
       }
     };
   }

@@ -22,15 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Routes writes, renewals and lease queries to the current leader, and retries them until their
- * deadline.
- *
- * <p>A request that finds no leader, or one being demoted or promoted, is retried until its
- * deadline, seven seconds after it came; nothing is refused because leadership moved. A command is
- * answered when this member applies it, so that a client reads its own writes here, and tried again
- * only when it is certain that it was not applied.
- *
- * <p>Any thread; nothing blocks. Owns no thread: retries and deadlines run on the scheduler it is
- * given.
+ * deadline. Any thread; nothing blocks. The package comment describes the life of a request.
  */
 public final class RequestRouter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RequestRouter.class);
@@ -166,26 +158,16 @@ public final class RequestRouter implements AutoCloseable {
         client,
         new Command.Grant(idGenerator.next(), ttlMillis, description),
         deadlineNanos,
-        new Reply<>() {
-          @Override
-          public void answered(Outcome outcome) {
-            if (outcome instanceof Outcome.LeaseExists) {
-              grant(client, ttlMillis, description, deadlineNanos, reply);
-            } else {
-              reply.answered(outcome);
-            }
-          }
-
-          @Override
-          public void failed(RequestFailure why) {
-            reply.failed(why);
-          }
-
-          @Override
-          public boolean isGivenUp() {
-            return reply.isGivenUp();
-          }
-        });
+        Reply.of(
+            outcome -> {
+              if (outcome instanceof Outcome.LeaseExists) {
+                grant(client, ttlMillis, description, deadlineNanos, reply);
+              } else {
+                reply.answered(outcome);
+              }
+            },
+            reply::failed,
+            reply::isGivenUp));
   }
 
   /**
@@ -208,7 +190,7 @@ public final class RequestRouter implements AutoCloseable {
     if (clock.nanoTime() - deadlineNanos >= 0) {
       reply.failed(RequestFailure.TIMED_OUT);
     } else {
-      submit(pending.request(this, deadlineNanos, client, command, reply));
+      submit(new CommandRequest(this, pending, deadlineNanos, client, command, reply));
     }
   }
 
@@ -296,9 +278,6 @@ public final class RequestRouter implements AutoCloseable {
 
   /** Schedules a request for a retry soon. */
   void park(RoutedRequest request) {
-    if (request.isCompleted()) {
-      return;
-    }
     synchronized (parked) {
       parked.add(request);
     }
@@ -350,7 +329,7 @@ public final class RequestRouter implements AutoCloseable {
     Replica.Leadership leadership = replica.leadership();
     LeaderOperations leader = leader(leadership);
     if (leader == null) {
-      park(request);
+      request.park();
     } else {
       request.attempt(leader, leadership.term());
     }
@@ -395,17 +374,8 @@ public final class RequestRouter implements AutoCloseable {
         return;
       }
       if (!request.isCompleted()) {
-        guarded(request, () -> attempt(request));
+        request.isolated(() -> attempt(request));
       }
-    }
-  }
-
-  /** Isolates one request's failure from later requests. */
-  static void guarded(RoutedRequest request, Runnable action) {
-    try {
-      action.run();
-    } catch (RuntimeException e) {
-      LOG.error("{} failed", request.getClass().getSimpleName(), e);
     }
   }
 
@@ -416,7 +386,7 @@ public final class RequestRouter implements AutoCloseable {
         request != null;
         request = waiting.pollDue(nowNanos)) {
       RoutedRequest overdue = request;
-      guarded(overdue, () -> fail(overdue));
+      overdue.isolated(() -> fail(overdue));
     }
   }
 

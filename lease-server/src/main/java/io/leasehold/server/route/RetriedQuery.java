@@ -31,7 +31,7 @@ final class RetriedQuery<T> extends RoutedRequest implements Reply<T> {
 
   @Override
   public void failed(RequestFailure why) {
-    router.park(this);
+    park();
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.leasehold.server.route;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends one request to the leader, and retries until it is answered or its deadline passes.
@@ -9,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * #tryComplete} picks one.
  */
 abstract class RoutedRequest {
+  private static final Logger LOG = LoggerFactory.getLogger(RequestRouter.class);
+
   final RequestRouter router;
   final long deadlineNanos;
 
@@ -44,8 +48,29 @@ abstract class RoutedRequest {
   }
 
   /** Returns whether the client has given up, so that the request must not be tried any more. */
-  public boolean isGivenUp() {
+  boolean isGivenUp() {
     return false;
+  }
+
+  /** Schedules a retry, unless the request is completed. */
+  final void park() {
+    if (!isCompleted()) {
+      router.park(this);
+    }
+  }
+
+  /** Retries this and all other parked requests without the usual delay. */
+  final void retryAllNow() {
+    router.retryNow();
+  }
+
+  /** Runs a step of this request so that its failure does not affect other requests. */
+  final void isolated(Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException e) {
+      LOG.error("{} failed", getClass().getSimpleName(), e);
+    }
   }
 
   /** Returns true to the one caller that may answer. */

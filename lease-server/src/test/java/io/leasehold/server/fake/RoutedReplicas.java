@@ -10,6 +10,7 @@ import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.time.NanoClock;
+import io.leasehold.server.route.LeaderOperations;
 import io.leasehold.server.route.LocalLeader;
 import io.leasehold.server.route.PendingCommands;
 import io.leasehold.server.route.Reply;
@@ -21,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /** Runs fake replicas with a router each, without servers. The first member leads. */
 public final class RoutedReplicas implements AutoCloseable {
@@ -45,20 +47,27 @@ public final class RoutedReplicas implements AutoCloseable {
     replicas = new FakeCluster(clock, TimeUnit.SECONDS.toNanos(1), names);
     for (String name : names) {
       PendingCommands pending = new PendingCommands(1 + routers.size(), 1);
-      RequestRouter router =
-          new RequestRouter(
-              name,
-              replicas.replica(name),
-              leader(name, pending),
-              leader -> leader(leader, pending),
-              pending,
-              () -> clock.nanoTime() + aheadNanos.get(),
-              () -> 1,
-              scheduler);
-      router.start();
-      routers.put(name, router);
+      startRouter(name, pending, leader -> leader(leader, pending));
     }
     elect(names[0]);
+  }
+
+  /** Gives a member a new router, which reaches other leaders as the test decides. */
+  public RequestRouter startRouter(
+      String name, PendingCommands pending, Function<String, LeaderOperations> remoteLeaders) {
+    RequestRouter router =
+        new RequestRouter(
+            name,
+            replica(name),
+            leader(name, pending),
+            remoteLeaders,
+            pending,
+            () -> clock.nanoTime() + aheadNanos.get(),
+            () -> 1,
+            scheduler);
+    router.start();
+    routers.put(name, router);
+    return router;
   }
 
   /**
@@ -83,9 +92,8 @@ public final class RoutedReplicas implements AutoCloseable {
     await().until(() -> replica(name).lessor() != null);
   }
 
-  /** Decides what happens to proposals. */
-  public void commits(FakeCluster.Commits mode) {
-    replicas.commits(mode);
+  public FakeCluster cluster() {
+    return replicas;
   }
 
   public FakeReplica replica(String name) {
@@ -100,9 +108,14 @@ public final class RoutedReplicas implements AutoCloseable {
     return scheduler;
   }
 
+  /** Moves the routers' clock forward. */
+  public void advance(long nanos) {
+    aheadNanos.addAndGet(nanos);
+  }
+
   /** Fails all requests that wait now, as their deadline does, and waits until that is done. */
   public void passDeadlines() {
-    aheadNanos.addAndGet(RequestRouter.DEADLINE_NANOS);
+    advance(RequestRouter.DEADLINE_NANOS);
     await().until(() -> routers.values().stream().allMatch(router -> router.waiting() == 0));
     // Failures are reported on this thread.
     CompletableFuture.runAsync(() -> {}, scheduler).join();

@@ -20,6 +20,7 @@ import io.leasehold.raft.proto.v1.CommandRefusals;
 import io.leasehold.server.fake.FakeCall;
 import io.leasehold.server.fake.FakeCluster;
 import io.leasehold.server.fake.FakeCluster.Commits;
+import io.leasehold.server.fake.RoutedReplicas;
 import io.leasehold.server.fake.StubLeader;
 import io.leasehold.server.route.LocalLeader;
 import io.leasehold.server.route.PendingCommands;
@@ -36,7 +37,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -52,10 +53,12 @@ final class CommandsAppliedOnceTest {
   private static final int UNDER_WAY = 40;
   private static final int CHAOS_MILLIS = 25;
 
-  private final FakeCluster replicas =
-      new FakeCluster(System::nanoTime, TimeUnit.SECONDS.toNanos(1), NAMES.toArray(String[]::new));
-  private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
+  @AutoClose private final RoutedReplicas routed = new RoutedReplicas(NAMES.toArray(String[]::new));
+  private final FakeCluster replicas = routed.cluster();
+
+  @AutoClose("shutdownNow")
   private final ScheduledExecutorService chaos = Executors.newSingleThreadScheduledExecutor();
+
   private final Map<String, Member> members = new LinkedHashMap<>();
 
   /** What links still hold of what they were given. */
@@ -64,14 +67,6 @@ final class CommandsAppliedOnceTest {
   private final AtomicInteger begun = new AtomicInteger();
   private final Map<Integer, Object> results = new ConcurrentHashMap<>();
 
-  @AfterEach
-  void stop() {
-    chaos.shutdownNow();
-    members.values().forEach(member -> member.router.close());
-    scheduler.shutdownNow();
-    replicas.close();
-  }
-
   private static boolean chance(int percent) {
     return ThreadLocalRandom.current().nextInt(100) < percent;
   }
@@ -79,7 +74,6 @@ final class CommandsAppliedOnceTest {
   @Test
   void noPutIsAppliedTwiceAndEachAnswerIsTrue() {
     NAMES.forEach(name -> members.put(name, new Member(name)));
-    replicas.elect("n1");
     var unused =
         chaos.scheduleWithFixedDelay(
             this::disturb, CHAOS_MILLIS, CHAOS_MILLIS, TimeUnit.MILLISECONDS);
@@ -136,7 +130,7 @@ final class CommandsAppliedOnceTest {
 
   private void ended(int number, Object result) {
     assertThat(results.put(number, result)).as("a second answer").isNull();
-    scheduler.execute(this::putNext);
+    routed.scheduler().execute(this::putNext);
   }
 
   private void disturb() {
@@ -171,21 +165,7 @@ final class CommandsAppliedOnceTest {
       toOthers =
           new LocalLeader(
               replicas.replica(name), System::nanoTime, result -> {}, forwarded::refused);
-      router =
-          new RequestRouter(
-              name,
-              replicas.replica(name),
-              new LocalLeader(
-                  replicas.replica(name),
-                  System::nanoTime,
-                  result -> {},
-                  (request, why) -> pending.refused(request.number(), why)),
-              leader -> new BadLink(this, members.get(leader)),
-              pending,
-              System::nanoTime,
-              () -> 1,
-              scheduler);
-      router.start();
+      router = routed.startRouter(name, pending, leader -> new BadLink(this, members.get(leader)));
     }
 
     void serve(CommandBatch batch, AnswerQueue<CommandRefusals> refusals) {

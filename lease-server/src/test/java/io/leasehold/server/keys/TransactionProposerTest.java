@@ -82,12 +82,12 @@ final class TransactionProposerTest {
 
   @Test
   void theDeletionHasTheTimeThatTheAnnouncementLeaves() throws Exception {
-    replicas.commits(Commits.HELD);
+    replicas.cluster().commits(Commits.HELD);
     CompletableFuture<Object> deletion = propose(Transaction.of(DELETION));
     nanos.addAndGet(RequestRouter.DEADLINE_NANOS / 2);
     replica.loseLeader();
     CompletableFuture<Object> later = propose(Transaction.of(ONE_KEY));
-    replicas.commits(Commits.AT_ONCE);
+    replicas.cluster().commits(Commits.AT_ONCE);
     await().until(() -> !replica.readAhead().isEmpty() && router.waiting() == 2);
     nanos.addAndGet(RequestRouter.DEADLINE_NANOS - RequestRouter.DEADLINE_NANOS / 2);
     assertThat(outcome(deletion)).isEqualTo(RequestFailure.NO_LEADER);
@@ -97,10 +97,10 @@ final class TransactionProposerTest {
 
   @Test
   void anAnnouncementThatIsLostDoesNotKeepTheDeletionFromBeingProposed() throws Exception {
-    replicas.commits(Commits.HELD);
+    replicas.cluster().commits(Commits.HELD);
     CompletableFuture<Object> deletion = propose(Transaction.of(DELETION));
     replicas.elect(MEMBER); // the announcement's outcome is unknown
-    replicas.commits(Commits.AT_ONCE);
+    replicas.cluster().commits(Commits.AT_ONCE);
     assertThat(outcome(deletion)).isInstanceOf(Outcome.Transacted.class);
     assertThat(replica.keysAbout(WIDE)).isZero();
   }

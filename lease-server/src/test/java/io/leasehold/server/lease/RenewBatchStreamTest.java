@@ -16,19 +16,15 @@ import io.leasehold.server.fake.FakeCall;
 import io.leasehold.server.fake.FakeCluster;
 import io.leasehold.server.fake.FakeReplica;
 import io.leasehold.server.fake.OpenRights;
+import io.leasehold.server.fake.RoutedReplicas;
 import io.leasehold.server.metrics.ServerMetrics;
-import io.leasehold.server.route.LocalLeader;
-import io.leasehold.server.route.PendingCommands;
 import io.leasehold.server.route.RequestRouter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,32 +35,16 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(60)
 final class RenewBatchStreamTest {
-  private final FakeCluster replicas =
-      new FakeCluster(System::nanoTime, TimeUnit.SECONDS.toNanos(1), "n1");
-  private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
+  @AutoClose private final RoutedReplicas replicas = new RoutedReplicas("n1");
   private final ArrayDeque<Runnable> nextTurn = new ArrayDeque<>();
   private final Call call = new Call();
   private final FakeReplica replica = replicas.replica("n1");
-  private RequestRouter router;
+  private final RequestRouter router = replicas.router("n1");
   private RenewBatchStream stream;
 
   @BeforeEach
   void open() {
-    replicas.elect("n1");
-    await().until(() -> replica.lessor() != null);
-    router =
-        new RequestRouter(
-            "n1",
-            replica,
-            new LocalLeader(replica, System::nanoTime, result -> {}, (request, why) -> {}),
-            name -> {
-              throw new AssertionError("there is one member");
-            },
-            new PendingCommands(1, 1),
-            System::nanoTime,
-            () -> 1,
-            scheduler);
-    router.start();
+
     stream =
         new RenewBatchStream(
             call,
@@ -77,17 +57,11 @@ final class RenewBatchStreamTest {
             OpenRights.renewals(router),
             router,
             new ResponseHeaders(1, 2, replica),
-            new OpenStreams(1000, scheduler),
+            new OpenStreams(1000, replicas.scheduler()),
             nextTurn::add,
             System::nanoTime,
             new ServerMetrics(new SimpleMeterRegistry()));
     stream.open(false);
-  }
-
-  @AfterEach
-  void close() {
-    scheduler.shutdownNow();
-    replicas.close();
   }
 
   private void send(int leases) {
@@ -126,6 +100,8 @@ final class RenewBatchStreamTest {
     assertThat(call.asked).isEqualTo(3);
     nextTurn.remove().run();
     assertThat(call.asked).isEqualTo(4);
+    replica.barriersPass(true);
+    await().until(() -> call.answers().size() == 3);
   }
 
   @Test
@@ -171,7 +147,7 @@ final class RenewBatchStreamTest {
       replica.propose(new Command.Grant(id, 30_000), term, result -> {});
     }
     await().until(() -> replica.leases().size() == 3);
-    replicas.commits(FakeCluster.Commits.HELD);
+    replicas.cluster().commits(FakeCluster.Commits.HELD);
     replica.lessor().revoke(2, result -> {});
     await().until(() -> replica.lessor().renew(2, System.nanoTime()) == Lessor.WAITS_FOR_LOG);
     send(3);
@@ -182,7 +158,7 @@ final class RenewBatchStreamTest {
     assertThat(answer.getNotFoundList()).isEmpty();
     assertThat(router.waiting()).isZero();
     // The log's result arrives too late and is discarded.
-    replicas.commits(FakeCluster.Commits.AT_ONCE);
+    replicas.cluster().commits(FakeCluster.Commits.AT_ONCE);
     await().until(() -> replica.leases().get(2) == null);
     send(1);
     await().until(() -> call.answers().size() == 2);

@@ -4,10 +4,9 @@ import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.Command;
-import io.leasehold.server.fake.FakeCluster;
 import io.leasehold.server.fake.FakeReplica;
+import io.leasehold.server.fake.RoutedReplicas;
 import java.util.Arrays;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,9 +15,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests renewals served from memory. Leases 1 and 2 exist. */
 @Timeout(60)
 final class LocalLeaderTest {
-  @AutoClose
-  private final FakeCluster replicas =
-      new FakeCluster(System::nanoTime, TimeUnit.SECONDS.toNanos(1), "n1", "n2");
+  @AutoClose private final RoutedReplicas replicas = new RoutedReplicas("n1", "n2");
 
   private final FakeReplica replica = replicas.replica("n1");
   private final LocalLeader leader =
@@ -26,12 +23,8 @@ final class LocalLeaderTest {
 
   @BeforeEach
   void start() {
-    replicas.elect("n1");
-    await().until(() -> replica.lessor() != null);
-    long term = replica.lessor().term();
-    replica.propose(new Command.Grant(1, 30_000), term, result -> {});
-    replica.propose(new Command.Grant(2, 20_000), term, result -> {});
-    await().until(() -> replica.leases().size() == 2);
+    replicas.apply("n1", new Command.Grant(1, 30_000));
+    replicas.apply("n1", new Command.Grant(2, 20_000));
   }
 
   @Test

@@ -10,19 +10,15 @@ import io.leasehold.core.command.Outcome;
 import io.leasehold.core.command.RequestId;
 import io.leasehold.core.key.KeyRefusal;
 import io.leasehold.core.log.ProposalResult.Rejection;
-import io.leasehold.server.fake.FakeCluster;
+import io.leasehold.server.fake.RoutedReplicas;
 import io.leasehold.server.fake.StubLeader;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -48,42 +44,11 @@ final class PendingCommandsTest {
     }
   }
 
-  private final FakeCluster replicas =
-      new FakeCluster(System::nanoTime, TimeUnit.SECONDS.toNanos(1), "n1", "n2", "n3");
-  private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
+  @AutoClose private final RoutedReplicas replicas = new RoutedReplicas("n2", "n1", "n3");
   private final BlockingQueue<Sent> sent = new LinkedBlockingQueue<>();
-  private final AtomicLong aheadNanos = new AtomicLong();
+
   private final PendingCommands pending = new PendingCommands(MEMBER, START);
-  private RequestRouter router;
-
-  @BeforeEach
-  void start() {
-    router =
-        new RequestRouter(
-            "n1",
-            replicas.replica("n1"),
-            new LocalLeader(
-                replicas.replica("n1"), System::nanoTime, result -> {}, (request, why) -> {}),
-            name -> new Remote(),
-            pending,
-            () -> System.nanoTime() + aheadNanos.get(),
-            () -> 1,
-            scheduler);
-    router.start();
-    elect("n2");
-  }
-
-  @AfterEach
-  void stop() {
-    router.close();
-    scheduler.shutdownNow();
-    replicas.close();
-  }
-
-  private void elect(String name) {
-    replicas.elect(name);
-    await().until(() -> name.equals(replicas.replica("n1").leadership().leader()));
-  }
+  private final RequestRouter router = replicas.startRouter("n1", pending, name -> new Remote());
 
   /** Answers with the outcome or the failure. */
   private CompletableFuture<Object> propose() {
@@ -173,7 +138,7 @@ final class PendingCommandsTest {
     CompletableFuture<Object> answer = propose();
     Sent first = next();
     replicas.replica("n1").holdApply(true);
-    elect("n3");
+    replicas.elect("n3");
     pending.streamEnded(first.term());
     // The new leader is known, but not what the old one appended.
     assertNothingIsSent();
@@ -190,7 +155,7 @@ final class PendingCommandsTest {
     CompletableFuture<Object> answer = propose();
     Sent first = next();
     replicas.replica("n1").holdApply(true);
-    elect("n3");
+    replicas.elect("n3");
     apply(first);
     replicas.replica("n1").holdApply(false);
     assertThat(answer).isCompletedWithValue(GRANTED);
@@ -208,7 +173,7 @@ final class PendingCommandsTest {
     assertNothingIsSent();
     apply(second);
     assertThat(behindSnapshot).isCompletedWithValue(GRANTED);
-    elect("n3");
+    replicas.elect("n3");
     assertThat(result(inSnapshot)).isEqualTo(RequestFailure.UNKNOWN_OUTCOME);
     assertNothingIsSent();
   }
@@ -225,14 +190,16 @@ final class PendingCommandsTest {
     var unused = slowClient.thenRun(mayReturn::join);
 
     // The first answer blocks the thread that has the second one, while retries go on.
-    replicas.elect("n3");
+    replicas.cluster().elect("n3");
     try {
       await().until(slowClient::isDone);
       assertNothingIsSent();
+      // A deadline that overtakes the answer must not report that nothing was changed.
+      replicas.advance(RequestRouter.DEADLINE_NANOS);
+      assertThat(result(nextClient)).isEqualTo(RequestFailure.UNKNOWN_OUTCOME);
     } finally {
       mayReturn.complete(null);
     }
-    assertThat(result(nextClient)).isEqualTo(RequestFailure.UNKNOWN_OUTCOME);
   }
 
   @Test
@@ -247,11 +214,11 @@ final class PendingCommandsTest {
   void atTheDeadlineTheOutcomeIsUnknownUnlessTheLeaderRefused() throws Exception {
     CompletableFuture<Object> waiting = propose();
     next();
-    aheadNanos.set(RequestRouter.DEADLINE_NANOS);
+    replicas.advance(RequestRouter.DEADLINE_NANOS);
     assertThat(result(waiting)).isEqualTo(RequestFailure.UNKNOWN_OUTCOME);
     replicas.replica("n1").loseLeader();
     CompletableFuture<Object> neverSent = propose();
-    aheadNanos.set(2 * RequestRouter.DEADLINE_NANOS);
+    replicas.advance(RequestRouter.DEADLINE_NANOS);
     assertThat(result(neverSent)).isEqualTo(RequestFailure.NO_LEADER);
     assertNothingIsSent();
   }
@@ -264,25 +231,10 @@ final class PendingCommandsTest {
     router.propose(
         ClientIdentity.MEMBER,
         GRANT,
-        new Reply<>() {
-          @Override
-          public void answered(Outcome outcome) {
-            withReset.complete(outcome);
-          }
-
-          @Override
-          public void failed(RequestFailure why) {
-            withReset.complete(why);
-          }
-
-          @Override
-          public boolean isGivenUp() {
-            return isGivenUp.get();
-          }
-        });
+        Reply.of(withReset::complete, withReset::complete, isGivenUp::get));
     Sent first = next();
     Sent second = send();
-    aheadNanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
+    replicas.advance(TimeUnit.SECONDS.toNanos(1));
     pending.refused(first.number(), Rejection.OVERLOADED);
     pending.refused(second.number(), Rejection.OVERLOADED);
     assertNothingIsSent();

@@ -3,20 +3,16 @@ package io.leasehold.server.route;
 import static io.leasehold.core.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.server.fake.FakeCluster;
+import io.leasehold.server.fake.RoutedReplicas;
 import io.leasehold.server.fake.StubLeader;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -25,12 +21,10 @@ import org.junit.jupiter.api.Timeout;
 final class RenewalRequestTest {
   private static final long SECONDS_MAX = 20;
 
-  private final FakeCluster replicas =
-      new FakeCluster(System::nanoTime, TimeUnit.SECONDS.toNanos(1), "n1", "n2");
-  private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
+  @AutoClose private final RoutedReplicas replicas = new RoutedReplicas("n2", "n1");
   private final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
-  private final AtomicLong aheadNanos = new AtomicLong();
-  private RequestRouter router;
+  private final RequestRouter router =
+      replicas.startRouter("n1", new PendingCommands(9, 1), name -> new Remote());
 
   /** An attempt, as the leader sees it. */
   private record Asked(List<Long> leaseIds, RenewalReply reply) {
@@ -66,31 +60,6 @@ final class RenewalRequestTest {
         answers.add(position + ": " + why);
       }
     }
-  }
-
-  @BeforeEach
-  void start() {
-    replicas.elect("n2");
-    await().until(() -> replicas.replica("n1").leadership().leader() != null);
-    router =
-        new RequestRouter(
-            "n1",
-            replicas.replica("n1"),
-            new LocalLeader(
-                replicas.replica("n1"), System::nanoTime, result -> {}, (request, why) -> {}),
-            name -> new Remote(),
-            new PendingCommands(1, 1),
-            () -> System.nanoTime() + aheadNanos.get(),
-            () -> 1,
-            scheduler);
-    router.start();
-  }
-
-  @AfterEach
-  void stop() {
-    router.close();
-    scheduler.shutdownNow();
-    replicas.close();
   }
 
   private Results renew(long... leaseIds) {
@@ -155,7 +124,7 @@ final class RenewalRequestTest {
     Results results = renew(10, 11, 12);
     Asked attempt = nextAttempt();
     attempt.renewed(30_000, 1);
-    aheadNanos.set(RequestRouter.DEADLINE_NANOS);
+    replicas.advance(RequestRouter.DEADLINE_NANOS);
     await().until(() -> results.answers.size() == 3);
     assertThat(results.answers).containsExactly("1: 30000", "0: TIMED_OUT", "2: TIMED_OUT");
     // Arrives too late and is discarded.
