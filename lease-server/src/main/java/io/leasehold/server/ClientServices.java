@@ -3,6 +3,7 @@ package io.leasehold.server;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.leasehold.core.event.EntryEvents;
 import io.leasehold.raft.Environment;
 import io.leasehold.raft.Replica;
 import io.leasehold.server.admin.EtcdGauges;
@@ -29,10 +30,14 @@ import io.leasehold.server.forward.ForwardClient;
 import io.leasehold.server.forward.LeaseLister;
 import io.leasehold.server.history.AutoCompactor;
 import io.leasehold.server.history.HistoryGrowth;
-import io.leasehold.server.insight.Insight;
 import io.leasehold.server.insight.InsightService;
-import io.leasehold.server.insight.MemberDiagnostics;
 import io.leasehold.server.insight.MemberInsightService;
+import io.leasehold.server.insight.doctor.DiagnosticsCollector;
+import io.leasehold.server.insight.doctor.MemberDiagnostics;
+import io.leasehold.server.insight.doctor.OverviewCollector;
+import io.leasehold.server.insight.events.EventStreams;
+import io.leasehold.server.insight.holders.HolderQueries;
+import io.leasehold.server.insight.peers.PeerFanOut;
 import io.leasehold.server.keys.KeyReads;
 import io.leasehold.server.keys.KvService;
 import io.leasehold.server.keys.ReadMemory;
@@ -59,6 +64,7 @@ import io.leasehold.server.watch.WatchHub;
 import io.leasehold.server.watch.WatchService;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -95,7 +101,10 @@ final class ClientServices {
   private final ClientProbers connections;
   private final LastRenewals lastRenewals;
   private final KeepAliveContext keepAlives;
-  private final Insight insight;
+  private final HolderQueries holders;
+  private final EventStreams events;
+  private final LeaseEndMetrics leaseEnds;
+  private final InsightService insight;
   private final MemberGauges gauges;
 
   /**
@@ -178,7 +187,13 @@ final class ClientServices {
             environment.clock(),
             metrics,
             new CallMetrics(registry, environment.clock()));
-    this.insight = newInsight(peerInsight, registry);
+    PeerFanOut peers = new PeerFanOut(config.name(), replica, engine::channel);
+    this.holders =
+        new HolderQueries(
+            replica, environment, keyReads, router, lastRenewals, peers, threads.insight);
+    this.events = new EventStreams(replica, holders.atRisk());
+    this.leaseEnds = new LeaseEndMetrics(registry);
+    this.insight = newInsight(peerInsight, peers);
     this.gauges = new MemberGauges(registry, replica, router, openStreams, watchHub);
     EtcdGauges.register(registry, replica, pending, quota, memberId, this::isLearner);
   }
@@ -201,7 +216,7 @@ final class ClientServices {
         threads.router);
   }
 
-  private Insight newInsight(MemberInsightService peerInsight, MeterRegistry registry) {
+  private InsightService newInsight(MemberInsightService peerInsight, PeerFanOut peers) {
     MemberDiagnostics facts =
         new MemberDiagnostics(
             config,
@@ -212,15 +227,14 @@ final class ClientServices {
             () -> UnsecuredPorts.open(config, checksPermissions()),
             () -> UnsecuredPorts.readable(config, checksPermissions()));
     peerInsight.start(lastRenewals, facts);
-    return new Insight(
-        facts,
+    return new InsightService(
+        holders,
+        events,
+        new DiagnosticsCollector(facts, peers, threads.insight),
+        new OverviewCollector(facts, peers, auth.access()),
         auth.access(),
-        keyReads,
-        router,
-        lastRenewals,
-        engine::channel,
-        threads.insight,
-        new LeaseEndMetrics(registry));
+        headers,
+        openStreams);
   }
 
   /** Returns all gRPC services; the JSON gateway calls the same. */
@@ -254,7 +268,7 @@ final class ClientServices {
             loops,
             environment.clock(),
             metrics),
-        new InsightService(insight, headers, openStreams));
+        insight);
   }
 
   private List<BindableService> keyServices() {
@@ -361,10 +375,12 @@ final class ClientServices {
     replica.onKeyChange(
         new KeyListeners(
             List.of(keyMetrics, watchHub, historyGrowth, auth.renewals().keyListener()),
-            insight::skipped));
+            events::skipped));
     // Covers revisions applied between the creation of the hub and its first change.
     watchHub.reset(replica.revision());
-    insight.start();
+    Consumer<EntryEvents> buffer = events::applied;
+    replica.onEvents(buffer.andThen(leaseEnds).andThen(holders::applied));
+    events.start(threads.insight);
     router.start();
     catchUp.start();
     progress.start(threads.router, config.electionTimeoutMillis(), servingChanged);

@@ -21,10 +21,10 @@ final class UnsecuredPorts {
   /**
    * Warns of open ports, if there are any.
    *
-   * @param checksRights whether clients need a user
+   * @param checksPermissions whether clients need a user
    */
-  static void warn(ServerConfig config, boolean checksRights) {
-    String warning = warning(config, checksRights);
+  static void warn(ServerConfig config, boolean checksPermissions) {
+    String warning = warning(config, checksPermissions);
     if (!warning.isEmpty()) {
       LOG.warn(
           "OPEN TO THE NETWORK: {}; enable TLS with client certificates, then enable authentication; see docs/run/security.md",
@@ -33,9 +33,9 @@ final class UnsecuredPorts {
   }
 
   /** Returns what unauthenticated clients can do from other machines; empty for nothing. */
-  static String warning(ServerConfig config, boolean checksRights) {
-    String open = String.join(", ", open(config, checksRights));
-    String readable = String.join(", ", readable(config, checksRights));
+  static String warning(ServerConfig config, boolean checksPermissions) {
+    String open = String.join(", ", open(config, checksPermissions));
+    String readable = String.join(", ", readable(config, checksPermissions));
     return Stream.of(
             open.isEmpty()
                 ? ""
@@ -48,10 +48,10 @@ final class UnsecuredPorts {
   }
 
   /** Returns the URLs at which unauthenticated clients can read and change everything. */
-  static List<String> open(ServerConfig config, boolean checksRights) {
+  static List<String> open(ServerConfig config, boolean checksPermissions) {
     // A peer port executes members' decisions without checking permissions.
     return Stream.concat(
-            checksRights
+            checksPermissions
                 ? Stream.<HttpUrl>empty()
                 : open(config.listenClient(), config.security().client()),
             open(List.of(config.listenPeer()), config.security().peer()))
@@ -60,8 +60,8 @@ final class UnsecuredPorts {
   }
 
   /** Returns the URLs at which users log in, and send their tokens in plain text. */
-  static List<String> readable(ServerConfig config, boolean checksRights) {
-    return checksRights
+  static List<String> readable(ServerConfig config, boolean checksPermissions) {
+    return checksPermissions
         ? config.listenClient().stream()
             .filter(url -> !url.isLoopback() && !url.isTls())
             .map(HttpUrl::toString)

@@ -18,7 +18,7 @@ final class ServerLayersTest {
   @Test
   void packagesAreFreeOfCycles() {
     slices()
-        .matching("io.leasehold.server.(*)..")
+        .matching("io.leasehold.server.(**)")
         .should()
         .beFreeOfCycles()
         .because("a package is understood with those alone that it uses")

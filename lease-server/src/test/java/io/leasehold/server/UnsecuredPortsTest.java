@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 final class UnsecuredPortsTest {
   private static final String EVERYTHING = " can read and change everything";
 
-  private static String warning(boolean checksRights, String... settings)
+  private static String warning(boolean checksPermissions, String... settings)
       throws ConfigurationException {
-    return UnsecuredPorts.warning(ServerConfig.of(List.of(settings), Map.of()), checksRights);
+    return UnsecuredPorts.warning(ServerConfig.of(List.of(settings), Map.of()), checksPermissions);
   }
 
   @Test

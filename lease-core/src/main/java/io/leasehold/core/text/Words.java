@@ -3,7 +3,7 @@ package io.leasehold.core.text;
 import java.util.List;
 import java.util.Locale;
 
-/** Formats counts and lists in English, and marks shortened text. Stateless. */
+/** Formats counts, durations and lists in English, and marks shortened text. Stateless. */
 public final class Words {
   /** Ends text that was shortened. */
   public static final String ELLIPSIS = "…";
@@ -23,6 +23,18 @@ public final class Words {
   /** Returns a number with thousands separators. */
   public static String number(long number) {
     return String.format(Locale.ROOT, "%,d", number);
+  }
+
+  /** Returns "300 ms", "1.5 s", "20 min" or "3 h". */
+  public static String duration(long millis) {
+    if (millis < 1000) {
+      return millis + " ms";
+    }
+    if (millis < 120_000) {
+      return String.format(Locale.ROOT, "%.1f s", millis / 1000.0);
+    }
+    long minutes = millis / 60_000;
+    return minutes < 120 ? minutes + " min" : minutes / 60 + " h";
   }
 
   /** Returns "a", "a and b" or "a, b and c". */

@@ -56,6 +56,10 @@ public final class AccessChecker {
     return auth.get().mode() == AuthMode.ON;
   }
 
+  public boolean isAdmin(Caller caller) {
+    return refusal(caller, List.of(RequiredPermission.Level.ADMIN)) == null;
+  }
+
   /** Returns why a request that has nothing to do with leases is refused; null when it is not. */
   public @Nullable EtcdError refusal(Caller caller, List<RequiredPermission> needs) {
     return isOn() ? errorOf(caller, decide(caller, needs, NO_LEASES)) : null;

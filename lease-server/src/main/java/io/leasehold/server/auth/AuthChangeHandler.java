@@ -68,7 +68,7 @@ final class AuthChangeHandler {
             next.run();
           }
         },
-        answer::failed);
+        answer::failRouting);
   }
 
   private static @Nullable EtcdError errorOf(AuthResult result) {

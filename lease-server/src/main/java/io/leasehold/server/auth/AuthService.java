@@ -207,7 +207,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
   }
 
   private void read(UnaryAnswer<?> answer, Consumer<AuthState> then) {
-    router.readBarrier(() -> then.accept(auth.get()), answer::failed);
+    router.readBarrier(() -> then.accept(auth.get()), answer::failRouting);
   }
 
   @Override

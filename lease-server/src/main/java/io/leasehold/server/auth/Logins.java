@@ -50,7 +50,7 @@ final class Logins {
           if (refusal == EtcdError.AUTH_FAILED || refusal == EtcdError.AUTH_NOT_ENABLED) {
             router.readBarrier(
                 () -> lookAgain(known, refusal, name, password, address, answer, token),
-                answer::failed);
+                answer::failRouting);
           } else {
             answer.refuse(refusal);
           }

@@ -1,6 +1,5 @@
 package io.leasehold.server.call;
 
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.server.metrics.KeyMetrics;
@@ -34,13 +33,13 @@ public final class KeyAnswer<T> extends UnaryAnswer<T> {
   @Override
   public void refuse(EtcdError error) {
     count(Result.REFUSED);
-    super.fail(error.status());
+    super.refuse(error);
   }
 
   @Override
-  public void fail(Status status) {
+  public void fail(EtcdError error) {
     count(Result.FAILED);
-    super.fail(status);
+    super.fail(error);
   }
 
   private void count(Result result) {

@@ -28,24 +28,26 @@ public class UnaryAnswer<T> {
     observer.onCompleted();
   }
 
-  /** Rejects a request that the rules or the current state do not allow. */
+  /**
+   * Answers that the request, the caller's permissions or the current state do not allow the call.
+   */
   public void refuse(EtcdError error) {
-    fail(error.status());
+    sendError(error.status());
   }
 
-  /** Answers that the request could not be decided. */
+  /** Answers that the member could not serve a valid request. */
   public void fail(EtcdError error) {
-    fail(error.status());
+    sendError(error.status());
   }
 
-  /** As {@link #fail(EtcdError)}, where etcd has no error for it. */
-  public void fail(Status status) {
+  /** Fails a request that got no answer from a leader. */
+  public final void failRouting(RequestFailure why) {
+    fail(EtcdError.of(why));
+  }
+
+  /** Ends the call with any status, also one that etcd does not have. */
+  public void sendError(Status status) {
     observer.onError(status.asRuntimeException());
-  }
-
-  /** As {@link #fail(EtcdError)}, for a request that got no answer from a leader. */
-  public final void failed(RequestFailure failure) {
-    fail(EtcdError.of(failure));
   }
 
   /** Returns whether the client has given up. */
@@ -55,7 +57,7 @@ public class UnaryAnswer<T> {
 
   /** Returns a reply that completes this call, and propagates failures to it. */
   public final <A> Reply<A> then(Consumer<A> answered) {
-    return Reply.of(answered, this::failed, this::isGivenUp);
+    return Reply.of(answered, this::failRouting, this::isGivenUp);
   }
 
   /**

@@ -48,7 +48,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
       answer.send(list());
       return;
     }
-    router.readBarrier(() -> answer.send(list()), answer::failed);
+    router.readBarrier(() -> answer.send(list()), answer::failRouting);
   }
 
   private MemberListResponse list() {
@@ -63,7 +63,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     UnaryAnswer<MemberAddResponse> answer = new UnaryAnswer<>(observer);
     String peerUrl = PeerUrls.onlyRecorded(request.getPeerURLsList());
     if (peerUrl == null) {
-      answer.fail(refusal(request.getPeerURLsList()));
+      answer.refuse(refusal(request.getPeerURLsList()));
       return;
     }
     changes.change(
@@ -110,7 +110,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     UnaryAnswer<MemberUpdateResponse> answer = new UnaryAnswer<>(observer);
     String peerUrl = PeerUrls.onlyRecorded(request.getPeerURLsList());
     if (peerUrl == null) {
-      answer.fail(refusal(request.getPeerURLsList()));
+      answer.refuse(refusal(request.getPeerURLsList()));
       return;
     }
     changes.change(

@@ -8,11 +8,11 @@ import io.leasehold.api.v1.TransferLeadershipRequest;
 import io.leasehold.api.v1.TransferLeadershipResponse;
 import io.leasehold.raft.Replica;
 import io.leasehold.raft.proto.v1.BeginTransferRequest;
-import io.leasehold.raft.proto.v1.BeginTransferResponse;
 import io.leasehold.raft.proto.v1.LeaderTransferGrpc;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.call.UnaryAnswer;
+import io.leasehold.server.call.UnaryObserver;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -51,9 +51,9 @@ public final class LeadershipService extends LeadershipGrpc.LeadershipImplBase {
     if (leader == null) {
       answer.fail(EtcdError.NO_LEADER);
     } else if (!replica.voters().contains(request.getTo())) {
-      answer.fail(EtcdError.BAD_LEADER_TRANSFEREE);
+      answer.refuse(EtcdError.BAD_LEADER_TRANSFEREE);
     } else if (now.term() != request.getTerm()) {
-      answer.fail(EtcdError.LEADER_CHANGED);
+      answer.refuse(EtcdError.LEADER_CHANGED);
     } else {
       transfers.transferTo(
           request.getTo(),
@@ -88,29 +88,11 @@ public final class LeadershipService extends LeadershipGrpc.LeadershipImplBase {
       refused.run(); // it has just left the cluster
       return;
     }
-    // Continue even if the client cancels.
+    // Continue even if the client cancels. The leadership change signals success.
     Context.ROOT.run(
         () ->
             LeaderTransferGrpc.newStub(channel)
                 .withDeadlineAfter(ANSWER_MILLIS, TimeUnit.MILLISECONDS)
-                .begin(question, new Refusal(refused)));
-  }
-
-  /** Runs a callback if the leader does not start the transfer. */
-  private record Refusal(Runnable refused) implements StreamObserver<BeginTransferResponse> {
-    @Override
-    public void onNext(BeginTransferResponse begun) {
-      // The leadership change signals the outcome.
-    }
-
-    @Override
-    public void onError(Throwable cause) {
-      refused.run();
-    }
-
-    @Override
-    public void onCompleted() {
-      // As above.
-    }
+                .begin(question, new UnaryObserver<>(begun -> {}, refused)));
   }
 }

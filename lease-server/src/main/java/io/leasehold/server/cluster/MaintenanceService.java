@@ -135,7 +135,8 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
       case GET -> listAlarms(request, answer);
       case ACTIVATE, DEACTIVATE -> setAlarm(request, answer);
       case UNRECOGNIZED ->
-          answer.fail(Status.INVALID_ARGUMENT.withDescription("leasehold: unknown alarm action"));
+          answer.sendError(
+              Status.INVALID_ARGUMENT.withDescription("leasehold: unknown alarm action"));
     }
   }
 
@@ -155,7 +156,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
           }
           answer.send(response.build());
         },
-        answer::failed);
+        answer::failRouting);
   }
 
   private void setAlarm(AlarmRequest request, UnaryAnswer<AlarmResponse> answer) {
@@ -247,15 +248,15 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     UnaryAnswer<HashKVResponse> answer = new UnaryAnswer<>(observer);
     router.readBarrier(
         () -> reads.read(false, view -> hash(view, request.getRevision(), answer), answer::fail),
-        answer::failed);
+        answer::failRouting);
   }
 
   private void hash(KeyReadTransaction view, long asked, UnaryAnswer<HashKVResponse> answer) {
     long revision = asked <= 0 ? view.revision() : asked;
     if (revision > view.revision()) {
-      answer.fail(EtcdError.FUTURE_REVISION);
+      answer.refuse(EtcdError.FUTURE_REVISION);
     } else if (revision < view.compactedRevision()) {
-      answer.fail(EtcdError.COMPACTED);
+      answer.refuse(EtcdError.COMPACTED);
     } else {
       HistoryHash hash = view.hash(revision);
       answer.send(
@@ -278,9 +279,9 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
       }
     }
     if (!replica.leadership().isLeader()) {
-      answer.fail(EtcdError.NOT_LEADER);
+      answer.refuse(EtcdError.NOT_LEADER);
     } else if (target == null) {
-      answer.fail(EtcdError.BAD_LEADER_TRANSFEREE);
+      answer.refuse(EtcdError.BAD_LEADER_TRANSFEREE);
     } else {
       transfers.transferTo(
           target,
@@ -311,7 +312,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     } else {
       error = EtcdError.BAD_DOWNGRADE_FORMAT;
     }
-    new UnaryAnswer<>(observer).fail(error);
+    new UnaryAnswer<>(observer).refuse(error);
   }
 
   private static AlarmType type(Alarm alarm) {

@@ -32,7 +32,7 @@ final class MemberChangeHandler {
           if (result.answer() == ClusterMembers.Answer.DONE) {
             done.accept(result.memberId());
           } else {
-            answer.fail(refusal(result));
+            answer.sendError(refusal(result));
           }
         });
   }

@@ -66,9 +66,9 @@ public final class MemberService extends MembersGrpc.MembersImplBase {
     UnaryAnswer<ReplaceResponse> answer = new UnaryAnswer<>(observer);
     String peerUrl = PeerUrls.recorded(request.getPeerUrl());
     if (request.getMemberId() == 0) {
-      answer.fail(EtcdError.MEMBER_NOT_FOUND);
+      answer.refuse(EtcdError.MEMBER_NOT_FOUND);
     } else if (peerUrl == null) {
-      answer.fail(EtcdError.BAD_MEMBER_URLS);
+      answer.refuse(EtcdError.BAD_MEMBER_URLS);
     } else {
       changes.change(
           members.adding(peerUrl, false, request.getMemberId()),
@@ -97,7 +97,7 @@ public final class MemberService extends MembersGrpc.MembersImplBase {
     UnaryAnswer<ForceAddResponse> answer = new UnaryAnswer<>(observer);
     String peerUrl = PeerUrls.recorded(request.getPeerUrl());
     if (peerUrl == null) {
-      answer.fail(EtcdError.BAD_MEMBER_URLS);
+      answer.refuse(EtcdError.BAD_MEMBER_URLS);
       return;
     }
     changes.change(

@@ -74,14 +74,14 @@ public final class Console implements HttpService {
   /** In the jar of uPlot, whose version it names. */
   private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/dist/uPlot.";
 
-  private final BooleanSupplier checksRights;
+  private final BooleanSupplier checksPermissions;
   private final Map<String, Page> pages = new HashMap<>();
 
   /**
-   * @param checksRights whether permissions are currently enforced
+   * @param checksPermissions whether permissions are currently enforced
    */
-  public Console(BooleanSupplier checksRights) {
-    this.checksRights = checksRights;
+  public Console(BooleanSupplier checksPermissions) {
+    this.checksPermissions = checksPermissions;
     FILES.forEach(file -> add(file, read(file)));
     add("", read("index.html"));
     add("uplot.css", read(UPLOT + "min.css"));
@@ -135,7 +135,7 @@ public final class Console implements HttpService {
     if (!method.equals(HttpMethod.GET) && !method.equals(HttpMethod.HEAD)) {
       exchange.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD");
       exchange.send(Page.text(HttpResponseStatus.METHOD_NOT_ALLOWED.code(), "only GET\n"));
-    } else if (!checksRights.getAsBoolean() && !isOnLoopback(exchange.channel())) {
+    } else if (!checksPermissions.getAsBoolean() && !isOnLoopback(exchange.channel())) {
       exchange.send(
           Page.text(
               HttpResponseStatus.FORBIDDEN.code(),

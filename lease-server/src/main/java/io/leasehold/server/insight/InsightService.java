@@ -18,6 +18,7 @@ import io.leasehold.api.v1.OverviewRequest;
 import io.leasehold.api.v1.OverviewResponse;
 import io.leasehold.api.v1.WhyRequest;
 import io.leasehold.api.v1.WhyResponse;
+import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.ExceptionInterceptor;
@@ -25,25 +26,46 @@ import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.call.SerializedWriter;
 import io.leasehold.server.call.UnaryAnswer;
+import io.leasehold.server.insight.doctor.DiagnosticsCollector;
+import io.leasehold.server.insight.doctor.OverviewCollector;
+import io.leasehold.server.insight.events.EventSink;
+import io.leasehold.server.insight.events.EventStreams;
+import io.leasehold.server.insight.holders.HolderQueries;
+import io.leasehold.server.insight.holders.Visibility;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 
 /**
  * Serves the gRPC calls with which operators query lock holders, lease events and cluster health.
- * Runs on event loops, and delegates to {@link Insight}.
+ * Runs on event loops.
  */
 public final class InsightService extends InsightGrpc.InsightImplBase {
   private static final Status TOO_MANY =
       Status.RESOURCE_EXHAUSTED.withDescription(
           "leasehold: too many clients are following events on this member; use another member");
 
-  private final Insight insight;
+  private final HolderQueries holders;
+  private final EventStreams events;
+  private final DiagnosticsCollector doctor;
+  private final OverviewCollector overview;
+  private final AccessChecker access;
   private final ResponseHeaders headers;
   private final OpenStreams openStreams;
 
-  public InsightService(Insight insight, ResponseHeaders headers, OpenStreams openStreams) {
-    this.insight = insight;
+  public InsightService(
+      HolderQueries holders,
+      EventStreams events,
+      DiagnosticsCollector doctor,
+      OverviewCollector overview,
+      AccessChecker access,
+      ResponseHeaders headers,
+      OpenStreams openStreams) {
+    this.holders = holders;
+    this.events = events;
+    this.doctor = doctor;
+    this.overview = overview;
+    this.access = access;
     this.headers = headers;
     this.openStreams = openStreams;
   }
@@ -55,24 +77,24 @@ public final class InsightService extends InsightGrpc.InsightImplBase {
     try {
       zone = request.getTimeZone().isEmpty() ? ZoneOffset.UTC : ZoneId.of(request.getTimeZone());
     } catch (DateTimeException e) {
-      answer.fail(
+      answer.sendError(
           Status.INVALID_ARGUMENT.withDescription(
               "leasehold: unknown time zone: " + request.getTimeZone()));
       return;
     }
-    insight.why(
-        Caller.current(),
+    holders.why(
+        visibility(),
         request.getSubject(),
         zone,
         response -> answer.send(response.setHeader(headers.current()).build()),
-        answer::fail);
+        answer::sendError);
   }
 
   @Override
   public void holds(HoldsRequest request, StreamObserver<HoldsResponse> observer) {
     UnaryAnswer<HoldsResponse> answer = new UnaryAnswer<>(observer);
-    insight.holds(
-        Caller.current(),
+    holders.holds(
+        visibility(),
         request,
         response -> answer.send(response.setHeader(headers.current()).build()),
         answer::fail);
@@ -81,8 +103,8 @@ public final class InsightService extends InsightGrpc.InsightImplBase {
   @Override
   public void endingSoon(EndingSoonRequest request, StreamObserver<EndingSoonResponse> observer) {
     UnaryAnswer<EndingSoonResponse> answer = new UnaryAnswer<>(observer);
-    insight.endingSoon(
-        Caller.current(),
+    holders.endingSoon(
+        visibility(),
         request,
         response -> answer.send(response.setHeader(headers.current()).build()),
         answer::fail);
@@ -91,31 +113,35 @@ public final class InsightService extends InsightGrpc.InsightImplBase {
   @Override
   public void examine(ExamineRequest request, StreamObserver<ExamineResponse> observer) {
     UnaryAnswer<ExamineResponse> answer = new UnaryAnswer<>(observer);
-    insight.examine(response -> answer.send(response.setHeader(headers.current()).build()));
+    doctor.examine(response -> answer.send(response.setHeader(headers.current()).build()));
   }
 
   @Override
   public void overview(OverviewRequest request, StreamObserver<OverviewResponse> observer) {
     UnaryAnswer<OverviewResponse> answer = new UnaryAnswer<>(observer);
-    insight.overview(
+    overview.describe(
         Caller.current(), response -> answer.send(response.setHeader(headers.current()).build()));
   }
 
   @Override
   public void expiryLoad(ExpiryLoadRequest request, StreamObserver<ExpiryLoadResponse> observer) {
     UnaryAnswer<ExpiryLoadResponse> answer = new UnaryAnswer<>(observer);
-    insight.expiryLoad(response -> answer.send(response.setHeader(headers.current()).build()));
+    holders.expiryLoad(response -> answer.send(response.setHeader(headers.current()).build()));
   }
 
   @Override
   public void events(EventsRequest request, StreamObserver<EventsResponse> observer) {
     EventCall call =
         new EventCall((ServerCallStreamObserver<EventsResponse>) observer, request.getUntilNow());
-    if (insight.follow(Caller.current(), request, call)) {
+    if (events.follow(request, visibility(), call)) {
       openStreams.add(call, false);
     } else {
       call.end(TOO_MANY);
     }
+  }
+
+  private Visibility visibility() {
+    return new Visibility(access, Caller.current());
   }
 
   /** Sends events to one client, as fast as it reads. */

@@ -1,7 +1,6 @@
 package io.leasehold.server.insight;
 
 import io.grpc.Status;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.leasehold.raft.proto.v1.ContactsRequest;
 import io.leasehold.raft.proto.v1.ContactsResponse;
@@ -12,8 +11,14 @@ import io.leasehold.raft.proto.v1.MemberEndingSoonResponse;
 import io.leasehold.raft.proto.v1.MemberInsightGrpc;
 import io.leasehold.raft.proto.v1.RememberRequest;
 import io.leasehold.raft.proto.v1.RememberResponse;
+import io.leasehold.server.call.UnaryAnswer;
 import io.leasehold.server.contact.LastRenewals;
+import io.leasehold.server.insight.doctor.MemberDiagnostics;
+import io.leasehold.server.insight.holders.ExpiringLeaseFinder;
+import io.leasehold.server.insight.holders.LastRenewalMessages;
+import io.leasehold.server.insight.holders.LastRenewalQuery;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,49 +44,51 @@ public final class MemberInsightService extends MemberInsightGrpc.MemberInsightI
     sources = new Sources(renewals, facts);
   }
 
-  /** Without a handler, answering a member that cancelled would throw. */
-  private static void expectCancellation(StreamObserver<?> observer) {
-    ((ServerCallStreamObserver<?>) observer).setOnCancelHandler(() -> {});
+  /** Serves a call, or refuses it while the member is starting. */
+  private <A> void whenStarted(
+      StreamObserver<A> observer, BiConsumer<Sources, UnaryAnswer<A>> serve) {
+    UnaryAnswer<A> answer = new UnaryAnswer<>(observer);
+    Sources known = sources;
+    if (known == null) {
+      answer.sendError(Status.UNAVAILABLE.withDescription("the member is starting"));
+    } else {
+      serve.accept(known, answer);
+    }
   }
 
   @Override
   public void contacts(ContactsRequest request, StreamObserver<ContactsResponse> observer) {
-    expectCancellation(observer);
-    Sources known = sources;
-    if (known == null) {
-      refuse(observer, "the member is starting");
-    } else {
-      executor.execute(() -> answer(observer, LastRenewalQuery.answer(known.renewals(), request)));
-    }
+    whenStarted(
+        observer,
+        (known, answer) ->
+            executor.execute(
+                () -> answer.send(LastRenewalQuery.answer(known.renewals(), request))));
   }
 
   @Override
   public void remember(RememberRequest request, StreamObserver<RememberResponse> observer) {
-    expectCancellation(observer);
-    Sources known = sources;
-    if (known == null) {
-      refuse(observer, "the member is starting");
-    } else {
-      request
-          .getContactsList()
-          .forEach(contact -> known.renewals().remember(LastRenewalMessages.renewal(contact)));
-      answer(observer, RememberResponse.getDefaultInstance());
-    }
+    whenStarted(
+        observer,
+        (known, answer) -> {
+          request
+              .getContactsList()
+              .forEach(contact -> known.renewals().remember(LastRenewalMessages.renewal(contact)));
+          answer.send(RememberResponse.getDefaultInstance());
+        });
   }
 
   @Override
   public void endingSoon(
       MemberEndingSoonRequest request, StreamObserver<MemberEndingSoonResponse> observer) {
-    expectCancellation(observer);
+    UnaryAnswer<MemberEndingSoonResponse> answer = new UnaryAnswer<>(observer);
     executor.execute(
         () -> {
           Sources known = sources;
           if (known == null || known.facts().replica().lessor() == null) {
-            refuse(observer, "not the leader");
+            answer.sendError(Status.UNAVAILABLE.withDescription("not the leader"));
             return;
           }
-          answer(
-              observer,
+          answer.send(
               ExpiringLeaseFinder.answer(
                   known.facts().replica().leases(),
                   known.facts().leaseClock().nanoTime(),
@@ -91,21 +98,6 @@ public final class MemberInsightService extends MemberInsightGrpc.MemberInsightI
 
   @Override
   public void facts(FactsRequest request, StreamObserver<FactsResponse> observer) {
-    expectCancellation(observer);
-    Sources known = sources;
-    if (known == null) {
-      refuse(observer, "the member is starting");
-    } else {
-      answer(observer, known.facts().now());
-    }
-  }
-
-  private static <A> void answer(StreamObserver<A> observer, A response) {
-    observer.onNext(response);
-    observer.onCompleted();
-  }
-
-  private static void refuse(StreamObserver<?> observer, String why) {
-    observer.onError(Status.UNAVAILABLE.withDescription(why).asRuntimeException());
+    whenStarted(observer, (known, answer) -> answer.send(known.facts().now()));
   }
 }

@@ -1,7 +1,6 @@
 /**
- * Answers operators' diagnostic queries: who holds a lock, who ended it, who waits, and what is
- * wrong with the members. {@link io.leasehold.server.insight.Insight} is the entry point for code
- * of this member, {@link io.leasehold.server.insight.InsightService} for clients.
+ * Serves operators' diagnostic calls, from the subpackages {@code holders}, {@code events} and
+ * {@code doctor}.
  */
 @NullMarked
 package io.leasehold.server.insight;

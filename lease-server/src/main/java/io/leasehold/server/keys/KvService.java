@@ -65,7 +65,7 @@ public final class KvService extends KVGrpc.KVImplBase {
   private final StartupCatchUp startupCatchUp;
   private final KeyReads reads;
   private final ReadMemory readMemory;
-  private final TransactionProposer deletions;
+  private final TransactionProposer transactions;
   private final KeyRequestCheck check;
   private final SpaceQuota quota;
   private final ResponseHeaders headers;
@@ -95,7 +95,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     this.startupCatchUp = startupCatchUp;
     this.reads = reads;
     this.readMemory = readMemory;
-    this.deletions = new TransactionProposer(replica, router);
+    this.transactions = new TransactionProposer(replica, router);
     this.check = new KeyRequestCheck(operationsMax, requestBytesMax);
     this.quota = quota;
     this.headers = headers;
@@ -262,7 +262,7 @@ public final class KvService extends KVGrpc.KVImplBase {
       readNow(isSmall, answer, readIfAllowed);
       return;
     }
-    router.readBarrier(() -> readNow(isSmall, answer, readIfAllowed), answer::failed);
+    router.readBarrier(() -> readNow(isSmall, answer, readIfAllowed), answer::failRouting);
   }
 
   /** Reads, unless members have diverged: one could then return data that the others lack. */
@@ -285,7 +285,7 @@ public final class KvService extends KVGrpc.KVImplBase {
   /** Proposes a transaction. A small response is sent from the thread that has the result. */
   private <T> void transact(
       Transaction txn, KeyAnswer<T> answer, Function<Outcome.Transacted, T> response) {
-    deletions.propose(
+    transactions.propose(
         Caller.current().identity(),
         txn,
         answer.whenApplied(

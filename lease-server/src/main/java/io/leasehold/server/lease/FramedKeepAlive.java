@@ -36,7 +36,7 @@ final class FramedKeepAlive extends KeepAliveStream {
   private @Nullable ByteBuf rest;
 
   /** Whether requests wait for capacity. The client may send no more until they are accepted. */
-  private boolean isHeldUp;
+  private boolean isPaused;
 
   private boolean isResumePlanned;
 
@@ -49,7 +49,7 @@ final class FramedKeepAlive extends KeepAliveStream {
   private int unanswered;
 
   /** Bytes read but not yet returned to the client's flow-control window. */
-  private int heldBytes;
+  private int uncreditedBytes;
 
   private boolean isInputEnded;
   private boolean hasReportedEnd;
@@ -74,7 +74,7 @@ final class FramedKeepAlive extends KeepAliveStream {
 
   /** Consumes one frame. {@link #answerAsked} processes its requests. */
   void received(ByteBuf data, boolean isLast) {
-    heldBytes += data.readableBytes();
+    uncreditedBytes += data.readableBytes();
     if (isEnded || isInputEnded) {
       return;
     }
@@ -103,7 +103,7 @@ final class FramedKeepAlive extends KeepAliveStream {
       }
     }
     askedCount = 0;
-    if (isInputEnded && !isHeldUp && !isEnded && !hasReportedEnd) {
+    if (isInputEnded && !isPaused && !isEnded && !hasReportedEnd) {
       hasReportedEnd = true;
       inputEnded();
     }
@@ -150,7 +150,7 @@ final class FramedKeepAlive extends KeepAliveStream {
   void sent(int count) {
     unanswered -= count;
     giveCredit();
-    if (isHeldUp && !isResumePlanned && unanswered <= WINDOW - PORTION) {
+    if (isPaused && !isResumePlanned && unanswered <= WINDOW - PORTION) {
       isResumePlanned = true;
       connection.later(this, this::resume);
     }
@@ -171,7 +171,7 @@ final class FramedKeepAlive extends KeepAliveStream {
   void closed() {
     counted.ended(Status.Code.CANCELLED);
     isEnded = true;
-    heldBytes = 0;
+    uncreditedBytes = 0;
     letGo();
     ended();
   }
@@ -202,21 +202,21 @@ final class FramedKeepAlive extends KeepAliveStream {
 
   /** Accepts as many requests as capacity allows. */
   private void take(ByteBuf input) {
-    isHeldUp = false;
+    isPaused = false;
     try {
       takeMessages(input);
     } catch (InvalidProtocolBufferException e) {
       refuse(Status.INTERNAL.withDescription("grpc: error unmarshalling request: not a renewal"));
     }
     keepRest(input);
-    if (isInputEnded && rest != null && !isHeldUp) {
+    if (isInputEnded && rest != null && !isPaused) {
       refuse(Status.INTERNAL.withDescription("the stream ended in the middle of a message"));
     }
   }
 
   private void resume() {
     isResumePlanned = false;
-    if (isHeldUp && rest != null) {
+    if (isPaused && rest != null) {
       take(rest);
       answerAsked();
     }
@@ -242,7 +242,7 @@ final class FramedKeepAlive extends KeepAliveStream {
         return;
       }
       if (unanswered >= WINDOW) {
-        isHeldUp = true;
+        isPaused = true;
         return;
       }
       input.skipBytes(KeepAliveCodec.PREFIX_BYTES);
@@ -293,16 +293,16 @@ final class FramedKeepAlive extends KeepAliveStream {
   }
 
   private void giveCredit() {
-    if (heldBytes > 0 && (isEnded || !isHeldUp)) {
-      int bytes = heldBytes;
-      heldBytes = 0;
+    if (uncreditedBytes > 0 && (isEnded || !isPaused)) {
+      int bytes = uncreditedBytes;
+      uncreditedBytes = 0;
       connection.giveCredit(stream, bytes);
     }
   }
 
   private void letGo() {
     askedCount = 0;
-    isHeldUp = false;
+    isPaused = false;
     if (rest != null) {
       rest.release();
       rest = null;

@@ -17,7 +17,7 @@ import io.leasehold.server.route.RequestRouter;
 public record KeepAliveContext(
     RequestRouter router,
     Authenticator callers,
-    RenewalAuthorizer rights,
+    RenewalAuthorizer authorizer,
     ResponseHeaders headers,
     OpenStreams openStreams,
     RequireLeader requireLeader,

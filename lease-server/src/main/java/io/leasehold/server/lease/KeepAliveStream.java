@@ -76,7 +76,7 @@ abstract class KeepAliveStream implements OpenStreams.OpenStream {
    * @return how many may be renewed at once
    */
   final int admit(ResponseHeader header, long[] leaseIds, int count) {
-    int admitted = shared.rights().sift(caller, leaseIds, count);
+    int admitted = shared.authorizer().sift(caller, leaseIds, count);
     if (admitted > 0 && !isInUse) {
       isInUse = true;
     }
@@ -94,7 +94,7 @@ abstract class KeepAliveStream implements OpenStreams.OpenStream {
     }
     open.addAndGet(leaseIds.length);
     shared
-        .rights()
+        .authorizer()
         .decide(
             caller,
             leaseIds,

@@ -125,9 +125,9 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     }
 
     @Override
-    public void fail(Status status) {
+    public void sendError(Status status) {
       metrics.grantRefused();
-      super.fail(status);
+      super.sendError(status);
     }
   }
 
@@ -163,7 +163,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
             answer.refuse(refusal);
           } else {
             router.readBarrier(
-                () -> revokeIfAllowed(caller, leaseId, true, answer), answer::failed);
+                () -> revokeIfAllowed(caller, leaseId, true, answer), answer::failRouting);
           }
         },
         answer::fail);
@@ -243,7 +243,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                   answer.send(response.build());
                 },
                 answer::fail),
-        answer::failed);
+        answer::failRouting);
   }
 
   @Override
@@ -253,7 +253,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     Caller caller = Caller.current();
     router.readBarrier(
         () -> {
-          if (access.refusal(caller, List.of(RequiredPermission.Level.ADMIN)) == null) {
+          if (access.isAdmin(caller)) {
             bulkReads.execute(() -> answer.send(leases(leaseId -> true)));
           } else {
             keyReads.read(
@@ -270,7 +270,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                 answer::fail);
           }
         },
-        answer::failed);
+        answer::failRouting);
   }
 
   /** Returns the leases that a client may see. */

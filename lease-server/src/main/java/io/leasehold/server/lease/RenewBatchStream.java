@@ -62,7 +62,7 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
   /** The client record that renewed leases store. */
   private final Renewer renewer;
 
-  private final RenewalAuthorizer rights;
+  private final RenewalAuthorizer authorizer;
   private final RequestRouter router;
   private final ResponseHeaders headers;
   private final OpenStreams openStreams;
@@ -98,7 +98,7 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
       ServerCallStreamObserver<RenewBatchResponse> call,
       Caller caller,
       LastRenewals lastRenewals,
-      RenewalAuthorizer rights,
+      RenewalAuthorizer authorizer,
       RequestRouter router,
       ResponseHeaders headers,
       OpenStreams openStreams,
@@ -110,7 +110,7 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
     this.caller = caller;
     this.lastRenewals = lastRenewals;
     this.renewer = lastRenewals.renewer(caller);
-    this.rights = rights;
+    this.authorizer = authorizer;
     this.router = router;
     this.headers = headers;
     this.openStreams = openStreams;
@@ -162,7 +162,7 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
   /** Renews a batch at once if in-memory state shows that the client may renew all of it. */
   private void admit(RenewBatchRequest request) {
     long[] leaseIds = leaseIds(request);
-    int admitted = rights.sift(caller, leaseIds, leaseIds.length);
+    int admitted = authorizer.sift(caller, leaseIds, leaseIds.length);
     if (admitted == leaseIds.length) {
       if (admitted > 0 && !isInUse) {
         isInUse = true;
@@ -173,7 +173,7 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
     } else if (caller.user().isEmpty()) {
       cut(caller.mustLogIn() ? EtcdError.LOG_IN_NOW : EtcdError.EMPTY_USER_NAME);
     } else {
-      rights.decide(
+      authorizer.decide(
           caller,
           Arrays.copyOfRange(leaseIds, admitted, leaseIds.length),
           (allowed, refused, missing) -> decided(request, refused, missing),

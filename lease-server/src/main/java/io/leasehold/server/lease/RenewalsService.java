@@ -22,7 +22,7 @@ import io.leasehold.server.route.RequestRouter;
  */
 public final class RenewalsService extends RenewalsGrpc.RenewalsImplBase {
   private final LastRenewals lastRenewals;
-  private final RenewalAuthorizer rights;
+  private final RenewalAuthorizer authorizer;
   private final RequestRouter router;
   private final ResponseHeaders headers;
   private final OpenStreams openStreams;
@@ -32,7 +32,7 @@ public final class RenewalsService extends RenewalsGrpc.RenewalsImplBase {
 
   public RenewalsService(
       LastRenewals lastRenewals,
-      RenewalAuthorizer rights,
+      RenewalAuthorizer authorizer,
       RequestRouter router,
       ResponseHeaders headers,
       OpenStreams openStreams,
@@ -40,7 +40,7 @@ public final class RenewalsService extends RenewalsGrpc.RenewalsImplBase {
       NanoClock clock,
       ServerMetrics metrics) {
     this.lastRenewals = lastRenewals;
-    this.rights = rights;
+    this.authorizer = authorizer;
     this.router = router;
     this.headers = headers;
     this.openStreams = openStreams;
@@ -56,7 +56,7 @@ public final class RenewalsService extends RenewalsGrpc.RenewalsImplBase {
             (ServerCallStreamObserver<RenewBatchResponse>) observer,
             Caller.current(),
             lastRenewals,
-            rights,
+            authorizer,
             router,
             headers,
             openStreams,

@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Drops calls that clients cancelled while this member was paused, before they run. After a pause
- * it holds calls back until their client has answered a ping.
+ * it delays calls until their client has answered a ping.
  *
  * <p>A client cancels a call with a reset, which follows the call in the socket, possibly by
  * megabytes. So after a stall a ping is sent: everything the client sent earlier precedes the
  * acknowledgement. Calls reset by then are dropped, and the rest proceed. Without this, a member
  * that was frozen writes values over newer ones, for clients that saw a failure long ago.
  *
- * <p>A call is held by its last frame, without which it does not begin. At most one frame for each
- * call is held, and its bytes stay in the client's window. Renewals are served before they come
- * here. Confined to the connection's event loop.
+ * <p>A call is delayed by keeping its last frame, without which it does not begin. At most one
+ * frame for each call is kept, and its bytes stay in the client's window. Renewals are served
+ * before they come here. Confined to the connection's event loop.
  */
 final class StaleCallFilter extends Http2FrameListenerDecorator {
   /** Differs from those of grpc-java. */
@@ -41,7 +41,7 @@ final class StaleCallFilter extends Http2FrameListenerDecorator {
   private final Http2Connection connection;
 
   /** The last frames of calls, by stream, in the order in which they came. */
-  private final Map<Integer, ByteBuf> held = new LinkedHashMap<>();
+  private final Map<Integer, ByteBuf> delayed = new LinkedHashMap<>();
 
   /** The stalls after which the client has answered. */
   private long confirmedStalls;
@@ -82,7 +82,7 @@ final class StaleCallFilter extends Http2FrameListenerDecorator {
     if (!endOfStream || (timeout == null && detector.stalls() == confirmedStalls)) {
       return super.onDataRead(ctx, streamId, data, padding, endOfStream);
     }
-    held.put(streamId, data.retain());
+    delayed.put(streamId, data.retain());
     if (timeout == null) {
       ping(ctx);
     }
@@ -109,7 +109,7 @@ final class StaleCallFilter extends Http2FrameListenerDecorator {
     timeout.cancel(false);
     timeout = null;
     confirmedStalls = pingedStalls;
-    if (held.isEmpty()) {
+    if (delayed.isEmpty()) {
       return;
     }
     if (detector.stalls() != confirmedStalls) {
@@ -121,9 +121,9 @@ final class StaleCallFilter extends Http2FrameListenerDecorator {
   }
 
   private void release(ChannelHandlerContext ctx) throws Http2Exception {
-    for (Iterator<Map.Entry<Integer, ByteBuf>> calls = held.entrySet().iterator();
+    for (Iterator<Map.Entry<Integer, ByteBuf>> calls = delayed.entrySet().iterator();
         calls.hasNext();
-        calls = held.entrySet().iterator()) {
+        calls = delayed.entrySet().iterator()) {
       Map.Entry<Integer, ByteBuf> call = calls.next();
       int streamId = call.getKey();
       ByteBuf data = call.getValue();
@@ -138,7 +138,7 @@ final class StaleCallFilter extends Http2FrameListenerDecorator {
   }
 
   private void drop(int streamId) {
-    ByteBuf data = held.remove(streamId);
+    ByteBuf data = delayed.remove(streamId);
     if (data != null) {
       data.release();
     }

@@ -111,7 +111,7 @@ final class WatchGuard implements WatchSink {
           switch (refusal) {
             case WATCHER_LIMIT -> WatchRefusal.USER_LIMIT;
             case EMPTY_USER_NAME -> WatchRefusal.NO_USER;
-            default -> WatchRefusal.NO_RIGHT;
+            default -> WatchRefusal.NO_PERMISSION;
           });
     }
   }
@@ -183,7 +183,7 @@ final class WatchGuard implements WatchSink {
   public void refused(WatchRefusal why, long revision) {
     boolean isByHub =
         switch (why) {
-          case NO_USER, NO_RIGHT, USER_LIMIT -> false;
+          case NO_USER, NO_PERMISSION, USER_LIMIT -> false;
           case NEGATIVE_START, DUPLICATE_ID, EMPTY_RANGE, TOO_MANY_WATCHERS -> true;
         };
     if (isByHub && asked.poll() != null) {

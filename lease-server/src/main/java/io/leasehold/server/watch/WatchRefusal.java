@@ -13,7 +13,7 @@ public enum WatchRefusal {
   /** The client has not logged in. */
   NO_USER,
   /** The user has no permission to read all of the keys. */
-  NO_RIGHT,
+  NO_PERMISSION,
   /** The user has reached its watcher limit. */
   USER_LIMIT
 }

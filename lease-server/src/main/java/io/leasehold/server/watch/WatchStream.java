@@ -246,7 +246,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, OpenStreams.Ope
       case EMPTY_RANGE -> "mvcc: watcher range is empty";
       case TOO_MANY_WATCHERS -> EtcdError.TOO_MANY_REQUESTS.text();
       case NO_USER -> EtcdError.EMPTY_USER_NAME.text();
-      case NO_RIGHT -> EtcdError.PERMISSION_DENIED.text();
+      case NO_PERMISSION -> EtcdError.PERMISSION_DENIED.text();
       case USER_LIMIT -> EtcdError.WATCHER_LIMIT.text();
     };
   }

@@ -37,8 +37,8 @@ final class ConsoleTest {
 
   /** Returns the answer to a request that came in on an address of the member. */
   private static String answer(
-      InetSocketAddress address, boolean checksRights, String line, String... headers) {
-    HttpService service = new Console(() -> checksRights).beside(ConsoleTest::other);
+      InetSocketAddress address, boolean checksPermissions, String line, String... headers) {
+    HttpService service = new Console(() -> checksPermissions).beside(ConsoleTest::other);
     EmbeddedChannel channel =
         new EmbeddedChannel(HttpConnection.handlers(service).toArray(ChannelHandler[]::new)) {
           @Override

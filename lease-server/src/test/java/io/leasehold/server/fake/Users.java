@@ -95,7 +95,7 @@ public final class Users {
     grant(ROOT, ROOT);
   }
 
-  /** Adds an administrator, and has rights checked from now on. */
+  /** Adds an administrator, and has permissions checked from now on. */
   public void enable() {
     addRoot();
     admin().authEnable(AuthEnableRequest.getDefaultInstance());

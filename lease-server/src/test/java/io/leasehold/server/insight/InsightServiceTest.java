@@ -37,6 +37,7 @@ import io.leasehold.server.fake.FakeMembers;
 import io.leasehold.server.fake.KeepAliveClient;
 import io.leasehold.server.fake.LeaseCalls;
 import io.leasehold.server.fake.TestCluster;
+import io.leasehold.server.insight.holders.KeyScanLimiter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;

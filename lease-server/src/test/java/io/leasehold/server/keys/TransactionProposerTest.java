@@ -41,7 +41,7 @@ final class TransactionProposerTest {
   @AutoClose private final RoutedReplicas replicas = new RoutedReplicas(nanos::get, MEMBER);
   private final FakeReplica replica = replicas.replica(MEMBER);
   private final RequestRouter router = replicas.router(MEMBER);
-  private final TransactionProposer deletions = new TransactionProposer(replica, router);
+  private final TransactionProposer proposer = new TransactionProposer(replica, router);
 
   @BeforeEach
   void putKeys() {
@@ -108,7 +108,7 @@ final class TransactionProposerTest {
   /** Answers with the outcome or the failure. */
   private CompletableFuture<Object> propose(Transaction txn) {
     CompletableFuture<Object> answer = new CompletableFuture<>();
-    deletions.propose(ClientIdentity.NONE, txn, Reply.of(answer::complete, answer::complete));
+    proposer.propose(ClientIdentity.NONE, txn, Reply.of(answer::complete, answer::complete));
     return answer;
   }
 

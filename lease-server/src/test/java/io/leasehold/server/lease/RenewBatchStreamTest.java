@@ -12,10 +12,10 @@ import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.contact.ClientProbers;
 import io.leasehold.server.contact.LastRenewals;
+import io.leasehold.server.fake.AllPermissions;
 import io.leasehold.server.fake.FakeCall;
 import io.leasehold.server.fake.FakeCluster;
 import io.leasehold.server.fake.FakeReplica;
-import io.leasehold.server.fake.OpenRights;
 import io.leasehold.server.fake.RoutedReplicas;
 import io.leasehold.server.metrics.ServerMetrics;
 import io.leasehold.server.route.RequestRouter;
@@ -54,7 +54,7 @@ final class RenewBatchStreamTest {
                 System::nanoTime,
                 System::currentTimeMillis,
                 new ClientProbers(System::currentTimeMillis)),
-            OpenRights.renewals(router),
+            AllPermissions.renewals(router),
             router,
             new ResponseHeaders(1, 2, replica),
             new OpenStreams(1000, replicas.scheduler()),

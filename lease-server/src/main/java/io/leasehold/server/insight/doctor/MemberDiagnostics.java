@@ -1,0 +1,52 @@
+package io.leasehold.server.insight.doctor;
+
+import io.leasehold.core.time.NanoClock;
+import io.leasehold.raft.ClusterMembers;
+import io.leasehold.raft.Replica;
+import io.leasehold.raft.proto.v1.FactsResponse;
+import io.leasehold.raft.time.WallClock;
+import io.leasehold.server.config.ServerConfig;
+import io.leasehold.server.config.Version;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/**
+ * Collects this member's report for a cluster diagnosis, such as its clocks and unprotected ports.
+ * Any thread.
+ *
+ * @param leaseClock measures lease lifetimes
+ * @param openPorts gives the URLs at which unauthenticated clients can read and change everything
+ * @param readablePorts gives the URLs at which users send their tokens in plain text
+ */
+public record MemberDiagnostics(
+    ServerConfig config,
+    Replica replica,
+    ClusterMembers members,
+    NanoClock leaseClock,
+    WallClock wallClock,
+    Supplier<List<String>> openPorts,
+    Supplier<List<String>> readablePorts) {
+  public FactsResponse now() {
+    Replica.Status status = replica.status();
+    Map<String, Long> figures = replica.figures();
+    return FactsResponse.newBuilder()
+        .setVersion(Version.leasehold())
+        .setJava(Runtime.version().toString())
+        .setClockNanos(leaseClock.nanoTime())
+        .setWallMillis(wallClock.millis())
+        .setAppliedIndex(status.appliedIndex())
+        .setCommittedIndex(status.committedIndex())
+        .setSyncMicros(figures.getOrDefault("log_write_micros", 0L))
+        .setStateBytes(status.stateBytes())
+        .setQuotaBytes(config.quotaBytes())
+        .setDiskFreeBytes(figures.getOrDefault("disk_free_bytes", 0L))
+        .setElectionTimeoutMillis(config.electionTimeoutMillis())
+        .setHeartbeatMillis(config.heartbeatMillis())
+        .setStall(Objects.requireNonNullElse(replica.stall(), ""))
+        .addAllOpenPorts(openPorts.get())
+        .addAllReadablePorts(readablePorts.get())
+        .build();
+  }
+}

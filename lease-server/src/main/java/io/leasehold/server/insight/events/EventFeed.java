@@ -1,0 +1,175 @@
+package io.leasehold.server.insight.events;
+
+import io.leasehold.api.v1.Event;
+import io.leasehold.core.command.ClientIdentity;
+import io.leasehold.core.event.ClusterEvent;
+import io.leasehold.core.event.EndCause;
+import io.leasehold.core.event.EventPosition;
+import io.leasehold.core.event.TimedEvent;
+import io.leasehold.core.key.KeyReadTransaction;
+import io.leasehold.raft.Replica;
+import io.leasehold.server.insight.holders.ClusterLastRenewals;
+import io.leasehold.server.insight.holders.CurrentKeys;
+import io.leasehold.server.insight.holders.HolderMessages;
+import io.leasehold.server.insight.holders.LeasedKey;
+import io.leasehold.server.insight.holders.Visibility;
+import io.leasehold.server.keys.KeyMessages;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts recorded lease, lock and member events to API messages, filtered to what a user may see.
+ * Reads keys; any thread.
+ */
+final class EventFeed {
+
+  private final Replica replica;
+  private final RecentEventBuffer journal;
+  private final CurrentKeys present;
+  private final HolderMessages messages;
+
+  EventFeed(Replica replica, RecentEventBuffer journal) {
+    this.replica = replica;
+    this.journal = journal;
+    this.present = new CurrentKeys(replica.leases());
+    this.messages = new HolderMessages(replica.leases());
+  }
+
+  /**
+   * Events for a user.
+   *
+   * @param next position to resume from
+   * @param isMissing whether earlier events were discarded
+   */
+  record Batch(List<Event> events, EventPosition next, boolean isMissing) {}
+
+  /** Returns the position after the latest event. */
+  EventPosition end() {
+    return new EventPosition(journal.lastIndex(), Integer.MAX_VALUE);
+  }
+
+  /** Returns all events after a position that a user may see. */
+  Batch behind(EventPosition position, Visibility visibility) {
+    try (KeyReadTransaction view = replica.openKeys()) {
+      RecentEventBuffer.Behind behind = journal.behind(position, view.revision());
+      QueueEvents queues = new QueueEvents(view, present, behind.events());
+      List<Event> events = new ArrayList<>();
+      EventPosition last = behind.start();
+      for (TimedEvent timed : behind.events()) {
+        add(timed, queues.redo(timed.event()), visibility, events);
+        last = timed.position();
+      }
+      return new Batch(events, last, behind.isMissing());
+    }
+  }
+
+  private void add(
+      TimedEvent timed,
+      List<QueueEvents.Change> changes,
+      Visibility visibility,
+      List<Event> events) {
+    ClusterEvent event = timed.event();
+    if (event instanceof ClusterEvent.LeaseGranted granted) {
+      LeasedKey leased = new LeasedKey(granted.leaseId(), granted.holder(), LeasedKey.NO_KEY);
+      addLease(begin(timed, Event.Type.LEASE_GRANTED), leased, visibility, events);
+    } else if (event instanceof ClusterEvent.LeaseEnded end) {
+      Event.Type type =
+          end.cause() == EndCause.EXPIRED ? Event.Type.LEASE_EXPIRED : Event.Type.LEASE_REVOKED;
+      LeasedKey leased =
+          new LeasedKey(
+              end.leaseId(),
+              end.holder(),
+              end.keys().isEmpty() ? LeasedKey.NO_KEY : end.keys().get(0));
+      Event.Builder message = ended(begin(timed, type), end.cause(), end.by());
+      addLease(message, leased, visibility, events);
+    } else if (event instanceof ClusterEvent.LeaderChanged changed) {
+      events.add(
+          begin(timed, Event.Type.LEADER_CHANGED)
+              .setMember(changed.leader())
+              .setTerm(changed.term())
+              .build());
+    } else if (event instanceof ClusterEvent.MemberRegistered registered) {
+      events.add(begin(timed, Event.Type.MEMBER_CHANGED).setMember(registered.member()).build());
+    } else if (event instanceof ClusterEvent.MemberLeft left) {
+      events.add(begin(timed, Event.Type.MEMBER_LEFT).setMember(left.member()).build());
+    } else if (event instanceof ClusterEvent.StateRestored) {
+      events.add(
+          ended(begin(timed, Event.Type.RESTORED_CLUSTER), EndCause.RESTORED, ClientIdentity.NONE)
+              .build());
+    }
+    for (QueueEvents.Change change : changes) {
+      addChange(timed, change, visibility, events);
+    }
+  }
+
+  private void addLease(
+      Event.Builder message, LeasedKey leased, Visibility visibility, List<Event> events) {
+    if (visibility.isVisible(leased) || visibility.isOwn(leased.holder())) {
+      events.add(message.setHold(messages.hold(leased, ClusterLastRenewals.NONE)).build());
+    }
+  }
+
+  private void addChange(
+      TimedEvent timed, QueueEvents.Change change, Visibility visibility, List<Event> events) {
+    LeasedKey former = change.former();
+    LeasedKey now = change.now();
+    LeasedKey any = now == null ? former : now;
+    if (any == null || !visibility.isVisible(any)) {
+      return;
+    }
+    Event.Builder message =
+        begin(
+                timed,
+                former == null
+                    ? Event.Type.ACQUIRED
+                    : now == null ? Event.Type.RELEASED : Event.Type.HANDED_OVER)
+            .setName(KeyMessages.field(change.name()));
+    if (now != null) {
+      message.setHold(messages.hold(now, ClusterLastRenewals.NONE));
+    }
+    if (former != null) {
+      message.setFormer(messages.hold(former, ClusterLastRenewals.NONE));
+      ended(message, causeOf(timed.event()), byOf(timed.event()));
+    }
+    events.add(message.build());
+  }
+
+  private static Event.Builder begin(TimedEvent timed, Event.Type type) {
+    return Event.newBuilder()
+        .setPosition(position(timed.position()))
+        .setType(type)
+        .setMillis(timed.timeMillis());
+  }
+
+  static io.leasehold.api.v1.EventPosition position(EventPosition position) {
+    return io.leasehold.api.v1.EventPosition.newBuilder()
+        .setIndex(position.index())
+        .setOrdinal(position.ordinal())
+        .build();
+  }
+
+  private static Event.Builder ended(
+      Event.Builder message, @Nullable EndCause cause, ClientIdentity by) {
+    return cause == null
+        ? message
+        : message
+            .setCause(HolderMessages.cause(cause))
+            .setByUser(by.user())
+            .setByAddress(by.address());
+  }
+
+  private static @Nullable EndCause causeOf(ClusterEvent event) {
+    if (event instanceof ClusterEvent.LeaseEnded end) {
+      return end.cause();
+    }
+    return event instanceof ClusterEvent.KeyDetached lost ? lost.cause() : null;
+  }
+
+  private static ClientIdentity byOf(ClusterEvent event) {
+    if (event instanceof ClusterEvent.LeaseEnded end) {
+      return end.by();
+    }
+    return event instanceof ClusterEvent.KeyDetached lost ? lost.by() : ClientIdentity.NONE;
+  }
+}

@@ -1,0 +1,65 @@
+package io.leasehold.server.insight.holders;
+
+import io.leasehold.core.key.ByteArray;
+import java.util.Arrays;
+
+/**
+ * Indexes the recorded ends of locks and elections by name, so that the pages of a long list share
+ * one read of the history.
+ *
+ * <p>A chained hash table in arrays, with 32 bytes for each end; the size of the history limits it.
+ * Filled by one thread, and then read by any.
+ */
+final class EndIndex {
+  private static final int FIRST_CAPACITY = 1024;
+  private static final int BUCKETS = 1 << 17;
+  private static final long FNV_OFFSET = 0xcbf29ce484222325L;
+  private static final long FNV_PRIME = 0x100000001b3L;
+
+  /**
+   * Each end has a row of its name's hash, its token, its time, and the next row of its bucket. Row
+   * 0 ends a chain.
+   */
+  private static final int COLUMNS = 4;
+
+  private final int[] buckets = new int[BUCKETS];
+  private long[] rows = new long[FIRST_CAPACITY * COLUMNS];
+  private int used = COLUMNS;
+
+  void add(ByteArray name, long token, long millis) {
+    if (used == rows.length) {
+      rows = Arrays.copyOf(rows, 2 * used);
+    }
+    long hash = hash(name);
+    rows[used] = hash;
+    rows[used + 1] = token;
+    rows[used + 2] = millis;
+    rows[used + 3] = buckets[bucket(hash)];
+    buckets[bucket(hash)] = used;
+    used += COLUMNS;
+  }
+
+  /** Returns when a key of the name with a lower token last ended; 0 if none did. */
+  long lastEndBefore(ByteArray name, long token) {
+    long hash = hash(name);
+    long latest = 0;
+    for (int row = buckets[bucket(hash)]; row != 0; row = (int) rows[row + 3]) {
+      if (rows[row] == hash && rows[row + 1] < token) {
+        latest = Math.max(latest, rows[row + 2]);
+      }
+    }
+    return latest;
+  }
+
+  private static int bucket(long hash) {
+    return Long.hashCode(hash) & (BUCKETS - 1);
+  }
+
+  private static long hash(ByteArray name) {
+    long hash = FNV_OFFSET;
+    for (byte next : name.array()) {
+      hash = (hash ^ Byte.toUnsignedInt(next)) * FNV_PRIME;
+    }
+    return hash;
+  }
+}

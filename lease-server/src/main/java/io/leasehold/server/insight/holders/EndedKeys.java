@@ -1,0 +1,167 @@
+package io.leasehold.server.insight.holders;
+
+import io.leasehold.core.command.ClientIdentity;
+import io.leasehold.core.event.ClusterEvent;
+import io.leasehold.core.event.EndCause;
+import io.leasehold.core.event.EventReader;
+import io.leasehold.core.event.StoredEvents;
+import io.leasehold.core.event.TimedEvent;
+import io.leasehold.core.key.Attachment;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.raft.Replica;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the past holders of a lock, key or lease in the stored event history. Reads the disk; any
+ * thread.
+ */
+final class EndedKeys {
+  /** Bytes read per batch. */
+  private static final int READ_BYTES = 1 << 20;
+
+  /** Many queries need only the newest events. */
+  private static final int FIRST_READ_BYTES = 1 << 14;
+
+  /** How long the pages of a list share an index. */
+  private static final long INDEX_SECONDS = 30;
+
+  /** Keeps the ends up to a log entry. */
+  private record IndexedEnds(EndIndex ends, long lastEntry) {}
+
+  private final Replica replica;
+  private final AtomicReference<@Nullable IndexedEnds> shared = new AtomicReference<>();
+
+  EndedKeys(Replica replica) {
+    this.replica = replica;
+  }
+
+  /**
+   * Returns ended leased keys and cluster restores, newest first.
+   *
+   * @param most maximum number of results
+   */
+  List<LeasedKey.End> find(Predicate<LeasedKey> isWanted, int most) {
+    // Events move to an earlier record when the log is reduced, and may then be read twice.
+    Set<LeasedKey.End> found = new LinkedHashSet<>();
+    newestFirst(
+        Long.MIN_VALUE,
+        event -> {
+          addEnds(event, isWanted, found);
+          return found.size() < most;
+        });
+    return List.copyOf(found);
+  }
+
+  /**
+   * Returns when the predecessor of each holder ended, where that is on record.
+   *
+   * @param tokens the fencing token of the holder of each name
+   * @param sinceMillis earlier ends need not be read
+   * @param isLongList whether more pages are likely to follow
+   */
+  Map<ByteArray, Long> handOvers(
+      Map<ByteArray, Long> tokens, long sinceMillis, boolean isLongList) {
+    IndexedEnds indexed = isLongList ? index() : null;
+    long afterEntry = indexed == null ? Long.MIN_VALUE : indexed.lastEntry();
+    Map<ByteArray, Long> times = new HashMap<>();
+    newestFirst(
+        afterEntry,
+        event -> {
+          List<LeasedKey.End> ends = new ArrayList<>();
+          addEnds(event, leased -> true, ends);
+          for (LeasedKey.End end : ends) {
+            ByteArray name = CurrentKeys.roleOf(end.leased()).name();
+            if (end.leased().token() < tokens.getOrDefault(name, 0L)) {
+              times.putIfAbsent(name, end.millis());
+            }
+          }
+          return times.size() < tokens.size() && event.timeMillis() >= sinceMillis;
+        });
+    if (indexed != null) {
+      tokens.forEach(
+          (name, token) -> times.putIfAbsent(name, indexed.ends().lastEndBefore(name, token)));
+    }
+    return times;
+  }
+
+  private IndexedEnds index() {
+    IndexedEnds known = shared.get();
+    if (known != null) {
+      return known;
+    }
+    EndIndex ends = new EndIndex();
+    long[] lastEntry = {Long.MIN_VALUE};
+    newestFirst(
+        Long.MIN_VALUE,
+        event -> {
+          lastEntry[0] = Math.max(lastEntry[0], event.position().index());
+          List<LeasedKey.End> found = new ArrayList<>();
+          addEnds(event, leased -> true, found);
+          for (LeasedKey.End end : found) {
+            KeyRole role = CurrentKeys.roleOf(end.leased());
+            if (role.isQueue()) {
+              ends.add(role.name(), end.leased().token(), end.millis());
+            }
+          }
+          return true;
+        });
+    IndexedEnds built = new IndexedEnds(ends, lastEntry[0]);
+    shared.set(built);
+    CompletableFuture.delayedExecutor(INDEX_SECONDS, TimeUnit.SECONDS)
+        .execute(() -> shared.set(null));
+    return built;
+  }
+
+  /** Visits the events recorded after a log entry, until the visitor returns false. */
+  private void newestFirst(long afterEntry, Predicate<TimedEvent> visitor) {
+    List<StoredEvents> chunk = replica.eventsBefore(Long.MAX_VALUE, FIRST_READ_BYTES);
+    while (!chunk.isEmpty()) {
+      for (StoredEvents entry : chunk) {
+        if (entry.index() <= afterEntry) {
+          return;
+        }
+        List<TimedEvent> events = new ArrayList<>();
+        EventReader.read(entry.index(), entry.record(), events::add);
+        for (int i = events.size() - 1; i >= 0; i--) {
+          if (!visitor.test(events.get(i))) {
+            return;
+          }
+        }
+      }
+      chunk = replica.eventsBefore(chunk.get(chunk.size() - 1).index(), READ_BYTES);
+    }
+  }
+
+  private static void addEnds(
+      TimedEvent timed, Predicate<LeasedKey> isWanted, Collection<LeasedKey.End> found) {
+    if (timed.event() instanceof ClusterEvent.LeaseEnded end) {
+      List<Attachment> keys = end.keys().isEmpty() ? List.of(LeasedKey.NO_KEY) : end.keys();
+      for (Attachment key : keys) {
+        LeasedKey leased = new LeasedKey(end.leaseId(), end.holder(), key);
+        if (isWanted.test(leased)) {
+          found.add(new LeasedKey.End(leased, end.cause(), end.by(), timed.timeMillis()));
+        }
+      }
+    } else if (timed.event() instanceof ClusterEvent.KeyDetached lost) {
+      LeasedKey leased = new LeasedKey(lost.leaseId(), lost.holder(), lost.key());
+      if (isWanted.test(leased)) {
+        found.add(new LeasedKey.End(leased, lost.cause(), lost.by(), timed.timeMillis()));
+      }
+    } else if (timed.event() instanceof ClusterEvent.StateRestored) {
+      found.add(
+          new LeasedKey.End(
+              LeasedKey.UNKNOWN, EndCause.RESTORED, ClientIdentity.NONE, timed.timeMillis()));
+    }
+  }
+}

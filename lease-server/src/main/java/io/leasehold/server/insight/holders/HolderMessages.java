@@ -1,0 +1,92 @@
+package io.leasehold.server.insight.holders;
+
+import io.leasehold.api.v1.ConnectionState;
+import io.leasehold.api.v1.End;
+import io.leasehold.api.v1.EndCause;
+import io.leasehold.api.v1.Hold;
+import io.leasehold.api.v1.Holder;
+import io.leasehold.api.v1.LastRenewal;
+import io.leasehold.core.lease.Lease;
+import io.leasehold.core.lease.LeaseTable;
+import io.leasehold.raft.proto.v1.ContactRecord;
+import io.leasehold.server.keys.KeyMessages;
+
+/**
+ * Converts current and past lock and lease holders to the messages of {@code leasehold.v1}. Any
+ * thread.
+ */
+public final class HolderMessages {
+  private final LeaseTable leases;
+
+  public HolderMessages(LeaseTable leases) {
+    this.leases = leases;
+  }
+
+  public Hold hold(LeasedKey leased, ClusterLastRenewals seen) {
+    Hold.Builder hold =
+        Hold.newBuilder()
+            .setKey(KeyMessages.field(leased.key().key()))
+            .setLeaseId(leased.leaseId())
+            .setHolder(holder(leased.holder()))
+            .setFencingToken(leased.token())
+            .setSinceMillis(leased.key().sinceMillis())
+            .setDisplayName(leased.name())
+            .setValue(KeyMessages.field(leased.key().value()))
+            .setIsValueCut(leased.isValueCut());
+    Lease lease = leases.get(leased.leaseId());
+    if (lease != null) {
+      hold.setTtlMillis(lease.ttlMillis());
+    }
+    ClusterLastRenewals.Contact contact = seen.latest().get(leased.leaseId());
+    return contact == null ? hold.build() : hold.setLastRenewal(renewal(contact)).build();
+  }
+
+  End end(LeasedKey.End end, ClusterLastRenewals seen) {
+    return End.newBuilder()
+        .setHold(hold(end.leased(), seen))
+        .setCause(cause(end.cause()))
+        .setMillis(end.millis())
+        .setByUser(end.by().user())
+        .setByAddress(end.by().address())
+        .setByHolder(end.isByHolder(seen.latest().get(end.leased().leaseId())))
+        .build();
+  }
+
+  static Holder holder(io.leasehold.core.lease.Holder holder) {
+    return Holder.newBuilder()
+        .setUser(holder.user())
+        .setHost(holder.host())
+        .setName(holder.description().name())
+        .putAllLabels(holder.description().labels())
+        .build();
+  }
+
+  public static EndCause cause(io.leasehold.core.event.EndCause cause) {
+    return switch (cause) {
+      case EXPIRED -> EndCause.EXPIRED;
+      case REVOKED -> EndCause.REVOKED;
+      case DELETED -> EndCause.DELETED;
+      case OVERWRITTEN -> EndCause.OVERWRITTEN;
+      case RESTORED -> EndCause.RESTORED;
+    };
+  }
+
+  static LastRenewal renewal(ClusterLastRenewals.Contact contact) {
+    ContactRecord record = contact.record();
+    return LastRenewal.newBuilder()
+        .setMillis(record.getRenewedMillis())
+        .setMember(contact.member())
+        .setUser(record.getUser())
+        .setAddress(record.getAddress())
+        .setConnection(
+            switch (record.getConnection()) {
+              case CONNECTION_ANSWERS -> ConnectionState.ANSWERS;
+              case CONNECTION_CLOSED -> ConnectionState.CLOSED;
+              case CONNECTION_SILENT -> ConnectionState.SILENT;
+              case CONNECTION_UNREACHABLE -> ConnectionState.UNREACHABLE;
+              case CONNECTION_UNKNOWN, UNRECOGNIZED -> ConnectionState.CONNECTION_STATE_UNSPECIFIED;
+            })
+        .setConnectionMillis(record.getConnectionMillis())
+        .build();
+  }
+}

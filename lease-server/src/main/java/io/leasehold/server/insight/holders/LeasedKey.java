@@ -1,0 +1,109 @@
+package io.leasehold.server.insight.holders;
+
+import io.leasehold.core.command.ClientIdentity;
+import io.leasehold.core.event.EndCause;
+import io.leasehold.core.key.Attachment;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.lease.Holder;
+import io.leasehold.core.text.Words;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes the unit of lock diagnostics: a key that is or was attached to a lease, or a lease
+ * without keys. It may belong to a holder or a waiter; on the wire it is a {@code Hold}.
+ *
+ * @param key empty for a lease without keys
+ * @param isValueCut whether the key's value may be longer than the part in {@code key}
+ */
+public record LeasedKey(long leaseId, Holder holder, Attachment key, boolean isValueCut) {
+  public static final Attachment NO_KEY = Attachment.of(ByteArray.EMPTY);
+
+  /** Placeholder for a leased key that was not recorded. */
+  static final LeasedKey UNKNOWN = new LeasedKey(0, Holder.UNKNOWN, NO_KEY);
+
+  private static final Pattern NAMED = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[0-9:.]+Z (.+)");
+  private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}|\uFFFD");
+
+  /** Maximum length of a name that is taken from a value. */
+  private static final int NAME_LENGTH_MAX = 64;
+
+  /** Describes a leased key by its record, which keeps only the beginning of a value. */
+  public LeasedKey(long leaseId, Holder holder, Attachment key) {
+    this(leaseId, holder, key, key.value().length() >= Attachment.VALUE_BYTES_MAX);
+  }
+
+  /**
+   * The end of a leased key.
+   *
+   * @param leased {@link #UNKNOWN} where a restore may have ended anything
+   * @param by who revoked the lease, or took the key
+   */
+  record End(LeasedKey leased, EndCause cause, ClientIdentity by, long millis) {
+    /**
+     * Returns whether the holder itself ended it: over the connection that renewed, or from its
+     * host.
+     *
+     * @param contact the last renewal; null when no member remembers one
+     */
+    boolean isByHolder(ClusterLastRenewals.@Nullable Contact contact) {
+      if (cause == EndCause.EXPIRED || isRestore() || !by.user().equals(leased.holder().user())) {
+        return false;
+      }
+      String renewer = contact == null ? "" : contact.record().getAddress();
+      return renewer.isEmpty()
+          ? by.host().equals(leased.holder().host())
+          : renewer.equals(by.address());
+    }
+
+    boolean isRestore() {
+      return cause == EndCause.RESTORED;
+    }
+  }
+
+  /** Returns the fencing token; 0 when it is not on record. */
+  public long token() {
+    return key.createRevision();
+  }
+
+  /** Returns the holder's display name. */
+  String name() {
+    String name = holder.description().name();
+    if (name.isEmpty()) {
+      name = nameInValue();
+    }
+    if (name.isEmpty()) {
+      name = hostAndProcess();
+    }
+    if (name.isEmpty()) {
+      name = holder.user().isEmpty() ? holder.host() : holder.user();
+    }
+    return name.isEmpty() ? "lease " + idOf(leaseId) : name;
+  }
+
+  /** The name that lock holders without a description write into their key's value. */
+  private String nameInValue() {
+    String text = new String(key.value().array(), StandardCharsets.UTF_8);
+    Matcher named = NAMED.matcher(text);
+    String name = named.matches() ? named.group(1) : text;
+    if (isValueCut) {
+      // The cut may have split a character.
+      name = name.replaceFirst("\uFFFD$", "") + Words.ELLIPSIS;
+    }
+    return CONTROL.matcher(name).find() ? "" : Words.shortened(name, NAME_LENGTH_MAX);
+  }
+
+  private String hostAndProcess() {
+    String host = holder.description().labels().getOrDefault("host", "");
+    String process = holder.description().labels().get("process");
+    return host.isEmpty() || process == null ? host : host + " (process " + process + ")";
+  }
+
+  /** Returns the ID of a lease as etcdctl prints it. */
+  static String idOf(long leaseId) {
+    return String.format(Locale.ROOT, "%016x", leaseId);
+  }
+}

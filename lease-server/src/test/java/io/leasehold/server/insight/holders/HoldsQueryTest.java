@@ -1,0 +1,227 @@
+package io.leasehold.server.insight.holders;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.api.etcdserverpb.KVGrpc;
+import io.leasehold.api.etcdserverpb.LeaseGrpc;
+import io.leasehold.api.v1.HoldKind;
+import io.leasehold.api.v1.HoldsRequest;
+import io.leasehold.api.v1.HoldsResponse;
+import io.leasehold.core.auth.AuthState;
+import io.leasehold.core.key.Attachment;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.ForwardingKeyView;
+import io.leasehold.core.key.HistoryHash;
+import io.leasehold.core.key.KeyBounds;
+import io.leasehold.core.key.KeyEvent;
+import io.leasehold.core.key.KeyReadTransaction;
+import io.leasehold.core.key.KeyReadTransaction.AttachmentVisitor;
+import io.leasehold.core.key.KeyView;
+import io.leasehold.core.key.KeyView.Visitor;
+import io.leasehold.core.key.MemoryKeyStore;
+import io.leasehold.core.key.VersionedKeyValue;
+import io.leasehold.raft.Replica;
+import io.leasehold.server.auth.AccessChecker;
+import io.leasehold.server.auth.Caller;
+import io.leasehold.server.fake.KeyCalls;
+import io.leasehold.server.fake.LeaseCalls;
+import io.leasehold.server.fake.TestCluster;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that pages of names are complete and in order, and counts the rows that they read. */
+@Timeout(60)
+final class HoldsQueryTest {
+  private static final int PAGE = 10;
+
+  @AutoClose private final TestCluster cluster = TestCluster.start("n1");
+  private final MemoryKeyStore keys = new MemoryKeyStore();
+  private long rows;
+
+  /** Counts the rows that are read. */
+  private final class CountingView extends ForwardingKeyView implements KeyReadTransaction {
+    @Override
+    protected KeyView delegate() {
+      return keys;
+    }
+
+    private <T> Visitor<T> counting(Visitor<T> visitor) {
+      return item -> {
+        rows++;
+        return visitor.visit(item);
+      };
+    }
+
+    @Override
+    public void forEach(KeyBounds range, long revision, Visitor<VersionedKeyValue> visitor) {
+      keys.forEachWithoutValue(range, revision, counting(visitor));
+    }
+
+    @Override
+    public void forEachAttachment(long leaseId, Visitor<Attachment> visitor) {
+      keys.forEachAttachment(leaseId, counting(visitor));
+    }
+
+    @Override
+    public void forEachAttachment(AttachmentVisitor visitor) {
+      boolean[] goesOn = {true};
+      keys.forEachLeaseWithKeys(
+          leaseId -> {
+            if (goesOn[0]) {
+              forEachAttachment(leaseId, one -> goesOn[0] = visitor.visit(leaseId, one));
+            }
+          });
+    }
+
+    @Override
+    public Attachment attachment(long leaseId, ByteArray key) {
+      rows++;
+      return keys.attachment(leaseId, key);
+    }
+
+    @Override
+    public HistoryHash hash(long revision) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  private void put(String key, long leaseId) {
+    long revision = keys.revision() + 1;
+    VersionedKeyValue now =
+        new VersionedKeyValue(ByteArray.utf8(key), ByteArray.EMPTY, revision, revision, 1, leaseId);
+    keys.write(revision, List.of(new KeyEvent.Put(now)));
+    if (leaseId != 0) {
+      keys.attach(leaseId, Attachment.of(now, 1));
+    }
+  }
+
+  /** Returns the number of holds of each name, in the order of the pages. */
+  private Map<String, Integer> listAll(HoldsRequest.Builder request) {
+    Replica replica = cluster.replica("n1");
+    HoldsQuery lister = new HoldsQuery(replica);
+    Visibility all =
+        new Visibility(
+            new AccessChecker(() -> AuthState.INITIAL, replica.leases()), Caller.current());
+    Map<String, Integer> found = new LinkedHashMap<>();
+    rows = 0;
+    HoldsResponse.Builder page;
+    do {
+      page = lister.list(new CountingView(), all, request.build());
+      for (HoldsResponse.Group group : page.getGroupsList()) {
+        assertThat(found.put(group.getName().toStringUtf8(), group.getCount())).isNull();
+        request.setAfter(group.getName());
+      }
+    } while (page.getMore());
+    return found;
+  }
+
+  private void lock(int from, int to, int plainKeysEach) {
+    for (int i = from; i < to; i++) {
+      put("jobs/%04d/a".formatted(i), 0xa);
+      for (int plain = 0; plain < plainKeysEach; plain++) {
+        put("jobs/%04d/data/%d".formatted(i, plain), 0);
+      }
+    }
+  }
+
+  private long rowsToList(int locks) {
+    assertThat(listAll(HoldsRequest.newBuilder().setLimit(PAGE).setKind(HoldKind.LOCK)))
+        .hasSize(locks);
+    return rows;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 8})
+  void rowsGrowLinearlyWithTheLocks(int plainKeysEach) {
+    lock(0, 300, plainKeysEach);
+    long few = rowsToList(300);
+    lock(300, 3000, plainKeysEach);
+    // Budgets grow in steps, so the ratio is not exactly ten. Reading all keys for each page makes
+    // it 100.
+    assertThat(rowsToList(3000)).isLessThan(12 * few);
+  }
+
+  @Test
+  void laterPagesShareOneReadOfTheHistory() {
+    Replica real = cluster.replica("n1");
+    AtomicInteger reads = new AtomicInteger();
+    // Returns one entry at a time, so that each one that is read counts.
+    InvocationHandler oneByOne =
+        (proxy, method, arguments) -> {
+          reads.incrementAndGet();
+          return real.eventsBefore((Long) arguments[0], Integer.MAX_VALUE).stream()
+              .limit(1)
+              .toList();
+        };
+    EndedKeys past =
+        new EndedKeys(
+            (Replica)
+                Proxy.newProxyInstance(
+                    Replica.class.getClassLoader(), new Class<?>[] {Replica.class}, oneByOne));
+    int locks = 50;
+    for (int i = 1; i <= locks; i++) {
+      holdAndEnd(i);
+    }
+    for (int i = 1; i <= locks; i++) {
+      assertThat(handOver(past, i, Long.MAX_VALUE)).isPositive();
+    }
+    assertThat(reads).hasValueLessThan(3 * locks);
+    assertThat(handOver(past, 1, 1)).as("the end of a later waiter").isZero();
+    holdAndEnd(locks + 1);
+    assertThat(handOver(past, locks + 1, Long.MAX_VALUE)).as("an end after the read").isPositive();
+  }
+
+  private void holdAndEnd(long id) {
+    LeaseGrpc.LeaseBlockingStub leases = cluster.leases("n1");
+    LeaseCalls.grant(leases, id, 60);
+    KVGrpc.newBlockingStub(leases.getChannel())
+        .put(KeyCalls.putRequest("lock%d/%x".formatted(id, id), "").setLease(id).build());
+    LeaseCalls.revoke(leases, id);
+  }
+
+  private static long handOver(EndedKeys past, long id, long token) {
+    ByteArray name = ByteArray.utf8("lock" + id);
+    return past.handOvers(Map.of(name, token), 0, true).getOrDefault(name, 0L);
+  }
+
+  @Test
+  void keysWithoutLeasesAreNotAllRead() {
+    lock(0, 5, 2000);
+    assertThat(rowsToList(5)).isLessThan(100);
+  }
+
+  /**
+   * Names sort differently from their keys: a-b/1 comes before a/1, and a/b/1 among a/1 and a/c.
+   */
+  @Test
+  void everyNameIsListedOnceAndInOrder() {
+    Random random = new Random(1);
+    Map<String, Integer> expected = new TreeMap<>();
+    for (long leaseId = 1; leaseId <= 600; leaseId++) {
+      StringBuilder name = new StringBuilder("a");
+      random.ints(random.nextInt(5), 0, 5).forEach(i -> name.append("-./1a".charAt(i)));
+      String[] layouts = {"/%x", "/read/%x-1", "/write/%x-1", "/instance%x"};
+      put(name + layouts[random.nextInt(layouts.length)].formatted(leaseId), leaseId);
+      put(name + "/plain" + leaseId, 0);
+      expected.merge(name.toString(), 1, Integer::sum);
+    }
+    for (int limit : List.of(1, 2, 7, 1000)) {
+      assertThat(listAll(HoldsRequest.newBuilder().setLimit(limit)))
+          .containsExactlyEntriesOf(expected);
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package io.leasehold.server.insight.holders;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.api.v1.HoldKind;
+import io.leasehold.core.key.ByteArray;
+import org.junit.jupiter.api.Test;
+
+final class KeyRoleTest {
+  private static final long LEASE = 0x3f20;
+
+  private static KeyRole of(String key, String value) {
+    return KeyRole.of(ByteArray.utf8(key), LEASE, ByteArray.utf8(value));
+  }
+
+  private static KeyRole role(HoldKind kind, String name) {
+    return new KeyRole(kind, ByteArray.utf8(name));
+  }
+
+  @Test
+  void keysOfTheRecipesAreRecognised() {
+    assertThat(of("jobs/nightly/3f20", "")).isEqualTo(role(HoldKind.LOCK, "jobs/nightly"));
+    assertThat(of("nightly/3f20", "2026-12-24T19:29:00.123Z billing-1"))
+        .isEqualTo(role(HoldKind.LOCK, "nightly"));
+    assertThat(of("scheduler/3f20", "host-1")).isEqualTo(role(HoldKind.ELECTION, "scheduler"));
+    assertThat(of("permits/3f20-7", "")).isEqualTo(role(HoldKind.SEMAPHORE, "permits"));
+    assertThat(of("catalog/read/3f20-7", "")).isEqualTo(role(HoldKind.READ_WRITE_LOCK, "catalog"));
+    assertThat(of("catalog/write/3f20-8", "")).isEqualTo(role(HoldKind.READ_WRITE_LOCK, "catalog"));
+  }
+
+  @Test
+  void etcdWritesNegativeLeasesWithASign() {
+    assertThat(KeyRole.of(ByteArray.utf8("a/-1f"), -0x1f, ByteArray.EMPTY))
+        .isEqualTo(role(HoldKind.LOCK, "a"));
+  }
+
+  @Test
+  void anyOtherKeyIsAnInstanceOfAService() {
+    assertThat(of("services/web/1", "10.0.0.7:8080"))
+        .isEqualTo(role(HoldKind.SERVICE, "services/web"));
+    assertThat(of("alone", "x")).isEqualTo(role(HoldKind.SERVICE, "alone"));
+    assertThat(of("/alone", "x")).isEqualTo(role(HoldKind.SERVICE, "/alone"));
+    assertThat(of("a/3f21", "")).isEqualTo(role(HoldKind.SERVICE, "a"));
+    assertThat(of("a/", "")).isEqualTo(role(HoldKind.SERVICE, "a"));
+  }
+}
