@@ -41,10 +41,11 @@ import io.leasehold.server.insight.peers.PeerFanOut;
 import io.leasehold.server.keys.KeyReads;
 import io.leasehold.server.keys.KvService;
 import io.leasehold.server.keys.ReadMemory;
+import io.leasehold.server.lease.BypassedInterceptors;
 import io.leasehold.server.lease.HolderInterceptor;
-import io.leasehold.server.lease.KeepAliveContext;
 import io.leasehold.server.lease.KeepAliveFrames;
 import io.leasehold.server.lease.LeaseService;
+import io.leasehold.server.lease.RenewalContext;
 import io.leasehold.server.lease.RenewalsService;
 import io.leasehold.server.lock.ClientKeyAccess;
 import io.leasehold.server.lock.ElectionService;
@@ -54,12 +55,15 @@ import io.leasehold.server.metrics.CallMetrics;
 import io.leasehold.server.metrics.KeyMetrics;
 import io.leasehold.server.metrics.LeaseEndMetrics;
 import io.leasehold.server.metrics.ServerMetrics;
+import io.leasehold.server.port.ClientPort;
+import io.leasehold.server.port.TrafficCounter;
 import io.leasehold.server.quota.AbsentMemberAlarms;
 import io.leasehold.server.quota.SpaceQuota;
 import io.leasehold.server.route.LocalLeader;
 import io.leasehold.server.route.PendingCommands;
 import io.leasehold.server.route.RequestRouter;
 import io.leasehold.server.route.StartupCatchUp;
+import io.leasehold.server.watch.WatchContext;
 import io.leasehold.server.watch.WatchHub;
 import io.leasehold.server.watch.WatchService;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -73,7 +77,7 @@ import java.util.stream.Stream;
  *
  * <p>Created, started and closed on one thread.
  */
-final class ClientServices {
+final class ClientServices implements ClientPort.Services {
   /** Recent changes kept in memory for watchers that lag: some hundred thousand small ones. */
   private static final long WATCH_RECENT_BYTES_MAX = 32L << 20;
 
@@ -100,7 +104,8 @@ final class ClientServices {
   private final BackupSender backups;
   private final ClientProbers connections;
   private final LastRenewals lastRenewals;
-  private final KeepAliveContext keepAlives;
+  private final RenewalContext renewals;
+  private final BypassedInterceptors bypassed;
   private final HolderQueries holders;
   private final EventStreams events;
   private final LeaseEndMetrics leaseEnds;
@@ -173,19 +178,21 @@ final class ClientServices {
     this.lastRenewals =
         new LastRenewals(
             replica.leases(), environment.leaseClock(), environment.wallClock(), connections);
-    this.keepAlives =
-        new KeepAliveContext(
+    this.renewals =
+        new RenewalContext(
             router,
-            auth.callers(),
             auth.renewals(),
             headers,
             openStreams,
+            lastRenewals,
+            environment.clock(),
+            metrics);
+    this.bypassed =
+        new BypassedInterceptors(
+            auth.callers(),
             new RequireLeader(replica, openStreams),
             new HistoryInterceptor(engine.clusterId(), replica),
             progress,
-            lastRenewals,
-            environment.clock(),
-            metrics,
             new CallMetrics(registry, environment.clock()));
     PeerFanOut peers = new PeerFanOut(config.name(), replica, engine::channel);
     this.holders =
@@ -238,14 +245,15 @@ final class ClientServices {
   }
 
   /** Returns all gRPC services; the JSON gateway calls the same. */
-  List<BindableService> services() {
+  @Override
+  public List<BindableService> services() {
     List<BindableService> services =
         Stream.of(auth.services(), leaseServices(), keyServices(), clusterServices())
             .flatMap(List::stream)
             .toList();
     services.stream()
         .flatMap(service -> service.bindService().getServiceDescriptor().getMethods().stream())
-        .forEach(keepAlives.calls()::register);
+        .forEach(bypassed.calls()::register);
     return services;
   }
 
@@ -253,21 +261,13 @@ final class ClientServices {
     return List.of(
         new LeaseService(
             auth.access(),
-            keepAlives,
+            renewals,
             new LeaseLister(config.name(), replica, engine::channel),
             config.minTtl(),
             threads.bulkReads,
             keyReads,
             quota),
-        new RenewalsService(
-            lastRenewals,
-            auth.renewals(),
-            router,
-            headers,
-            openStreams,
-            loops,
-            environment.clock(),
-            metrics),
+        new RenewalsService(renewals, loops),
         insight);
   }
 
@@ -289,14 +289,9 @@ final class ClientServices {
             environment.clock(),
             keyMetrics),
         new WatchService(
+            new WatchContext(
+                auth.watches(), watchHub, router, catchUp, headers, openStreams, threads.router),
             loops,
-            auth.watches(),
-            watchHub,
-            router,
-            catchUp,
-            headers,
-            openStreams,
-            threads.router,
             environment.random(),
             config.watchProgressMillis()),
         new LockService(keysOf, headers, openStreams),
@@ -330,21 +325,26 @@ final class ClientServices {
         .anyMatch(member -> member.id() == memberId && member.isLearner());
   }
 
-  /** Returns the interceptors of all calls; the last runs first. */
-  List<ServerInterceptor> interceptors() {
+  @Override
+  public List<ServerInterceptor> interceptors() {
     return List.of(
         auth.watcherLimit(),
         progress,
-        keepAlives.requireLeader(),
+        bypassed.requireLeader(),
         new HolderInterceptor(),
         auth.interceptor(),
-        keepAlives.history(),
-        keepAlives.calls());
+        bypassed.history(),
+        bypassed.calls());
   }
 
-  /** Prepares a new HTTP/2 connection before it reads anything. */
-  void connected(GrpcHttp2ConnectionHandler connection, int messageBytesMax) {
-    KeepAliveFrames.install(keepAlives, messageBytesMax, connection);
+  @Override
+  public TrafficCounter traffic() {
+    return new TrafficCounter(metrics.etcd()::receivedFromClient, metrics.etcd()::sentToClient);
+  }
+
+  @Override
+  public void connected(GrpcHttp2ConnectionHandler connection, int messageBytesMax) {
+    KeepAliveFrames.install(renewals, bypassed, messageBytesMax, connection);
     connections.install(connection);
   }
 

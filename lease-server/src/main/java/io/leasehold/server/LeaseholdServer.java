@@ -23,7 +23,6 @@ import io.leasehold.server.insight.MemberInsightService;
 import io.leasehold.server.metrics.ServerMetrics;
 import io.leasehold.server.port.ClientPort;
 import io.leasehold.server.port.ServerTransportLogs;
-import io.leasehold.server.port.TrafficCounter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
@@ -179,16 +178,12 @@ public final class LeaseholdServer implements AutoCloseable {
       this.clientPort =
           new ClientPort(
               clientAddresses,
-              config.requestBytesMax(),
-              config.connections(),
-              services.services(),
-              services.interceptors(),
-              services::connected,
+              config,
+              services,
               http1(
                   StatusPages.forClients(
                       registry, checks, threads.scrapes, config.connections().servesJson())),
               tls.client(),
-              new TrafficCounter(metrics.etcd()::receivedFromClient, metrics.etcd()::sentToClient),
               loops,
               clock);
       this.operatorPages = StatusPages.forOperators(registry, checks, threads.scrapes);

@@ -4,7 +4,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
-import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.metrics.CallMetrics;
@@ -58,16 +57,17 @@ final class FramedKeepAlive extends KeepAliveStream {
   private int sinceSample;
 
   FramedKeepAlive(
-      KeepAliveContext shared,
+      RenewalContext shared,
       Caller caller,
       KeepAliveFrames connection,
       Http2Stream stream,
+      CallMetrics.Call counted,
       int requestBytesMax) {
     super(shared, caller);
     this.connection = connection;
     this.stream = stream;
     this.requestBytesMax = requestBytesMax;
-    this.counted = shared.calls().started(LeaseGrpc.getLeaseKeepAliveMethod());
+    this.counted = counted;
   }
 
   /* ------------------------------------------------------------ connection callbacks */

@@ -28,9 +28,7 @@ final class GrpcKeepAlive extends KeepAliveStream implements StreamObserver<Leas
   private int untilSample = SAMPLE;
 
   GrpcKeepAlive(
-      KeepAliveContext shared,
-      Caller caller,
-      ServerCallStreamObserver<LeaseKeepAliveResponse> call) {
+      RenewalContext shared, Caller caller, ServerCallStreamObserver<LeaseKeepAliveResponse> call) {
     super(shared, caller);
     this.call = call;
     this.sender = new SerializedWriter<>(call);

@@ -14,9 +14,11 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListener;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
+import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.AnswerHeaders;
 import io.leasehold.server.call.ExceptionInterceptor;
+import io.leasehold.server.metrics.CallMetrics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -44,7 +46,8 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
   /** Enough for the answers to a handful of renewals. */
   private static final int BUFFER_BYTES = 256;
 
-  private final KeepAliveContext shared;
+  private final RenewalContext shared;
+  private final BypassedInterceptors bypassed;
   private final int requestBytesMax;
   private final GrpcHttp2ConnectionHandler handler;
   private final Http2Connection connection;
@@ -65,12 +68,14 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
   private final KeepAliveCodec messages = new KeepAliveCodec();
 
   private KeepAliveFrames(
-      KeepAliveContext shared,
+      RenewalContext shared,
+      BypassedInterceptors bypassed,
       int requestBytesMax,
       GrpcHttp2ConnectionHandler handler,
       Http2FrameListener grpc) {
     super(grpc);
     this.shared = shared;
+    this.bypassed = bypassed;
     this.requestBytesMax = requestBytesMax;
     this.handler = handler;
     this.connection = handler.connection();
@@ -83,9 +88,13 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
    * @param requestBytesMax the largest message a client may send
    */
   public static void install(
-      KeepAliveContext shared, int requestBytesMax, GrpcHttp2ConnectionHandler handler) {
+      RenewalContext shared,
+      BypassedInterceptors bypassed,
+      int requestBytesMax,
+      GrpcHttp2ConnectionHandler handler) {
     KeepAliveFrames frames =
-        new KeepAliveFrames(shared, requestBytesMax, handler, handler.decoder().frameListener());
+        new KeepAliveFrames(
+            shared, bypassed, requestBytesMax, handler, handler.decoder().frameListener());
     handler.decoder().frameListener(frames);
     frames.connection.addListener(
         new Http2ConnectionAdapter() {
@@ -101,19 +110,7 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
 
   /* ------------------------------------------------------------ what clients send */
 
-  @Override
-  public void onHeadersRead(
-      ChannelHandlerContext ctx,
-      int streamId,
-      Http2Headers headers,
-      int padding,
-      boolean endOfStream)
-      throws Http2Exception {
-    if (!isTakenHere(ctx, streamId, headers, endOfStream)) {
-      super.onHeadersRead(ctx, streamId, headers, padding, endOfStream);
-    }
-  }
-
+  /* Netty's decoder calls this overload for all headers, with or without a priority. */
   @Override
   public void onHeadersRead(
       ChannelHandlerContext ctx,
@@ -142,7 +139,7 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
     if (endOfStream || !isServedHere(headers)) {
       return false;
     }
-    Caller caller = shared.callers().ofRenewals(ctx.channel(), KeepAliveHeaders.token(headers));
+    Caller caller = bypassed.callers().ofRenewals(ctx.channel(), KeepAliveHeaders.token(headers));
     if (caller == null || (caller.isAsked() && caller.user().isEmpty())) {
       return false; // gRPC will refuse it and write the audit log
     }
@@ -175,9 +172,9 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
 
   private boolean isServedHere(Http2Headers headers) {
     return KeepAliveHeaders.isOrdinary(headers)
-        && KeepAliveHeaders.knowsHistory(headers, shared.history())
-        && !shared.progress().refuses()
-        && !(KeepAliveHeaders.requiresLeader(headers) && shared.requireLeader().refuses());
+        && KeepAliveHeaders.knowsHistory(headers, bypassed.history())
+        && !bypassed.progress().refuses()
+        && !(KeepAliveHeaders.requiresLeader(headers) && bypassed.requireLeader().refuses());
   }
 
   private void open(ChannelHandlerContext ctx, int streamId, Http2Headers headers, Caller caller) {
@@ -187,7 +184,9 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
       ctx.pipeline().addBefore(ctx.name(), null, new ReadEnd());
     }
     Http2Stream stream = connection.stream(streamId);
-    FramedKeepAlive opened = new FramedKeepAlive(shared, caller, this, stream, requestBytesMax);
+    CallMetrics.Call counted = bypassed.calls().started(LeaseGrpc.getLeaseKeepAliveMethod());
+    FramedKeepAlive opened =
+        new FramedKeepAlive(shared, caller, this, stream, counted, requestBytesMax);
     stream.setProperty(key, opened);
     opened.opened(KeepAliveHeaders.requiresLeader(headers));
   }

@@ -31,7 +31,7 @@ abstract class KeepAliveStream implements OpenStreams.OpenStream {
   /** One in this many in-memory renewals is timed. */
   static final int SAMPLE = 64;
 
-  final KeepAliveContext shared;
+  final RenewalContext shared;
   private final Caller caller;
 
   /** The client record that renewed leases store. */
@@ -43,7 +43,7 @@ abstract class KeepAliveStream implements OpenStreams.OpenStream {
   /** Pending renewals, plus one while the client may still send. */
   private final AtomicInteger open = new AtomicInteger(1);
 
-  KeepAliveStream(KeepAliveContext shared, Caller caller) {
+  KeepAliveStream(RenewalContext shared, Caller caller) {
     this.shared = shared;
     this.caller = caller;
     this.renewer = shared.lastRenewals().renewer(caller);

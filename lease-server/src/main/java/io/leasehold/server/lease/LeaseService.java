@@ -55,7 +55,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   private static final long NO_LEASE = -1;
 
   private final AccessChecker access;
-  private final KeepAliveContext keepAlives;
+  private final RenewalContext renewals;
   private final RequestRouter router;
   private final LeaseLister leases;
   private final TtlBounds ttlBounds;
@@ -67,19 +67,19 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
   public LeaseService(
       AccessChecker access,
-      KeepAliveContext keepAlives,
+      RenewalContext renewals,
       LeaseLister leases,
       TtlBounds ttlBounds,
       Executor bulkReads,
       KeyReads keyReads,
       SpaceQuota quota) {
     this.access = access;
-    this.keepAlives = keepAlives;
-    this.router = keepAlives.router();
+    this.renewals = renewals;
+    this.router = renewals.router();
     this.leases = leases;
     this.ttlBounds = ttlBounds;
-    this.headers = keepAlives.headers();
-    this.metrics = keepAlives.metrics();
+    this.headers = renewals.headers();
+    this.metrics = renewals.metrics();
     this.bulkReads = bulkReads;
     this.keyReads = keyReads;
     this.quota = quota;
@@ -185,7 +185,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
       StreamObserver<LeaseKeepAliveResponse> observer) {
     GrpcKeepAlive stream =
         new GrpcKeepAlive(
-            keepAlives,
+            renewals,
             Caller.current(),
             (ServerCallStreamObserver<LeaseKeepAliveResponse>) observer);
     stream.open(RequireLeader.isRequired());

@@ -6,15 +6,10 @@ import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.api.v1.RenewBatchRequest;
 import io.leasehold.api.v1.RenewBatchResponse;
 import io.leasehold.core.lease.Renewer;
-import io.leasehold.core.time.NanoClock;
 import io.leasehold.server.auth.Caller;
-import io.leasehold.server.auth.RenewalAuthorizer;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.OpenStreams;
-import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.call.SerializedWriter;
-import io.leasehold.server.contact.LastRenewals;
-import io.leasehold.server.metrics.ServerMetrics;
 import io.leasehold.server.route.RenewalReply;
 import io.leasehold.server.route.RequestFailure;
 import io.leasehold.server.route.RequestRouter;
@@ -57,18 +52,12 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
   private final ServerCallStreamObserver<RenewBatchResponse> call;
   private final SerializedWriter<RenewBatchResponse> sender;
   private final Caller caller;
-  private final LastRenewals lastRenewals;
+  private final RenewalContext shared;
 
   /** The client record that renewed leases store. */
   private final Renewer renewer;
 
-  private final RenewalAuthorizer authorizer;
-  private final RequestRouter router;
-  private final ResponseHeaders headers;
-  private final OpenStreams openStreams;
   private final Executor nextTurn;
-  private final NanoClock clock;
-  private final ServerMetrics metrics;
 
   /** Counts down to the next batch that is timed. Confined to the event loop. */
   private int untilSample = SAMPLE;
@@ -95,28 +84,16 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
    * @param nextTurn runs on the event loop of this stream, after it has served other streams
    */
   RenewBatchStream(
-      ServerCallStreamObserver<RenewBatchResponse> call,
+      RenewalContext shared,
       Caller caller,
-      LastRenewals lastRenewals,
-      RenewalAuthorizer authorizer,
-      RequestRouter router,
-      ResponseHeaders headers,
-      OpenStreams openStreams,
-      Executor nextTurn,
-      NanoClock clock,
-      ServerMetrics metrics) {
+      ServerCallStreamObserver<RenewBatchResponse> call,
+      Executor nextTurn) {
+    this.shared = shared;
+    this.caller = caller;
     this.call = call;
     this.sender = new SerializedWriter<>(call);
-    this.caller = caller;
-    this.lastRenewals = lastRenewals;
-    this.renewer = lastRenewals.renewer(caller);
-    this.authorizer = authorizer;
-    this.router = router;
-    this.headers = headers;
-    this.openStreams = openStreams;
+    this.renewer = shared.lastRenewals().renewer(caller);
     this.nextTurn = nextTurn;
-    this.clock = clock;
-    this.metrics = metrics;
   }
 
   /** Starts to read. Called while the service method runs. */
@@ -125,7 +102,7 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
     call.setOnCancelHandler(this::ended);
     call.setOnCloseHandler(this::ended);
     call.setOnReadyHandler(this::ask);
-    openStreams.add(this, requiresLeader);
+    shared.openStreams().add(this, requiresLeader);
     ask();
   }
 
@@ -140,7 +117,7 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
       cut(EtcdError.TOO_MANY_LEASES);
       return;
     }
-    metrics.clientBatch(count);
+    shared.metrics().clientBatch(count);
     admit(request);
     leasesThisTurn += count;
     if (leasesThisTurn >= RequestRouter.BATCH_LEASES_MAX) {
@@ -162,7 +139,7 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
   /** Renews a batch at once if in-memory state shows that the client may renew all of it. */
   private void admit(RenewBatchRequest request) {
     long[] leaseIds = leaseIds(request);
-    int admitted = authorizer.sift(caller, leaseIds, leaseIds.length);
+    int admitted = shared.authorizer().sift(caller, leaseIds, leaseIds.length);
     if (admitted == leaseIds.length) {
       if (admitted > 0 && !isInUse) {
         isInUse = true;
@@ -173,11 +150,13 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
     } else if (caller.user().isEmpty()) {
       cut(caller.mustLogIn() ? EtcdError.LOG_IN_NOW : EtcdError.EMPTY_USER_NAME);
     } else {
-      authorizer.decide(
-          caller,
-          Arrays.copyOfRange(leaseIds, admitted, leaseIds.length),
-          (allowed, refused, missing) -> decided(request, refused, missing),
-          this::cut);
+      shared
+          .authorizer()
+          .decide(
+              caller,
+              Arrays.copyOfRange(leaseIds, admitted, leaseIds.length),
+              (allowed, refused, missing) -> decided(request, refused, missing),
+              this::cut);
     }
   }
 
@@ -211,19 +190,19 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
   private void renew(RenewBatchRequest request, long[] leaseIds, long[] others, boolean isSampled) {
     // Filled before renewing, so a client that resumes from this revision cannot miss a lease's
     // end.
-    ResponseHeader header = headers.current();
-    long startNanos = isSampled ? clock.nanoTime() : 0;
+    ResponseHeader header = shared.headers().current();
+    long startNanos = isSampled ? shared.clock().nanoTime() : 0;
     // The results overwrite the IDs, which the request still has.
     long[] ttls = leaseIds;
-    int renewed = router.renewNow(renewer, leaseIds, leaseIds.length, ttls);
+    int renewed = shared.router().renewNow(renewer, leaseIds, leaseIds.length, ttls);
     if (renewed < ttls.length) {
       new WaitingBatch(header, request, others, ttls, renewed).start();
       return;
     }
     sender.send(answer(header, request, others, ttls).build());
-    metrics.renewedNow(renewed);
+    shared.metrics().renewedNow(renewed);
     if (isSampled) {
-      metrics.renewalAnswered(clock.nanoTime() - startNanos);
+      shared.metrics().renewalAnswered(shared.clock().nanoTime() - startNanos);
     }
     answered();
   }
@@ -266,7 +245,7 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
   }
 
   private void ended() {
-    openStreams.remove(this);
+    shared.openStreams().remove(this);
   }
 
   private void answered() {
@@ -320,7 +299,7 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
     private final ResponseHeader header;
     private final RenewBatchRequest request;
     private final long[] others;
-    private final long startNanos = clock.nanoTime();
+    private final long startNanos = shared.clock().nanoTime();
 
     /** Batch indexes of the leases passed to the router. */
     private final int[] positions;
@@ -363,20 +342,20 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
       long[] leaseIds = new long[positions.length];
       Arrays.setAll(leaseIds, i -> request.getLeaseIds(positions[i]));
       asked = leaseIds;
-      Runnable rest = router.renew(leaseIds, this);
+      Runnable rest = shared.router().renew(leaseIds, this);
       boolean isGraceDue;
       synchronized (this) {
         giveUp = rest;
         isGraceDue = isGraceDue();
       }
       if (isGraceDue) {
-        router.later(this::graceEnded, GRACE_NANOS);
+        shared.router().later(this::graceEnded, GRACE_NANOS);
       }
     }
 
     @Override
     public void answered(int[] answered, long[] ttlMillis) {
-      lastRenewals.note(renewer, asked, answered, ttlMillis);
+      shared.lastRenewals().note(renewer, asked, answered, ttlMillis);
       boolean isComplete;
       boolean isGraceDue;
       synchronized (this) {
@@ -394,7 +373,7 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
       if (isComplete) {
         send();
       } else if (isGraceDue) {
-        router.later(this::graceEnded, GRACE_NANOS);
+        shared.router().later(this::graceEnded, GRACE_NANOS);
       }
     }
 
@@ -431,7 +410,7 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
       if (isAnythingKnown) {
         send();
       } else {
-        metrics.renewedLater(0, 0, ttls.length);
+        shared.metrics().renewedLater(0, 0, ttls.length);
         cut(EtcdError.of(why));
         RenewBatchStream.this.answered();
       }
@@ -451,8 +430,8 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
       int notFound = answer.getNotFoundCount();
       int undecided = answer.getUndecidedCount();
       int renewed = ttls.length + others.length - notFound - undecided;
-      metrics.renewedLater(renewed, notFound, undecided);
-      metrics.renewalAnswered(clock.nanoTime() - startNanos);
+      shared.metrics().renewedLater(renewed, notFound, undecided);
+      shared.metrics().renewalAnswered(shared.clock().nanoTime() - startNanos);
       RenewBatchStream.this.answered();
       ask();
     }

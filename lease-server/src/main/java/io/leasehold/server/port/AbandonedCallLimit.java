@@ -75,18 +75,7 @@ final class AbandonedCallLimit extends Http2FrameListenerDecorator {
     }
   }
 
-  @Override
-  public void onHeadersRead(
-      ChannelHandlerContext ctx,
-      int streamId,
-      Http2Headers headers,
-      int padding,
-      boolean endOfStream)
-      throws Http2Exception {
-    check();
-    super.onHeadersRead(ctx, streamId, headers, padding, endOfStream);
-  }
-
+  /* Netty's decoder calls this overload for all headers, with or without a priority. */
   @Override
   public void onHeadersRead(
       ChannelHandlerContext ctx,

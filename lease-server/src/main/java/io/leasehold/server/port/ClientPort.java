@@ -2,7 +2,6 @@ package io.leasehold.server.port;
 
 import io.grpc.BindableService;
 import io.grpc.Server;
-import io.grpc.ServerCredentials;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -20,6 +19,7 @@ import io.leasehold.raft.tls.TlsPort;
 import io.leasehold.server.call.ExceptionInterceptor;
 import io.leasehold.server.call.ServerEventLoops;
 import io.leasehold.server.config.ClientConnections;
+import io.leasehold.server.config.ServerConfig;
 import io.leasehold.server.http.BodyMemory;
 import io.leasehold.server.http.HttpService;
 import java.io.IOException;
@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,25 +66,16 @@ public final class ClientPort implements AutoCloseable {
   private final ServerEventLoops loops;
 
   /**
-   * @param requestBytesMax the largest request a client may send
-   * @param services what is served besides health and reflection
-   * @param interceptors for the calls of all services
-   * @param connected gets the handler of each new connection before it reads anything, and how many
-   *     bytes a message may have
    * @param http1 creates the HTTP/1.1 service
    * @param tls begins connections with TLS; null for plain text
    */
   @SuppressWarnings("deprecation") // older grpcurl and friends know only the older reflection
   public ClientPort(
       List<SocketAddress> addresses,
-      int requestBytesMax,
-      ClientConnections connections,
-      List<BindableService> services,
-      List<ServerInterceptor> interceptors,
-      ObjIntConsumer<GrpcHttp2ConnectionHandler> connected,
+      ServerConfig config,
+      Services served,
       Http1 http1,
       @Nullable TlsPort tls,
-      TrafficCounter grpcTraffic,
       ServerEventLoops loops,
       NanoClock clock) {
     if (addresses.isEmpty()) {
@@ -93,26 +83,29 @@ public final class ClientPort implements AutoCloseable {
     }
 
     this.loops = loops;
-    int messageBytesMax = requestBytesMax + MESSAGE_OVERHEAD_BYTES;
+    List<BindableService> services = served.services();
+    List<ServerInterceptor> interceptors = served.interceptors();
+    ClientConnections connections = config.connections();
+    int messageBytesMax = config.requestBytesMax() + MESSAGE_OVERHEAD_BYTES;
     RequestMemory memory = RequestMemory.ofHeap(Runtime.getRuntime().maxMemory(), clock);
     Map<EventExecutor, StallDetector> stalls = new HashMap<>();
     loops.workers().forEach(loop -> stalls.put(loop, StallDetector.watch(loop, clock)));
-    ServerCredentials credentials =
-        FrameInterceptingNegotiator.credentials(
+    FrameInterceptingNegotiator negotiator =
+        new FrameInterceptingNegotiator(
             connection -> {
               StaleCallFilter.install(
                   Objects.requireNonNull(stalls.get(loops.current())), connection);
               LargeRequestLimiter.install(memory, messageBytesMax, connection);
-              connected.accept(connection, messageBytesMax);
+              served.connected(connection, messageBytesMax);
               AbandonedCallLimit.install(clock, connection);
             },
             http1.over(intercepted(services, interceptors), messageBytesMax, memory),
-            grpcTraffic,
+            served.traffic(),
             new LogThrottle(clock),
             tls);
     boolean pings = connections.pingMillis() > 0;
     NettyServerBuilder builder =
-        NettyServerBuilder.forAddress(addresses.get(0), credentials)
+        NettyServerBuilder.forAddress(addresses.get(0), negotiator.credentials())
             .channelFactory(
                 NettyEventLoops.serverChannels(ConnectionLimit.ofProcess("client port", clock)))
             .bossEventLoopGroup(loops.acceptor())
@@ -211,6 +204,19 @@ public final class ClientPort implements AutoCloseable {
   @Override
   public void close() {
     close(0, () -> {});
+  }
+
+  /** Provides what the port serves over gRPC, besides health and reflection. */
+  public interface Services {
+    List<BindableService> services();
+
+    /** Returns the interceptors of all calls; the last runs first. */
+    List<ServerInterceptor> interceptors();
+
+    /** Prepares a new HTTP/2 connection before it reads anything. */
+    void connected(GrpcHttp2ConnectionHandler connection, int messageBytesMax);
+
+    TrafficCounter traffic();
   }
 
   /** Creates the service for HTTP/1.1 on the port. */

@@ -17,61 +17,43 @@ import org.jspecify.annotations.Nullable;
 /**
  * Hooks into grpc-java's connection setup to install a {@link ProtocolDetector}, and lets a
  * listener intercept HTTP/2 frames before any are read. Uses grpc-java APIs that are public but
- * marked internal: a version that changes them does not compile here, or fails {@code
- * KeepAliveTest}.
+ * marked internal: {@code docs/internals/upgrading-libraries.md} lists them.
+ *
+ * @param begun gets the handler of each new connection
+ * @param http1 what is served over HTTP/1.1
+ * @param tls begins connections with TLS; null for plain text
  */
-final class FrameInterceptingNegotiator implements ProtocolNegotiator {
-  private final ProtocolNegotiator ordinary = InternalProtocolNegotiators.serverPlaintext();
-  private final Consumer<GrpcHttp2ConnectionHandler> begun;
-  private final HttpService http1;
-  private final TrafficCounter traffic;
-  private final LogThrottle tlsRefusals;
-  private final @Nullable TlsPort tls;
+record FrameInterceptingNegotiator(
+    Consumer<GrpcHttp2ConnectionHandler> begun,
+    HttpService http1,
+    TrafficCounter traffic,
+    LogThrottle tlsRefusals,
+    @Nullable TlsPort tls)
+    implements ProtocolNegotiator {
+  private static final ProtocolNegotiator PLAIN_TEXT =
+      InternalProtocolNegotiators.serverPlaintext();
 
-  private FrameInterceptingNegotiator(
-      Consumer<GrpcHttp2ConnectionHandler> begun,
-      HttpService http1,
-      TrafficCounter traffic,
-      LogThrottle tlsRefusals,
-      @Nullable TlsPort tls) {
-    this.begun = begun;
-    this.http1 = http1;
-    this.traffic = traffic;
-    this.tlsRefusals = tlsRefusals;
-    this.tls = tls;
-  }
-
-  /**
-   * Returns credentials for a server.
-   *
-   * @param http1 what is served over HTTP/1.1
-   * @param tls begins connections with TLS; null for plain text
-   */
-  static ServerCredentials credentials(
-      Consumer<GrpcHttp2ConnectionHandler> begun,
-      HttpService http1,
-      TrafficCounter traffic,
-      LogThrottle tlsRefusals,
-      @Nullable TlsPort tls) {
-    return InternalNettyServerCredentials.create(
-        new FrameInterceptingNegotiator(begun, http1, traffic, tlsRefusals, tls));
+  /** Returns credentials with which a server uses this negotiator. */
+  ServerCredentials credentials() {
+    return InternalNettyServerCredentials.create(this);
   }
 
   @Override
   public AsciiString scheme() {
-    return ordinary.scheme();
+    return PLAIN_TEXT.scheme();
   }
 
   @Override
   public ChannelHandler newHandler(GrpcHttp2ConnectionHandler connection) {
     begun.accept(connection);
     ChannelHandler detector =
-        new ProtocolDetector(List.of(traffic, ordinary.newHandler(connection)), http1, tlsRefusals);
+        new ProtocolDetector(
+            List.of(traffic, PLAIN_TEXT.newHandler(connection)), http1, tlsRefusals);
     return tls == null ? detector : tls.before(detector);
   }
 
   @Override
   public void close() {
-    ordinary.close();
+    // Plain text has no resources, and the caller owns the TLS port.
   }
 }

@@ -7,7 +7,7 @@ import java.util.logging.Logger;
 /** Silences gRPC's stack traces for malformed input, with which any client could fill the disk. */
 public final class ServerTransportLogs {
   /* Strong references, since java.util.logging loses the levels of unreferenced loggers. */
-  private static final List<Logger> LOGGERS =
+  static final List<Logger> LOGGERS =
       List.of(
           Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerTransport"),
           Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerStream"),

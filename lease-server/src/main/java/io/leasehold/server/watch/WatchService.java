@@ -7,13 +7,8 @@ import io.leasehold.api.etcdserverpb.WatchRequest;
 import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.core.time.RandomSource;
 import io.leasehold.server.auth.Caller;
-import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.call.RequireLeader;
-import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.call.ServerEventLoops;
-import io.leasehold.server.route.RequestRouter;
-import io.leasehold.server.route.StartupCatchUp;
-import java.util.concurrent.ScheduledExecutorService;
 
 /** Serves etcd's Watch service. Runs on event loops. */
 public final class WatchService extends WatchGrpc.WatchImplBase {
@@ -24,13 +19,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
   private static final int JITTER_FRACTION = 10;
 
   private final ServerEventLoops loops;
-  private final WatchAccess access;
-  private final WatchHub hub;
-  private final RequestRouter router;
-  private final StartupCatchUp startupCatchUp;
-  private final ResponseHeaders headers;
-  private final OpenStreams openStreams;
-  private final ScheduledExecutorService scheduler;
+  private final WatchContext shared;
   private final RandomSource random;
   private final long progressIntervalMillis;
 
@@ -39,24 +28,12 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
    *     request them
    */
   public WatchService(
+      WatchContext shared,
       ServerEventLoops loops,
-      WatchAccess access,
-      WatchHub hub,
-      RequestRouter router,
-      StartupCatchUp startupCatchUp,
-      ResponseHeaders headers,
-      OpenStreams openStreams,
-      ScheduledExecutorService scheduler,
       RandomSource random,
       long progressIntervalMillis) {
     this.loops = loops;
-    this.access = access;
-    this.hub = hub;
-    this.router = router;
-    this.startupCatchUp = startupCatchUp;
-    this.headers = headers;
-    this.openStreams = openStreams;
-    this.scheduler = scheduler;
+    this.shared = shared;
     this.random = random;
     this.progressIntervalMillis = progressIntervalMillis;
   }
@@ -67,16 +44,10 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
         Math.floorMod(random.nextLong(), progressIntervalMillis / JITTER_FRACTION + 1);
     WatchStream stream =
         new WatchStream(
+            shared,
+            Caller.current(),
             (ServerCallStreamObserver<WatchResponse>) observer,
             loops.current(),
-            Caller.current(),
-            access,
-            hub,
-            router,
-            startupCatchUp,
-            headers,
-            openStreams,
-            scheduler,
             progressIntervalMillis + jitterMillis);
     stream.open(RequireLeader.isRequired());
     return stream;

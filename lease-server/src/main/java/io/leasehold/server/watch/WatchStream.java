@@ -14,14 +14,10 @@ import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.EventLoopWriter;
 import io.leasehold.server.call.OpenStreams;
-import io.leasehold.server.call.ResponseHeaders;
-import io.leasehold.server.route.RequestRouter;
-import io.leasehold.server.route.StartupCatchUp;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -52,10 +48,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, OpenStreams.Ope
 
   private final ServerCallStreamObserver<WatchResponse> call;
   private final EventLoopWriter<WatchResponse> sender;
-  private final StartupCatchUp startupCatchUp;
-  private final ResponseHeaders headers;
-  private final OpenStreams openStreams;
-  private final ScheduledExecutorService scheduler;
+  private final WatchContext shared;
   private final long progressIntervalMillis;
   private final WatchGuard guard;
   private final WatchSubscriber subscriber;
@@ -74,27 +67,18 @@ final class WatchStream implements StreamObserver<WatchRequest>, OpenStreams.Ope
    * @param loop the call's event loop
    */
   WatchStream(
+      WatchContext shared,
+      Caller caller,
       ServerCallStreamObserver<WatchResponse> call,
       Executor loop,
-      Caller caller,
-      WatchAccess access,
-      WatchHub hub,
-      RequestRouter router,
-      StartupCatchUp startupCatchUp,
-      ResponseHeaders headers,
-      OpenStreams openStreams,
-      ScheduledExecutorService scheduler,
       long progressIntervalMillis) {
     this.call = call;
     this.sender = new EventLoopWriter<>(call, loop, this::writableAgain, this::ended);
-    this.startupCatchUp = startupCatchUp;
-    this.headers = headers;
-    this.openStreams = openStreams;
-    this.scheduler = scheduler;
+    this.shared = shared;
     this.progressIntervalMillis = progressIntervalMillis;
-    this.guard = new WatchGuard(this, caller, access, hub);
+    this.guard = new WatchGuard(this, caller, shared.access(), shared.hub());
     this.subscriber = guard.subscriber();
-    this.requests = new OrderedWatchRequests(router, guard::wouldRefuse, this::handle);
+    this.requests = new OrderedWatchRequests(shared.router(), guard::wouldRefuse, this::handle);
   }
 
   /**
@@ -106,8 +90,8 @@ final class WatchStream implements StreamObserver<WatchRequest>, OpenStreams.Ope
     call.setOnCancelHandler(this::ended);
     call.setOnCloseHandler(this::ended);
     call.setOnReadyHandler(this::ready);
-    openStreams.add(this, requiresLeader);
-    startupCatchUp.whenOver(() -> call.request(WINDOW));
+    shared.openStreams().add(this, requiresLeader);
+    shared.catchUp().whenOver(() -> call.request(WINDOW));
   }
 
   /* The client's side. */
@@ -179,7 +163,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, OpenStreams.Ope
   }
 
   private void ended() {
-    openStreams.remove(this);
+    shared.openStreams().remove(this);
     guard.ended();
     synchronized (this) {
       isEnded = true;
@@ -195,11 +179,13 @@ final class WatchStream implements StreamObserver<WatchRequest>, OpenStreams.Ope
     }
     try {
       progressTicks =
-          scheduler.scheduleAtFixedRate(
-              subscriber::progressDue,
-              progressIntervalMillis,
-              progressIntervalMillis,
-              TimeUnit.MILLISECONDS);
+          shared
+              .scheduler()
+              .scheduleAtFixedRate(
+                  subscriber::progressDue,
+                  progressIntervalMillis,
+                  progressIntervalMillis,
+                  TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
       // The member stops and cuts every stream anyway.
       cut(EtcdError.STOPPED);
@@ -298,6 +284,6 @@ final class WatchStream implements StreamObserver<WatchRequest>, OpenStreams.Ope
   }
 
   private WatchResponse.Builder message(long watchId, long revision) {
-    return WatchResponse.newBuilder().setHeader(headers.at(revision)).setWatchId(watchId);
+    return WatchResponse.newBuilder().setHeader(shared.headers().at(revision)).setWatchId(watchId);
   }
 }

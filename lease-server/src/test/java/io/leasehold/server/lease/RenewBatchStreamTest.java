@@ -45,22 +45,20 @@ final class RenewBatchStreamTest {
   @BeforeEach
   void open() {
 
-    stream =
-        new RenewBatchStream(
-            call,
-            Caller.UNKNOWN,
+    RenewalContext shared =
+        new RenewalContext(
+            router,
+            AllPermissions.renewals(router),
+            new ResponseHeaders(1, 2, replica),
+            new OpenStreams(1000, replicas.scheduler()),
             new LastRenewals(
                 replica.leases(),
                 System::nanoTime,
                 System::currentTimeMillis,
                 new ClientProbers(System::currentTimeMillis)),
-            AllPermissions.renewals(router),
-            router,
-            new ResponseHeaders(1, 2, replica),
-            new OpenStreams(1000, replicas.scheduler()),
-            nextTurn::add,
             System::nanoTime,
             new ServerMetrics(new SimpleMeterRegistry()));
+    stream = new RenewBatchStream(shared, Caller.UNKNOWN, call, nextTurn::add);
     stream.open(false);
   }
 
