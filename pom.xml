@@ -39,6 +39,7 @@
     <module>libs/backup</module>
     <module>libs/bolt</module>
     <module>libs/bom</module>
+    <module>libs/net</module>
     <module>libs/raft-proto</module>
     <module>libs/tls</module>
 
@@ -170,6 +171,11 @@
       <dependency>
         <groupId>io.leasehold</groupId>
         <artifactId>lease-tls</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.leasehold</groupId>
+        <artifactId>lease-net</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -25,6 +25,10 @@
       <groupId>io.leasehold</groupId>
       <artifactId>lease-tls</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.leasehold</groupId>
+      <artifactId>lease-net</artifactId>
+    </dependency>
     <!-- Shaded into this module's jar; see maven-shade-plugin below. -->
     <dependency>
       <groupId>com.alipay.sofa</groupId>
@@ -99,13 +103,15 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
+      <groupId>io.leasehold</groupId>
+      <artifactId>lease-net</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

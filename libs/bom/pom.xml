@@ -128,6 +128,11 @@
       </dependency>
       <dependency>
         <groupId>io.leasehold</groupId>
+        <artifactId>lease-net</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.leasehold</groupId>
         <artifactId>lease-backup</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -26,6 +26,7 @@ final class JepsenLayersTest {
         .dependOnClassesThat()
         .resideInAnyPackage(
             "io.leasehold.core..",
+            "io.leasehold.net..",
             "io.leasehold.raft..",
             "io.leasehold.server..",
             "io.leasehold.cli..",

@@ -2,6 +2,7 @@ package io.leasehold.raft;
 
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.core.time.RandomSource;
+import io.leasehold.raft.net.PeerRoutes;
 import io.leasehold.raft.time.BootTimeClock;
 import io.leasehold.raft.time.SecureRandomSource;
 import io.leasehold.raft.time.SystemWallClock;

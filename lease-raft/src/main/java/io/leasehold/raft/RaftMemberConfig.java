@@ -1,5 +1,6 @@
 package io.leasehold.raft;
 
+import io.leasehold.net.PeerAddress;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashSet;

@@ -1,6 +1,7 @@
 package io.leasehold.raft;
 
 import io.leasehold.core.lessor.LessorObserver;
+import io.leasehold.raft.net.PeerObserver;
 
 /**
  * Observes log application, promotion and lessor activity on this member, for metrics. Any thread;

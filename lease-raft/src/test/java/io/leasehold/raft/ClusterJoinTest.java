@@ -6,12 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.core.state.MemberRecord;
+import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
 import io.leasehold.raft.cluster.LocalCluster;
-import io.leasehold.raft.member.ClusterFile;
-import io.leasehold.raft.member.ClusterIdentity;
-import io.leasehold.raft.member.DataDirectory;
-import io.leasehold.raft.member.MemberIdentity;
+import io.leasehold.raft.directory.ClusterFile;
+import io.leasehold.raft.directory.ClusterIdentity;
+import io.leasehold.raft.directory.DataDirectory;
+import io.leasehold.raft.directory.MemberIdentity;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

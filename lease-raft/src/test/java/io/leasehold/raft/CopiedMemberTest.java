@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.state.MemberRecord;
+import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
 import io.leasehold.raft.cluster.LocalCluster;
 import io.leasehold.raft.proto.v1.MembershipGrpc;

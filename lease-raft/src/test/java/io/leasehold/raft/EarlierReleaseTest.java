@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.ManagedChannel;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.state.MemberRecord;
+import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.cluster.EarlierMember;
 import io.leasehold.raft.cluster.LinkProbe;
 import io.leasehold.raft.cluster.LocalCluster;

@@ -12,6 +12,7 @@ import io.leasehold.core.command.RevokeCause;
 import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.raft.cluster.LocalCluster;
+import io.leasehold.raft.start.RaftMember;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -15,6 +15,8 @@ import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.core.time.RandomSource;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
 import io.leasehold.raft.cluster.LocalCluster;
+import io.leasehold.raft.start.QuorumLossRecovery;
+import io.leasehold.raft.start.RestoredMember;
 import io.leasehold.raft.state.StateCopy;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.core.command.Command;
 import io.leasehold.core.state.MemberRecord;
+import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
 import io.leasehold.raft.cluster.LocalCluster;
 import io.leasehold.raft.storage.RocksStateStore;

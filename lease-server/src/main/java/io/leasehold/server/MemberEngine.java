@@ -2,10 +2,10 @@ package io.leasehold.server;
 
 import io.grpc.BindableService;
 import io.grpc.Channel;
+import io.leasehold.net.tls.TlsPort;
 import io.leasehold.raft.ClusterMembers;
 import io.leasehold.raft.Replica;
 import io.leasehold.raft.ReplicaObserver;
-import io.leasehold.raft.tls.TlsPort;
 import io.leasehold.server.config.ServerConfig;
 import java.time.Duration;
 import java.util.List;

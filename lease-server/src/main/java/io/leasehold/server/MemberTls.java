@@ -1,7 +1,7 @@
 package io.leasehold.server;
 
 import io.leasehold.core.time.NanoClock;
-import io.leasehold.raft.tls.TlsPort;
+import io.leasehold.net.tls.TlsPort;
 import io.leasehold.server.config.HttpUrl;
 import io.leasehold.server.config.ServerConfig;
 import io.leasehold.tls.TlsException;

@@ -1,8 +1,8 @@
 package io.leasehold.server;
 
-import io.leasehold.raft.NativeCode;
+import io.leasehold.net.tls.TlsPort;
+import io.leasehold.raft.directory.NativeLibraries;
 import io.leasehold.raft.time.SystemWallClock;
-import io.leasehold.raft.tls.TlsPort;
 import io.leasehold.server.auth.KeyFileException;
 import io.leasehold.server.auth.Tokens;
 import io.leasehold.server.config.HttpUrl;
@@ -30,7 +30,7 @@ final class StartCheck {
   static List<String> files(ServerConfig config) {
     List<String> problems = new ArrayList<>();
     try {
-      NativeCode.prepare(config.dataDirectory());
+      NativeLibraries.prepare(config.dataDirectory());
     } catch (IOException e) {
       problems.add(String.valueOf(e.getMessage()));
     }

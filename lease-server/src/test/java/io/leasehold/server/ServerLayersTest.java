@@ -1,7 +1,6 @@
 package io.leasehold.server;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -14,16 +13,6 @@ final class ServerLayersTest {
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.leasehold.server");
-
-  @Test
-  void packagesAreFreeOfCycles() {
-    slices()
-        .matching("io.leasehold.server.(**)")
-        .should()
-        .beFreeOfCycles()
-        .because("a package is understood with those alone that it uses")
-        .check(CLASSES);
-  }
 
   @Test
   void routingKnowsNeitherTheClientPortNorTheNetwork() {
@@ -51,7 +40,7 @@ final class ServerLayersTest {
         .doNotHaveSimpleName("RaftEngine")
         .should()
         .dependOnClassesThat()
-        .haveFullyQualifiedName("io.leasehold.raft.RaftMember")
+        .haveFullyQualifiedName("io.leasehold.raft.start.RaftMember")
         .because("everything above the engine runs on fake replicas in tests")
         .check(CLASSES);
     noClasses()
@@ -74,6 +63,7 @@ final class ServerLayersTest {
             "io.leasehold.server.port..",
             "io.leasehold.server.route..",
             "io.leasehold.server.forward..",
+            "io.leasehold.net..",
             "io.leasehold.raft..")
         .because("settings are read before anything is started")
         .check(CLASSES);

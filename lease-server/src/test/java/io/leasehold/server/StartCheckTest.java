@@ -2,7 +2,7 @@ package io.leasehold.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.raft.member.DataDirectory;
+import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.server.config.ConfigurationException;
 import io.leasehold.server.config.ServerConfig;
 import io.leasehold.tls.SelfSignedFiles;

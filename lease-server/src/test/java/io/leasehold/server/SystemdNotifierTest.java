@@ -11,7 +11,7 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollDomainDatagramChannel;
 import io.grpc.netty.shaded.io.netty.channel.unix.DomainDatagramPacket;
 import io.grpc.netty.shaded.io.netty.channel.unix.DomainSocketAddress;
-import io.leasehold.raft.NettyEventLoops;
+import io.leasehold.net.NettyEventLoops;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

@@ -2,10 +2,10 @@ package io.leasehold.testkit;
 
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.core.time.RandomSource;
+import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.Environment;
-import io.leasehold.raft.PeerAddress;
-import io.leasehold.raft.PeerRoutes;
 import io.leasehold.raft.Replica;
+import io.leasehold.raft.net.PeerRoutes;
 import io.leasehold.server.LeaseholdServer;
 import io.leasehold.server.StartException;
 import io.leasehold.server.config.ConfigurationException;

@@ -2,8 +2,8 @@ package io.leasehold.testkit;
 
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.core.time.RandomSource;
-import io.leasehold.raft.PeerAddress;
-import io.leasehold.raft.PeerRoutes;
+import io.leasehold.net.PeerAddress;
+import io.leasehold.raft.net.PeerRoutes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

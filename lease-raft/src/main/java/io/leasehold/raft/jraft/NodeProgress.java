@@ -1,7 +1,11 @@
 package io.leasehold.raft.jraft;
 
-import io.leasehold.raft.PeerAddress;
-import io.leasehold.raft.member.LogProgress;
+import io.leasehold.net.PeerAddress;
+import io.leasehold.raft.directory.LogProgress;
+import io.leasehold.raft.jraft.lead.CommitIndexNotifier;
+import io.leasehold.raft.jraft.node.NodeInternals;
+import io.leasehold.raft.jraft.node.RaftNode;
+import io.leasehold.raft.jraft.node.RaftSettings;
 import java.util.function.LongSupplier;
 
 /** Implements {@link LogProgress} from the node's log and the applied state. */

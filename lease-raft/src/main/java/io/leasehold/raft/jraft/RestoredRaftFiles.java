@@ -9,9 +9,11 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.io.ProtoBufFile;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
-import io.leasehold.raft.PeerAddress;
+import io.leasehold.net.PeerAddress;
+import io.leasehold.raft.directory.DataDirectory;
+import io.leasehold.raft.jraft.node.RaftSettings;
 import io.leasehold.raft.jraft.snapshot.FileChecksum;
-import io.leasehold.raft.member.DataDirectory;
+import io.leasehold.raft.jraft.snapshot.Snapshots;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,8 +23,8 @@ import java.util.stream.Stream;
 
 /**
  * Writes the Raft files of a member whose log begins with a snapshot. They are the snapshot, a
- * term, and the record of a {@linkplain io.leasehold.raft.member.LogResetMarker reset}, after which
- * the member makes an empty log when it starts.
+ * term, and the record of a {@linkplain io.leasehold.raft.directory.LogResetMarker reset}, after
+ * which the member makes an empty log when it starts.
  *
  * <p>All members of a group are seeded alike. Stateless.
  */

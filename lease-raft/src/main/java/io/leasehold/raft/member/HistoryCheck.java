@@ -2,9 +2,12 @@ package io.leasehold.raft.member;
 
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.MemberRecord;
-import io.leasehold.raft.PeerAddress;
+import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.Replica;
-import io.leasehold.raft.jraft.rpc.Peer;
+import io.leasehold.raft.directory.ClusterIdentity;
+import io.leasehold.raft.directory.DataDirectory;
+import io.leasehold.raft.directory.LogProgress;
+import io.leasehold.raft.directory.Quarantine;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -12,7 +12,7 @@ import io.leasehold.core.member.MemberRefusal;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.member.Membership.Role;
 import io.leasehold.core.time.NanoClock;
-import io.leasehold.raft.PeerAddress;
+import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.Replica;
 import io.leasehold.raft.proto.v1.MemberChangeReply;
 import io.leasehold.raft.proto.v1.MemberChangeReply.Result;

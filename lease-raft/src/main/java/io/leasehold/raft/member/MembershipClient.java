@@ -4,6 +4,7 @@ import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.raft.RaftMemberConfig;
+import io.leasehold.raft.directory.MemberIdentity;
 import io.leasehold.raft.proto.v1.HelloReply;
 import io.leasehold.raft.proto.v1.HelloRequest;
 import io.leasehold.raft.proto.v1.MembershipGrpc;

@@ -1,6 +1,7 @@
 package io.leasehold.raft.member;
 
 import io.leasehold.raft.RaftStartException;
+import io.leasehold.raft.directory.MemberIdentity;
 
 /**
  * Signals that a joining member's settings yield a different cluster ID than the running cluster

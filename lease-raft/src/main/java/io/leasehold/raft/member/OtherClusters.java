@@ -1,5 +1,7 @@
 package io.leasehold.raft.member;
 
+import io.leasehold.raft.directory.ClusterIdentity;
+import io.leasehold.raft.directory.MemberIdentity;
 import io.leasehold.raft.proto.v1.RegisterReply;
 import java.util.Collection;
 import java.util.SortedMap;

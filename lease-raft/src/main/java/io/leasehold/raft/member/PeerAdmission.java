@@ -2,11 +2,12 @@ package io.leasehold.raft.member;
 
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.state.MemberRecord;
-import io.leasehold.raft.PeerAddress;
+import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.Replica;
-import io.leasehold.raft.jraft.rpc.InboundLinks;
-import io.leasehold.raft.jraft.rpc.Peer;
-import io.leasehold.raft.jraft.rpc.PeerGuard;
+import io.leasehold.raft.directory.DataDirectory;
+import io.leasehold.raft.directory.LogProgress;
+import io.leasehold.raft.directory.Quarantine;
+import io.leasehold.raft.directory.ShortLog;
 import io.leasehold.raft.proto.v1.RaftFrame;
 import java.util.List;
 import java.util.Map;

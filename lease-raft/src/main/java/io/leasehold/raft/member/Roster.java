@@ -1,7 +1,9 @@
 package io.leasehold.raft.member;
 
 import io.leasehold.core.member.Membership;
-import io.leasehold.raft.PeerAddress;
+import io.leasehold.net.PeerAddress;
+import io.leasehold.raft.directory.ClusterIdentity;
+import io.leasehold.raft.directory.MemberIdentity;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -13,6 +13,7 @@ import io.leasehold.core.time.RandomSource;
 import io.leasehold.raft.ClusterMembers;
 import io.leasehold.raft.Replica;
 import io.leasehold.raft.codec.MemberCodec;
+import io.leasehold.raft.directory.ClusterIdentity;
 import io.leasehold.raft.proto.v1.ClientRecord;
 import io.leasehold.raft.proto.v1.MemberChangeReply;
 import io.leasehold.raft.proto.v1.MemberChangeRequest;

@@ -4,7 +4,7 @@ import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
 import io.leasehold.core.time.RandomSource;
-import io.leasehold.raft.PeerAddress;
+import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.proto.v1.HelloReply;
 import io.leasehold.raft.proto.v1.HelloRequest;
 import io.leasehold.raft.proto.v1.MembershipGrpc;

@@ -1,7 +1,4 @@
-/**
- * Manages a member's data directory and identity, its joining of the cluster, and membership
- * changes.
- */
+/** Decides who is a member: joining, admission of peers, and changes of members. */
 @NullMarked
 package io.leasehold.raft.member;
 

@@ -16,9 +16,26 @@ import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.core.state.StateStore;
 import io.leasehold.core.state.StateStoreException;
 import io.leasehold.raft.state.StateCopy;
-import io.leasehold.raft.storage.KeyCounter.Counted;
-import io.leasehold.raft.storage.KeyIntervals.Whole;
-import io.leasehold.raft.storage.StateCodec.DamagedValueException;
+import io.leasehold.raft.storage.backup.BackupStateCopy;
+import io.leasehold.raft.storage.db.DamagedValueException;
+import io.leasehold.raft.storage.db.Database;
+import io.leasehold.raft.storage.db.RocksSettings;
+import io.leasehold.raft.storage.db.StateFiles;
+import io.leasehold.raft.storage.keys.CurrentRows;
+import io.leasehold.raft.storage.keys.HistoryCompactor;
+import io.leasehold.raft.storage.keys.KeyCounter;
+import io.leasehold.raft.storage.keys.KeyCounter.Counted;
+import io.leasehold.raft.storage.keys.KeyIntervals.Whole;
+import io.leasehold.raft.storage.keys.KeyMetadataCache;
+import io.leasehold.raft.storage.keys.PageCounts;
+import io.leasehold.raft.storage.keys.ReadAhead;
+import io.leasehold.raft.storage.keys.RevokedKeyCleaner;
+import io.leasehold.raft.storage.keys.RocksKeyStore;
+import io.leasehold.raft.storage.keys.SnapshotKeys;
+import io.leasehold.raft.storage.rows.AuthRows;
+import io.leasehold.raft.storage.rows.EventRows;
+import io.leasehold.raft.storage.rows.MembershipRow;
+import io.leasehold.raft.storage.rows.StateCodec;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -114,12 +131,12 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
    * @param batchKeys keys per cleanup batch, and half the keys per counter interval; tests use
    *     fewer keys than production
    */
-  static RocksStateStore open(Path dir, int batchKeys) {
+  public static RocksStateStore open(Path dir, int batchKeys) {
     return open(dir, batchKeys, new CurrentRows(() -> false, CurrentRows.REPEATED_BYTES_MAX));
   }
 
   /** As {@link #open(Path, int)}, with current rows of certain layouts. */
-  static RocksStateStore open(Path dir, int batchKeys, CurrentRows currentRows) {
+  public static RocksStateStore open(Path dir, int batchKeys, CurrentRows currentRows) {
     RocksStateStore store = new RocksStateStore(dir, Database.open(dir), batchKeys, currentRows);
     try {
       store.reload();
@@ -377,7 +394,7 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
    * @param completed runs after the versions of deleted ranges are written and before the copy is
    *     made; for tests, which commit there
    */
-  synchronized void checkpoint(Path target, Runnable completed) {
+  public synchronized void checkpoint(Path target, Runnable completed) {
     keys.deleteRangesAtOnce(false);
     try {
       if (!copy(target, completed)) {

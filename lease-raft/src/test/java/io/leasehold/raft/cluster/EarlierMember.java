@@ -3,12 +3,12 @@ package io.leasehold.raft.cluster;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
-import io.leasehold.raft.PeerAddress;
-import io.leasehold.raft.jraft.rpc.PeerChannel;
+import io.leasehold.net.PeerAddress;
+import io.leasehold.net.tls.PeerTls;
+import io.leasehold.raft.net.PeerChannel;
 import io.leasehold.raft.proto.v1.MembershipGrpc;
 import io.leasehold.raft.proto.v1.RegisterReply;
 import io.leasehold.raft.proto.v1.RegisterRequest;
-import io.leasehold.raft.tls.PeerTls;
 import java.util.Locale;
 
 /** Calls peer ports as a member of a release without cluster versions does. */

@@ -10,25 +10,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Fakes a Raft node: records requested operations and lets the test complete them. */
-final class FakeNode {
+public final class FakeNode {
   /** What was asked for, with the member that it is about, if it is about one. */
-  final List<String> asked = new ArrayList<>();
+  public final List<String> asked = new ArrayList<>();
 
   /** To be run when what was asked for is done, in order. */
-  final ArrayDeque<Closure> done = new ArrayDeque<>();
+  public final ArrayDeque<Closure> done = new ArrayDeque<>();
 
   /** Whether it says that it leads. */
-  boolean isLeader = true;
+  public boolean isLeader = true;
 
   /** The peers that it reports as alive. */
-  List<PeerId> alive = List.of();
+  public List<PeerId> alive = List.of();
 
   /** Its configuration. */
-  List<PeerId> peers = List.of();
+  public List<PeerId> peers = List.of();
 
   List<PeerId> learners = List.of();
 
-  Node node() {
+  public Node node() {
     return Reflection.newProxy(
         Node.class,
         (proxy, method, arguments) -> {

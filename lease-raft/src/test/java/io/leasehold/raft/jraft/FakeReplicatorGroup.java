@@ -12,13 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Captures heartbeats in place of JRaft's replicators, so that the test can respond to them. */
-final class FakeReplicatorGroup {
+public final class FakeReplicatorGroup {
   private final List<PeerId> sent = new ArrayList<>();
   private final ArrayDeque<RpcResponseClosure<AppendEntriesResponse>> answers = new ArrayDeque<>();
   private final List<AppendEntriesRequest> notices = new ArrayList<>();
   private boolean failsNext;
 
-  Replicators replicators() {
+  public Replicators replicators() {
     return new Replicators(
         Reflection.newProxy(
             ReplicatorGroup.class,
@@ -54,22 +54,22 @@ final class FakeReplicatorGroup {
   }
 
   /** Returns the followers that heartbeats were sent to, in order. */
-  List<PeerId> sent() {
+  public List<PeerId> sent() {
     return sent;
   }
 
   /** Has the next heartbeat or notice fail to be sent. */
-  void failNext() {
+  public void failNext() {
     failsNext = true;
   }
 
   /** Returns the one-way messages sent, in order. */
-  List<AppendEntriesRequest> notices() {
+  public List<AppendEntriesRequest> notices() {
     return notices;
   }
 
   /** Returns what takes the answer to the oldest heartbeat without one. */
-  RpcResponseClosure<AppendEntriesResponse> nextAnswer() {
+  public RpcResponseClosure<AppendEntriesResponse> nextAnswer() {
     return answers.remove();
   }
 }

@@ -8,6 +8,9 @@ import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.StateStoreException;
+import io.leasehold.raft.storage.db.DamagedValueException;
+import io.leasehold.raft.storage.db.Database;
+import io.leasehold.raft.storage.rows.StateCodec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -448,7 +451,7 @@ class RocksStateStoreTest {
       // A record cut just before its last string is a shorter record; tables have checksums.
       try {
         assertThat(StateCodec.member(cut).name()).isEqualTo("n");
-      } catch (StateCodec.DamagedValueException e) {
+      } catch (DamagedValueException e) {
         assertThat(e).hasMessageNotContaining("\n");
       }
     }

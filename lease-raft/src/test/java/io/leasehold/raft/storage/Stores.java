@@ -10,27 +10,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Commits and reads state stores in tests. */
-final class Stores {
-  static final KeyBounds ALL = new KeyBounds(ByteArray.EMPTY, null);
+public final class Stores {
+  public static final KeyBounds ALL = new KeyBounds(ByteArray.EMPTY, null);
 
   private Stores() {}
 
   /** Commits the pending changes as the next log entry. */
-  static void commit(RocksStateStore store) {
+  public static void commit(RocksStateStore store) {
     store.commit(store.appliedIndex() + 1, 1);
   }
 
   /** Returns whether the rows of all revoked leases and deleted ranges are written. */
-  static boolean isCleanedUp(RocksStateStore store) {
+  public static boolean isCleanedUp(RocksStateStore store) {
     return store.figures().get("unswept_leases") == 0;
   }
 
-  static void awaitCleanedUp(RocksStateStore store) {
+  public static void awaitCleanedUp(RocksStateStore store) {
     await().until(() -> isCleanedUp(store));
   }
 
   /** Returns the events of one revision. */
-  static List<KeyEvent> events(KeyView view, long revision) {
+  public static List<KeyEvent> events(KeyView view, long revision) {
     List<KeyEvent> events = new ArrayList<>();
     view.forEachEvent(revision, revision, events::add);
     return events;

@@ -2,7 +2,7 @@ package io.leasehold.server.call;
 
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
-import io.leasehold.raft.NettyEventLoops;
+import io.leasehold.net.NettyEventLoops;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.leasehold.server.cluster;
 
-import io.leasehold.raft.PeerAddress;
+import io.leasehold.net.PeerAddress;
 import io.leasehold.tls.net.Address;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

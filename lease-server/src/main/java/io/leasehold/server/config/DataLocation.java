@@ -1,6 +1,6 @@
 package io.leasehold.server.config;
 
-import io.leasehold.raft.member.DataDirectory;
+import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.server.config.Settings.Setting;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

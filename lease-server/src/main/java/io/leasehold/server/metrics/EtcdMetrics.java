@@ -1,7 +1,7 @@
 package io.leasehold.server.metrics;
 
-import io.leasehold.raft.PeerObserver;
 import io.leasehold.raft.Replica;
+import io.leasehold.raft.net.PeerObserver;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;

@@ -1,8 +1,8 @@
 package io.leasehold.server.metrics;
 
 import io.leasehold.core.log.ProposalResult;
-import io.leasehold.raft.PeerObserver;
 import io.leasehold.raft.ReplicaObserver;
+import io.leasehold.raft.net.PeerObserver;
 import io.leasehold.server.forward.ForwardObserver;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;

@@ -7,7 +7,7 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.handler.codec.ByteToMessageDecoder;
-import io.leasehold.raft.LogThrottle;
+import io.leasehold.net.LogThrottle;
 import io.leasehold.server.http.HttpConnection;
 import io.leasehold.server.http.HttpService;
 import java.util.List;

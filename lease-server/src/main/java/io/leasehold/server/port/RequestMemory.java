@@ -1,7 +1,7 @@
 package io.leasehold.server.port;
 
 import io.leasehold.core.time.NanoClock;
-import io.leasehold.raft.LogThrottle;
+import io.leasehold.net.LogThrottle;
 import io.leasehold.server.http.BodyMemory;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;

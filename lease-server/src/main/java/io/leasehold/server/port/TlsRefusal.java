@@ -4,7 +4,7 @@ import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
-import io.leasehold.raft.LogThrottle;
+import io.leasehold.net.LogThrottle;
 import io.leasehold.server.http.LingeringClose;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -12,7 +12,7 @@ import io.leasehold.api.etcdserverpb.SnapshotResponse;
 import io.leasehold.backup.BackupReader;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.raft.storage.LeaseRecord;
+import io.leasehold.raft.storage.backup.LeaseRecord;
 import io.leasehold.server.fake.LeaseCalls;
 import io.leasehold.server.fake.RawCall;
 import io.leasehold.server.fake.TestCluster;

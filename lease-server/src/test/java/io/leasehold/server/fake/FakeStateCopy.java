@@ -8,7 +8,7 @@ import io.leasehold.core.key.MemoryKeyStore;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.raft.state.StateCopy;
-import io.leasehold.raft.storage.LeaseRecord;
+import io.leasehold.raft.storage.backup.LeaseRecord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

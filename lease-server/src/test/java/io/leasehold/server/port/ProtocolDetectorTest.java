@@ -7,7 +7,7 @@ import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
-import io.leasehold.raft.LogThrottle;
+import io.leasehold.net.LogThrottle;
 import io.leasehold.server.http.HttpExchange;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.leasehold.backup;
 
 import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.core.time.RandomSource;
-import io.leasehold.raft.QuorumLossRecovery;
 import io.leasehold.raft.RaftStartException;
-import io.leasehold.raft.RestoredMember;
+import io.leasehold.raft.start.QuorumLossRecovery;
+import io.leasehold.raft.start.RestoredMember;
 import io.leasehold.raft.state.StateCopy;
 import java.io.IOException;
 import java.nio.file.Files;

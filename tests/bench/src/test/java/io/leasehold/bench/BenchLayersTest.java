@@ -24,6 +24,7 @@ final class BenchLayersTest {
         .dependOnClassesThat()
         .resideInAnyPackage(
             "io.leasehold.core..",
+            "io.leasehold.net..",
             "io.leasehold.raft..",
             "io.leasehold.server..",
             "io.leasehold.client..")

@@ -28,7 +28,11 @@ final class ModuleLayersTest {
         .resideInAPackage("io.leasehold.core..")
         .should()
         .onlyDependOnClassesThat()
-        .resideInAnyPackage("io.leasehold.core..", "java..", "org.jspecify..")
+        .resideInAnyPackage(
+            "io.leasehold.core..",
+            "java..",
+            "org.jspecify..",
+            "com.google.errorprone.annotations..")
         .because(
             "the domain takes storage, time and the log as interfaces, so that it can be simulated")
         .check(PRODUCT);
@@ -84,6 +88,21 @@ final class ModuleLayersTest {
         .dependOnClassesThat()
         .resideInAnyPackage(ROCKSDB)
         .because("only the state store, and the options of the Raft log, are about RocksDB")
+        .check(PRODUCT);
+  }
+
+  @Test
+  void storageAndCodecsKnowNoEngine() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(
+            "io.leasehold.raft.storage..",
+            "io.leasehold.raft.codec..",
+            "io.leasehold.raft.propose..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("io.leasehold.raft.jraft..", "io.leasehold.raft.member..")
+        .because("they are tested, and understood, without an engine")
         .check(PRODUCT);
   }
 

@@ -1,4 +1,4 @@
-/** Proves leadership with the vote window, the leader lease and shared heartbeat rounds. */
+/** Tracks, proves and transfers leadership, runs the lessor, and orders reads by it. */
 @NullMarked
 package io.leasehold.raft.jraft.lead;
 

@@ -1,7 +1,4 @@
-/**
- * Transfers snapshots from a leader to a follower. They are fetched in chunks, resumed after an
- * interruption, and verified before they replace anything.
- */
+/** Takes and loads snapshots, and transfers them from a leader to a follower. */
 @NullMarked
 package io.leasehold.raft.jraft.snapshot;
 

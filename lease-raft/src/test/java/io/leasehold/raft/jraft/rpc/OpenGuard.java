@@ -1,7 +1,9 @@
 package io.leasehold.raft.jraft.rpc;
 
 import io.leasehold.core.command.ClusterVersion;
-import io.leasehold.raft.PeerAddress;
+import io.leasehold.net.PeerAddress;
+import io.leasehold.raft.member.Peer;
+import io.leasehold.raft.member.PeerGuard;
 import io.leasehold.raft.proto.v1.RaftFrame;
 
 /** Admits every member, and knows nothing of any. */

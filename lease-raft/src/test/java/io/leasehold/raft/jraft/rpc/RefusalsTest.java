@@ -2,7 +2,7 @@ package io.leasehold.raft.jraft.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.raft.member.ClusterIdentity;
+import io.leasehold.raft.directory.ClusterIdentity;
 import org.junit.jupiter.api.Test;
 
 final class RefusalsTest {

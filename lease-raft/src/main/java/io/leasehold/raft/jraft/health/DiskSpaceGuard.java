@@ -1,0 +1,91 @@
+package io.leasehold.raft.jraft.health;
+
+import com.alipay.sofa.jraft.entity.PeerId;
+import io.leasehold.core.command.Command;
+import io.leasehold.raft.directory.DiskSpace;
+import io.leasehold.raft.jraft.rpc.Replicators;
+import io.leasehold.raft.time.PeriodicCheck;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Rejects grants and puts on the leader while a voter is low on disk space and no majority is known
+ * to have enough.
+ *
+ * <p>One full member of three blocks nothing, since the other two are a majority. Renewals and
+ * commands that shrink the state are always accepted. Any thread may query; disks are checked on
+ * the executor.
+ */
+public final class DiskSpaceGuard {
+  private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceGuard.class);
+  private static final long CHECK_MILLIS = 1_000;
+
+  private final DiskSpace own;
+  private final Supplier<List<PeerId>> others;
+  private final BooleanSupplier leads;
+  private final PeriodicCheck check;
+  private volatile @Nullable Replicators replicators;
+  private volatile boolean refuses;
+
+  /**
+   * @param others the other voters
+   * @param leads returns whether this member leads
+   * @param executor may wait for the disk
+   */
+  public DiskSpaceGuard(
+      DiskSpace own, Supplier<List<PeerId>> others, BooleanSupplier leads, Executor executor) {
+    this.leads = leads;
+    this.own = own;
+    this.others = others;
+    this.check = new PeriodicCheck(executor, () -> true, this::check);
+  }
+
+  /** Sets the replicators, which report the followers' disk space. */
+  public void setReplicators(Replicators by) {
+    replicators = by;
+  }
+
+  public void start(ScheduledExecutorService timer) {
+    check.start(timer, CHECK_MILLIS);
+  }
+
+  public void stop() {
+    check.stop();
+  }
+
+  /** Returns whether the leader refuses a command for lack of disk space. */
+  public boolean refuses(Command command) {
+    return refuses
+        && (command instanceof Command.Grant
+            || (command instanceof Command.Transact transact && transact.txn().hasPut()));
+  }
+
+  void check() {
+    own.check();
+    Replicators by = replicators;
+    int lacking = own.isShort() ? 1 : 0;
+    int withSpace = 1 - lacking;
+    List<PeerId> followers = others.get();
+    for (PeerId follower : followers) {
+      Replicators.Space space = by == null ? Replicators.Space.UNKNOWN : by.space(follower);
+      lacking += space == Replicators.Space.LACKING ? 1 : 0;
+      withSpace += space == Replicators.Space.ENOUGH ? 1 : 0;
+    }
+    boolean refusesNow =
+        leads.getAsBoolean() && lacking > 0 && withSpace < (followers.size() + 1) / 2 + 1;
+    if (refuses != refusesNow) {
+      refuses = refusesNow;
+      LOG.warn(
+          refusesNow
+              ? "refusing grants and puts: too few members are known to have enough disk space (members low on space: {})"
+              : "accepting grants and puts again: enough members have disk space",
+          lacking);
+    }
+  }
+}

@@ -1,0 +1,171 @@
+package io.leasehold.raft.jraft.health;
+
+import com.alipay.sofa.jraft.entity.PeerId;
+import io.leasehold.core.command.ClusterVersion;
+import io.leasehold.core.member.Membership;
+import io.leasehold.core.time.NanoClock;
+import io.leasehold.net.PeerAddress;
+import io.leasehold.raft.jraft.lead.CommitIndexNotifier;
+import io.leasehold.raft.jraft.lead.LeadershipTracker;
+import io.leasehold.raft.jraft.lead.LeadershipTransfer;
+import io.leasehold.raft.jraft.node.NodeInternals;
+import io.leasehold.raft.jraft.node.RaftNode;
+import io.leasehold.raft.jraft.node.RaftSettings;
+import io.leasehold.raft.jraft.rpc.RaftLinkService;
+import io.leasehold.raft.jraft.rpc.Replicators;
+import io.leasehold.raft.jraft.voters.MembershipSteps;
+import io.leasehold.raft.jraft.voters.Voters;
+import io.leasehold.raft.member.Roster;
+import io.leasehold.raft.time.PeriodicCheck;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports whether this member's engine makes progress, and runs the {@link LeaderWatchdog} on it.
+ * Any thread.
+ */
+public final class EngineHealth implements LeaderWatchdog.Engine {
+  private final RaftNode node;
+  private final Roster roster;
+  private final Voters voters;
+  private final LeadershipTracker leadership;
+  private final LeadershipTransfer transfer;
+  private final CommitIndexNotifier commitNotices;
+  private final StallMonitor stalls;
+  private final LongSupplier stateIndex;
+  private final int electionTimeoutMillis;
+  private final PeriodicCheck watchdog;
+  private volatile @Nullable Replicators replicators;
+  private volatile @Nullable RaftLinkService links;
+
+  /**
+   * @param stateIndex the applied index of the state
+   * @param workers may wait for JRaft's locks
+   */
+  public EngineHealth(
+      RaftNode node,
+      Roster roster,
+      Voters voters,
+      LeadershipTracker leadership,
+      LeadershipTransfer transfer,
+      CommitIndexNotifier commitNotices,
+      LongSupplier stateIndex,
+      NanoClock clock,
+      int electionTimeoutMillis,
+      Executor workers) {
+    this.node = node;
+    this.roster = roster;
+    this.voters = voters;
+    this.leadership = leadership;
+    this.transfer = transfer;
+    this.commitNotices = commitNotices;
+    this.stateIndex = stateIndex;
+    this.electionTimeoutMillis = electionTimeoutMillis;
+    this.stalls =
+        new StallMonitor(
+            clock,
+            electionTimeoutMillis,
+            node::pendingWrite,
+            this::appliedIndex,
+            this::committedIndex);
+    this.watchdog = new PeriodicCheck(workers, () -> true, new LeaderWatchdog(this)::check);
+  }
+
+  public void setReplicators(Replicators by) {
+    replicators = by;
+  }
+
+  public void start(ScheduledExecutorService timer, RaftLinkService inbound) {
+    links = inbound;
+    inbound.ignoreWhile(stalls::isDiskHanging);
+    watchdog.start(timer, Math.max(1, electionTimeoutMillis / LeaderWatchdog.CHECKS_PER_ELECTION));
+  }
+
+  public void stop() {
+    watchdog.stop();
+  }
+
+  /** As {@link io.leasehold.raft.Replica#stall}. */
+  public @Nullable String stall() {
+    return stalls.check();
+  }
+
+  /** As {@link io.leasehold.raft.Replica#backlog}. */
+  public long backlog() {
+    return Math.max(0, committedIndex() - appliedIndex());
+  }
+
+  /** JRaft's index moves only after a whole replay; the state's omits changes of configuration. */
+  private long appliedIndex() {
+    return Math.max(stateIndex.getAsLong(), node.index(NodeInternals::appliedIndex));
+  }
+
+  /** Without a leader, the entries that this log lacks cannot be expected. */
+  private long committedIndex() {
+    RaftLinkService inbound = links;
+    boolean hasLeader = leadership.leadership().leader() != null;
+    return Math.max(
+        inbound != null && hasLeader ? inbound.announcedCommitIndex() : 0,
+        node.index(NodeInternals::committedIndex));
+  }
+
+  @Override
+  public boolean isLeader() {
+    return node.isLeader();
+  }
+
+  @Override
+  public void pingLeader() {
+    String name = leadership.leadership().leader();
+    Membership leader = name == null ? null : roster.named(name);
+    Replicators by = replicators;
+    if (leader != null && by != null && leader.id() != roster.own().id()) {
+      by.ping(MembershipSteps.peer(leader));
+    }
+  }
+
+  @Override
+  public List<PeerId> silentMajority() {
+    RaftLinkService inbound = links;
+    Set<PeerAddress> heard = inbound == null ? Set.of() : inbound.takeSenders();
+    Replicators by = replicators;
+    List<PeerId> others = voters.others();
+    // A member of an earlier release sends no pings, and one that is down has no version.
+    List<PeerId> silent =
+        others.stream()
+            .filter(peer -> by != null && by.version(peer) >= ClusterVersion.HISTORIES)
+            .filter(peer -> !heard.contains(RaftSettings.address(peer)))
+            .toList();
+    return silent.size() > (others.size() + 1) / 2 ? silent : List.of();
+  }
+
+  @Override
+  public boolean isStalled() {
+    return stall() != null;
+  }
+
+  @Override
+  public boolean hasUncommittedEntries() {
+    return node.index(NodeInternals::lastIndex) > node.index(NodeInternals::committedIndex);
+  }
+
+  @Override
+  public long progress() {
+    return node.index(NodeInternals::committedIndex)
+        + voters.others().stream().mapToLong(commitNotices::acknowledgedBy).sum();
+  }
+
+  @Override
+  public void transferLeadership(List<PeerId> candidates) {
+    boolean unused = transfer.start(candidates.isEmpty() ? voters.others() : candidates);
+  }
+
+  @Override
+  public void stepDown() {
+    node.stepDown();
+  }
+}

@@ -1,0 +1,100 @@
+package io.leasehold.raft.jraft.health;
+
+import com.alipay.sofa.jraft.entity.PeerId;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes a leader give way that sends heartbeats but is of no use, which Raft itself never notices:
+ *
+ * <ul>
+ *   <li>A majority cannot connect to it, and so cannot forward requests. Followers ping their
+ *       leader to show that they can.
+ *   <li>Its disk hangs, or it applies nothing.
+ *   <li>Entries wait, and its commit index stands still.
+ * </ul>
+ *
+ * <p>It counts checks instead of time, so a pause of this process proves nothing. One thread checks
+ * at a time, and may wait for JRaft's locks.
+ */
+final class LeaderWatchdog {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderWatchdog.class);
+
+  static final int CHECKS_PER_ELECTION = 4;
+
+  /** One and a half election timeouts. */
+  private static final int UNREACHABLE_CHECKS = 6;
+
+  /** Three election timeouts. */
+  private static final int STANDSTILL_CHECKS = 12;
+
+  /** The patience doubles while elections do not help, as when a follower copies a snapshot. */
+  private static final int STANDSTILL_CHECKS_MAX = STANDSTILL_CHECKS << 5;
+
+  /** What the watchdog sees and does. */
+  interface Engine {
+    boolean isLeader();
+
+    /** Pings the leader, if this member follows one. */
+    void pingLeader();
+
+    /**
+     * Returns the voters that are a majority and have sent nothing since the last call, or none.
+     */
+    List<PeerId> silentMajority();
+
+    boolean isStalled();
+
+    boolean hasUncommittedEntries();
+
+    /** Returns a number that changes when an entry is committed or a follower catches up. */
+    long progress();
+
+    /** Starts to transfer leadership to one of these voters, or to any if there is none. */
+    void transferLeadership(List<PeerId> candidates);
+
+    /** Steps down without a successor, which a transfer would need to receive the whole log. */
+    void stepDown();
+  }
+
+  private final Engine engine;
+  private int unreachable;
+  private int stalled;
+  private int standstill;
+  private int patience = STANDSTILL_CHECKS;
+  private long progress;
+
+  LeaderWatchdog(Engine engine) {
+    this.engine = engine;
+  }
+
+  /** Call {@link #CHECKS_PER_ELECTION} times per election timeout. */
+  void check() {
+    boolean isStalled = engine.isStalled();
+    boolean isLeader = engine.isLeader();
+    List<PeerId> silent = isLeader ? engine.silentMajority() : List.of();
+    long progressNow = engine.progress();
+    unreachable = silent.isEmpty() ? 0 : unreachable + 1;
+    stalled = isLeader && isStalled ? stalled + 1 : 0;
+    boolean isWaiting = isLeader && engine.hasUncommittedEntries();
+    standstill = isWaiting && progressNow == progress ? standstill + 1 : 0;
+    progress = progressNow;
+    if (!isLeader) {
+      engine.pingLeader();
+    } else if (unreachable >= UNREACHABLE_CHECKS) {
+      LOG.warn("giving up leadership: a majority cannot connect to this member's peer port");
+      unreachable = 0;
+      engine.transferLeadership(silent);
+    } else if (stalled % STANDSTILL_CHECKS == 1) {
+      engine.transferLeadership(List.of());
+    } else if (standstill >= patience && !isStalled) {
+      LOG.warn("giving up leadership: entries are waiting, but none is being committed");
+      standstill = 0;
+      patience = Math.min(2 * patience, STANDSTILL_CHECKS_MAX);
+      engine.stepDown();
+    } else if (!isWaiting) {
+      patience = STANDSTILL_CHECKS;
+    }
+  }
+}

@@ -1,0 +1,188 @@
+package io.leasehold.raft.jraft.lead;
+
+import io.leasehold.core.lessor.Lessor;
+import io.leasehold.raft.Replica.Leadership;
+import io.leasehold.raft.leaderlease.LeaderLease;
+import io.leasehold.raft.leaderlease.LeaderStickiness;
+import io.leasehold.raft.leaderlease.VoteWindow;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks the current leader and term, confirms this member's leadership on request, and holds its
+ * lessor while it leads.
+ *
+ * <p>This member proves that it leads with the leader lease while that is valid, otherwise with a
+ * heartbeat round. It renews the leader lease well before it expires.
+ *
+ * <p>The apply thread reports changes; any thread may query.
+ */
+public final class LeadershipTracker {
+  private static final Logger LOG = LoggerFactory.getLogger(LeadershipTracker.class);
+
+  private final String ownName;
+  private final LeaderLease lease;
+  private final LeaderStickiness stickiness;
+  private final LongSupplier currentTerm;
+  private final BooleanSupplier leadsByNode;
+  private final HeartbeatRounds rounds;
+  private final ScheduledExecutorService timer;
+  private final int electionTimeoutMillis;
+  private final List<Consumer<Leadership>> listeners = new CopyOnWriteArrayList<>();
+  private volatile Leadership leadership = new Leadership(0, null, false);
+  private volatile @Nullable Lessor lessor;
+  private @Nullable ScheduledFuture<?> renewing;
+
+  /**
+   * @param currentTerm the term this member is in, as {@link LeaderLease} has it
+   * @param leadsByNode returns whether JRaft's node leads, without waiting for its lock
+   * @param workers may wait for JRaft's locks
+   */
+  public LeadershipTracker(
+      String ownName,
+      LeaderLease lease,
+      LeaderStickiness stickiness,
+      LongSupplier currentTerm,
+      BooleanSupplier leadsByNode,
+      Executor workers,
+      ScheduledExecutorService timer,
+      int electionTimeoutMillis) {
+    this.ownName = ownName;
+    this.lease = lease;
+    this.stickiness = stickiness;
+    this.currentTerm = currentTerm;
+    this.leadsByNode = leadsByNode;
+    this.rounds =
+        new HeartbeatRounds(() -> lease.begin(ledTerm()), workers, timer, electionTimeoutMillis);
+    this.timer = timer;
+    this.electionTimeoutMillis = electionTimeoutMillis;
+  }
+
+  /** Returns the rounds by which this member proves that it leads. */
+  public HeartbeatRounds rounds() {
+    return rounds;
+  }
+
+  public Leadership leadership() {
+    Leadership known = leadership;
+    // Until it learns of a leader, a newly started member reports its persisted term.
+    return known.term() == 0 ? new Leadership(currentTerm.getAsLong(), null, false) : known;
+  }
+
+  public @Nullable Lessor lessor() {
+    return lessor;
+  }
+
+  /** As {@link io.leasehold.raft.Replica#onLeadershipChange}. */
+  public void onChange(Consumer<Leadership> listener) {
+    listeners.add(listener);
+  }
+
+  /** Records that this member leads, and starts renewing the leader lease. */
+  void leads(Lessor promoted) {
+    long term = promoted.term();
+    Leadership own = new Leadership(term, ownName, true);
+    lessor = promoted;
+    leadership = own;
+    lease.lead(term);
+    long periodMillis = Math.max(1, electionTimeoutMillis / VoteWindow.ROUNDS_PER_ELECTION);
+    renewing =
+        timer.scheduleAtFixedRate(
+            () -> confirm(term, confirmed -> {}), 0, periodMillis, TimeUnit.MILLISECONDS);
+    report(own);
+  }
+
+  /**
+   * Records that this member does not lead.
+   *
+   * @param leader null when none is known
+   */
+  public void follows(long term, @Nullable String leader) {
+    lease.drop();
+    if (renewing != null) {
+      renewing.cancel(false);
+      renewing = null;
+    }
+    lessor = null;
+    Leadership other = new Leadership(Math.max(term, leadership.term()), leader, false);
+    leadership = other;
+    report(other);
+  }
+
+  /**
+   * Sets the recorded name of the current leader, which may have been unknown while this member was
+   * catching up.
+   */
+  public void leaderIsNamed(String name) {
+    Leadership known = leadership;
+    if (!known.isLeader() && known.leader() != null && !known.leader().equals(name)) {
+      Leadership named = new Leadership(known.term(), name, false);
+      leadership = named;
+      report(named);
+    }
+  }
+
+  private void report(Leadership changed) {
+    for (Consumer<Leadership> listener : listeners) {
+      try {
+        listener.accept(changed);
+      } catch (RuntimeException e) {
+        // A bug in the listener must not stop replication.
+        LOG.error("a listener failed while handling leadership change {}", changed, e);
+      }
+    }
+  }
+
+  /** As {@link io.leasehold.raft.Replica#isCertainlyLeader}. */
+  public boolean isCertain(long term) {
+    return lease.isCertain(term);
+  }
+
+  /** As {@link io.leasehold.raft.Replica#leaderBarrier}. */
+  public void barrier(long term, Consumer<Boolean> done) {
+    if (lease.isCertain(term)) {
+      done.accept(true);
+    } else if (!leadsStill(term)) {
+      done.accept(false);
+    } else {
+      confirm(term, done);
+    }
+  }
+
+  /**
+   * Runs a shared heartbeat round. A majority still in {@code term} when it responded had elected
+   * no later leader when the round began. This member counts itself if it is still in that term
+   * afterwards.
+   */
+  private void confirm(long term, Consumer<Boolean> done) {
+    rounds.join(
+        round -> {
+          boolean confirmed = round.term() == term && leadsStill(term);
+          if (confirmed) {
+            lease.confirm(round);
+            stickiness.leadershipProven(lease.window().nanos());
+          }
+          done.accept(confirmed);
+        });
+  }
+
+  private boolean leadsStill(long term) {
+    return ledTerm() == term && currentTerm.getAsLong() == term && leadsByNode.getAsBoolean();
+  }
+
+  /** Returns the term that this member leads, as far as it knows. */
+  private long ledTerm() {
+    Leadership known = leadership;
+    return known.isLeader() ? known.term() : HeartbeatRounds.UNPROVEN;
+  }
+}

@@ -1,0 +1,219 @@
+package io.leasehold.raft.jraft.log;
+
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.option.LogStorageOptions;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
+import com.alipay.sofa.jraft.util.StorageOptionsFactory;
+import io.leasehold.raft.directory.LogResetMarker;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.DBOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/**
+ * Stores the Raft log in RocksDB, survives a crash during a log reset, and records the cause of
+ * failures.
+ *
+ * <p>JRaft writes from its disk thread and reads from any thread.
+ */
+public class RaftLogStorage extends RocksDBLogStorage {
+  private static final String UNKNOWN = ": the log cannot be written; see the errors above";
+
+  private final String path;
+  private final LogResetMarker reset;
+  private final StorageFault fault;
+
+  /**
+   * The data entry appended last; null after any other change. JRaft reads the last entry for every
+   * heartbeat to learn its term, and would load it from disk and compute its checksum each time.
+   */
+  private volatile @Nullable LogEntry last;
+
+  private volatile long syncedIndex;
+
+  public RaftLogStorage(
+      String path, RaftOptions options, LogResetMarker reset, StorageFault fault) {
+    super(path, options);
+    this.path = path;
+    this.reset = reset;
+    this.fault = fault;
+  }
+
+  /** Returns a lower bound of the last index on disk, without reading it. Any thread. */
+  public long syncedIndex() {
+    return syncedIndex;
+  }
+
+  @Override
+  public boolean init(LogStorageOptions options) {
+    try {
+      reset.resume();
+      if (super.init(options)) {
+        syncedIndex = getLastLogIndex();
+        reset.end();
+        return true;
+      }
+      fault.note(reasonOfOpening());
+    } catch (IOException e) {
+      fault.note(path + ": cannot finish the reset of the log: " + e);
+    }
+    return false;
+  }
+
+  /** Closes the log if it is open; JRaft's own method fails otherwise. */
+  @Override
+  public synchronized void shutdown() {
+    if (database() != null) {
+      super.shutdown();
+    }
+  }
+
+  @Override
+  public boolean reset(long nextLogIndex) {
+    last = null;
+    syncedIndex = 0;
+    try {
+      reset.begin(nextLogIndex);
+      if (noted(super.reset(nextLogIndex))) {
+        reset.end();
+        return true;
+      }
+    } catch (IOException e) {
+      fault.note(path + ": cannot reset the log: " + e);
+    }
+    return false;
+  }
+
+  @Override
+  public boolean appendEntry(LogEntry entry) {
+    last = null;
+    return noted(super.appendEntry(entry));
+  }
+
+  @Override
+  public int appendEntries(@Nullable List<LogEntry> entries) {
+    if (entries == null || entries.isEmpty()) {
+      return 0;
+    }
+    int appended = super.appendEntries(entries);
+    LogEntry newest = entries.get(entries.size() - 1);
+    boolean isWritten = noted(appended == entries.size());
+    last =
+        isWritten && newest.getType() == EntryType.ENTRY_TYPE_DATA
+            ? new VerifiedEntry(newest)
+            : null;
+    if (isWritten) {
+      syncedIndex = newest.getId().getIndex();
+    }
+    return appended;
+  }
+
+  @Override
+  public @Nullable LogEntry getEntry(long index) {
+    LogEntry cached = last;
+    return cached != null && cached.getId().getIndex() == index ? cached : super.getEntry(index);
+  }
+
+  @Override
+  public boolean truncatePrefix(long firstIndexKept) {
+    LogEntry cached = last;
+    if (cached != null && cached.getId().getIndex() < firstIndexKept) {
+      last = null;
+    }
+    return noted(super.truncatePrefix(firstIndexKept));
+  }
+
+  @Override
+  public boolean truncateSuffix(long lastIndexKept) {
+    last = null;
+    syncedIndex = 0;
+    return noted(super.truncateSuffix(lastIndexKept));
+  }
+
+  private boolean noted(boolean isDone) {
+    if (!isDone) {
+      fault.note(reasonOfWriting());
+    }
+    return isDone;
+  }
+
+  /** Issues an empty write: after a failure, RocksDB rejects every write with the cause. */
+  private String reasonOfWriting() {
+    try (WriteBatch nothing = new WriteBatch();
+        WriteOptions options = new WriteOptions()) {
+      RocksDB db = database();
+      if (db != null) {
+        db.write(options, nothing);
+      }
+      return path + UNKNOWN;
+    } catch (RocksDBException e) {
+      return path + ": " + e.getMessage();
+    }
+  }
+
+  /** Opens the log again, as JRaft did, to capture the exception. */
+  private String reasonOfOpening() {
+    if (database() != null) {
+      return reasonOfWriting();
+    }
+    List<ColumnFamilyHandle> handles = new ArrayList<>();
+    try (DBOptions options =
+            StorageOptionsFactory.getRocksDBOptions(null, RocksDBLogStorage.class);
+        ColumnFamilyOptions family =
+            StorageOptionsFactory.getRocksDBColumnFamilyOptions(null, RocksDBLogStorage.class);
+        RocksDB opened =
+            RocksDB.open(
+                options,
+                path,
+                List.of(
+                    new ColumnFamilyDescriptor(
+                        "Configuration".getBytes(StandardCharsets.UTF_8), family),
+                    new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, family)),
+                handles)) {
+      handles.forEach(ColumnFamilyHandle::close);
+      return opened.getName() + ": the log could not be opened; restart the member";
+    } catch (RocksDBException e) {
+      return path + ": " + e.getMessage();
+    }
+  }
+
+  /** Returns the database, which JRaft does not expose; null if there is none. */
+  private @Nullable RocksDB database() {
+    try {
+      Field field = RocksDBLogStorage.class.getDeclaredField("db");
+      field.setAccessible(true);
+      return (RocksDB) field.get(this);
+    } catch (ReflectiveOperationException e) {
+      return null;
+    }
+  }
+
+  /** A copy of an entry that has not left memory since JRaft computed its checksum. */
+  private static final class VerifiedEntry extends LogEntry {
+    VerifiedEntry(LogEntry entry) {
+      super(entry.getType());
+      setId(entry.getId().copy());
+      setData(entry.sliceData());
+      if (entry.hasChecksum()) {
+        setChecksum(entry.getChecksum());
+      }
+    }
+
+    @Override
+    public boolean isCorrupted() {
+      return false;
+    }
+  }
+}

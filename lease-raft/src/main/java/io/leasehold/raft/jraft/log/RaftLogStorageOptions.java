@@ -1,0 +1,67 @@
+package io.leasehold.raft.jraft.log;
+
+import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
+import com.alipay.sofa.jraft.util.StorageOptionsFactory;
+import io.leasehold.raft.storage.db.RocksDbLoader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.DBOptions;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.WALRecoveryMode;
+
+/**
+ * Sets the RocksDB options of the Raft log. JRaft keeps these options in a JVM-wide table, so they
+ * are set once.
+ *
+ * <p>Corruption in the middle of the log is an error. Only a final record torn by a power loss is
+ * dropped; it was never acknowledged.
+ */
+public final class RaftLogStorageOptions {
+  private static final long MEMTABLE_BYTES = 16L << 20;
+  private static final int MEMTABLES_MAX = 3;
+  private static final long WAL_BYTES_MAX = 128L << 20;
+  private static final int INFO_LOGS_MAX = 3;
+
+  /**
+   * The maximum number of open table files. Clients are rejected before they use these file
+   * descriptors.
+   */
+  private static final int OPEN_FILES_MAX = 128;
+
+  static {
+    loadLibrary();
+    StorageOptionsFactory.registerRocksDBOptions(
+        RocksDBLogStorage.class,
+        new DBOptions()
+            .setCreateIfMissing(true)
+            .setCreateMissingColumnFamilies(true)
+            .setParanoidChecks(true)
+            .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
+            .setMaxOpenFiles(OPEN_FILES_MAX)
+            .setMaxTotalWalSize(WAL_BYTES_MAX)
+            .setKeepLogFileNum(INFO_LOGS_MAX)
+            .setInfoLogLevel(InfoLogLevel.WARN_LEVEL));
+    StorageOptionsFactory.registerRocksDBColumnFamilyOptions(
+        RocksDBLogStorage.class,
+        new ColumnFamilyOptions()
+            .setWriteBufferSize(MEMTABLE_BYTES)
+            .setMaxWriteBufferNumber(MEMTABLES_MAX)
+            .setForceConsistencyChecks(true));
+  }
+
+  private RaftLogStorageOptions() {}
+
+  private static void loadLibrary() {
+    try {
+      RocksDbLoader.load();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Ensures that the options are set. */
+  public static void ensureSet() {
+    // The static initialiser has run.
+  }
+}

@@ -1,0 +1,91 @@
+package io.leasehold.raft.jraft.log;
+
+import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.storage.RaftMetaStorage;
+import com.alipay.sofa.jraft.storage.impl.LocalRaftMetaStorage;
+import io.leasehold.core.state.StateStoreException;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Records each new term before JRaft persists it, so the current term can be read without JRaft's
+ * lock.
+ *
+ * <p>JRaft persists each new term before it votes, follows or leads in it. So while {@link #term}
+ * still returns T, this member has granted no vote in a later term and followed no later leader.
+ */
+public final class TermTracker extends DefaultJRaftServiceFactory {
+  private volatile long term;
+  private final DiskWrite write = new DiskWrite();
+
+  /** Returns the current term, as it was or is about to be persisted. Any thread. */
+  public long term() {
+    return term;
+  }
+
+  /** Returns the writes of the term and the vote. */
+  public DiskWrite write() {
+    return write;
+  }
+
+  @Override
+  public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions raftOptions) {
+    return new Watched(uri, raftOptions);
+  }
+
+  private void note(long next) {
+    term = next;
+  }
+
+  private final class Watched extends LocalRaftMetaStorage {
+    private final String path;
+
+    private Watched(String path, RaftOptions raftOptions) {
+      super(path, raftOptions);
+      this.path = path;
+    }
+
+    @Override
+    public boolean init(com.alipay.sofa.jraft.option.RaftMetaStorageOptions options) {
+      boolean done = super.init(options);
+      note(super.getTerm());
+      return done;
+    }
+
+    @Override
+    public boolean setTerm(long next) {
+      note(next);
+      return written(() -> super.setTerm(next));
+    }
+
+    @Override
+    public boolean setVotedFor(PeerId votedFor) {
+      return written(() -> super.setVotedFor(votedFor));
+    }
+
+    @Override
+    public boolean setTermAndVotedFor(long next, PeerId votedFor) {
+      note(next);
+      return written(() -> super.setTermAndVotedFor(next, votedFor));
+    }
+
+    /**
+     * JRaft reports the failure, which stops this member, but would still send the unpersisted
+     * vote, which this member would forget on restart.
+     */
+    private boolean written(BooleanSupplier writing) {
+      boolean success;
+      write.begin();
+      try {
+        success = writing.getAsBoolean();
+      } finally {
+        write.end();
+      }
+      if (!success) {
+        throw new StateStoreException(path + ": the vote cannot be written");
+      }
+      return true;
+    }
+  }
+}

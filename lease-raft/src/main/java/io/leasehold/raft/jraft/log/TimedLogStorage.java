@@ -1,0 +1,58 @@
+package io.leasehold.raft.jraft.log;
+
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import io.leasehold.core.time.NanoClock;
+import io.leasehold.raft.directory.LogResetMarker;
+import java.util.List;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Measures the latency of Raft log writes to disk, for which every change waits. */
+public final class TimedLogStorage extends RaftLogStorage {
+  /** The weight of the newest write in the moving average. */
+  private static final double WEIGHT = 1.0 / 16;
+
+  private final NanoClock clock;
+  private final DiskWrite write;
+  private final LongConsumer written;
+  private volatile double averageNanos;
+
+  public TimedLogStorage(
+      String path,
+      RaftOptions options,
+      LogResetMarker reset,
+      StorageFault fault,
+      NanoClock clock,
+      DiskWrite write,
+      LongConsumer written) {
+    super(path, options, reset, fault);
+    this.clock = clock;
+    this.write = write;
+    this.written = written;
+  }
+
+  /** Returns the moving average; 0 before the first write. Any thread. */
+  public long averageMicros() {
+    return Math.round(averageNanos / 1000);
+  }
+
+  /** On JRaft's disk thread. */
+  @Override
+  @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+  public int appendEntries(@Nullable List<LogEntry> entries) {
+    long begunNanos = clock.nanoTime();
+    int appended;
+    write.begin();
+    try {
+      appended = super.appendEntries(entries);
+    } finally {
+      write.end();
+    }
+    long tookNanos = clock.nanoTime() - begunNanos;
+    written.accept(tookNanos);
+    averageNanos =
+        averageNanos == 0 ? tookNanos : averageNanos + (tookNanos - averageNanos) * WEIGHT;
+    return appended;
+  }
+}

@@ -1,0 +1,108 @@
+package io.leasehold.raft.jraft.node;
+
+import com.alipay.sofa.jraft.FSMCaller;
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
+import com.alipay.sofa.jraft.core.BallotBox;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.storage.LogManager;
+import com.alipay.sofa.jraft.util.RepeatedTimer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.lang.reflect.Method;
+import java.util.List;
+
+/**
+ * Reads and corrects private state of JRaft's node. Reading does not take the node's lock, which
+ * JRaft holds while it writes a vote to disk. Any thread.
+ */
+public final class NodeInternals {
+  private static final VarHandle CONFIGURATION =
+      field(NodeImpl.class, "conf", ConfigurationEntry.class);
+  private static final VarHandle COMMIT_INDEX =
+      field(BallotBox.class, "lastCommittedIndex", long.class);
+
+  private final NodeImpl node;
+  private final BallotBox ballotBox;
+  private final LogManager log;
+  private final FSMCaller applier;
+  private final RepeatedTimer electionTimer;
+
+  /**
+   * @param node has been initialised
+   */
+  NodeInternals(NodeImpl node) {
+    this.node = node;
+    this.ballotBox = part("ballotBox", BallotBox.class);
+    this.log = part("logManager", LogManager.class);
+    this.applier = part("fsmCaller", FSMCaller.class);
+    this.electionTimer = part("electionTimer", RepeatedTimer.class);
+  }
+
+  /** Returns the last configuration in the log. JRaft replaces it, and never changes it. */
+  ConfigurationEntry configuration() {
+    return (ConfigurationEntry) CONFIGURATION.getVolatile(node);
+  }
+
+  /** Returns the index of the last entry, whether it is on disk or not. */
+  public long lastIndex() {
+    return log.getLastLogIndex();
+  }
+
+  public long committedIndex() {
+    return Math.max(ballotBox.getLastCommittedIndex(), appliedIndex());
+  }
+
+  /**
+   * Returns the applied index. Unlike that of the state, it counts changes of the configuration.
+   */
+  public long appliedIndex() {
+    return applier.getLastAppliedIndex();
+  }
+
+  /**
+   * Starts the election timer unless it runs. JRaft starts none on a member that starts as a
+   * learner, even after its promotion. The timer does nothing in a leader or a candidate.
+   */
+  void startElectionTimer() {
+    electionTimer.start();
+  }
+
+  /**
+   * Corrects the commit index of a member that starts while another member is the only voter. JRaft
+   * takes the whole log for committed without applying it, and then ignores the leader's commit
+   * index until the log grows. Call before the node receives messages.
+   */
+  void correctCommitIndex() {
+    ConfigurationEntry entry = configuration();
+    if (!entry.isStable() || !entry.getConf().getPeers().equals(List.of(node.getServerId()))) {
+      COMMIT_INDEX.setVolatile(ballotBox, appliedIndex());
+    }
+  }
+
+  /** Ends this member's leadership of a term. Waits for the node's lock. */
+  void stepDown(long term) {
+    try {
+      Method method = NodeImpl.class.getDeclaredMethod("increaseTermTo", long.class, Status.class);
+      method.setAccessible(true);
+      method.invoke(
+          node, term, new Status(RaftError.ERAFTTIMEDOUT, "no entries are being committed"));
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("JRaft's node cannot step down", e);
+    }
+  }
+
+  private <T> T part(String name, Class<T> type) {
+    return type.cast(field(NodeImpl.class, name, type).get(node));
+  }
+
+  private static VarHandle field(Class<?> owner, String name, Class<?> type) {
+    try {
+      return MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
+          .findVarHandle(owner, name, type);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("JRaft's " + owner.getSimpleName() + " has no " + name, e);
+    }
+  }
+}

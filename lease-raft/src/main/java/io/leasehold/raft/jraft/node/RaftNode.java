@@ -1,0 +1,217 @@
+package io.leasehold.raft.jraft.node;
+
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.RaftServiceFactory;
+import com.alipay.sofa.jraft.StateMachine;
+import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import io.leasehold.core.time.NanoClock;
+import io.leasehold.net.PeerAddress;
+import io.leasehold.raft.RaftMemberConfig;
+import io.leasehold.raft.RaftStartException;
+import io.leasehold.raft.Replica.LogPosition;
+import io.leasehold.raft.directory.DataDirectory;
+import io.leasehold.raft.jraft.log.RaftLogStorage;
+import io.leasehold.raft.jraft.log.StorageFault;
+import io.leasehold.raft.jraft.log.TermTracker;
+import io.leasehold.raft.jraft.rpc.MemberNodeOptions;
+import io.leasehold.raft.jraft.rpc.RaftLinkService;
+import io.leasehold.raft.jraft.snapshot.SnapshotAudit;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts and stops JRaft's node, and reports the state of its log. Started and stopped on one
+ * thread; any thread may query.
+ */
+public final class RaftNode {
+
+  private final RaftMemberConfig config;
+  private final DataDirectory directory;
+  private final StorageFault fault;
+  private final TermTracker terms;
+  private final Executor workers;
+  private final RaftOptions raftOptions;
+  private final MemberStorageFactory storages;
+
+  private volatile @Nullable Node node;
+  private volatile @Nullable NodeInternals internals;
+  private volatile @Nullable SnapshotAudit snapshotAudit;
+  private volatile long logIndexAtStart;
+  private @Nullable RaftLinkService links;
+
+  public RaftNode(
+      RaftMemberConfig config,
+      DataDirectory directory,
+      TermTracker terms,
+      StorageFault fault,
+      Executor workers,
+      NanoClock clock,
+      LongConsumer logWritten) {
+    this.config = config;
+    this.directory = directory;
+    this.fault = fault;
+    this.terms = terms;
+    this.workers = workers;
+    this.raftOptions = RaftSettings.raftOptions(config);
+    this.storages =
+        new MemberStorageFactory(terms, directory, fault, raftOptions, workers, clock, logWritten);
+  }
+
+  /**
+   * Opens the log and starts the node.
+   *
+   * @param founders the initial configuration; empty for a member that is added later
+   * @param transferLeadership runs when this member's own snapshot turns out to be damaged
+   */
+  public Node start(
+      PeerId self,
+      Collection<PeerAddress> founders,
+      StateMachine stateMachine,
+      RaftLinkService links,
+      MemberNodeOptions options,
+      Runnable transferLeadership)
+      throws RaftStartException {
+    Configuration initial = new Configuration();
+    founders.forEach(address -> initial.addPeer(RaftSettings.peer(address)));
+    options.setRaftOptions(raftOptions);
+    RaftSettings.fill(options, config, directory, initial, stateMachine, storages);
+    NodeManager.getInstance().addAddress(self.getEndpoint());
+    Node started = RaftServiceFactory.createRaftNode(RaftSettings.GROUP, self);
+    try {
+      if (!started.init(options)) {
+        throw new IllegalStateException("JRaft's node was not initialised");
+      }
+      logIndexAtStart = started.getLastLogIndex();
+    } catch (IllegalStateException e) {
+      shutDown(started);
+      throw new RaftStartException(
+          directory.root()
+              + ": cannot start Raft: "
+              + fault.describe(
+                  "see the errors above",
+                  "; if they report a damaged log or damaged metadata, move the data directory"
+                      + " aside and start the member once with --replace-member"),
+          e);
+    }
+    this.links = links;
+    NodeInternals parts = new NodeInternals((NodeImpl) started);
+    parts.correctCommitIndex();
+    internals = parts;
+    node = started;
+    links.registerProcessor(new VoteRequestProcessor(workers, this::configuration));
+    // A new term or a vote is written under the node's lock, and the disk may hang.
+    links.start(term -> term == terms.term() && terms.write().pending() == 0);
+    SnapshotAudit audit = new SnapshotAudit(storages.snapshots(), workers, transferLeadership);
+    started.addReplicatorStateListener(audit);
+    snapshotAudit = audit;
+    return started;
+  }
+
+  /** Returns the node; null before the start and after the stop. */
+  public @Nullable Node get() {
+    return node;
+  }
+
+  /** Returns whether the node leads, without waiting for its lock. */
+  public boolean isLeader() {
+    Node current = node;
+    return current != null && current.isLeader(false);
+  }
+
+  /** As {@link RaftLogStorage#syncedIndex}. */
+  public long syncedIndex() {
+    return storages.syncedIndex();
+  }
+
+  public long logIndexAtStart() {
+    return logIndexAtStart;
+  }
+
+  /** Returns the last configuration in the log; an empty one before the start. Takes no lock. */
+  public ConfigurationEntry configuration() {
+    NodeInternals current = internals;
+    return current == null ? new ConfigurationEntry() : current.configuration();
+  }
+
+  /** Reads an index without waiting for the node's lock; returns 0 before the start. */
+  public long index(ToLongFunction<NodeInternals> reader) {
+    NodeInternals current = internals;
+    return current == null ? 0 : reader.applyAsLong(current);
+  }
+
+  /** As {@link NodeInternals#startElectionTimer}, while the node runs. */
+  public void startElectionTimer() {
+    NodeInternals current = internals;
+    if (current != null && node != null) {
+      current.startElectionTimer();
+    }
+  }
+
+  /** Steps down, unless a later term has begun. */
+  public void stepDown() {
+    NodeInternals current = internals;
+    long term = terms.term();
+    if (current != null && isLeader()) {
+      current.stepDown(term);
+    }
+  }
+
+  /** Identifies the write of the log that is in progress, or else that of the vote; 0 for none. */
+  public long pendingWrite() {
+    long append = storages.logWrite().pending();
+    return append == 0 ? -terms.write().pending() : append;
+  }
+
+  /** Returns the last entry on disk; its term is 0 if the log is empty or not open. */
+  public LogPosition lastEntry() {
+    return node == null ? new LogPosition(0, 0) : storages.lastEntry();
+  }
+
+  /** Returns metrics of the log and of snapshots, by name. */
+  public Map<String, Long> figures() {
+    SnapshotAudit audit = snapshotAudit;
+    return Map.of(
+        "snapshot_files_damaged",
+        audit == null ? 0L : audit.damagedFiles(),
+        "log_write_micros",
+        storages.logWriteMicros());
+  }
+
+  /** Stops the node and waits for its threads. */
+  public void stop() {
+    Node stopped = node;
+    node = null;
+    if (stopped != null && links != null) {
+      links.stop();
+      shutDown(stopped);
+    }
+  }
+
+  /** Waits regardless of interrupts: the state must not be closed under the node's threads. */
+  private void shutDown(Node stopped) {
+    boolean wasInterrupted = Thread.interrupted();
+    stopped.shutdown();
+    NodeManager.getInstance().removeAddress(stopped.getNodeId().getPeerId().getEndpoint());
+    while (true) {
+      try {
+        stopped.join();
+        break;
+      } catch (InterruptedException e) {
+        wasInterrupted = true;
+      }
+    }
+    storages.closeLog();
+    if (wasInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

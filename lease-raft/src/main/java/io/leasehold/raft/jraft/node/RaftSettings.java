@@ -1,0 +1,138 @@
+package io.leasehold.raft.jraft.node;
+
+import com.alipay.sofa.jraft.StateMachine;
+import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import io.leasehold.net.PeerAddress;
+import io.leasehold.raft.RaftMemberConfig;
+import io.leasehold.raft.directory.DataDirectory;
+import io.leasehold.raft.jraft.lead.LeadershipTracker;
+import io.leasehold.raft.jraft.log.RaftLogStorageOptions;
+import io.leasehold.raft.jraft.rpc.MemberNodeOptions;
+
+/** Configures JRaft's node options, and gives the reason for each that is not the default. */
+public final class RaftSettings {
+  /** One group holds all leases; the name is on the wire, so more groups can be added. */
+  public static final String GROUP = "leasehold";
+
+  /** Entries that JRaft keeps in memory, in bytes; followers read the last ones from there. */
+  private static final long LOGS_IN_MEMORY_BYTES_MAX = 256L << 20;
+
+  /** The same limit as a fraction of the heap, which may be small in a container. */
+  private static final int LOGS_IN_MEMORY_HEAP_PART = 8;
+
+  /**
+   * The byte limit for entries in one request to a follower, unless a single entry exceeds it.
+   * JRaft retains the buffers of all in-flight requests for reuse; with its default they exceed a
+   * small heap.
+   */
+  private static final int ENTRIES_PER_REQUEST_BYTES_MAX = 128 << 10;
+
+  /**
+   * The maximum number of in-flight requests to a follower. Each may hold a maximum-size entry and
+   * is in memory three times. A follower catching up on such entries must not exhaust the leader's
+   * heap.
+   */
+  private static final int REQUESTS_IN_FLIGHT_MAX = 16;
+
+  private static final int CONNECT_TIMEOUT_MILLIS = 200;
+  private static final int CALL_TIMEOUT_MILLIS = 2000;
+  private static final int SNAPSHOT_INTERVAL_SECONDS = 600;
+
+  /**
+   * How long a leader keeps a snapshot for a follower that is fetching it. A slower follower
+   * resumes with the next snapshot.
+   */
+  private static final int SNAPSHOT_TIMEOUT_MILLIS = 3_600_000;
+
+  /**
+   * The number of new entries that a timed snapshot requires. It must be below the count that
+   * triggers a snapshot, or JRaft would reject those snapshots.
+   */
+  private static final int SNAPSHOT_MARGIN_ENTRIES_MAX = 10_000;
+
+  /**
+   * How long a leader waits for a silent majority before stepping down, in election timeouts. JRaft
+   * checks every half timeout, so the leader steps down between this value and 2; etcd's between 1
+   * and 2. This affects only how long clients wait: {@link LeadershipTracker} decides what a leader
+   * may do without contacting a majority.
+   */
+  private static final double STEP_DOWN_SHARE = 1.5;
+
+  /** Upper bound of the random delay before an election, as a fraction of the election timeout. */
+  public static final double ELECTION_DELAY_SHARE = 0.3;
+
+  private RaftSettings() {}
+
+  public static PeerId peer(PeerAddress address) {
+    return new PeerId(address.host(), address.port());
+  }
+
+  public static PeerAddress address(PeerId peer) {
+    return new PeerAddress(peer.getIp(), peer.getPort());
+  }
+
+  static void fill(
+      MemberNodeOptions options,
+      RaftMemberConfig config,
+      DataDirectory directory,
+      Configuration initial,
+      StateMachine stateMachine,
+      MemberStorageFactory storages) {
+    RaftLogStorageOptions.ensureSet();
+    ClosurePools.ensureSet();
+    options.setFsm(stateMachine);
+    options.setServiceFactory(storages);
+    options.setInitialConf(initial);
+    options.setLogUri(directory.raftLog().toString());
+    options.setRaftMetaUri(directory.raftMeta().toString());
+    // A dedicated timer ticks every millisecond even when idle; a shared one sleeps until a task is
+    // due.
+    options.setSharedElectionTimer(true);
+    options.setSharedVoteTimer(true);
+    options.setSharedStepDownTimer(true);
+    options.setSharedSnapshotTimer(true);
+    options.setSnapshotUri(directory.raftSnapshot().toString());
+    options.setElectionTimeoutMs(config.electionTimeoutMillis());
+    options.setStepDownMillis((int) (config.electionTimeoutMillis() * STEP_DOWN_SHARE));
+    options.setSnapshotIntervalSecs(SNAPSHOT_INTERVAL_SECONDS);
+    options.setSnapshotLogIndexMargin(
+        Math.min(SNAPSHOT_MARGIN_ENTRIES_MAX, config.snapshotEntries() / 2));
+    // Changes of membership go through our own service.
+    options.setDisableCli(true);
+    // By default a member may lack 1,000 entries when it gets its vote, which can be the whole log.
+    options.setCatchupMargin(REQUESTS_IN_FLIGHT_MAX);
+    options.setRpcConnectTimeoutMs(CONNECT_TIMEOUT_MILLIS);
+    options.setRpcDefaultTimeout(CALL_TIMEOUT_MILLIS);
+    options.setRpcInstallSnapshotTimeout(SNAPSHOT_TIMEOUT_MILLIS);
+  }
+
+  /** Returns the random delay's upper bound in milliseconds; JRaft requires a positive value. */
+  public static int delay(int electionTimeoutMillis, double share) {
+    return Math.max(1, (int) (electionTimeoutMillis * share));
+  }
+
+  /** Returns how much of the log may be in a heap of this size. */
+  static long logsInMemoryBytes(long heapBytes) {
+    return Math.min(LOGS_IN_MEMORY_BYTES_MAX, heapBytes / LOGS_IN_MEMORY_HEAP_PART);
+  }
+
+  static RaftOptions raftOptions(RaftMemberConfig config) {
+    RaftOptions options = new RaftOptions();
+    // JRaft's default delay of 1 s would dominate the time without a leader, whatever the election
+    // timeout.
+    options.setMaxElectionDelayMs(delay(config.electionTimeoutMillis(), ELECTION_DELAY_SHARE));
+    options.setElectionHeartbeatFactor(
+        Math.max(1, config.electionTimeoutMillis() / config.heartbeatMillis()));
+    options.setSync(true);
+    options.setSyncMeta(true);
+    options.setEnableLogEntryChecksum(true);
+    options.setStepDownWhenVoteTimedout(true);
+    options.setMaxReplicatorInflightMsgs(REQUESTS_IN_FLIGHT_MAX);
+    options.setMaxBodySize(ENTRIES_PER_REQUEST_BYTES_MAX);
+    options.setMaxLogsInMemoryBytes(logsInMemoryBytes(Runtime.getRuntime().maxMemory()));
+    options.setOpenStatistics(false);
+    return options;
+  }
+}

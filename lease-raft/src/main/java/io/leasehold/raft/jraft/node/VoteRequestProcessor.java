@@ -1,0 +1,48 @@
+package io.leasehold.raft.jraft.node;
+
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.rpc.RaftServerService;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
+import com.google.protobuf.Message;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * Passes vote requests to the Raft node, and has it answer the pre-vote of a candidate outside its
+ * configuration (Raft dissertation, section 4.1).
+ *
+ * <p>JRaft refuses such a pre-vote, so a member that missed the addition of a voter would never
+ * elect it. A pre-vote changes no state, so it is passed on under the name of a known voter. The
+ * candidate still needs the longer log. A removed member has no link to send it on.
+ */
+final class VoteRequestProcessor extends RequestVoteRequestProcessor {
+  private final Supplier<ConfigurationEntry> configuration;
+
+  VoteRequestProcessor(Executor executor, Supplier<ConfigurationEntry> configuration) {
+    super(executor);
+    this.configuration = configuration;
+  }
+
+  @Override
+  public Message processRequest0(
+      RaftServerService node, RequestVoteRequest request, RpcRequestClosure done) {
+    ConfigurationEntry known = configuration.get();
+    if (!request.getPreVote() || known.contains(PeerId.parsePeer(request.getServerId()))) {
+      return super.processRequest0(node, request, done);
+    }
+    if (known.isEmpty()) {
+      // This member has no log yet, so the candidate's is long enough.
+      return RequestVoteResponse.newBuilder()
+          .setTerm(request.getTerm() - 1)
+          .setGranted(true)
+          .build();
+    }
+    RequestVoteRequest passed =
+        request.toBuilder().setServerId(known.getConf().getPeers().get(0).toString()).build();
+    return super.processRequest0(node, passed, done);
+  }
+}

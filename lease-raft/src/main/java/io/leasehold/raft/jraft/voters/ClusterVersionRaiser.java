@@ -1,0 +1,107 @@
+package io.leasehold.raft.jraft.voters;
+
+import io.leasehold.core.command.ClusterVersion;
+import io.leasehold.core.command.Command;
+import io.leasehold.core.lessor.Lessor;
+import io.leasehold.core.log.CommandLog;
+import io.leasehold.core.member.Membership;
+import io.leasehold.core.time.RandomSource;
+import io.leasehold.raft.jraft.apply.LeaseStateMachineAdapter.Applied;
+import io.leasehold.raft.jraft.lead.LeadershipTracker;
+import io.leasehold.raft.jraft.rpc.Replicators;
+import io.leasehold.raft.member.Roster;
+import io.leasehold.raft.time.PeriodicCheck;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Raises the cluster version to this release's version once every member supports it. Until then
+ * any member can be downgraded to the previous release. Then it gives the history its ID.
+ *
+ * <p>Runs only on the leader. A disconnected member counts as not supporting the version. A timer
+ * checks; the executor proposes.
+ */
+public final class ClusterVersionRaiser {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterVersionRaiser.class);
+
+  private static final long CHECK_MILLIS = 1_000;
+
+  private final Roster roster;
+  private final Supplier<Applied> applied;
+  private final RandomSource random;
+  private final LeadershipTracker leadership;
+  private final CommandLog log;
+  private final PeriodicCheck check;
+  private volatile @Nullable Replicators replicators;
+
+  public ClusterVersionRaiser(
+      Roster roster,
+      Supplier<Applied> applied,
+      RandomSource random,
+      LeadershipTracker leadership,
+      CommandLog log,
+      Executor workers) {
+    this.roster = roster;
+    this.applied = applied;
+    this.random = random;
+    this.leadership = leadership;
+    this.log = log;
+    this.check = new PeriodicCheck(workers, this::isDue, this::check);
+  }
+
+  /** Sets the replicators, which report the followers' versions. */
+  public void setReplicators(Replicators by) {
+    replicators = by;
+  }
+
+  public void start(ScheduledExecutorService timer) {
+    check.start(timer, CHECK_MILLIS);
+  }
+
+  public void stop() {
+    check.stop();
+  }
+
+  /** Returns the next command that a leader applies before it serves; null if there is none. */
+  public @Nullable Command firstCommand() {
+    Applied state = applied.get();
+    if (state.clusterVersion() == ClusterVersion.NONE && state.members().isEmpty()) {
+      // A cluster formed by this release has no earlier release to downgrade to.
+      return new Command.SetClusterVersion(ClusterVersion.NEWEST);
+    }
+    return state.clusterVersion() >= ClusterVersion.HISTORIES && !state.history().isBound()
+        ? new Command.BindHistory(random.nextLong() | 1)
+        : null;
+  }
+
+  private boolean isDue() {
+    Applied state = applied.get();
+    return (state.clusterVersion() < ClusterVersion.NEWEST || !state.history().isBound())
+        && leadership.lessor() != null;
+  }
+
+  private void check() {
+    Lessor led = leadership.lessor();
+    Replicators by = replicators;
+    if (led == null || by == null) {
+      return;
+    }
+    Command first = firstCommand();
+    if (first != null) {
+      log.propose(first, led.term(), result -> {});
+    } else if (applied.get().clusterVersion() < ClusterVersion.NEWEST
+        && roster.present().stream().allMatch(member -> understandsNewest(member, by))) {
+      LOG.info("all members support cluster version {}", ClusterVersion.NEWEST);
+      log.propose(new Command.SetClusterVersion(ClusterVersion.NEWEST), led.term(), result -> {});
+    }
+  }
+
+  private boolean understandsNewest(Membership member, Replicators by) {
+    return member.id() == roster.own().id()
+        || by.version(MembershipSteps.peer(member)) >= ClusterVersion.NEWEST;
+  }
+}

@@ -1,0 +1,257 @@
+package io.leasehold.raft.jraft.voters;
+
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.entity.PeerId;
+import io.leasehold.core.command.ClusterVersion;
+import io.leasehold.core.command.Command;
+import io.leasehold.core.lessor.Lessor;
+import io.leasehold.core.log.CommandLog;
+import io.leasehold.core.member.MemberChange;
+import io.leasehold.core.member.Membership;
+import io.leasehold.net.PeerAddress;
+import io.leasehold.raft.jraft.lead.LeadershipTracker;
+import io.leasehold.raft.jraft.node.RaftSettings;
+import io.leasehold.raft.jraft.rpc.Replicators;
+import io.leasehold.raft.jraft.voters.MembershipSteps.Step;
+import io.leasehold.raft.member.Roster;
+import io.leasehold.raft.time.PeriodicCheck;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reconciles Raft's configuration with the recorded members, one step at a time, while this member
+ * leads. A new leader continues where the previous one stopped.
+ *
+ * <p>JRaft cannot promote a learner directly, so it is removed as a learner and then added as a
+ * voter. If a leader stops in between, the next one adds it as a learner again.
+ *
+ * <p>A timer checks periodically; the steps run serially on the executor.
+ */
+final class MembershipReconciler {
+  private static final Logger LOG = LoggerFactory.getLogger(MembershipReconciler.class);
+
+  private static final long CHECK_MILLIS = 200;
+
+  private final Roster roster;
+  private final Supplier<List<Membership>> recorded;
+  private final IntSupplier clusterVersion;
+  private final Supplier<@Nullable Node> node;
+  private final ConfigurationChanges changes;
+
+  private final LeadershipTracker leadership;
+  private final CommandLog log;
+  private final Runnable handOver;
+  private final Executor workers;
+  private final LearnerProgress progress;
+  private final PeriodicCheck check;
+  private volatile @Nullable Replicators replicators;
+
+  /** Whether a member is between being a learner and being a voter. */
+  private volatile boolean isPromoting;
+
+  /** The term in which {@link #progress} was polled. Used by the check alone. */
+  private long askedTerm;
+
+  /**
+   * @param recorded returns the members in the applied state
+   * @param node supplies no node while this member is not participating in Raft
+   * @param log appends membership records
+   * @param handOver transfers leadership
+   * @param workers may wait for JRaft's locks
+   */
+  MembershipReconciler(
+      Roster roster,
+      Supplier<List<Membership>> recorded,
+      IntSupplier clusterVersion,
+      LongSupplier appliedIndex,
+      Supplier<@Nullable Node> node,
+      ConfigurationChanges changes,
+      LeadershipTracker leadership,
+      CommandLog log,
+      Runnable handOver,
+      Executor workers) {
+    this.roster = roster;
+    this.recorded = recorded;
+    this.clusterVersion = clusterVersion;
+    this.node = node;
+    this.changes = changes;
+
+    this.leadership = leadership;
+    this.log = log;
+    this.handOver = handOver;
+    this.workers = workers;
+    this.progress = new LearnerProgress(appliedIndex);
+    this.check = new PeriodicCheck(workers, this::isDue, this::check);
+  }
+
+  /** Sets the replicators that send heartbeats to learners. */
+  void setReplicators(Replicators by) {
+    replicators = by;
+  }
+
+  void start(ScheduledExecutorService timer) {
+    check.start(timer, CHECK_MILLIS);
+  }
+
+  void stop() {
+    check.stop();
+  }
+
+  /** Returns whether a learner had caught up at its last response to this leader. */
+  boolean isCaughtUp(Membership learner) {
+    return progress.level().contains(MembershipSteps.peer(learner));
+  }
+
+  /** Schedules a check on the executor unless one is in progress. Any thread; does not block. */
+  void checkSoon() {
+    check.runSoon();
+  }
+
+  private boolean isDue() {
+    return leadership.lessor() != null && (!isSteady() || changes.isBusy());
+  }
+
+  private void check() {
+    Lessor led = leadership.lessor();
+    Node current = node.get();
+    Replicators by = replicators;
+    if (led == null || current == null || by == null) {
+      return;
+    }
+    if (changes.isBusy()) {
+      proposeNoOp(led.term());
+      return;
+    }
+    // JRaft completes a change that a former leader began by itself.
+    if (isPromoting || changes.isChanging()) {
+      return;
+    }
+    if (recorded.get().isEmpty()) {
+      if (clusterVersion.getAsInt() >= ClusterVersion.MEMBER_CHANGES) {
+        propose(new MemberChange.Found(roster.present()), led.term());
+      }
+      return;
+    }
+    List<PeerId> learners;
+    List<PeerId> peers;
+    List<PeerId> answering;
+    try {
+      learners = current.listLearners();
+      peers = current.listPeers();
+      answering = current.listAlivePeers();
+    } catch (IllegalStateException e) {
+      return; // it does not lead
+    }
+    if (askedTerm != led.term()) {
+      askedTerm = led.term();
+      progress.startOver();
+    }
+    Step step =
+        new MembershipSteps(
+                recorded.get(),
+                peers,
+                learners,
+                answering,
+                progress.level(),
+                RaftSettings.peer(roster.own().raftAddress()))
+            .next();
+    progress.ask(by, learners);
+    if (step != null) {
+      take(step, led.term());
+    }
+  }
+
+  /**
+   * Appends a no-op. JRaft detects that a new voter has caught up when the voter acknowledges an
+   * entry, but misses a response that arrives before it starts waiting. On an idle cluster the
+   * change would never finish.
+   */
+  private void proposeNoOp(long term) {
+    log.propose(new Command.SetClusterVersion(clusterVersion.getAsInt()), term, result -> {});
+  }
+
+  /** Returns whether all members are recorded as voters, in which case JRaft is not queried. */
+  private boolean isSteady() {
+    List<Membership> members = recorded.get();
+    return members.isEmpty()
+        ? clusterVersion.getAsInt() < ClusterVersion.MEMBER_CHANGES
+        : members.stream()
+            .allMatch(member -> !member.isPresent() || member.role() == Membership.Role.VOTER);
+  }
+
+  private void take(Step step, long term) {
+    if (step instanceof Step.AddLearner add) {
+      LOG.info("adding {} as a learner", described(add.member()));
+      changes.change(
+          configuration -> configuration.addLearner(add.peer()), why -> ended(add.member(), why));
+    } else if (step instanceof Step.RemoveLearner remove) {
+      LOG.info("removing {} from the learners", described(remove.member()));
+      changes.change(
+          configuration -> configuration.removeLearner(remove.peer()),
+          why -> ended(remove.member(), why));
+    } else if (step instanceof Step.RemoveVoter remove) {
+      LOG.info("removing {} from the voters", described(remove.member()));
+      changes.change(
+          configuration -> configuration.removePeer(remove.peer()),
+          why -> ended(remove.member(), why));
+    } else if (step instanceof Step.Promote promote) {
+      promote(promote);
+    } else if (step instanceof Step.HandOver) {
+      LOG.info("transferring leadership, because this member is being removed from the voters");
+      handOver.run();
+    } else if (step instanceof Step.Propose propose) {
+      propose(propose.change(), term);
+    }
+  }
+
+  /** JRaft cannot change a member directly between learner and voter. */
+  private void promote(Step.Promote promote) {
+    PeerId peer = promote.peer();
+    PeerId replaced = promote.replaced();
+    LOG.info(
+        "{} has caught up; promoting it to voter{}",
+        described(promote.member()),
+        replaced == null ? "" : " to replace another member");
+    isPromoting = true;
+    changes.change(
+        configuration -> configuration.removeLearner(peer),
+        why -> {
+          if (why != null) {
+            ended(promote.member(), why);
+            return;
+          }
+          workers.execute(
+              () ->
+                  changes.change(
+                      configuration ->
+                          configuration.addPeer(peer)
+                              && (replaced == null || configuration.removePeer(replaced)),
+                      failure -> ended(promote.member(), failure)));
+        });
+  }
+
+  private void ended(Membership member, @Nullable String why) {
+    isPromoting = false;
+    if (why != null) {
+      LOG.info("retrying the membership change of {}: {}", described(member), why);
+    }
+    checkSoon();
+  }
+
+  private void propose(MemberChange change, long term) {
+    log.propose(new Command.ChangeMembers(change), term, result -> {});
+  }
+
+  private static String described(Membership member) {
+    return member.name().isEmpty()
+        ? "the member at " + PeerAddress.shown(member.peerUrl())
+        : "member " + member.name();
+  }
+}

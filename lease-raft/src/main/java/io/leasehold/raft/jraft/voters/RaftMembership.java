@@ -1,0 +1,191 @@
+package io.leasehold.raft.jraft.voters;
+
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.entity.PeerId;
+import io.leasehold.core.log.CommandLog;
+import io.leasehold.core.member.Membership;
+import io.leasehold.raft.jraft.lead.CommitIndexNotifier;
+import io.leasehold.raft.jraft.lead.LeadershipTracker;
+import io.leasehold.raft.jraft.node.RaftNode;
+import io.leasehold.raft.jraft.rpc.Replicators;
+import io.leasehold.raft.member.Roster;
+import io.leasehold.raft.member.VoterChanges;
+import io.leasehold.raft.time.PeriodicCheck;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Exposes the current voters and members, and on the leader reconciles Raft's configuration with
+ * the member list in the replicated state. Changes are reported on the apply thread; any thread may
+ * query.
+ */
+public final class RaftMembership {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftMembership.class);
+
+  /** JRaft does not report that a configuration was appended, truncated or installed. */
+  private static final long CONFIGURATION_CHECK_MILLIS = 200;
+
+  private final Supplier<List<Membership>> recorded;
+  private final RaftNode node;
+
+  private final CommitIndexNotifier commitNotices;
+  private final Executor workers;
+  private final Voters voters;
+  private final ConfigurationChanges changes;
+  private final MembershipReconciler reconciler;
+  private final PeriodicCheck configurationCheck;
+
+  /** The configuration that {@link #configured} saw last. */
+  private volatile @Nullable LogId configurationId;
+
+  private List<String> loggedVoters = List.of();
+
+  /** The members last published. Apply thread. */
+  private List<Membership> known = List.of();
+
+  private volatile @Nullable Replicators replicators;
+
+  /**
+   * @param recorded returns the members in the applied state
+   * @param log appends membership records
+   * @param handOver transfers leadership
+   * @param workers may wait for JRaft's locks
+   */
+  public RaftMembership(
+      Roster roster,
+      Supplier<List<Membership>> recorded,
+      IntSupplier clusterVersion,
+      LongSupplier appliedIndex,
+      RaftNode node,
+      LeadershipTracker leadership,
+      CommitIndexNotifier commitNotices,
+      CommandLog log,
+      Runnable handOver,
+      Executor workers) {
+
+    this.recorded = recorded;
+    this.node = node;
+
+    this.commitNotices = commitNotices;
+    this.workers = workers;
+    this.voters = new Voters(roster, node::get, node::configuration);
+    this.changes = new ConfigurationChanges(node::get, voters);
+    this.reconciler =
+        new MembershipReconciler(
+            roster,
+            recorded,
+            clusterVersion,
+            appliedIndex,
+            node::get,
+            changes,
+            leadership,
+            log,
+            handOver,
+            workers);
+    this.configurationCheck =
+        new PeriodicCheck(
+            workers, () -> !node.configuration().getId().equals(configurationId), this::configured);
+    leadership.rounds().votersAre(voters::electorates);
+  }
+
+  public Voters voters() {
+    return voters;
+  }
+
+  /** Returns the component that changes voters on the leader. */
+  public VoterChanges changes() {
+    return changes;
+  }
+
+  /** As {@link MembershipReconciler#isCaughtUp}. */
+  public boolean isCaughtUp(Membership learner) {
+    return reconciler.isCaughtUp(learner);
+  }
+
+  public void start(ScheduledExecutorService timer) {
+    reconciler.start(timer);
+    configurationCheck.start(timer, CONFIGURATION_CHECK_MILLIS);
+    configurationCheck.runSoon();
+  }
+
+  public void stop() {
+    reconciler.stop();
+    configurationCheck.stop();
+  }
+
+  /** Sets the replicators that send to followers. */
+  public void setReplicators(Replicators by) {
+    replicators = by;
+    reconciler.setReplicators(by);
+  }
+
+  /**
+   * On becoming leader, checks whether a previous leader left a change incomplete.
+   *
+   * @param isResumed whether a leadership transfer failed, after which replication must restart
+   */
+  public void leads(boolean isResumed) {
+    Replicators by = replicators;
+    if (isResumed && by != null) {
+      // Not on this thread: it may wait for the node's lock, whose holder may wait for this thread.
+      workers.execute(
+          () -> {
+            voters.others().forEach(by::restore);
+            voters.learners().forEach(by::restoreLearner);
+          });
+    }
+    reconciler.checkSoon();
+  }
+
+  /** Updates what depends on the configuration. One worker at a time. */
+  private void configured() {
+    configurationId = node.configuration().getId();
+    Set<PeerId> followers = new HashSet<>(voters.others());
+    followers.addAll(voters.learners());
+    commitNotices.followersAre(followers);
+    if (voters.isOwnIncluded()) {
+      node.startElectionTimer();
+    }
+    List<String> names = voters.names();
+    if (!names.equals(loggedVoters)) {
+      loggedVoters = names;
+      LOG.info("voters are {}", names);
+    }
+  }
+
+  /**
+   * Records that entries were applied, and returns whether they changed the membership. Apply
+   * thread.
+   */
+  public boolean applied() {
+    List<Membership> now = recorded.get();
+    if (known.equals(now)) {
+      return false;
+    }
+    known = now;
+    if (node.get() instanceof NodeImpl current) {
+      for (Membership member : now) {
+        if (!member.isPresent()) {
+          PeerId peer = MembershipSteps.peer(member);
+          workers.execute(() -> disconnect(current, peer));
+        }
+      }
+    }
+    reconciler.checkSoon();
+    return true;
+  }
+
+  private static void disconnect(NodeImpl from, PeerId peer) {
+    boolean unused = from.getRpcService().disconnect(peer.getEndpoint());
+  }
+}

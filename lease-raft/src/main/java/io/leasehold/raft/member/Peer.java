@@ -1,0 +1,45 @@
+package io.leasehold.raft.member;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds what the member at the other end of a call declares about itself and about this member.
+ *
+ * @param identity that of its data directory
+ * @param peerUrl its own peer URL; null from an earlier version
+ * @param called the Raft address of the intended recipient of a call; null in a response, and from
+ *     an earlier version
+ * @param version the highest cluster version that it supports
+ * @param addedId the ID assigned when it was added; 0 for a founding member
+ */
+public record Peer(
+    String name,
+    String identity,
+    int electionTimeoutMillis,
+    @Nullable String peerUrl,
+    @Nullable String called,
+    int version,
+    long addedId,
+    View view) {
+
+  /**
+   * The part of a declaration that changes while a member runs. Earlier releases send only the last
+   * index.
+   *
+   * @param lastLogIndex distinguishes a member that lost its data from one that is ahead
+   * @param history the ID of the sender's history; 0 while it knows none
+   * @param recordedIdentity the identity that the sender has on record for the recipient; empty for
+   *     none
+   * @param durableIndex how long the sender has known the recipient's synced log to be
+   * @param durableIdentity the data directory that had that log
+   * @param recipient a hash of the cluster's token and the recipient's name; empty if unknown
+   */
+  public record View(
+      long lastLogIndex,
+      long history,
+      boolean hasLeader,
+      String recordedIdentity,
+      long durableIndex,
+      String durableIdentity,
+      String recipient) {}
+}

@@ -1,0 +1,42 @@
+package io.leasehold.raft.member;
+
+import io.leasehold.net.PeerAddress;
+import io.leasehold.raft.proto.v1.RaftFrame;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides with which members this one exchanges messages. Both ends of a call ask their guard. Any
+ * thread; no method blocks or waits for a lock of JRaft.
+ */
+public interface PeerGuard {
+  /**
+   * Returns what this member declares to another.
+   *
+   * @param peer its Raft address; null if that is not known
+   */
+  Peer.View viewFor(@Nullable PeerAddress peer);
+
+  /** Returns the Raft address of a member; null if it cannot have one in this cluster. */
+  @Nullable PeerAddress raftAddressOf(Peer peer);
+
+  /** Returns why a member belongs to another history; null if it may belong to this one. */
+  @Nullable String otherHistory(Peer peer);
+
+  /** Notes a call from a member with another cluster ID, which is refused. */
+  void calledByOtherCluster(Peer peer);
+
+  /** Returns why no Raft message and no request may pass to or from a member; null if they may. */
+  @Nullable String objection(Peer peer);
+
+  /** Returns the cluster version that the other members must understand. */
+  int requiredVersion();
+
+  /** Adds this member's history and durable index to a frame. */
+  RaftFrame.Builder stamp(RaftFrame.Builder frame);
+
+  /**
+   * Returns whether a frame may be handled, and records its durable index. A link must not outlast
+   * what was known when it was opened.
+   */
+  boolean accepts(@Nullable PeerAddress sender, RaftFrame frame);
+}

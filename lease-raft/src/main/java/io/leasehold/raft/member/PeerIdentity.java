@@ -1,0 +1,281 @@
+package io.leasehold.raft.member;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.stub.MetadataUtils;
+import io.leasehold.core.command.ClusterVersion;
+import io.leasehold.net.PeerAddress;
+import io.leasehold.raft.directory.ClusterIdentity;
+import io.leasehold.raft.directory.MemberIdentity;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Declares this member's identity in the headers of each call between members and of its response,
+ * and has the {@link PeerGuard} check that of the other end. Any thread.
+ */
+public final class PeerIdentity {
+  /** Holds the caller's declaration while its call is served. */
+  public static final Context.Key<Peer> CALLER = Context.key("leasehold-member");
+
+  private static final Metadata.Key<String> CLUSTER = key("leasehold-cluster");
+  private static final Metadata.Key<String> NAME = key("leasehold-member");
+  private static final Metadata.Key<String> IDENTITY = key("leasehold-identity");
+  private static final Metadata.Key<String> ELECTION_TIMEOUT = key("leasehold-election-timeout");
+  private static final Metadata.Key<String> LAST_LOG_INDEX = key("leasehold-last-log-index");
+  private static final Metadata.Key<String> PEER_URL = key("leasehold-peer-url");
+  private static final Metadata.Key<String> CALLED = key("leasehold-called-member");
+  private static final Metadata.Key<String> VERSION = key("leasehold-version");
+  private static final Metadata.Key<String> ADDED_ID = key("leasehold-member-id");
+  private static final Metadata.Key<String> HISTORY = key("leasehold-history");
+  private static final Metadata.Key<String> HAS_LEADER = key("leasehold-has-leader");
+  private static final Metadata.Key<String> RECORDED_IDENTITY = key("leasehold-recorded-identity");
+  private static final Metadata.Key<String> DURABLE_INDEX = key("leasehold-durable-index");
+  private static final Metadata.Key<String> DURABLE_IDENTITY = key("leasehold-durable-identity");
+
+  private static final Metadata.Key<String> RECIPIENT = key("leasehold-recipient");
+  private static final int HEX = 16;
+
+  private final String cluster;
+  private final MemberIdentity member;
+  private final String identity;
+  private final int electionTimeoutMillis;
+  private final String peerUrl;
+  private final PeerGuard guard;
+
+  /**
+   * Creates the identity of one member.
+   *
+   * @param identity that of its data directory
+   * @param own its peer address
+   */
+  public PeerIdentity(
+      MemberIdentity member,
+      String identity,
+      int electionTimeoutMillis,
+      PeerAddress own,
+      PeerGuard guard) {
+    this.cluster = String.format(Locale.ROOT, "%016x", member.cluster().id());
+    this.member = member;
+    this.identity = identity;
+    this.electionTimeoutMillis = electionTimeoutMillis;
+    this.peerUrl = own.url();
+    this.guard = guard;
+  }
+
+  /** Returns the interceptor that adds this identity to each call, and checks who answers. */
+  public ClientInterceptor clientInterceptor() {
+    return new ClientInterceptor() {
+      @Override
+      public <Q, A> ClientCall<Q, A> interceptCall(
+          MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+        ClientCall<Q, A> call = next.newCall(method, options);
+        return new SimpleForwardingClientCall<>(call) {
+          @Override
+          public void start(Listener<A> listener, Metadata headers) {
+            String called = headers.get(CALLED);
+            declare(headers, called == null ? null : PeerAddress.parse(called));
+            super.start(new CheckedResponse<>(call, listener), headers);
+          }
+        };
+      }
+    };
+  }
+
+  /** Ends a call before its first response message if the guard objects to the called member. */
+  private final class CheckedResponse<A> extends SimpleForwardingClientCallListener<A> {
+    private final ClientCall<?, A> call;
+    private @Nullable String objection;
+
+    CheckedResponse(ClientCall<?, A> call, ClientCall.Listener<A> listener) {
+      super(listener);
+      this.call = call;
+    }
+
+    @Override
+    public void onHeaders(Metadata headers) {
+      Peer called = peerOf(headers); // an earlier release declares nothing
+      objection = called == null ? null : guard.objection(called);
+      if (objection == null) {
+        super.onHeaders(headers);
+      } else {
+        call.cancel(objection, null);
+      }
+    }
+
+    @Override
+    public void onMessage(A message) {
+      if (objection == null) {
+        super.onMessage(message);
+      }
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+      Peer refusing = peerOf(trailers);
+      if (refusing != null) {
+        String unused = guard.otherHistory(refusing); // this member may be the one to stop
+      }
+      super.onClose(objection == null ? status : refusal(objection), trailers);
+    }
+  }
+
+  /**
+   * Returns an interceptor that also names the intended recipient, since another member may now
+   * have its address.
+   *
+   * @param peer the recipient's Raft address
+   */
+  public static ClientInterceptor addressedTo(PeerAddress peer, ClientInterceptor identity) {
+    Metadata called = new Metadata();
+    called.put(CALLED, peer.toString());
+    ClientInterceptor naming = MetadataUtils.newAttachHeadersInterceptor(called);
+    return new ClientInterceptor() {
+      @Override
+      public <Q, A> ClientCall<Q, A> interceptCall(
+          MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+        return naming.interceptCall(method, options, ClientInterceptors.intercept(next, identity));
+      }
+    };
+  }
+
+  /**
+   * Returns the interceptor that admits only members, and declares this identity to them.
+   *
+   * @param admitted receives each caller that is admitted
+   */
+  public ServerInterceptor membersOnly(Consumer<Peer> admitted) {
+    return new ServerInterceptor() {
+      @Override
+      public <Q, A> ServerCall.Listener<Q> interceptCall(
+          ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        Peer caller = peerOf(headers);
+        if (caller == null) {
+          return refuse(call, "this is a peer port; only cluster members may connect", null);
+        }
+        if (!cluster.equals(headers.get(CLUSTER))) {
+          guard.calledByOtherCluster(caller);
+          String why = ClusterIdentity.mismatch(caller.name(), headers.get(CLUSTER), cluster);
+          return refuse(call, why, null);
+        }
+        String why = guard.objection(caller);
+        if (why != null) {
+          return refuse(call, why, caller);
+        }
+        admitted.accept(caller);
+        ServerCall<Q, A> declaring =
+            new SimpleForwardingServerCall<>(call) {
+              @Override
+              public void sendHeaders(Metadata response) {
+                declare(response, guard.raftAddressOf(caller));
+                super.sendHeaders(response);
+              }
+            };
+        return Contexts.interceptCall(
+            Context.current().withValue(CALLER, caller), declaring, headers, next);
+      }
+    };
+  }
+
+  /** Returns the interceptor that admits every caller except a member of another history. */
+  public ServerInterceptor noOtherHistory() {
+    return new ServerInterceptor() {
+      @Override
+      public <Q, A> ServerCall.Listener<Q> interceptCall(
+          ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        Peer caller = cluster.equals(headers.get(CLUSTER)) ? peerOf(headers) : null;
+        String why = caller == null ? null : guard.otherHistory(caller);
+        return why == null ? next.startCall(call, headers) : refuse(call, why, caller);
+      }
+    };
+  }
+
+  /**
+   * @param caller null unless it has the same cluster ID
+   */
+  private <Q> ServerCall.Listener<Q> refuse(
+      ServerCall<Q, ?> call, String why, @Nullable Peer caller) {
+    Metadata trailers = new Metadata();
+    if (caller != null) {
+      declare(trailers, guard.raftAddressOf(caller));
+    }
+    call.close(refusal(why), trailers);
+    return new ServerCall.Listener<>() {};
+  }
+
+  public static Status refusal(String why) {
+    return Status.FAILED_PRECONDITION.withDescription(why);
+  }
+
+  private void declare(Metadata headers, @Nullable PeerAddress recipient) {
+    Peer.View view = guard.viewFor(recipient);
+    headers.put(CLUSTER, cluster);
+    headers.put(NAME, member.name());
+    headers.put(IDENTITY, identity);
+    headers.put(ELECTION_TIMEOUT, Integer.toString(electionTimeoutMillis));
+    headers.put(PEER_URL, peerUrl);
+    headers.put(VERSION, Integer.toString(ClusterVersion.NEWEST));
+    if (member.isAdded()) {
+      headers.put(ADDED_ID, Long.toHexString(member.addedId()));
+    }
+    headers.put(LAST_LOG_INDEX, Long.toString(view.lastLogIndex()));
+    headers.put(HISTORY, Long.toHexString(view.history()));
+    headers.put(HAS_LEADER, Boolean.toString(view.hasLeader()));
+    headers.put(RECORDED_IDENTITY, view.recordedIdentity());
+    headers.put(DURABLE_INDEX, Long.toString(view.durableIndex()));
+    headers.put(DURABLE_IDENTITY, view.durableIdentity());
+    headers.put(RECIPIENT, view.recipient());
+  }
+
+  private static @Nullable Peer peerOf(Metadata headers) {
+    String name = headers.get(NAME);
+    String declared = headers.get(IDENTITY);
+    if (name == null || declared == null) {
+      return null;
+    }
+    try {
+      return new Peer(
+          name,
+          declared,
+          Integer.parseInt(get(headers, ELECTION_TIMEOUT, "")),
+          headers.get(PEER_URL),
+          headers.get(CALLED),
+          Integer.parseInt(get(headers, VERSION, "0")),
+          Long.parseUnsignedLong(get(headers, ADDED_ID, "0"), HEX),
+          new Peer.View(
+              Long.parseLong(get(headers, LAST_LOG_INDEX, "")),
+              Long.parseUnsignedLong(get(headers, HISTORY, "0"), HEX),
+              Boolean.parseBoolean(headers.get(HAS_LEADER)),
+              get(headers, RECORDED_IDENTITY, ""),
+              Long.parseLong(get(headers, DURABLE_INDEX, "0")),
+              get(headers, DURABLE_IDENTITY, ""),
+              get(headers, RECIPIENT, "")));
+    } catch (NumberFormatException e) {
+      return null;
+    }
+  }
+
+  private static String get(Metadata headers, Metadata.Key<String> key, String absent) {
+    return Objects.requireNonNullElse(headers.get(key), absent);
+  }
+
+  private static Metadata.Key<String> key(String name) {
+    return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+  }
+}

@@ -1,0 +1,5 @@
+/** Addresses other members, and connects to their peer ports with or without TLS. */
+@NullMarked
+package io.leasehold.raft.net;
+
+import org.jspecify.annotations.NullMarked;

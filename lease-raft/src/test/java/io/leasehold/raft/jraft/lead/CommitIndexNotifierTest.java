@@ -1,0 +1,250 @@
+package io.leasehold.raft.jraft.lead;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import io.leasehold.core.command.Command;
+import io.leasehold.core.command.Outcome;
+import io.leasehold.raft.jraft.FakeReplicatorGroup;
+import io.leasehold.raft.jraft.apply.ObservableCommitIndex;
+import io.leasehold.raft.jraft.node.RaftSettings;
+import io.leasehold.raft.propose.EntryLog;
+import io.leasehold.raft.propose.ProposalBatcher;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class CommitIndexNotifierTest {
+  private static final PeerId SELF = new PeerId("127.0.0.1", 9);
+  private static final PeerId ONE = new PeerId("127.0.0.1", 1);
+  private static final PeerId TWO = new PeerId("127.0.0.1", 2);
+  private static final long TERM = 5;
+
+  /** The first entry of the term that this member observes as committed. */
+  private static final long FIRST = 4;
+
+  private final FakeReplicatorGroup group = new FakeReplicatorGroup();
+  private final ObservableCommitIndex observableIndex = new ObservableCommitIndex();
+  private final ArrayDeque<EntryLog.Callback> entries = new ArrayDeque<>();
+  private final ProposalBatcher proposals =
+      new ProposalBatcher((entry, term, done) -> entries.add(done));
+  private long term = TERM;
+  private final CommitIndexNotifier notices =
+      new CommitIndexNotifier(SELF, observableIndex, proposals);
+
+  @Test
+  void followersWithTheEntriesAreNotifiedAfterProposersAreAnswered() {
+    begin(ONE, TWO);
+    stored(ONE, 7);
+    stored(TWO, 7);
+    notices.committed(7, TERM, false);
+    assertThat(told()).isEmpty();
+    notices.applied(7, TERM);
+    assertThat(told()).containsExactlyInAnyOrder("1 of 7", "2 of 7");
+  }
+
+  @Test
+  void commitAwaitedByAFollowersClientIsSentBeforeItIsAppliedHere() {
+    begin(ONE, TWO);
+    stored(ONE, 7);
+    notices.committed(7, TERM, true);
+    assertThat(told()).containsExactly("1 of 7");
+    notices.applied(7, TERM);
+    assertThat(told()).hasSize(1);
+  }
+
+  @Test
+  void noticeIsAHeartbeatOfTheTermThatIsLed() {
+    begin(ONE);
+    stored(ONE, 9);
+    applied(7);
+    AppendEntriesRequest notice = group.notices().get(0);
+    assertThat(notice.getTerm()).isEqualTo(TERM);
+    assertThat(notice.getPrevLogIndex()).isEqualTo(7);
+    assertThat(notice.getPrevLogTerm()).isEqualTo(TERM);
+    assertThat(notice.getCommittedIndex()).isEqualTo(7);
+    assertThat(notice.getEntriesCount()).isZero();
+    assertThat(notice.hasData()).isFalse();
+    assertThat(notice.getServerId()).isEqualTo(SELF.toString());
+    assertThat(notice.getPeerId()).isEqualTo(ONE.toString());
+    assertThat(notice.getGroupId()).isEqualTo(RaftSettings.GROUP);
+  }
+
+  @Test
+  void slowerFollowerIsNotifiedWhenItHasTheEntries() {
+    begin(ONE, TWO);
+    stored(ONE, 7);
+    applied(7);
+    assertThat(told()).containsExactly("1 of 7");
+    stored(TWO, 7);
+    assertThat(told()).containsExactly("1 of 7", "2 of 7");
+  }
+
+  @Test
+  void followerIsNotifiedOnlyOfEntriesItHas() {
+    begin(ONE);
+    stored(ONE, 6);
+    applied(9);
+    assertThat(told()).containsExactly("1 of 6");
+  }
+
+  @Test
+  void followerNotifiedByTheNextEntriesIsNotNotifiedAgain() {
+    begin(ONE);
+    stored(ONE, 7);
+    notices.sent(ONE.getEndpoint(), 7);
+    applied(7);
+    stored(ONE, 8);
+    assertThat(told()).isEmpty();
+    applied(8);
+    assertThat(told()).containsExactly("1 of 8");
+    applied(8);
+    assertThat(told()).hasSize(1);
+  }
+
+  @Test
+  void entriesOfEarlierTermsAreLeftToJraft() {
+    begin(ONE);
+    notices.lost(ONE.getEndpoint());
+    stored(ONE, FIRST - 1);
+    applied(7);
+    assertThat(told()).isEmpty();
+    stored(ONE, FIRST);
+    assertThat(told()).containsExactly("1 of " + FIRST);
+  }
+
+  @Test
+  void lostCommitIndexIsSentAgain() {
+    begin(ONE);
+    stored(ONE, 7);
+    notices.sent(ONE.getEndpoint(), 7);
+    notices.lost(ONE.getEndpoint());
+    applied(7);
+    assertThat(told()).containsExactly("1 of 7");
+  }
+
+  @Test
+  void nextTimeAsLeaderKnowsNothingOfTheLast() {
+    begin(ONE);
+    stored(ONE, 9);
+    term = TERM + 1;
+    notices.startOver(term);
+    applied(8);
+    assertThat(told()).isEmpty();
+    stored(ONE, 9);
+    assertThat(told()).containsExactly("1 of 8");
+    assertThat(group.notices().get(0).getTerm()).isEqualTo(TERM + 1);
+  }
+
+  @Test
+  void nothingIsSentBeforeThereIsAWay() {
+    notices.followersAre(List.of(ONE));
+    notices.startOver(TERM);
+    applied(FIRST);
+    stored(ONE, 7);
+    applied(7);
+    notices.setReplicators(group.replicators());
+    applied(7);
+    assertThat(told()).containsExactly("1 of 7");
+  }
+
+  @Test
+  void indexOfAnotherTermIsNotSentInThisTerm() {
+    begin(ONE);
+    notices.startOver(TERM + 1);
+    stored(ONE, 9);
+    // From the previous term: a follower may have a different entry at that index.
+    notices.committed(8, TERM, false);
+    notices.applied(8, TERM);
+    assertThat(told()).isEmpty();
+  }
+
+  @Test
+  void followerWhoseNoticeFailedToBeSentGetsTheNext() {
+    begin(ONE);
+    stored(ONE, 9);
+    group.failNext();
+    applied(7);
+    assertThat(told()).isEmpty();
+    applied(7);
+    assertThat(told()).containsExactly("1 of 7");
+  }
+
+  @Test
+  void sendingAdvancesTheObservableCommitIndex() {
+    begin(ONE);
+    notices.sent(ONE.getEndpoint(), 7);
+    notices.sent(TWO.getEndpoint(), 9);
+    notices.sent(ONE.getEndpoint(), 8);
+    assertThat(observableIndex.index()).isEqualTo(9);
+    stored(ONE, 12);
+    applied(11);
+    assertThat(observableIndex.index()).isEqualTo(11);
+  }
+
+  @Test
+  void nothingIsSentWhereWaitingCommandsAreAboutToMakeTheNextEntry() {
+    begin(ONE);
+    stored(ONE, 9);
+    proposeUntilOneWaits();
+    applied(7);
+    assertThat(told()).isEmpty();
+    notices.committed(8, TERM, false);
+    completeOldest();
+    assertThat(proposals.queued()).isZero();
+    notices.applied(8, TERM);
+    assertThat(told()).isEmpty();
+  }
+
+  @Test
+  void noticeIsSentWhenQueuedCommandsProduceNoEntry() {
+    begin(ONE);
+    stored(ONE, 9);
+    proposeUntilOneWaits();
+    notices.committed(7, TERM, false);
+    proposals.close();
+    notices.applied(7, TERM);
+    assertThat(told()).containsExactly("1 of 7");
+  }
+
+  private void begin(PeerId... followers) {
+    notices.setReplicators(group.replicators());
+    notices.followersAre(List.of(followers));
+    notices.startOver(TERM);
+    applied(FIRST);
+    List.of(followers).forEach(follower -> notices.sent(follower.getEndpoint(), FIRST));
+  }
+
+  private void stored(PeerId follower, long lastIndex) {
+    notices.stored(follower.getEndpoint(), lastIndex);
+  }
+
+  /** An entry is committed, applied, and its proposers answered, without another coming. */
+  private void applied(long index) {
+    notices.committed(index, term, false);
+    notices.applied(index, term);
+  }
+
+  private List<String> told() {
+    return group.notices().stream()
+        .map(notice -> portOf(notice.getPeerId()) + " of " + notice.getCommittedIndex())
+        .toList();
+  }
+
+  private static int portOf(String peer) {
+    PeerId parsed = new PeerId();
+    assertThat(parsed.parse(peer)).isTrue();
+    return parsed.getPort();
+  }
+
+  private void proposeUntilOneWaits() {
+    while (proposals.queued() == 0) {
+      proposals.propose(new Command.Grant(1, 1000), TERM, result -> {});
+    }
+  }
+
+  private void completeOldest() {
+    entries.remove().applied(7, List.of(new Outcome.Granted(1, 1000)));
+  }
+}

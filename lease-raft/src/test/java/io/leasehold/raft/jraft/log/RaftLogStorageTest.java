@@ -1,0 +1,222 @@
+package io.leasehold.raft.jraft.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.alipay.sofa.jraft.conf.ConfigurationManager;
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
+import com.alipay.sofa.jraft.option.LogStorageOptions;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import io.leasehold.raft.directory.DataDirectory;
+import io.leasehold.raft.directory.DataDirectoryException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RaftLogStorageTest {
+  private static final long CLUSTER = 5;
+  private static final long SNAPSHOT = 40;
+
+  @TempDir Path root;
+
+  @BeforeAll
+  static void setOptions() {
+    RaftLogStorageOptions.ensureSet();
+  }
+
+  @Test
+  void memberKilledWhileItsLogWasResetStartsWithTheSnapshot() throws Exception {
+    killWhileResetting(SNAPSHOT);
+    try (DataDirectory directory = open()) {
+      RaftLogStorage storage = opened(directory);
+      assertThat(storage.getLastLogIndex()).isZero();
+      assertThat(storage.appendEntries(List.of(entry(SNAPSHOT + 1)))).isEqualTo(1);
+      storage.shutdown();
+    }
+    // What was appended since stays: the reset is over.
+    try (DataDirectory directory = open()) {
+      RaftLogStorage storage = opened(directory);
+      assertThat(storage.getLastLogIndex()).isEqualTo(SNAPSHOT + 1);
+      storage.shutdown();
+    }
+  }
+
+  @Test
+  void memberThatLostItsLogAndHasNoSnapshotInItsPlaceIsRefused() throws Exception {
+    killWhileResetting(SNAPSHOT - 1);
+    assertThatThrownBy(this::open)
+        .isInstanceOf(DataDirectoryException.class)
+        .hasMessageContaining("no longer has the Raft log");
+  }
+
+  @Test
+  void logIsKeptAfterAResetThatWasNotCutOff() throws Exception {
+    try (DataDirectory directory = member(SNAPSHOT)) {
+      RaftLogStorage storage = opened(directory);
+      assertThat(storage.reset(SNAPSHOT + 1)).isTrue();
+      assertThat(storage.appendEntries(List.of(entry(SNAPSHOT + 2)))).isEqualTo(1);
+      storage.shutdown();
+      storage = opened(directory);
+      assertThat(storage.getLastLogIndex()).isEqualTo(SNAPSHOT + 2);
+      storage.shutdown();
+    }
+  }
+
+  @Test
+  void lastEntryComesFromMemoryOnlyWhileItIsInTheLog() throws Exception {
+    try (DataDirectory directory = member(SNAPSHOT)) {
+      RaftLogStorage storage = opened(directory);
+      storage.appendEntries(List.of(entry(1), entry(2)));
+      assertThat(storage.getEntry(2)).isSameAs(storage.getEntry(2));
+      assertThat(storage.getEntry(2).getData()).isEqualTo(entry(2).getData());
+      assertThat(storage.getEntry(1).getId()).isEqualTo(entry(1).getId());
+
+      storage.truncateSuffix(1);
+      assertThat(storage.getEntry(2)).isNull();
+
+      LogEntry ofLaterTerm = entry(2);
+      ofLaterTerm.setId(new LogId(2, 5));
+      storage.appendEntries(List.of(ofLaterTerm));
+      assertThat(storage.getTerm(2)).isEqualTo(5);
+
+      storage.truncatePrefix(3);
+      assertThat(storage.getEntry(2)).isNull();
+
+      storage.appendEntries(List.of(entry(3)));
+      storage.reset(SNAPSHOT + 1);
+      assertThat(storage.getEntry(3)).isNull();
+      storage.shutdown();
+    }
+  }
+
+  @Test
+  void reasonOfAWriteThatFailedIsTheSystemsOwn() throws Exception {
+    Process process =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                Writer.class.getName(),
+                root.toString())
+            .redirectError(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).isZero();
+    assertThat(output).contains(root.resolve("n1").toString(), "raft/log/", "File too large");
+  }
+
+  /** Appends to a log in a process that may not write large files, until that fails. */
+  static final class Writer {
+    private static final int ENTRIES_MAX = 100;
+
+    private Writer() {}
+
+    public static void main(String[] arguments) throws Exception {
+      Path root = Path.of(arguments[0]);
+      RaftLogStorageOptions.ensureSet();
+      StorageFault fault = new StorageFault(root);
+      try (DataDirectory directory =
+          DataDirectory.open(root.resolve("n1"), "n1", CLUSTER, () -> 7)) {
+        directory.establish();
+        RaftLogStorage storage = storage(directory, fault);
+        assertThat(storage.init(options())).isTrue();
+        String self = String.valueOf(ProcessHandle.current().pid());
+        assertThat(
+                new ProcessBuilder("prlimit", "--fsize=1000000", "--pid", self).start().waitFor())
+            .isZero();
+        for (int index = 1; index <= ENTRIES_MAX; index++) {
+          LogEntry entry = entry(index);
+          entry.setData(ByteBuffer.wrap(new byte[100_000]));
+          if (storage.appendEntries(List.of(entry)) == 0) {
+            break;
+          }
+        }
+        System.out.println(fault.describe("no reason", ""));
+        Runtime.getRuntime().halt(0);
+      }
+    }
+  }
+
+  @Test
+  void reasonOfALogThatDoesNotOpenIsRocksDbs() throws Exception {
+    StorageFault fault = new StorageFault(root);
+    try (DataDirectory directory = member(SNAPSHOT)) {
+      opened(directory).shutdown();
+      Path current = directory.raftLog().resolve("CURRENT");
+      Files.writeString(current, "MANIFEST-777777\n");
+      RaftLogStorage storage = storage(directory, fault);
+      assertThat(storage.init(options())).isFalse();
+    }
+    assertThat(fault.describe("no reason", "")).contains("MANIFEST-777777", "No such file");
+  }
+
+  /** Leaves the directory as it is between the end of the old log and the beginning of the new. */
+  private void killWhileResetting(long snapshotIndex) throws Exception {
+    try (DataDirectory directory = member(snapshotIndex)) {
+      RaftLogStorage storage =
+          new RaftLogStorage(
+              directory.raftLog().toString(),
+              new RaftOptions(),
+              directory.logReset(),
+              new StorageFault(root)) {
+            @Override
+            protected void onReset(long nextLogIndex) {
+              throw new IllegalStateException("killed");
+            }
+          };
+      assertThat(storage.init(options())).isTrue();
+      assertThat(storage.appendEntries(List.of(entry(1), entry(2)))).isEqualTo(2);
+      assertThatThrownBy(() -> storage.reset(SNAPSHOT + 1)).hasMessage("killed");
+      assertThat(directory.raftLog().resolve("CURRENT")).doesNotExist();
+    }
+  }
+
+  /** Returns the directory of a member that has voted and has a snapshot. */
+  private DataDirectory member(long snapshotIndex) throws DataDirectoryException, IOException {
+    DataDirectory directory = open();
+    directory.establish();
+    directory.markStarted();
+    Files.writeString(directory.raftMeta().resolve("raft_meta"), "term and vote");
+    Files.createDirectories(directory.raftSnapshot().resolve("snapshot_" + snapshotIndex));
+    return directory;
+  }
+
+  private DataDirectory open() throws DataDirectoryException {
+    return DataDirectory.open(root.resolve("n1"), "n1", CLUSTER, () -> 7);
+  }
+
+  private static RaftLogStorage opened(DataDirectory directory) {
+    RaftLogStorage storage = storage(directory, new StorageFault(directory.root()));
+    assertThat(storage.init(options())).isTrue();
+    return storage;
+  }
+
+  private static RaftLogStorage storage(DataDirectory directory, StorageFault fault) {
+    return new RaftLogStorage(
+        directory.raftLog().toString(), new RaftOptions(), directory.logReset(), fault);
+  }
+
+  private static LogStorageOptions options() {
+    LogStorageOptions options = new LogStorageOptions();
+    options.setGroupId("test");
+    options.setConfigurationManager(new ConfigurationManager());
+    options.setLogEntryCodecFactory(LogEntryV2CodecFactory.getInstance());
+    return options;
+  }
+
+  private static LogEntry entry(long index) {
+    LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_DATA);
+    entry.setId(new LogId(index, 1));
+    entry.setData(ByteBuffer.wrap(new byte[] {1}));
+    return entry;
+  }
+}

@@ -1,0 +1,76 @@
+package io.leasehold.net;
+
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandler.Sharable;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.leasehold.core.time.NanoClock;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Rejects connections to a port when clients would use up the file descriptors or memory that the
+ * member needs. A rejected client finds another member; a member that cannot write must stop.
+ *
+ * <p>Installed in the server channel's pipeline. Any thread.
+ */
+@Sharable
+public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
+
+  /** The maximum heap and off-heap memory of an idle connection. */
+  private static final long CONNECTION_BYTES = 64 * 1024;
+
+  /** Idle connections may take this part of the heap. */
+  private static final int HEAP_FRACTION = 4;
+
+  private final String port;
+  private final FileDescriptorBudget files;
+  private final int connectionsMax;
+  private final LogThrottle throttle;
+  private final AtomicInteger connections = new AtomicInteger();
+
+  /**
+   * @param port the port's name in log messages
+   */
+  ConnectionLimit(String port, FileDescriptorBudget files, long heapBytes, LogThrottle throttle) {
+    this.port = port;
+    this.files = files;
+    this.connectionsMax =
+        (int) Math.min(Integer.MAX_VALUE, heapBytes / HEAP_FRACTION / CONNECTION_BYTES);
+    this.throttle = throttle;
+  }
+
+  /** Returns the limit of a port of this process. */
+  public static ConnectionLimit ofProcess(String port, NanoClock clock) {
+    return new ConnectionLimit(
+        port,
+        FileDescriptorBudget.ofProcess(clock),
+        Runtime.getRuntime().maxMemory(),
+        new LogThrottle(clock));
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object accepted) {
+    Channel connection = (Channel) accepted;
+    boolean isInMemory = connections.incrementAndGet() <= connectionsMax;
+    if (isInMemory && files.mayKeepOneMore()) {
+      var unused = connection.closeFuture().addListener(closed -> connections.decrementAndGet());
+      ctx.fireChannelRead(connection);
+      return;
+    }
+    connections.decrementAndGet();
+    connection.unsafe().closeForcibly();
+    long others = throttle.next();
+    if (others != LogThrottle.SILENT) {
+      LOG.warn(
+          "refused a connection to the {}: {}{}",
+          port,
+          isInMemory
+              ? "the remaining file descriptors are reserved for storage; raise the open file limit (ulimit -n)"
+              : connectionsMax + " connections are open, the most that the heap allows (-Xmx)",
+          LogThrottle.suppressed(others));
+    }
+  }
+}

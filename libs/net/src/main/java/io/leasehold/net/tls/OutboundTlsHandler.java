@@ -1,0 +1,103 @@
+package io.leasehold.net.tls;
+
+import io.grpc.netty.shaded.io.grpc.netty.ProtocolNegotiationEvent;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.leasehold.net.PeerAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sets up an outgoing peer connection, with or without TLS, and passes it to the next handlers.
+ * Confined to the connection's event loop.
+ */
+final class OutboundTlsHandler extends ChannelInboundHandlerAdapter {
+  private final TlsPort port;
+  private final PeerAddress address;
+  private final PeerTlsChoice dialling;
+  private final ChannelHandler next;
+  private @Nullable ProtocolNegotiationEvent start;
+
+  /** The connection is in plain text, and its first answer is awaited. */
+  private boolean awaitsAnswer;
+
+  /**
+   * @param next the gRPC handler, added after this one
+   */
+  OutboundTlsHandler(
+      TlsPort port, PeerAddress address, PeerTlsChoice dialling, ChannelHandler next) {
+    this.port = port;
+    this.address = address;
+    this.dialling = dialling;
+    this.next = next;
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext ctx) {
+    ctx.pipeline().addAfter(ctx.name(), null, next);
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
+    if (event instanceof ProtocolNegotiationEvent begun) {
+      start = begun;
+    } else {
+      super.userEventTriggered(ctx, event);
+    }
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext ctx) {
+    boolean isTls = dialling.isTls();
+    if (isTls) {
+      ctx.pipeline()
+          .addAfter(
+              ctx.name(),
+              null,
+              new HandshakeCompletionHandler(port.connections(), new Handshake(), start));
+      ctx.pipeline()
+          .addAfter(
+              ctx.name(), null, port.newClientHandler(ctx.alloc(), address.host(), address.port()));
+    }
+    ctx.fireChannelActive();
+    if (isTls) {
+      ctx.pipeline().remove(this);
+    } else {
+      awaitsAnswer = true;
+      if (start != null) {
+        ctx.fireUserEventTriggered(start);
+      }
+    }
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
+    awaitsAnswer = false;
+    ctx.fireChannelRead(message);
+    ctx.pipeline().remove(this);
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext ctx) {
+    if (awaitsAnswer) {
+      dialling.failed(false);
+    }
+    ctx.fireChannelInactive();
+  }
+
+  private final class Handshake implements HandshakeCompletionHandler.Outcome {
+    @Override
+    public void succeeded(ChannelHandlerContext ctx) {}
+
+    @Override
+    public void failed(ChannelHandlerContext ctx, Throwable cause) {
+      dialling.failed(true);
+      port.log().failed(ctx.channel(), cause);
+      // Calls waiting for the connection fail with the cause.
+      ctx.fireExceptionCaught(cause);
+    }
+
+    @Override
+    public void over() {}
+  }
+}
