@@ -344,7 +344,7 @@ final class ClientServices implements ClientPort.Services {
 
   @Override
   public void connected(GrpcHttp2ConnectionHandler connection, int messageBytesMax) {
-    KeepAliveFrames.install(renewals, bypassed, messageBytesMax, connection);
+    new KeepAliveFrames(renewals, bypassed, messageBytesMax, connection).install();
     connections.install(connection);
   }
 

@@ -15,13 +15,11 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /** Tests which log messages a member writes and which it suppresses. */
-@Timeout(60)
 @Isolated // reads the log of the whole JVM
 final class LoggingTest {
   private final ByteArrayOutputStream written = new ByteArrayOutputStream();

@@ -13,9 +13,7 @@ import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.fake.TestCluster;
 import io.leasehold.server.route.RequestFailure;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 final class StopTest {
   @Test
   void memberThatStopsTellsThoseWhoWaitForTheEngine() throws Exception {

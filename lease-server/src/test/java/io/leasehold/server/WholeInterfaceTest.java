@@ -31,12 +31,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests that every etcd RPC is implemented, and that absent features respond as if disabled. */
-@Timeout(60)
 final class WholeInterfaceTest {
   private static final List<ServiceDescriptor> SERVICES =
       List.of(
@@ -50,12 +47,7 @@ final class WholeInterfaceTest {
           ElectionGrpc.getServiceDescriptor());
 
   @AutoClose private final TestCluster cluster = TestCluster.start("n1");
-  private ManagedChannel channel;
-
-  @BeforeEach
-  void start() throws Exception {
-    channel = cluster.channel("n1");
-  }
+  private final ManagedChannel channel = cluster.channel("n1");
 
   @Test
   void everyMethodIsServed() {

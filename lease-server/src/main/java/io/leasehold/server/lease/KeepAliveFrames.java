@@ -8,16 +8,14 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Connection;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListener;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.AnswerHeaders;
 import io.leasehold.server.call.ExceptionInterceptor;
+import io.leasehold.server.call.FrameFilter;
 import io.leasehold.server.metrics.CallMetrics;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * <p>Renewals are processed together once all available input has been read. Confined to the event
  * loop, except for {@link #later}.
  */
-public final class KeepAliveFrames extends Http2FrameListenerDecorator {
+public final class KeepAliveFrames extends FrameFilter {
   private static final Logger LOG = LoggerFactory.getLogger(KeepAliveFrames.class);
 
   /** Enough for the answers to a handful of renewals. */
@@ -49,8 +47,7 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
   private final RenewalContext shared;
   private final BypassedInterceptors bypassed;
   private final int requestBytesMax;
-  private final GrpcHttp2ConnectionHandler handler;
-  private final Http2Connection connection;
+
   private final Http2Connection.PropertyKey key;
 
   /** The handler's place in the pipeline, known when the first stream opens. */
@@ -67,45 +64,27 @@ public final class KeepAliveFrames extends Http2FrameListenerDecorator {
   private long[] ttls = new long[64];
   private final KeepAliveCodec messages = new KeepAliveCodec();
 
-  private KeepAliveFrames(
-      RenewalContext shared,
-      BypassedInterceptors bypassed,
-      int requestBytesMax,
-      GrpcHttp2ConnectionHandler handler,
-      Http2FrameListener grpc) {
-    super(grpc);
-    this.shared = shared;
-    this.bypassed = bypassed;
-    this.requestBytesMax = requestBytesMax;
-    this.handler = handler;
-    this.connection = handler.connection();
-    this.key = connection.newKey();
-  }
-
   /**
-   * Installs renewal handling on a new connection. Call before it reads anything.
-   *
    * @param requestBytesMax the largest message a client may send
    */
-  public static void install(
+  public KeepAliveFrames(
       RenewalContext shared,
       BypassedInterceptors bypassed,
       int requestBytesMax,
       GrpcHttp2ConnectionHandler handler) {
-    KeepAliveFrames frames =
-        new KeepAliveFrames(
-            shared, bypassed, requestBytesMax, handler, handler.decoder().frameListener());
-    handler.decoder().frameListener(frames);
-    frames.connection.addListener(
-        new Http2ConnectionAdapter() {
-          @Override
-          public void onStreamClosed(Http2Stream stream) {
-            FramedKeepAlive closed = stream.getProperty(frames.key);
-            if (closed != null) {
-              closed.closed();
-            }
-          }
-        });
+    super(handler);
+    this.shared = shared;
+    this.bypassed = bypassed;
+    this.requestBytesMax = requestBytesMax;
+    this.key = connection.newKey();
+  }
+
+  @Override
+  protected void streamClosed(Http2Stream stream) {
+    FramedKeepAlive closed = stream.getProperty(key);
+    if (closed != null) {
+      closed.closed();
+    }
   }
 
   /* ------------------------------------------------------------ what clients send */

@@ -2,14 +2,12 @@ package io.leasehold.server.port;
 
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Error;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListener;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
 import io.leasehold.core.time.NanoClock;
+import io.leasehold.server.call.FrameFilter;
 
 /**
  * Closes a connection whose client resets calls faster than a member could answer them.
@@ -21,7 +19,7 @@ import io.leasehold.core.time.NanoClock;
  *
  * <p>Confined to the event loop of the connection.
  */
-final class AbandonedCallLimit extends Http2FrameListenerDecorator {
+final class AbandonedCallLimit extends FrameFilter {
   /** Budget cost of one abandoned call: a member serves 10,000 per second. */
   static final long CALL_NANOS = 100_000;
 
@@ -36,30 +34,17 @@ final class AbandonedCallLimit extends Http2FrameListenerDecorator {
   /** When the budget will have recovered from all calls abandoned so far. */
   private long paidNanos;
 
-  private AbandonedCallLimit(NanoClock clock, Http2FrameListener next) {
-    super(next);
+  AbandonedCallLimit(NanoClock clock, GrpcHttp2ConnectionHandler handler) {
+    super(handler);
     this.clock = clock;
     this.paidNanos = clock.nanoTime();
   }
 
-  /** Limits a new connection. Call before it reads anything. */
-  static void install(NanoClock clock, GrpcHttp2ConnectionHandler handler) {
-    AbandonedCallLimit limit = new AbandonedCallLimit(clock, handler.decoder().frameListener());
-    handler.decoder().frameListener(limit);
-    handler
-        .connection()
-        .addListener(
-            new Http2ConnectionAdapter() {
-              @Override
-              public void onStreamClosed(Http2Stream stream) {
-                if (!stream.isHeadersSent()) {
-                  limit.abandoned();
-                }
-              }
-            });
-  }
-
-  private void abandoned() {
+  @Override
+  protected void streamClosed(Http2Stream stream) {
+    if (stream.isHeadersSent()) {
+      return;
+    }
     long nowNanos = clock.nanoTime();
     if (paidNanos - nowNanos < 0) {
       paidNanos = nowNanos;

@@ -93,11 +93,11 @@ public final class ClientPort implements AutoCloseable {
     FrameInterceptingNegotiator negotiator =
         new FrameInterceptingNegotiator(
             connection -> {
-              StaleCallFilter.install(
-                  Objects.requireNonNull(stalls.get(loops.current())), connection);
-              LargeRequestLimiter.install(memory, messageBytesMax, connection);
+              new StaleCallFilter(Objects.requireNonNull(stalls.get(loops.current())), connection)
+                  .install();
+              new LargeRequestLimiter(memory, messageBytesMax, connection).install();
               served.connected(connection, messageBytesMax);
-              AbandonedCallLimit.install(clock, connection);
+              new AbandonedCallLimit(clock, connection).install();
             },
             http1.over(intercepted(services, interceptors), messageBytesMax, memory),
             served.traffic(),

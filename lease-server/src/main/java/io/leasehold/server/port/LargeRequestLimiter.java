@@ -4,14 +4,12 @@ import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Connection;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Error;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListener;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
 import io.leasehold.server.call.AnswerHeaders;
 import io.leasehold.server.call.EtcdError;
+import io.leasehold.server.call.FrameFilter;
 
 /**
  * Rejects a large request by its declared length when other requests leave no memory for it.
@@ -20,7 +18,7 @@ import io.leasehold.server.call.EtcdError;
  * <p>A call keeps the reservation for its largest message until it ends. Confined to the
  * connection's event loop.
  */
-final class LargeRequestLimiter extends Http2FrameListenerDecorator {
+final class LargeRequestLimiter extends FrameFilter {
   private static final int PREFIX_BYTES = 5;
 
   /** Assumed expansion of a compressed message, whose real size is unknown until it is read. */
@@ -28,41 +26,24 @@ final class LargeRequestLimiter extends Http2FrameListenerDecorator {
 
   private final RequestMemory memory;
   private final int messageBytesMax;
-  private final GrpcHttp2ConnectionHandler handler;
-  private final Http2Connection connection;
+
   private final Http2Connection.PropertyKey key;
 
-  private LargeRequestLimiter(
-      RequestMemory memory,
-      int messageBytesMax,
-      GrpcHttp2ConnectionHandler handler,
-      Http2FrameListener next) {
-    super(next);
+  LargeRequestLimiter(
+      RequestMemory memory, int messageBytesMax, GrpcHttp2ConnectionHandler handler) {
+    super(handler);
     this.memory = memory;
     this.messageBytesMax = messageBytesMax;
-    this.handler = handler;
-    this.connection = handler.connection();
     this.key = connection.newKey();
   }
 
-  /** Installs the limit on a new connection. Call before it reads anything. */
-  static void install(
-      RequestMemory memory, int messageBytesMax, GrpcHttp2ConnectionHandler handler) {
-    LargeRequestLimiter requests =
-        new LargeRequestLimiter(
-            memory, messageBytesMax, handler, handler.decoder().frameListener());
-    handler.decoder().frameListener(requests);
-    requests.connection.addListener(
-        new Http2ConnectionAdapter() {
-          @Override
-          public void onStreamClosed(Http2Stream stream) {
-            Messages messages = stream.getProperty(requests.key);
-            if (messages != null) {
-              memory.release(messages.takenBytes);
-              messages.takenBytes = 0;
-            }
-          }
-        });
+  @Override
+  protected void streamClosed(Http2Stream stream) {
+    Messages messages = stream.getProperty(key);
+    if (messages != null) {
+      memory.release(messages.takenBytes);
+      messages.takenBytes = 0;
+    }
   }
 
   @Override

@@ -3,12 +3,9 @@ package io.leasehold.server.port;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Connection;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListener;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
+import io.leasehold.server.call.FrameFilter;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -29,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * frame for each call is kept, and its bytes stay in the client's window. Renewals are served
  * before they come here. Confined to the connection's event loop.
  */
-final class StaleCallFilter extends Http2FrameListenerDecorator {
+final class StaleCallFilter extends FrameFilter {
   /** Differs from those of grpc-java. */
   private static final long PING = 0x6c61_7465_6361_6c6cL;
 
@@ -37,8 +34,6 @@ final class StaleCallFilter extends Http2FrameListenerDecorator {
   private static final long ANSWER_SECONDS = 20;
 
   private final StallDetector detector;
-  private final GrpcHttp2ConnectionHandler handler;
-  private final Http2Connection connection;
 
   /** The last frames of calls, by stream, in the order in which they came. */
   private final Map<Integer, ByteBuf> delayed = new LinkedHashMap<>();
@@ -52,27 +47,10 @@ final class StaleCallFilter extends Http2FrameListenerDecorator {
   /** Ends the connection; null while no ping is pending. */
   private @Nullable Future<?> timeout;
 
-  private StaleCallFilter(
-      StallDetector detector, GrpcHttp2ConnectionHandler handler, Http2FrameListener next) {
-    super(next);
+  StaleCallFilter(StallDetector detector, GrpcHttp2ConnectionHandler handler) {
+    super(handler);
     this.detector = detector;
-    this.handler = handler;
-    this.connection = handler.connection();
     this.confirmedStalls = detector.stalls();
-  }
-
-  /** Installs the filter on a new connection. Call on its event loop, before it reads anything. */
-  static void install(StallDetector detector, GrpcHttp2ConnectionHandler handler) {
-    StaleCallFilter calls =
-        new StaleCallFilter(detector, handler, handler.decoder().frameListener());
-    handler.decoder().frameListener(calls);
-    calls.connection.addListener(
-        new Http2ConnectionAdapter() {
-          @Override
-          public void onStreamClosed(Http2Stream stream) {
-            calls.drop(stream.id());
-          }
-        });
   }
 
   @Override
@@ -137,8 +115,9 @@ final class StaleCallFilter extends Http2FrameListenerDecorator {
     }
   }
 
-  private void drop(int streamId) {
-    ByteBuf data = delayed.remove(streamId);
+  @Override
+  protected void streamClosed(Http2Stream stream) {
+    ByteBuf data = delayed.remove(stream.id());
     if (data != null) {
       data.release();
     }

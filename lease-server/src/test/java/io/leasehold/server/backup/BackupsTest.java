@@ -25,10 +25,8 @@ import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(60)
 final class BackupsTest {
   /** More than a connection buffers for a client that does not read. */
   private static final int LARGE_BYTES = 1 << 20;

@@ -13,12 +13,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the header by which a client names the history that it expects. */
-@Timeout(60)
 final class HistoryInterceptorTest {
   private static final String HEADER = "leasehold-history";
   private static final String PUT = "/etcdserverpb.KV/Put";

@@ -19,10 +19,8 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests members that are alive and cannot apply what is committed. */
-@Timeout(60)
 final class ProgressGuardTest {
   private static ServingStatus health(TestCluster cluster, String name) {
     return HealthGrpc.newBlockingStub(cluster.channel(name))

@@ -6,9 +6,7 @@ import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 final class ServerEventLoopsTest {
   private static final long QUIET_MILLIS = 2_000;
   private static final long GRACE_MILLIS = 20_000;

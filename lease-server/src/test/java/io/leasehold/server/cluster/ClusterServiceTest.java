@@ -22,22 +22,14 @@ import io.leasehold.server.fake.FakeMembers;
 import io.leasehold.server.fake.TestCluster;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ClusterServiceTest {
   @AutoClose private final TestCluster cluster = TestCluster.start("n1", "n2");
-  private FakeMembers members;
-  private ClusterGrpc.ClusterBlockingStub service;
-  private MembersGrpc.MembersBlockingStub own;
-
-  @BeforeEach
-  void start() throws Exception {
-    members = cluster.engine("n1").members();
-    ManagedChannel channel = cluster.channel("n1");
-    service = ClusterGrpc.newBlockingStub(channel);
-    own = MembersGrpc.newBlockingStub(channel);
-  }
+  private final FakeMembers members = cluster.engine("n1").members();
+  private final ManagedChannel channel = cluster.channel("n1");
+  private final ClusterGrpc.ClusterBlockingStub service = ClusterGrpc.newBlockingStub(channel);
+  private final MembersGrpc.MembersBlockingStub own = MembersGrpc.newBlockingStub(channel);
 
   private List<Member> list() {
     return service.memberList(MemberListRequest.getDefaultInstance()).getMembersList();

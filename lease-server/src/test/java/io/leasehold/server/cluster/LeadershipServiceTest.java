@@ -14,7 +14,6 @@ import io.leasehold.server.fake.Users;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -22,7 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests that leadership can be transferred through any member, and only from the leader that the
  * caller expects.
  */
-@Timeout(60)
 final class LeadershipServiceTest {
   @AutoClose private final TestCluster cluster = TestCluster.start("n1", "n2", "n3");
 

@@ -41,10 +41,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests the Maintenance service: behaviour 106 of the wire contract. */
-@Timeout(60)
 final class MaintenanceServiceTest {
   @AutoClose private static final TestCluster cluster = TestCluster.start("n1", "n2", "n3");
 

@@ -10,11 +10,11 @@ import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.MemoryKeyStore;
 
 /** Holds a reader's private copy of the keys. */
-final class FakeKeyReadTransaction extends ForwardingKeyView implements KeyReadTransaction {
+public class FakeKeyReadTransaction extends ForwardingKeyView implements KeyReadTransaction {
 
   private final MemoryKeyStore keys;
 
-  FakeKeyReadTransaction(MemoryKeyStore keys) {
+  public FakeKeyReadTransaction(MemoryKeyStore keys) {
     this.keys = keys;
   }
 
@@ -34,7 +34,7 @@ final class FakeKeyReadTransaction extends ForwardingKeyView implements KeyReadT
     keys.forEachLeaseWithKeys(
         leaseId -> {
           if (!isOver[0]) {
-            keys.forEachAttachment(
+            forEachAttachment(
                 leaseId,
                 attachment -> {
                   isOver[0] = !visitor.visit(leaseId, attachment);

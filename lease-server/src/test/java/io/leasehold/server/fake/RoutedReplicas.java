@@ -10,6 +10,7 @@ import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.time.NanoClock;
+import io.leasehold.server.quota.SpaceQuota;
 import io.leasehold.server.route.LeaderOperations;
 import io.leasehold.server.route.LocalLeader;
 import io.leasehold.server.route.PendingCommands;
@@ -102,6 +103,11 @@ public final class RoutedReplicas implements AutoCloseable {
 
   public RequestRouter router(String name) {
     return routers.get(name);
+  }
+
+  /** Returns a member's quota, which measures only when it is asked to. */
+  public SpaceQuota quota(String name, long memberId, long quotaBytes, boolean endsAlarm) {
+    return new SpaceQuota(memberId, quotaBytes, endsAlarm, replica(name), router(name), scheduler);
   }
 
   public ScheduledExecutorService scheduler() {

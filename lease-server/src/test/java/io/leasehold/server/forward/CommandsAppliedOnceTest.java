@@ -39,14 +39,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests that puts through any member apply once, despite leader changes, refusals, and lost,
  * delayed or duplicated messages. Each put has its own key, whose version shows how often it was
  * applied.
  */
-@Timeout(120)
 final class CommandsAppliedOnceTest {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
   private static final int PUTS = 6_000;

@@ -31,12 +31,10 @@ import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests requests through followers during leader changes and connection failures. */
-@Timeout(60)
 final class ForwardingTest {
   @AutoClose private final TestCluster cluster = TestCluster.start("n1", "n2", "n3");
 

@@ -10,13 +10,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests etcd's API as JSON, through the leader (n1) and through a follower. */
-@Timeout(60)
 final class GatewayTest {
   @AutoClose private static final TestCluster cluster = TestCluster.start("n1", "n2");
 

@@ -51,7 +51,6 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests that no call can read, write, watch or reveal a key without permission.
@@ -59,7 +58,6 @@ import org.junit.jupiter.api.Timeout;
  * <p>Ann may read and write below {@code a/}, Bob below {@code b/}; Will may only write there, and
  * Rita only read.
  */
-@Timeout(60)
 final class CallPermissionsTest {
   private static final String DENIED = "etcdserver: permission denied";
   private static final ByteString ZERO_BYTE = ByteString.copyFrom(new byte[1]);

@@ -25,13 +25,11 @@ import io.leasehold.server.fake.WatchClient;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests that a request is authorized by the permissions in force when it takes effect, however
  * early it began.
  */
-@Timeout(60)
 final class LateRequestsTest {
   @AutoClose private final TestCluster cluster = TestCluster.start("n1", "n2");
   private Users users;

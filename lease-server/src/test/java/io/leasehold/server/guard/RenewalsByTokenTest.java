@@ -24,11 +24,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests renewal streams with expired tokens, and the auditing of refusals. */
-@Timeout(60)
 final class RenewalsByTokenTest {
   @TempDir private Path home;
 

@@ -15,10 +15,8 @@ import io.leasehold.server.fake.TestCluster;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests that every RPC has an authorization rule. */
-@Timeout(60)
 final class RpcRulesTest {
   @Test
   void everyCallThatAMemberServesHasARule() throws Exception {

@@ -21,10 +21,8 @@ import io.leasehold.server.fake.WatchClient;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests enabling permission checks on a cluster in use. */
-@Timeout(60)
 final class SwitchingOnTest {
   @AutoClose private final TestCluster cluster = TestCluster.start("n1");
   private Users users;

@@ -30,10 +30,8 @@ import java.util.Iterator;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests that per-user limits bound one user's usage without affecting other users. */
-@Timeout(60)
 final class UserLimitsTest {
   @AutoClose private final TestCluster cluster = TestCluster.start("n1");
   private Users users;

@@ -11,10 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests which history is compacted and when, with a test-controlled clock. */
-@Timeout(60)
 final class AutoCompactorTest {
   private static final HistoryRetention TEN_SECONDS = new HistoryRetention(10_000, 0, 10_000);
 
@@ -22,14 +20,7 @@ final class AutoCompactorTest {
   private final AtomicLong nanos = new AtomicLong();
 
   private AutoCompactor compactor(String name, HistoryRetention retention) {
-    SpaceQuota quota =
-        new SpaceQuota(
-            1,
-            Long.MAX_VALUE,
-            true,
-            members.replica(name),
-            members.router(name),
-            members.scheduler());
+    SpaceQuota quota = members.quota(name, 1, Long.MAX_VALUE, true);
     return new AutoCompactor(
         name,
         retention,

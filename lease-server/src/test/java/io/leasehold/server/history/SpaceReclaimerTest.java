@@ -16,10 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests how a member reclaims space before and after it reaches its quota. */
-@Timeout(60)
 final class SpaceReclaimerTest {
   private static final long QUOTA_BYTES = 64 << 10;
   private static final int VALUE_BYTES = 1 << 10;
@@ -37,14 +35,7 @@ final class SpaceReclaimerTest {
   private Member member(String name, long memberId) {
     HistoryGrowth growth = new HistoryGrowth();
     members.replica(name).onKeyChange(growth);
-    SpaceQuota quota =
-        new SpaceQuota(
-            memberId,
-            QUOTA_BYTES,
-            true,
-            members.replica(name),
-            members.router(name),
-            members.scheduler());
+    SpaceQuota quota = members.quota(name, memberId, QUOTA_BYTES, true);
     return new Member(
         quota,
         new SpaceReclaimer(

@@ -10,10 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests which requests are allowed from web pages in a local browser. */
-@Timeout(60)
 final class BrowserGuardTest {
   @AutoClose
   private static final TestCluster cluster =

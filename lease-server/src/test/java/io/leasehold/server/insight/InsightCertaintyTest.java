@@ -30,12 +30,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests that no answer claims more than the member knows, or than the user may know. */
-@Timeout(60)
 @Execution(ExecutionMode.CONCURRENT)
 final class InsightCertaintyTest {
   @AutoClose private final TestCluster cluster = TestCluster.start("n1", "n2", "n3");

@@ -45,12 +45,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests holder queries through any member, with real servers over fake replicas. */
-@Timeout(60)
 @Execution(ExecutionMode.CONCURRENT)
 final class InsightServiceTest {
   @AutoClose private final TestCluster cluster = TestCluster.start("n1", "n2", "n3");

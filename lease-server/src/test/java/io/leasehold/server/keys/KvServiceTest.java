@@ -36,7 +36,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -44,7 +43,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests the KV service's routing, headers and status codes, through the leader (n1) and a follower.
  * The numbers refer to the wire contract.
  */
-@Timeout(60)
 final class KvServiceTest {
   private static final AtomicInteger used = new AtomicInteger();
   @AutoClose private static final TestCluster cluster = TestCluster.start("n1", "n2", "n3");

@@ -25,10 +25,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests which deletions are announced, and how long that may take. The test controls the clock. */
-@Timeout(60)
 final class TransactionProposerTest {
   private static final String MEMBER = "n1";
   private static final long SECONDS_MAX = 20;

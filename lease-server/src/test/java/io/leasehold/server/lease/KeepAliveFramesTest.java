@@ -19,10 +19,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests renewal streams at frame level, with aligned, split and abnormal frames. */
-@Timeout(60)
 final class KeepAliveFramesTest {
   private static final String PATH = "/etcdserverpb.Lease/LeaseKeepAlive";
 

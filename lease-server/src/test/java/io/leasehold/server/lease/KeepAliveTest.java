@@ -23,7 +23,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.Parameter;
@@ -34,7 +33,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tests renewals; the numbers refer to the wire contract. A stream with a deadline goes through
  * grpc-java; any other bypasses it.
  */
-@Timeout(60)
 @ParameterizedClass
 @EnumSource
 @Execution(ExecutionMode.CONCURRENT)

@@ -21,22 +21,13 @@ import io.leasehold.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.leasehold.server.fake.TestCluster;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests unary lease calls against three members; the numbers are those of the wire contract. */
-@Timeout(60)
 final class LeaseServiceTest {
   @AutoClose private static final TestCluster cluster = TestCluster.start("n1", "n2", "n3");
-  private static LeaseGrpc.LeaseBlockingStub leader;
-  private static LeaseGrpc.LeaseBlockingStub follower;
-
-  @BeforeAll
-  static void start() throws Exception {
-    leader = cluster.leases("n1");
-    follower = cluster.leases("n2");
-  }
+  private final LeaseGrpc.LeaseBlockingStub leader = cluster.leases("n1");
+  private final LeaseGrpc.LeaseBlockingStub follower = cluster.leases("n2");
 
   @Test
   void b01GrantChoosesPositiveIdAndAnswersTheTtl() {

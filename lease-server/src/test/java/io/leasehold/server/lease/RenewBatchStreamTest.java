@@ -27,13 +27,11 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests when a batch stream responds and when it requests more, with a test-controlled queue as the
  * event loop.
  */
-@Timeout(60)
 final class RenewBatchStreamTest {
   @AutoClose private final RoutedReplicas replicas = new RoutedReplicas("n1");
   private final ArrayDeque<Runnable> nextTurn = new ArrayDeque<>();

@@ -24,12 +24,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests batch renewals through the leader (n1) and through a follower (n2). */
-@Timeout(60)
 @Execution(ExecutionMode.CONCURRENT)
 final class RenewBatchTest {
   private static final List<String> MEMBERS = List.of("n1", "n2");

@@ -12,6 +12,7 @@ import io.leasehold.core.key.MemoryKeyStore;
 import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.TxnOutcome;
+import io.leasehold.core.key.VersionedKeyValue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -66,6 +67,21 @@ public final class FakeKeys implements KeyAccess, KeyListener {
 
   public KeyView view() {
     return store;
+  }
+
+  @Nullable VersionedKeyValue get(String key) {
+    return store.get(ByteArray.utf8(key), store.revision());
+  }
+
+  /** Grants a lease, and returns a waiter for the lock named "lock". */
+  LockWaiter waiter(long leaseId, String value) {
+    lease(leaseId);
+    return new LockWaiter(
+        this,
+        ByteArray.utf8("lock"),
+        leaseId,
+        ByteArray.utf8(value),
+        Status.UNKNOWN.withDescription("mutex: session is expired"));
   }
 
   /** Sets whether new transactions wait until released. */

@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class LockWaiterTest {
-  private static final Status EXPIRED = Status.UNKNOWN.withDescription("mutex: session is expired");
 
   private final FakeKeys keys = new FakeKeys();
 
@@ -44,7 +43,7 @@ class LockWaiterTest {
 
   @Test
   void c101_endOfOneWakesOnlyTheNext() {
-    tryComplete(enter(1));
+    join(1);
     CompletableFuture<QueueHead> second = settled(enter(2));
     CompletableFuture<QueueHead> third = settled(enter(3));
     keys.delete("lock/1");
@@ -56,7 +55,7 @@ class LockWaiterTest {
 
   @Test
   void removingAMiddleEntryDoesNotGrantTheLock() {
-    tryComplete(enter(1));
+    join(1);
     CompletableFuture<QueueHead> second = settled(enter(2));
     CompletableFuture<QueueHead> third = settled(enter(3));
     keys.delete("lock/2");
@@ -69,39 +68,36 @@ class LockWaiterTest {
 
   @Test
   void c102_waiterWhoseLeaseEndsIsNotifiedAtOnce() {
-    tryComplete(enter(1));
+    join(1);
     CompletableFuture<QueueHead> second = settled(enter(2));
     keys.end(2);
-    tryComplete(second);
-    assertThatThrownBy(second::join).hasMessageContaining("mutex: session is expired");
+    assertThatThrownBy(settled(second)::join).hasMessageContaining("mutex: session is expired");
     assertThat(keys.watches()).isZero();
   }
 
   @Test
   void c105_ownKeyThatIsGoneWhenItsTurnComesIsNoSuccess() {
-    tryComplete(enter(1));
+    join(1);
     CompletableFuture<QueueHead> second = settled(enter(2));
     // Both happen before any waiter is notified.
     keys.delete("lock/2");
     keys.delete("lock/1");
-    tryComplete(second);
-    assertThatThrownBy(second::join).hasMessageContaining("session is expired");
+    assertThatThrownBy(settled(second)::join).hasMessageContaining("session is expired");
   }
 
   @Test
   void ownKeyOfALaterLifeDoesNotCount() {
-    tryComplete(enter(1));
+    join(1);
     CompletableFuture<QueueHead> second = settled(enter(2));
     keys.delete("lock/2");
     keys.put("lock/2", "", 2);
     keys.delete("lock/1");
-    tryComplete(second);
-    assertThatThrownBy(second::join).hasMessageContaining("session is expired");
+    assertThatThrownBy(settled(second)::join).hasMessageContaining("session is expired");
   }
 
   @Test
   void c98_deletionBetweenTheEntryAndTheWatchIsNotMissed() {
-    tryComplete(enter(1));
+    join(1);
     CompletableFuture<QueueHead> second = enter(2);
     keys.runOne(); // creates its queue entry
     keys.delete("lock/1");
@@ -110,8 +106,8 @@ class LockWaiterTest {
 
   @Test
   void c98_deletionBetweenTheLookAndTheWatchIsNotMissed() {
-    tryComplete(enter(1));
-    tryComplete(enter(2));
+    join(1);
+    join(2);
     CompletableFuture<QueueHead> again = enter(2);
     keys.runOne(); // finds its queue entry
     keys.runOne(); // looks
@@ -121,8 +117,8 @@ class LockWaiterTest {
 
   @Test
   void lastWaiterWaitsOnlyForItsPredecessor() {
-    tryComplete(enter(9));
-    tryComplete(enter(1));
+    join(9);
+    join(1);
     CompletableFuture<QueueHead> third = settled(enter(5));
     keys.delete("lock/9");
     keys.run();
@@ -133,7 +129,7 @@ class LockWaiterTest {
 
   @Test
   void c103_endOfTheHoldersLeaseLetsTheNextIn() {
-    tryComplete(enter(1));
+    join(1);
     CompletableFuture<QueueHead> second = settled(enter(2));
     keys.end(1);
     assertThat(settled(second)).isDone();
@@ -141,7 +137,7 @@ class LockWaiterTest {
 
   @Test
   void compactionWhileWaitingLosesNothing() {
-    tryComplete(enter(1));
+    join(1);
     CompletableFuture<QueueHead> second = enter(2);
     keys.runOne(); // creates its queue entry
     keys.put("other", "1", 0);
@@ -153,20 +149,19 @@ class LockWaiterTest {
 
   @Test
   void waiterThatCannotWaitFailsAndLeavesTheQueue() {
-    tryComplete(enter(1));
+    join(1);
     keys.refuseWatches(Status.RESOURCE_EXHAUSTED.withDescription("too many"));
     CompletableFuture<QueueHead> second = settled(enter(2));
     assertThatThrownBy(second::join).hasMessageContaining("RESOURCE_EXHAUSTED: too many");
-    assertThat(keys.view().get(ByteArray.utf8("lock/2"), keys.view().revision())).isNull();
+    assertThat(keys.get("lock/2")).isNull();
     assertThat(keys.watches()).isZero();
   }
 
   @Test
   void unknownLeaseIsRefused() {
     CompletableFuture<QueueHead> entry =
-        new LockWaiter(keys, ByteArray.utf8("lock"), 77, ByteArray.EMPTY, EXPIRED).enter();
-    tryComplete(entry);
-    assertThatThrownBy(entry::join).hasMessageContaining("requested lease not found");
+        new LockWaiter(keys, ByteArray.utf8("lock"), 77, ByteArray.EMPTY, Status.ABORTED).enter();
+    assertThatThrownBy(settled(entry)::join).hasMessageContaining("requested lease not found");
   }
 
   @Test
@@ -176,34 +171,31 @@ class LockWaiterTest {
 
   @Test
   void leavingRemovesTheQueueEntry() {
-    tryComplete(enter(1));
-    keys.lease(2);
-    LockWaiter leaver = new LockWaiter(keys, ByteArray.utf8("lock"), 2, ByteArray.EMPTY, EXPIRED);
+    join(1);
+    LockWaiter leaver = keys.waiter(2, "");
     CompletableFuture<QueueHead> second = settled(leaver.enter());
     leaver.leave();
     keys.run();
     assertThat(second).isCancelled();
     assertThat(keys.watches()).isZero();
-    assertThat(keys.view().get(ByteArray.utf8("lock/2"), keys.view().revision())).isNull();
+    assertThat(keys.get("lock/2")).isNull();
   }
 
   @Test
   void leavingBeforeTheEntryIsConfirmedRemovesIt() {
-    keys.lease(2);
-    LockWaiter leaver = new LockWaiter(keys, ByteArray.utf8("lock"), 2, ByteArray.EMPTY, EXPIRED);
+    LockWaiter leaver = keys.waiter(2, "");
     CompletableFuture<QueueHead> entry = leaver.enter();
     leaver.leave();
     keys.run();
     assertThat(entry).isCancelled();
-    assertThat(keys.view().get(ByteArray.utf8("lock/2"), keys.view().revision())).isNull();
+    assertThat(keys.get("lock/2")).isNull();
   }
 
   @Test
   void candidateThatComesAgainPublishesItsNewValue() {
-    tryComplete(enter(1, "old"));
-    tryComplete(enter(1, "new"));
-    assertThat(keys.view().get(ByteArray.utf8("lock/1"), keys.view().revision()))
-        .satisfies(found -> assertThat(found.value()).isEqualTo(ByteArray.utf8("new")));
+    assertThat(settled(keys.waiter(1, "old").enter())).isCompleted();
+    assertThat(settled(keys.waiter(1, "new").enter())).isCompleted();
+    assertThat(keys.get("lock/1").value()).isEqualTo(ByteArray.utf8("new"));
   }
 
   /** Any order of arrivals, ends and departures: never two holders, and no waiter starves. */
@@ -218,11 +210,9 @@ class LockWaiterTest {
         int choice = random.nextInt(10);
         if (choice < 4) {
           long lease = entries.size() + 1L;
-          space.lease(lease);
+
           leases.add(lease);
-          entries.add(
-              new LockWaiter(space, ByteArray.utf8("lock"), lease, ByteArray.EMPTY, EXPIRED)
-                  .enter());
+          entries.add(space.waiter(lease, "").enter());
         } else if (choice < 6 && !leases.isEmpty()) {
           space.end(leases.remove(random.nextInt(leases.size())));
         } else if (choice < 9) {
@@ -261,18 +251,16 @@ class LockWaiterTest {
 
   @Test
   void leavingBeforeEnteringCreatesNoEntry() {
-    keys.lease(1);
-    LockWaiter waiter = new LockWaiter(keys, ByteArray.utf8("lock"), 1, ByteArray.EMPTY, EXPIRED);
+    LockWaiter waiter = keys.waiter(1, "");
     waiter.leave();
-    tryComplete(waiter.enter());
-    assertThat(keys.view().get(ByteArray.utf8("lock/1"), keys.view().revision())).isNull();
+    assertThat(settled(waiter.enter())).isCancelled();
+    assertThat(keys.get("lock/1")).isNull();
   }
 
   @Test
   void releasedEntryPassesTheLockToTheNextWaiter() {
-    keys.lease(1);
-    LockWaiter waiter = new LockWaiter(keys, ByteArray.utf8("lock"), 1, ByteArray.EMPTY, EXPIRED);
-    tryComplete(waiter.enter());
+    LockWaiter waiter = keys.waiter(1, "");
+    assertThat(settled(waiter.enter())).isCompleted();
     CompletableFuture<QueueHead> second = settled(enter(2));
     waiter.release();
     assertThat(settled(second)).isDone();
@@ -280,9 +268,8 @@ class LockWaiterTest {
 
   @Test
   void recreatedEntryIsNotReleased() {
-    keys.lease(1);
-    LockWaiter waiter = new LockWaiter(keys, ByteArray.utf8("lock"), 1, ByteArray.EMPTY, EXPIRED);
-    tryComplete(waiter.enter());
+    LockWaiter waiter = keys.waiter(1, "");
+    assertThat(settled(waiter.enter())).isCompleted();
     keys.delete("lock/1");
     QueueHead later = settled(enter(1)).join();
     waiter.release();
@@ -291,23 +278,16 @@ class LockWaiterTest {
   }
 
   private CompletableFuture<QueueHead> enter(long leaseId) {
-    return enter(leaseId, "");
+    return keys.waiter(leaseId, "").enter();
   }
 
-  private CompletableFuture<QueueHead> enter(long leaseId, String value) {
-    keys.lease(leaseId);
-    return new LockWaiter(keys, ByteArray.utf8("lock"), leaseId, ByteArray.utf8(value), EXPIRED)
-        .enter();
-  }
-
+  /** Runs all that is queued, and returns the entry. */
   private CompletableFuture<QueueHead> settled(CompletableFuture<QueueHead> entry) {
-    tryComplete(entry);
+    keys.run();
     return entry;
   }
 
-  /** Answers all requests; the queue entry's outcome is irrelevant or checked later. */
-  private void tryComplete(CompletableFuture<QueueHead> entry) {
-    assertThat(entry).isNotNull();
-    keys.run();
+  private void join(long leaseId) {
+    var unused = settled(enter(leaseId));
   }
 }

@@ -2,7 +2,6 @@ package io.leasehold.server.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Status;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.VersionedKeyValue;
@@ -12,7 +11,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,11 +27,6 @@ class SharedQueueEntryTest {
 
   private final FakeKeys keys = new FakeKeys();
 
-  SharedQueueEntryTest() {
-    keys.lease(LEASE);
-    keys.lease(OTHER);
-  }
-
   @Test
   void deleteOfAWaitThatIsOverSparesTheEntryThatALaterCallTookOver() {
     assertThat(enter(OTHER)).isCompleted();
@@ -48,7 +41,7 @@ class SharedQueueEntryTest {
     assertThat(later).isCompleted();
     keys.unpark();
     keys.run();
-    assertThat(entry()).isNotNull();
+    assertThat(keys.get("lock/1")).isNotNull();
     assertThat(enter(OTHER)).isNotDone();
   }
 
@@ -62,7 +55,7 @@ class SharedQueueEntryTest {
     assertThat(enter(LEASE)).isCompleted();
     keys.unpark();
     keys.run();
-    assertThat(entry()).isNotNull();
+    assertThat(keys.get("lock/1")).isNotNull();
   }
 
   @Test
@@ -72,7 +65,7 @@ class SharedQueueEntryTest {
     tryComplete(missed.enter());
     missed.release();
     keys.run();
-    assertThat(entry()).isNotNull();
+    assertThat(keys.get("lock/1")).isNotNull();
   }
 
   @Test
@@ -88,7 +81,7 @@ class SharedQueueEntryTest {
     assertThat(missed).isCompleted();
     later.release();
     keys.run();
-    assertThat(entry()).isNotNull();
+    assertThat(keys.get("lock/1")).isNotNull();
   }
 
   @Test
@@ -100,27 +93,27 @@ class SharedQueueEntryTest {
     tryComplete(later.enter());
     earlier.leave();
     keys.run();
-    assertThat(entry()).isNotNull();
+    assertThat(keys.get("lock/1")).isNotNull();
     later.leave();
     keys.run();
-    assertThat(entry()).isNull();
+    assertThat(keys.get("lock/1")).isNull();
     assertThat(keys.watches()).isZero();
   }
 
   @Test
   void callsOfOneLeaseHaveOneTokenAndTheLastOnesValue() {
     assertThat(enter(OTHER)).isCompleted();
-    CompletableFuture<QueueHead> one = waiter(LEASE, "one").enter();
+    CompletableFuture<QueueHead> one = keys.waiter(LEASE, "one").enter();
     keys.run();
-    VersionedKeyValue taken = entry();
-    CompletableFuture<QueueHead> two = waiter(LEASE, "two").enter();
+    VersionedKeyValue taken = keys.get("lock/1");
+    CompletableFuture<QueueHead> two = keys.waiter(LEASE, "two").enter();
     keys.run();
     keys.delete("lock/9");
     keys.run();
     assertThat(one.join().createRevision())
         .isEqualTo(two.join().createRevision())
         .isEqualTo(taken.createRevision());
-    assertThat(entry().value()).isEqualTo(ByteArray.utf8("two"));
+    assertThat(keys.get("lock/1").value()).isEqualTo(ByteArray.utf8("two"));
   }
 
   @Test
@@ -135,7 +128,7 @@ class SharedQueueEntryTest {
     keys.unpark();
     keys.run();
     assertThat(entry).isCancelled();
-    assertThat(entry()).isNull();
+    assertThat(keys.get("lock/1")).isNull();
   }
 
   /**
@@ -201,9 +194,7 @@ class SharedQueueEntryTest {
 
     private void call() {
       long lease = areLeasesShared ? 1 + random.nextInt(SHARED_LEASES) : calls.size() + 1;
-      space.lease(lease);
-      LockWaiter waiter =
-          new LockWaiter(space, ByteArray.utf8("lock"), lease, ByteArray.EMPTY, Status.ABORTED);
+      LockWaiter waiter = space.waiter(lease, "");
       boolean isThere = random.nextInt(3) > 0;
       calls.add(waiter);
       CompletableFuture<Void> unused =
@@ -234,11 +225,7 @@ class SharedQueueEntryTest {
     private void check() {
       assertThat(holders).as("holders with seed %d", seed).hasSizeLessThan(2);
       for (long lease : holders) {
-        assertThat(
-                space
-                    .view()
-                    .get(
-                        ByteArray.utf8("lock/" + Long.toHexString(lease)), space.view().revision()))
+        assertThat(space.get("lock/" + Long.toHexString(lease)))
             .as("key of holder %d with seed %d", lease, seed)
             .isNotNull();
       }
@@ -246,12 +233,7 @@ class SharedQueueEntryTest {
   }
 
   private LockWaiter waiter(long leaseId) {
-    return waiter(leaseId, "");
-  }
-
-  private LockWaiter waiter(long leaseId, String value) {
-    return new LockWaiter(
-        keys, ByteArray.utf8("lock"), leaseId, ByteArray.utf8(value), Status.ABORTED);
+    return keys.waiter(leaseId, "");
   }
 
   private CompletableFuture<QueueHead> enter(long leaseId) {
@@ -264,9 +246,5 @@ class SharedQueueEntryTest {
   private void tryComplete(CompletableFuture<QueueHead> entry) {
     assertThat(entry).isNotNull();
     keys.run();
-  }
-
-  private @Nullable VersionedKeyValue entry() {
-    return keys.view().get(ByteArray.utf8("lock/1"), keys.view().revision());
   }
 }

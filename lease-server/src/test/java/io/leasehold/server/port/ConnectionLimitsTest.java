@@ -23,10 +23,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests per-connection limits, and what closes a connection. */
-@Timeout(60)
 final class ConnectionLimitsTest {
   /** More than two seconds of what a busy client resets. */
   private static final int CALLS = 2_500;

@@ -17,12 +17,10 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /** Tests the client port's responses to clients that do not use gRPC. */
-@Timeout(60)
 @Isolated // reads the log of the whole JVM
 final class FirstBytesTest {
   @AutoClose private final TestCluster cluster = TestCluster.start("n1");

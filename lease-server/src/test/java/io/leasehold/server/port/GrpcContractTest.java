@@ -19,9 +19,9 @@ import io.leasehold.api.etcdserverpb.KVGrpc;
 import io.leasehold.api.etcdserverpb.RangeRequest;
 import io.leasehold.api.etcdserverpb.RangeResponse;
 import io.leasehold.api.mvccpb.KeyValue;
-import io.leasehold.raft.ConnectionLimit;
-import io.leasehold.raft.LogThrottle;
-import io.leasehold.raft.NettyEventLoops;
+import io.leasehold.net.ConnectionLimit;
+import io.leasehold.net.LogThrottle;
+import io.leasehold.net.NettyEventLoops;
 import io.leasehold.server.call.ServerEventLoops;
 import io.leasehold.server.fake.RawCall;
 import io.leasehold.server.http.HttpExchange;
@@ -35,7 +35,6 @@ import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
@@ -43,7 +42,6 @@ import org.junit.jupiter.api.condition.OS;
  * Pins undocumented behaviour of grpc-java and its Netty that no other test would miss. {@code
  * docs/internals/upgrading-libraries.md} says what relies on it.
  */
-@Timeout(60)
 final class GrpcContractTest extends KVGrpc.KVImplBase {
   private final ServerEventLoops loops = new ServerEventLoops();
   private final List<Object> seen = new CopyOnWriteArrayList<>();

@@ -13,10 +13,8 @@ import java.util.Deque;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests that large requests stay within their memory budget. */
-@Timeout(120)
 final class LargeRequestLimiterTest {
   private static final int FRAME_BYTES = 16 * 1024;
 

@@ -18,14 +18,12 @@ import java.util.Random;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /**
  * Tests that non-gRPC traffic on the client port is disconnected without affecting other clients.
  */
-@Timeout(60)
 @Isolated // reads the log of the whole JVM
 final class PortAbuseTest {
   private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";

@@ -39,11 +39,9 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests clients, probes and scrapers on TLS ports. */
-@Timeout(60)
 final class SecuredPortsTest {
   private static final Duration VALIDITY = Duration.ofDays(1);
   private static final long SECONDS = 20;

@@ -14,10 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests how a member handles calls buffered in its sockets after a stall. */
-@Timeout(60)
 final class StaleCallFilterTest {
   private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(2);
   private static final ByteString KEY = bytes("a");

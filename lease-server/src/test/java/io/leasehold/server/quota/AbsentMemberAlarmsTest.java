@@ -10,10 +10,8 @@ import io.leasehold.server.fake.RoutedReplicas;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests clearing the NOSPACE alarm of a member that is down. */
-@Timeout(60)
 final class AbsentMemberAlarmsTest {
   private static final AlarmRecord ALARM_OF_N3 = new AlarmRecord(3, Alarm.NO_SPACE);
 

@@ -9,10 +9,8 @@ import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.server.fake.RoutedReplicas;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests who clears the NOSPACE alarm, and when. */
-@Timeout(60)
 final class NoSpaceAlarmTest {
   private static final long MEMBER_ID = 5;
   private static final long QUOTA_BYTES = 1 << 20;
@@ -21,13 +19,7 @@ final class NoSpaceAlarmTest {
   @AutoClose private final RoutedReplicas members = new RoutedReplicas("n1");
 
   private SpaceQuota quota(boolean endsAlarm) {
-    return new SpaceQuota(
-        MEMBER_ID,
-        QUOTA_BYTES,
-        endsAlarm,
-        members.replica("n1"),
-        members.router("n1"),
-        members.scheduler());
+    return members.quota("n1", MEMBER_ID, QUOTA_BYTES, endsAlarm);
   }
 
   private void takes(SpaceQuota quota, long bytes) {

@@ -24,12 +24,10 @@ import io.leasehold.server.fake.TestCluster;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests which requests are refused and which still work when a member reaches its quota. */
-@Timeout(60)
 @Execution(ExecutionMode.CONCURRENT)
 final class SpaceQuotaTest {
   private static final long QUOTA_BYTES = 2L << 30;

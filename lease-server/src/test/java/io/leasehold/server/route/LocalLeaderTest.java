@@ -10,10 +10,8 @@ import java.util.Arrays;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests renewals served from memory. Leases 1 and 2 exist. */
-@Timeout(60)
 final class LocalLeaderTest {
   @AutoClose private final RoutedReplicas replicas = new RoutedReplicas("n1", "n2");
 

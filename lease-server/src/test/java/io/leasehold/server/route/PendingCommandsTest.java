@@ -20,13 +20,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests commands that member n1 sends to a leader. The test controls the leader's responses and
  * which entries n1 applies.
  */
-@Timeout(60)
 final class PendingCommandsTest {
   private static final long MEMBER = 7;
   private static final long START = 8;

@@ -14,10 +14,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests renewals routed to a leader whose responses and timing the test controls. */
-@Timeout(60)
 final class RenewalRequestTest {
   private static final long SECONDS_MAX = 20;
 

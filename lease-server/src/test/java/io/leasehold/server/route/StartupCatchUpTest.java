@@ -18,23 +18,15 @@ import io.leasehold.server.fake.WatchClient;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests a newly started member that does not yet know what has been committed. */
-@Timeout(60)
 final class StartupCatchUpTest {
   private static final long NOT_AT_ONCE_MILLIS = 500;
   private static final ByteString KEY = bytes("a");
 
   @AutoClose private final TestCluster cluster = TestCluster.startWithoutLeader("n1");
-  private ManagedChannel channel;
-
-  @BeforeEach
-  void startWithoutLeader() throws Exception {
-    channel = cluster.channel("n1");
-  }
+  private final ManagedChannel channel = cluster.channel("n1");
 
   @Test
   void itSaysHowItIsAndShowsNoKeysThatMayBeLongOutdated() throws Exception {

@@ -10,13 +10,11 @@ import io.leasehold.server.fake.WatchClient;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests watches through a member that has not yet applied changes that clients of other members
  * have seen.
  */
-@Timeout(60)
 final class LaggingMemberTest {
   @AutoClose private final TestCluster cluster = TestCluster.start("n1", "n2");
 

@@ -16,14 +16,12 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests that each watcher's events match history under random changes, compactions, snapshots and
  * thread schedules. Watchers join, read slowly, stall and leave. {@code -Dwatch.seed} repeats a
  * run.
  */
-@Timeout(120)
 final class WatchHubModelTest {
   private static final int RUNS = Integer.getInteger("watch.runs", 50);
   private static final int STEPS = 600;

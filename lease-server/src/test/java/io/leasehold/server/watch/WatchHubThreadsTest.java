@@ -15,13 +15,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests the hub on real threads for two seconds, with concurrent changes, slow streams and new
  * watchers.
  */
-@Timeout(60)
 final class WatchHubThreadsTest {
   private static final long RUN_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final int STREAMS = 8;

@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -33,7 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests watches over the network, on the leader and on a follower; the numbers refer to the wire
  * contract.
  */
-@Timeout(60)
 final class WatchServiceTest {
   @AutoClose private static final TestCluster cluster = TestCluster.start("n1", "n2");
 

@@ -28,14 +28,13 @@ public final class DiagnosticsCollector {
 
   private static final int ELECTIONS_PER_LEASE = 3;
 
-  private final String ownName;
   private final MemberDiagnostics own;
   private final PeerFanOut peers;
   private final ScheduledExecutorService timer;
 
   public DiagnosticsCollector(
       MemberDiagnostics own, PeerFanOut peers, ScheduledExecutorService timer) {
-    this.ownName = peers.ownName();
+
     this.own = own;
     this.peers = peers;
     this.timer = timer;
@@ -89,7 +88,7 @@ public final class DiagnosticsCollector {
 
   private ClusterDiagnosis compare(
       PeerFanOut.Answers<Report> first, PeerFanOut.Answers<Report> second) {
-    Map<String, FactsResponse> facts = new TreeMap<>(Map.of(ownName, own.now()));
+    Map<String, FactsResponse> facts = new TreeMap<>(Map.of(peers.ownName(), own.now()));
     Map<String, Double> rates = new TreeMap<>();
     Map<String, Long> offsets = new TreeMap<>();
     Map<String, Report> before = new HashMap<>(first.byMember());
@@ -108,7 +107,7 @@ public final class DiagnosticsCollector {
     List<String> alarms =
         replica.alarms().stream().map(alarm -> alarm.alarm().name()).distinct().toList();
     return new ClusterDiagnosis(
-        ownName,
+        peers.ownName(),
         facts,
         rates,
         offsets,

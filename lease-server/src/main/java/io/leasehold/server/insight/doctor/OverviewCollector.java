@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
  * Collects the status of all members into the cluster overview that the console shows. Any thread.
  */
 public final class OverviewCollector {
-  private final String ownName;
+
   private final MemberDiagnostics own;
   private final PeerFanOut peers;
   private final AccessChecker access;
 
   public OverviewCollector(MemberDiagnostics own, PeerFanOut peers, AccessChecker access) {
-    this.ownName = peers.ownName();
+
     this.own = own;
     this.peers = peers;
     this.access = access;
@@ -53,7 +53,7 @@ public final class OverviewCollector {
     String leader = leadership.leader();
     OverviewResponse.Builder response =
         OverviewResponse.newBuilder()
-            .setMember(ownName)
+            .setMember(peers.ownName())
             .setMillis(own.wallClock().millis())
             .setLeader(leader == null ? "" : leader)
             .setTerm(leadership.term())
@@ -66,7 +66,7 @@ public final class OverviewCollector {
         .distinct()
         .forEach(response::addAlarms);
     Map<String, FactsResponse> facts = new TreeMap<>(answers.byMember());
-    facts.put(ownName, own.now());
+    facts.put(peers.ownName(), own.now());
     long committed =
         facts.values().stream().mapToLong(FactsResponse::getCommittedIndex).max().orElse(0);
     Map<String, List<String>> clientUrls =

@@ -22,7 +22,6 @@ final class LastRenewalBroadcaster {
 
   private static final Logger LOG = LoggerFactory.getLogger(LastRenewalBroadcaster.class);
 
-  private final String ownName;
   private final LastRenewals renewals;
   private final PeerFanOut peers;
   private final ScheduledExecutorService thread;
@@ -32,7 +31,7 @@ final class LastRenewalBroadcaster {
    * @param thread the thread that this object is confined to
    */
   LastRenewalBroadcaster(LastRenewals renewals, PeerFanOut peers, ScheduledExecutorService thread) {
-    this.ownName = peers.ownName();
+
     this.renewals = renewals;
     this.peers = peers;
     this.thread = thread;
@@ -59,7 +58,7 @@ final class LastRenewalBroadcaster {
       expired.forEach(
           renewal ->
               request.addContacts(
-                  LastRenewalMessages.record(renewal).toBuilder().setMember(ownName)));
+                  LastRenewalMessages.record(renewal).toBuilder().setMember(peers.ownName())));
       peers.<RememberResponse>ask(
           (stub, observer) -> stub.remember(request.build(), observer),
           answers -> LOG.debug("{} were not notified of expired leases", answers.silent()));

@@ -16,12 +16,12 @@ import java.util.function.Consumer;
 
 /** Queries all members for the last renewals of leases, and keeps the latest. Any thread. */
 public final class LastRenewalQuery {
-  private final String ownName;
+
   private final LastRenewals own;
   private final PeerFanOut peers;
 
   LastRenewalQuery(LastRenewals own, PeerFanOut peers) {
-    this.ownName = peers.ownName();
+
     this.own = own;
     this.peers = peers;
   }
@@ -48,7 +48,7 @@ public final class LastRenewalQuery {
   private void ask(ContactsRequest request, Consumer<ClusterLastRenewals> done) {
     Map<Long, ClusterLastRenewals.Contact> latest = new HashMap<>();
     for (ContactRecord record : answer(own, request).getContactsList()) {
-      latest.put(record.getLeaseId(), contact(ownName, record));
+      latest.put(record.getLeaseId(), contact(peers.ownName(), record));
     }
     peers.<ContactsResponse>ask(
         (stub, observer) -> stub.contacts(request, observer),

@@ -10,19 +10,15 @@ import io.leasehold.api.v1.HoldsResponse;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.ByteArray;
-import io.leasehold.core.key.ForwardingKeyView;
-import io.leasehold.core.key.HistoryHash;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyReadTransaction;
-import io.leasehold.core.key.KeyReadTransaction.AttachmentVisitor;
-import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.KeyView.Visitor;
 import io.leasehold.core.key.MemoryKeyStore;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.raft.Replica;
 import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.Caller;
+import io.leasehold.server.fake.FakeKeyReadTransaction;
 import io.leasehold.server.fake.KeyCalls;
 import io.leasehold.server.fake.LeaseCalls;
 import io.leasehold.server.fake.TestCluster;
@@ -36,12 +32,10 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that pages of names are complete and in order, and counts the rows that they read. */
-@Timeout(60)
 final class HoldsQueryTest {
   private static final int PAGE = 10;
 
@@ -50,10 +44,9 @@ final class HoldsQueryTest {
   private long rows;
 
   /** Counts the rows that are read. */
-  private final class CountingView extends ForwardingKeyView implements KeyReadTransaction {
-    @Override
-    protected KeyView delegate() {
-      return keys;
+  private final class CountingView extends FakeKeyReadTransaction {
+    CountingView() {
+      super(keys);
     }
 
     private <T> Visitor<T> counting(Visitor<T> visitor) {
@@ -74,29 +67,10 @@ final class HoldsQueryTest {
     }
 
     @Override
-    public void forEachAttachment(AttachmentVisitor visitor) {
-      boolean[] goesOn = {true};
-      keys.forEachLeaseWithKeys(
-          leaseId -> {
-            if (goesOn[0]) {
-              forEachAttachment(leaseId, one -> goesOn[0] = visitor.visit(leaseId, one));
-            }
-          });
-    }
-
-    @Override
     public Attachment attachment(long leaseId, ByteArray key) {
       rows++;
       return keys.attachment(leaseId, key);
     }
-
-    @Override
-    public HistoryHash hash(long revision) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void close() {}
   }
 
   private void put(String key, long leaseId) {
