@@ -1,6 +1,7 @@
 #!/bin/sh
 # Runs Maven: the one on PATH when it is new enough, else a pinned version that is fetched once,
 # verified against the checksum below and kept under ~/.m2/wrapper.
+# It is not the standard Maven wrapper, because that downloads Maven even where one is installed.
 #
 # MVNW_REPOURL  base URL of a Maven repository to fetch it from, instead of the project's archive
 # JAVA_HOME     the JDK to build with; without it the one on PATH, else the newest found

@@ -11,7 +11,7 @@
   </parent>
   <artifactId>lease-launcher</artifactId>
   <name>Leasehold launcher</name>
-  <description>The part of the launcher script that speaks to members; uses leasectl's classes</description>
+  <description>The commands of the script leasehold, which runs a cluster on one machine</description>
 
   <dependencies>
     <dependency>

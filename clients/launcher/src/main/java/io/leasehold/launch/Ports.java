@@ -13,13 +13,18 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /** Checks whether loopback ports are free, and finds the process that uses an occupied one. */
-final class Ports {
+public final class Ports {
   private static final Path PROC = Path.of("/proc");
   private static final String LISTENING = "0A";
   private static final int FIRST_TRIED = 12_000;
   private static final int TRIED_MAX = 20_000;
 
   private Ports() {}
+
+  /** Prints the first of as many consecutive free ports as the argument says. */
+  public static void main(String[] args) {
+    System.out.println(findFree(Integer.parseInt(args[0])));
+  }
 
   /** Throws when one of the ports is taken; the message names all that are. */
   static void requireFree(List<Integer> ports) {

@@ -1,7 +1,9 @@
 /**
- * Implements what the launcher script cannot do in shell: checking that ports are free and that the
- * cluster has a leader and serves requests. Entry class: {@link io.leasehold.launch.Main}. A
- * short-lived process that connects to members through leasectl's classes.
+ * Implements the commands of the script {@code leasehold}, which runs a cluster on this machine.
+ * Entry class: {@link io.leasehold.launch.Main}.
+ *
+ * <p>The classes use the JDK alone, not even {@code Nullable}: without a build the script compiles
+ * them with javac, so that {@code down} still stops a cluster.
  */
 @NullMarked
 package io.leasehold.launch;

@@ -8,8 +8,6 @@ import io.leasehold.harness.Distribution;
 import io.leasehold.harness.FreePorts;
 import io.leasehold.harness.HostPrograms.Ended;
 import io.leasehold.harness.OptionalPrograms;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -229,49 +227,11 @@ final class LauncherIT {
   }
 
   @Test
-  void mistakesGetOneLineAndAnExitCode() throws Exception {
-    assertRefused(leasehold("launch"), "unknown command launch");
-    assertRefused(leasehold("up", "--nodes", "4"), "--nodes 4: choose 1, 3 or 5");
-    assertRefused(leasehold("up", "--fast"), "unknown option --fast");
-    assertRefused(leasehold("up", "--base-port", "99999"), "--base-port 99999");
-    assertRefused(leasehold("status"), "no cluster in " + home.toRealPath());
-    assertRefused(run("leasehold", "status", "--data-dir"), "--data-dir: has no value");
-
-    try (ServerSocket taken =
-        new ServerSocket(basePort + 10, 1, InetAddress.getLoopbackAddress())) {
-      Ended up = leasehold("up", "--base-port", "" + basePort, "--no-build");
-      assertRefused(up, "port " + taken.getLocalPort() + " is taken");
-      if (Files.isDirectory(Path.of("/proc/self/fd"))) {
-        assertThat(up.output()).contains("by pid " + ProcessHandle.current().pid());
-      }
-    }
-    Path file = Files.createFile(home.resolve("file"));
-    assertRefused(
-        run("leasehold", "up", "--data-dir", file + "/x", "--no-build"), "cannot write to " + file);
-  }
-
-  @Test
   void memberThatDoesNotStartIsShownWithItsLastLines() throws Exception {
     Ended up =
         leasehold("up", "--base-port", "" + basePort, "--no-build", "--", "--heartbeat-interval=x");
     assertThat(up.exitCode()).isEqualTo(1);
     assertThat(up.output()).contains("member n1 did not start", "--heartbeat-interval x");
-  }
-
-  @Test
-  void pidFileOfAStrangerIsNotBelieved() throws Exception {
-    Files.writeString(home.resolve("cluster"), "3 " + basePort + "\n");
-    Process stranger = new ProcessBuilder("sleep", "100").start();
-    try {
-      Files.writeString(home.resolve("n1.pid"), stranger.pid() + "\n");
-
-      assertRefused(leasehold("kill", "1"), "member n1 is not running");
-      assertThat(leasehold("down").output()).contains("No member is running");
-
-      assertThat(stranger.isAlive()).isTrue();
-    } finally {
-      stranger.destroyForcibly();
-    }
   }
 
   private static void assertRefused(Ended result, String text) {

@@ -1,4 +1,4 @@
-package io.leasehold.launch;
+package io.leasehold.launch.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,6 +13,8 @@ import io.leasehold.api.etcdserverpb.MemberListResponse;
 import io.leasehold.api.etcdserverpb.MemberRemoveRequest;
 import io.leasehold.api.etcdserverpb.MemberRemoveResponse;
 import io.leasehold.cli.start.StubMember;
+import io.leasehold.launch.ClusterApi;
+import io.leasehold.launch.LaunchException;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -47,7 +49,7 @@ final class ClusterResizerTest {
 
   @BeforeEach
   void start() {
-    members = new Members(List.of(start(LEADER), start(2)));
+    members = MembersTest.connect(start(LEADER), start(2));
     leader = members.named("n1");
     follower = members.named("n2");
   }
@@ -58,7 +60,7 @@ final class ClusterResizerTest {
     servers.forEach(StubMember::close);
   }
 
-  private String start(long id) {
+  private ClusterApi.Member start(long id) {
     StubMember server =
         new StubMember()
             .on(MaintenanceGrpc.getStatusMethod(), request -> MembersTest.status(id, LEADER))
@@ -67,7 +69,7 @@ final class ClusterResizerTest {
             .on(ClusterGrpc.getMemberRemoveMethod(), request -> remove(id, request));
     servers.add(server);
     cluster.add(known(id, "n" + id, server.port() + 1).build());
-    return "n" + id + "=" + server.port() + "=" + RUNS;
+    return new ClusterApi.Member("n" + id, server.port(), RUNS, false);
   }
 
   private MemberClient joiner(String name, int port, long pid) {

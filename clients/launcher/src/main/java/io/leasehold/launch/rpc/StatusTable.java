@@ -1,7 +1,8 @@
-package io.leasehold.launch;
+package io.leasehold.launch.rpc;
 
 import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.cli.wire.HttpPage;
+import io.leasehold.launch.LaunchException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
@@ -17,8 +18,8 @@ final class StatusTable {
 
   private StatusTable() {}
 
-  /** Returns whether a leader was found. */
-  static boolean print(Members members, PrintStream out) {
+  /** Prints the table, and then fails if no member leads. */
+  static void print(Members members, PrintStream out) {
     out.printf(
         Locale.ROOT,
         ROW,
@@ -42,7 +43,9 @@ final class StatusTable {
       String role = status == null ? "-" : role(status);
       row(out, member, role, status, leases(member), status == null ? "no answer" : health(member));
     }
-    return isLed;
+    if (!isLed) {
+      throw new LaunchException("no member leads");
+    }
   }
 
   private static String role(StatusResponse status) {

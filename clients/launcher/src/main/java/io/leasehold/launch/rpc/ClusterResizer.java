@@ -1,4 +1,4 @@
-package io.leasehold.launch;
+package io.leasehold.launch.rpc;
 
 import io.grpc.MethodDescriptor;
 import io.leasehold.api.etcdserverpb.ClusterGrpc;
@@ -7,6 +7,8 @@ import io.leasehold.api.etcdserverpb.MemberAddRequest;
 import io.leasehold.api.etcdserverpb.MemberListRequest;
 import io.leasehold.api.etcdserverpb.MemberRemoveRequest;
 import io.leasehold.cli.wire.WireException;
+import io.leasehold.launch.LaunchException;
+import io.leasehold.launch.Processes;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Locale;
@@ -62,7 +64,7 @@ final class ClusterResizer {
             (System.nanoTime() - startNanos) / 1e9);
         return;
       }
-      Members.pause();
+      Processes.pause();
     }
     throw new LaunchException(
         "member " + added.name() + " does not vote after " + secondsMax + " s");
@@ -82,7 +84,7 @@ final class ClusterResizer {
 
   /** Sends the request to a remaining member: the removed one may never learn the outcome. */
   private <Q, A> A ask(MemberClient changed, MethodDescriptor<Q, A> method, Q request) {
-    MemberClient asked = members.currentLeader(Main.LEADER_SECONDS_MAX);
+    MemberClient asked = members.currentLeader();
     if (asked.equals(changed)) {
       for (MemberClient other : members.statuses().keySet()) {
         asked = other.equals(changed) ? asked : other;

@@ -1,4 +1,4 @@
-package io.leasehold.launch;
+package io.leasehold.launch.rpc;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ClientCall;
@@ -19,9 +19,12 @@ import io.leasehold.api.v3lockpb.LockGrpc;
 import io.leasehold.api.v3lockpb.LockRequest;
 import io.leasehold.api.v3lockpb.UnlockRequest;
 import io.leasehold.cli.wire.HttpPage;
+import io.leasehold.launch.ClusterApi;
+import io.leasehold.launch.LaunchException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -33,7 +36,7 @@ import java.util.concurrent.TimeUnit;
  * and as leader. Its JVM can then record the classes it needs and, where supported, the methods
  * worth compiling.
  */
-final class TrainingWorkload {
+public final class TrainingWorkload {
   private static final Duration LEADER_MAX = Duration.ofMinutes(2);
   private static final Duration PAGE_MAX = Duration.ofSeconds(5);
   private static final long TTL_SECONDS = 60;
@@ -44,8 +47,21 @@ final class TrainingWorkload {
 
   private final Members members;
 
-  TrainingWorkload(Members members) {
+  private TrainingWorkload(Members members) {
     this.members = members;
+  }
+
+  /** Takes the seconds of {@link #run}, the first of three ports for each member, and the PIDs. */
+  public static void main(String[] args) throws InterruptedException {
+    List<ClusterApi.Member> all = new ArrayList<>();
+    for (int i = 0; i < args.length - 2; i++) {
+      int port = Integer.parseInt(args[1]) + 3 * i;
+      all.add(new ClusterApi.Member("n" + (i + 1), port, Long.parseLong(args[i + 2]), false));
+    }
+    try (Members members =
+        new Members(new ClusterApi.Cluster(all, Optional.empty(), words -> "the logs below"))) {
+      new TrainingWorkload(members).run(Long.parseLong(args[0]));
+    }
   }
 
   /**

@@ -1,4 +1,4 @@
-package io.leasehold.launch;
+package io.leasehold.launch.rpc;
 
 import io.grpc.MethodDescriptor;
 import io.leasehold.api.etcdserverpb.LeaseGrantRequest;
@@ -13,12 +13,13 @@ import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.cli.wire.FailoverClient;
 import io.leasehold.cli.wire.HttpPage;
 import io.leasehold.cli.wire.WireException;
+import io.leasehold.launch.LaunchException;
 import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Sends requests to one member that the launcher script manages. Calls block until the response,
- * and throw {@link WireException} if they fail. Any thread.
+ * Sends requests to one member of a local cluster. Calls block until the response, and throw {@link
+ * WireException} if they fail. Any thread.
  *
  * @param pid 0 if the member is not running
  * @param isFrozen whether a signal has stopped it, so that it cannot respond
@@ -27,17 +28,6 @@ record MemberClient(
     FailoverClient client, String name, int clientPort, long pid, boolean isFrozen) {
   /** Members on a busy machine respond slowly, and all are queried concurrently. */
   private static final Duration STATUS_MAX = Duration.ofSeconds(5);
-
-  /** Parses {@code NAME=CLIENT_PORT=PID}. A negative PID denotes a frozen member. */
-  static MemberClient parse(FailoverClient client, String word) {
-    String[] parts = word.split("=", -1);
-    try {
-      long pid = Long.parseLong(parts[2]);
-      return new MemberClient(client, parts[0], Integer.parseInt(parts[1]), Math.abs(pid), pid < 0);
-    } catch (RuntimeException e) {
-      throw new LaunchException(word + ": not NAME=CLIENT_PORT=PID");
-    }
-  }
 
   String endpoint() {
     return "127.0.0.1:" + clientPort;

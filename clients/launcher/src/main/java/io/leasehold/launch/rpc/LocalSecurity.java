@@ -1,9 +1,10 @@
-package io.leasehold.launch;
+package io.leasehold.launch.rpc;
 
 import static io.leasehold.tls.CertificateDirectory.AUTHORITY;
 
 import io.leasehold.cli.CommandResult;
 import io.leasehold.cli.wire.Tls;
+import io.leasehold.launch.LaunchException;
 import io.leasehold.tls.CertificateAuthority;
 import io.leasehold.tls.CertificateDirectory;
 import io.leasehold.tls.CertificateSpec;
@@ -12,20 +13,15 @@ import io.leasehold.tls.TlsException;
 import io.leasehold.tls.time.SystemInstantSource;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Creates a local cluster's certificates and users. The launcher script depends on the file names.
- */
+/** Creates a local cluster's certificates and users. The commands depend on the file names. */
 final class LocalSecurity {
-  /** The script names the directory of the certificates, if the cluster has any. */
-  private static final String DIRECTORY = System.getProperty("leasehold.tls", "");
-
   /** The launcher's own user, whose files are called {@code client}. */
   private static final String ROOT = "root";
 
@@ -38,16 +34,10 @@ final class LocalSecurity {
 
   private LocalSecurity() {}
 
-  /** Returns the TLS configuration for connections to members; null for plain text. */
-  static @Nullable SSLContext clientTls() {
-    return DIRECTORY.isEmpty()
-        ? null
-        : Tls.context(
-            file("ca.pem"), file("client.pem"), file("client.key"), false, complaint -> {});
-  }
-
-  private static String file(String name) {
-    return DIRECTORY + "/" + name;
+  /** Returns the TLS configuration for connections to members. */
+  static SSLContext clientTls(Path tls) {
+    return Tls.context(
+        tls + "/ca.pem", tls + "/client.pem", tls + "/client.key", false, complaint -> {});
   }
 
   /** Issues certificates for members and users. Creates the CA on first use. */
@@ -81,45 +71,49 @@ final class LocalSecurity {
   }
 
   /** Adds the users that the certificates name, and enables auth, unless it is enabled already. */
-  static void enableAuth(MemberClient leader) throws InterruptedException {
-    if (leasectl(leader, "auth status").contains("Authentication Status: true")) {
-      return;
-    }
-    // An earlier attempt may have partly succeeded.
-    if (!leasectl(leader, "role list").contains(APP)) {
-      leasectl(leader, "role add " + APP);
-    }
-    leasectl(leader, "role grant-permission " + APP + " readwrite --prefix " + APP + "/");
-    List<String> users = leasectl(leader, "user list");
-    for (String user : List.of(APP, ROOT)) {
-      if (!users.contains(user)) {
-        leasectl(leader, "user add --no-password " + user);
-      }
-      leasectl(leader, "user grant-role " + user + " " + user);
-    }
-    leasectl(leader, "auth enable");
-  }
-
-  /** Runs a leasectl command as root, in this process, and returns the lines that it prints. */
-  private static List<String> leasectl(MemberClient member, String line)
-      throws InterruptedException {
-    Map<String, String> settings =
+  static void enableAuth(MemberClient leader, Path tls) {
+    Map<String, String> root =
         Map.of(
             "LEASECTL_ENDPOINTS",
-            member.endpoint(),
+            leader.endpoint(),
             "LEASECTL_COMMAND_TIMEOUT",
             "20s",
             "LEASECTL_CACERT",
-            file("ca.pem"),
+            tls + "/ca.pem",
             "LEASECTL_CERT",
-            file("client.pem"),
+            tls + "/client.pem",
             "LEASECTL_KEY",
-            file("client.key"));
-    CommandResult result = CommandResult.of(settings, "", List.of(line.split(" ", -1)));
-    if (result.code() != 0) {
-      throw new LaunchException(
-          "cannot create the users: " + result.err().strip().replaceFirst("^Error: ", ""));
+            tls + "/client.key");
+    if (leasectl(root, "auth status").contains("Authentication Status: true")) {
+      return;
     }
-    return result.out().lines().toList();
+    // An earlier attempt may have partly succeeded.
+    if (!leasectl(root, "role list").contains(APP)) {
+      leasectl(root, "role add " + APP);
+    }
+    leasectl(root, "role grant-permission " + APP + " readwrite --prefix " + APP + "/");
+    List<String> users = leasectl(root, "user list");
+    for (String user : List.of(APP, ROOT)) {
+      if (!users.contains(user)) {
+        leasectl(root, "user add --no-password " + user);
+      }
+      leasectl(root, "user grant-role " + user + " " + user);
+    }
+    leasectl(root, "auth enable");
+  }
+
+  /** Runs a leasectl command in this process, and returns the lines that it prints. */
+  private static List<String> leasectl(Map<String, String> settings, String line) {
+    try {
+      CommandResult result = CommandResult.of(settings, "", List.of(line.split(" ", -1)));
+      if (result.code() != 0) {
+        throw new LaunchException(
+            "cannot create the users: " + result.err().strip().replaceFirst("^Error: ", ""));
+      }
+      return result.out().lines().toList();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new LaunchException("interrupted");
+    }
   }
 }

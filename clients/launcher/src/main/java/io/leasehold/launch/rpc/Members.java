@@ -1,9 +1,12 @@
-package io.leasehold.launch;
+package io.leasehold.launch.rpc;
 
 import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.cli.time.Clocks;
 import io.leasehold.cli.wire.FailoverClient;
 import io.leasehold.cli.wire.WireSettings;
+import io.leasehold.launch.ClusterApi;
+import io.leasehold.launch.LaunchException;
+import io.leasehold.launch.Processes;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,27 +14,34 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** Holds connections to a cluster's members and queries their status. */
 final class Members implements AutoCloseable {
-  private static final long POLL_MILLIS = 100;
+  /** Allows for a few elections and a slow leader. */
+  private static final long LEADER_SECONDS_MAX = 15;
 
   /** How long a member may take to open its port when too few others run to make it a voter. */
   private static final long ALONE_SECONDS_MAX = 20;
 
   private static final Duration CALL_MAX = Duration.ofSeconds(20);
 
+  private final ClusterApi.Cluster cluster;
   private final FailoverClient connections;
   private final List<MemberClient> clients;
 
-  /** Takes the members as the script names them: see {@link MemberClient#parse}. */
-  Members(List<String> words) {
+  Members(ClusterApi.Cluster cluster) {
+    this.cluster = cluster;
+    SSLContext tls = cluster.tls().map(LocalSecurity::clientTls).orElse(null);
     // Each call names its member, so there are no endpoints to fail over between.
-    WireSettings settings =
-        new WireSettings(List.of(), LocalSecurity.clientTls(), CALL_MAX, CALL_MAX, null);
+    WireSettings settings = new WireSettings(List.of(), tls, CALL_MAX, CALL_MAX, null);
     connections = new FailoverClient(settings, Clocks.system());
-    clients = words.stream().map(word -> MemberClient.parse(connections, word)).toList();
+    clients =
+        cluster.members().stream()
+            .map(
+                m -> new MemberClient(connections, m.name(), m.clientPort(), m.pid(), m.isFrozen()))
+            .toList();
   }
 
   List<MemberClient> clients() {
@@ -91,23 +101,23 @@ final class Members implements AutoCloseable {
    *
    * @throws LaunchException when none leads in time
    */
-  MemberClient currentLeader(long secondsMax) {
-    long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(secondsMax);
+  MemberClient currentLeader() {
+    long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(LEADER_SECONDS_MAX);
     do {
       MemberClient leader = leader(statuses());
       if (leader != null) {
         return leader;
       }
       if (clients.stream().noneMatch(Members::canAnswer)) {
-        throw new LaunchException("no member runs; see " + Main.scriptCommand("status"));
+        throw new LaunchException("no member runs; see " + cluster.suggest().apply("status"));
       }
-      pause();
+      Processes.pause();
     } while (System.nanoTime() - deadlineNanos < 0);
     throw new LaunchException(
         "no member leads, and none was elected within "
-            + secondsMax
+            + LEADER_SECONDS_MAX
             + " s; see "
-            + Main.scriptCommand("status"));
+            + cluster.suggest().apply("status"));
   }
 
   private static boolean canAnswer(MemberClient client) {
@@ -141,9 +151,9 @@ final class Members implements AutoCloseable {
                 + " s"
                 + (missing.isEmpty() ? "" : ": " + missing)
                 + "; see "
-                + Main.scriptCommand("logs N"));
+                + cluster.suggest().apply("logs N"));
       }
-      pause();
+      Processes.pause();
     }
   }
 
@@ -208,7 +218,7 @@ final class Members implements AutoCloseable {
       if (leading == null && isOver && !canHaveLeader(answers)) {
         return Optional.empty();
       }
-      pause();
+      Processes.pause();
     }
     throw new LaunchException(
         "member " + client.name() + ": " + missing + " after " + secondsMax + " s");
@@ -217,15 +227,6 @@ final class Members implements AutoCloseable {
   private boolean canHaveLeader(Map<MemberClient, StatusResponse> answers) {
     return isMajority(
         clients.stream().filter(one -> answers.containsKey(one) || canAnswer(one)).count());
-  }
-
-  static void pause() {
-    try {
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new LaunchException("interrupted");
-    }
   }
 
   @Override

@@ -1,6 +1,7 @@
-package io.leasehold.launch;
+package io.leasehold.launch.rpc;
 
 import io.leasehold.cli.wire.WireException;
+import io.leasehold.launch.LaunchException;
 import java.io.PrintStream;
 import java.util.Locale;
 import java.util.Set;

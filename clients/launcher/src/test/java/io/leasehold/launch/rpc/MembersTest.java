@@ -1,4 +1,4 @@
-package io.leasehold.launch;
+package io.leasehold.launch.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,11 +7,15 @@ import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
 import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.cli.start.StubMember;
+import io.leasehold.launch.ClusterApi;
+import io.leasehold.launch.ClusterApi.Member;
+import io.leasehold.launch.LaunchException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -34,7 +38,7 @@ final class MembersTest {
   }
 
   /** Starts a member that reports one of these leaders in each response, and repeats the last. */
-  private String member(long id, long pid, long... leaders) {
+  private Member member(long id, long pid, long... leaders) {
     AtomicInteger asked = new AtomicInteger();
     StubMember server =
         new StubMember()
@@ -43,7 +47,12 @@ final class MembersTest {
                 request ->
                     status(id, leaders[Math.min(asked.getAndIncrement(), leaders.length - 1)]));
     servers.add(server);
-    return "n" + id + "=" + server.port() + "=" + pid;
+    return new Member("n" + id, server.port(), pid, false);
+  }
+
+  static Members connect(Member... all) {
+    return new Members(
+        new ClusterApi.Cluster(List.of(all), Optional.empty(), words -> "./leasehold " + words));
   }
 
   static StatusResponse status(long id, long leader) {
@@ -55,24 +64,23 @@ final class MembersTest {
         .build();
   }
 
-  private static String down(int number) throws IOException {
+  private static Member down(int number) throws IOException {
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return "n" + number + "=" + free.getLocalPort() + "=" + DOWN;
+      return new Member("n" + number, free.getLocalPort(), DOWN, false);
     }
   }
 
   @Test
   void anElectionThatIsUnderWayIsWaitedFor() throws Exception {
-    List<String> all = List.of(member(1, RUNS, 0, 0, 0, 1), member(2, RUNS, 0, 0, 0, 1));
-    try (Members members = new Members(all)) {
-      assertThat(members.currentLeader(SECONDS_MAX).name()).isEqualTo("n1");
+    try (Members members = connect(member(1, RUNS, 0, 0, 0, 1), member(2, RUNS, 0, 0, 0, 1))) {
+      assertThat(members.currentLeader().name()).isEqualTo("n1");
     }
   }
 
   @Test
   void doesNotWaitIfNoMemberIsRunning() throws Exception {
-    try (Members members = new Members(List.of(down(1), down(2), down(3)))) {
-      assertThatThrownBy(() -> members.currentLeader(SECONDS_MAX))
+    try (Members members = connect(down(1), down(2), down(3))) {
+      assertThatThrownBy(() -> members.currentLeader())
           .isInstanceOf(LaunchException.class)
           .hasMessageStartingWith("no member runs; see ./leasehold status");
     }
@@ -80,11 +88,10 @@ final class MembersTest {
 
   @Test
   void aMinorityThatExitedDoesNotStopTheOthers() throws Exception {
-    List<String> all = List.of(member(1, RUNS, 2), member(2, RUNS, 2), down(3));
-    try (Members members = new Members(all)) {
+    try (Members members = connect(member(1, RUNS, 2), member(2, RUNS, 2), down(3))) {
       assertThat(members.awaitLeader(SECONDS_MAX).name()).isEqualTo("n2");
     }
-    try (Members members = new Members(List.of(member(1, RUNS, 0), down(2), down(3)))) {
+    try (Members members = connect(member(1, RUNS, 0), down(2), down(3))) {
       assertThatThrownBy(() -> members.awaitLeader(SECONDS_MAX))
           .hasMessage("exited while starting: n2, n3");
     }
@@ -93,8 +100,7 @@ final class MembersTest {
   /** As when another restart, beside this one, has just started it. */
   @Test
   void aLeaderCountsThoughItsProcessWasNotThereAtFirst() throws Exception {
-    List<String> all = List.of(member(1, RUNS, 2), member(2, DOWN, 2), down(3));
-    try (Members members = new Members(all)) {
+    try (Members members = connect(member(1, RUNS, 2), member(2, DOWN, 2), down(3))) {
       assertThat(members.awaitCaughtUp(members.named("n1"), SECONDS_MAX))
           .map(StatusResponse::getRaftAppliedIndex)
           .contains(5L);
@@ -103,7 +109,7 @@ final class MembersTest {
 
   @Test
   void whereThereCanBeNoLeaderNoneIsWaitedFor() throws Exception {
-    try (Members members = new Members(List.of(member(1, RUNS, 0), down(2), down(3)))) {
+    try (Members members = connect(member(1, RUNS, 0), down(2), down(3))) {
       assertThat(members.awaitCaughtUp(members.named("n1"), SECONDS_MAX)).isEmpty();
     }
   }
