@@ -83,7 +83,7 @@ final class JepsenLayersTest {
         .whereLayer("cluster")
         .mayOnlyBeAccessedByLayers("bugs", "client", "nemesis", "workload", "life", "run")
         .whereLayer("check")
-        .mayOnlyBeAccessedByLayers("workload", "report", "life", "run")
+        .mayOnlyBeAccessedByLayers("bugs", "workload", "report", "life", "run")
         .check(HARNESS);
   }
 }

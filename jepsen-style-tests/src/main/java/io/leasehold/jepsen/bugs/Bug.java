@@ -1,11 +1,13 @@
 package io.leasehold.jepsen.bugs;
 
+import io.leasehold.jepsen.check.Property;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Describes a bug to inject into the product as a patch, and the fault run whose checkers must
@@ -30,7 +32,7 @@ public record Bug(
     int checkpointSeconds,
     int snapshotEntries,
     int members,
-    List<String> caughtBy,
+    List<Property> caughtBy,
     Patch patch) {
   static final String SUFFIX = ".patch";
   private static final int CHECKPOINT_SECONDS = 5;
@@ -78,7 +80,7 @@ public record Bug(
         number(head, "checkpoint seconds", CHECKPOINT_SECONDS),
         number(head, "snapshot entries", SNAPSHOT_ENTRIES),
         number(head, "members", MEMBERS),
-        List.of(required(head, "caught by").split(", ", -1)),
+        Stream.of(required(head, "caught by").split(", ", -1)).map(Property::titled).toList(),
         Patch.parse(lines.subList(headLines + 1, lines.size())));
   }
 

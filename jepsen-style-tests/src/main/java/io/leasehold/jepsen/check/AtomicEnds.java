@@ -11,23 +11,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks P4: revoking or expiring a lease deletes exactly its attached keys, atomically, in one
- * revision that contains no other change. None of these keys is read at that revision or later, and
- * none is attached again.
+ * Checks rule S7: revoking or expiring a lease deletes exactly its attached keys, atomically, in
+ * one revision that contains no other change. None of these keys is read at that revision or later,
+ * and none is attached again.
  */
 final class AtomicEnds implements Checker {
-  private static final String PROPERTY = "P4";
 
   @Override
   public Verdict check(Evidence evidence, RunParameters parameters) {
     CanonicalLog log = evidence.log();
     if (!log.isRecorded()) {
-      return Verdict.notApplicable(PROPERTY, "no canonical watch was recorded");
+      return Verdict.notApplicable(Property.ATOMIC_ENDS, "no canonical watch was recorded");
     }
-    Findings findings = new Findings(PROPERTY);
+    Findings findings = new Findings(Property.ATOMIC_ENDS);
     if (!log.incompleteness().isEmpty()) {
       // If the attached keys are unknown, so are the expected deletions.
-      return Verdict.unknown(PROPERTY, log.incompleteness());
+      return Verdict.unknown(Property.ATOMIC_ENDS, log.incompleteness());
     }
     Map<Long, Long> deaths = evidence.causes().deathRevisions();
     KeyModel model = replay(evidence, deaths, findings);

@@ -19,21 +19,20 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks P5: every acknowledged change is present on every member at the end. The final reads must
- * show each key's last acknowledged write or a later one, every lease with TTL left, no lease that
- * was seen gone, and equal member states.
+ * Checks rule S9: every acknowledged change is present on every member at the end. The final reads
+ * must show each key's last acknowledged write or a later one, every lease with TTL left, no lease
+ * that was seen gone, and equal member states.
  */
 final class Durability implements Checker {
-  private static final String PROPERTY = "P5";
 
   @Override
   public Verdict check(Evidence evidence, RunParameters parameters) {
     History history = evidence.history();
     OptionalLong begin = history.begin(Phase.FINAL);
     if (begin.isEmpty()) {
-      return Verdict.notApplicable(PROPERTY, "nothing was read in the end");
+      return Verdict.notApplicable(Property.DURABLE, "nothing was read in the end");
     }
-    Findings findings = new Findings(PROPERTY);
+    Findings findings = new Findings(Property.DURABLE);
     Keys keys = new Keys(history, begin.getAsLong(), parameters, findings);
     long keyReads = 0;
     long leaseReads = 0;

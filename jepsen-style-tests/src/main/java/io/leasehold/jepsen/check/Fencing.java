@@ -18,28 +18,27 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks P3a: fencing tokens protect against stale lock holders. A token is unique and equals the
+ * Checks that fencing tokens protect against stale lock holders. A token is unique and equals the
  * create revision of its lock key. That key is attached to the requested lease, so it is deleted
  * when the lease ends. A client that is granted the lock is first in the queue at that revision,
  * and its key still exists. A transaction guarded by a token takes effect only while that key
  * exists. A store that rejects tokens smaller than one it has seen never has to accept one.
  */
 final class Fencing implements Checker {
-  private static final String PROPERTY = "P3a";
 
   /** The life of one key of a lock. */
   private record Hold(String key, long leaseId, long created, long deleted) {}
 
   @Override
   public Verdict check(Evidence evidence, RunParameters parameters) {
-    Findings findings = new Findings(PROPERTY);
+    Findings findings = new Findings(Property.FENCING);
     List<Op> acquired =
         evidence.history().ops().stream()
             .filter(op -> op.answer() instanceof Answer.Acquired)
             .toList();
     List<FencedWrite> offered = evidence.history().all(FencedWrite.class);
     if (acquired.isEmpty() && offered.isEmpty()) {
-      return Verdict.notApplicable(PROPERTY, "no client acquired a lock");
+      return Verdict.notApplicable(Property.FENCING, "no client acquired a lock");
     }
     findings.figure("locks taken", acquired.size());
     judgeUniqueness(acquired, findings);

@@ -18,14 +18,14 @@ final class Findings {
   /** Further violations of the same property do not help the reader. */
   private static final int VIOLATIONS_KEPT_MAX = 20;
 
-  private final String property;
+  private final Property property;
   private final List<Violation> violations = new ArrayList<>();
   private final Map<String, Double> figures = new LinkedHashMap<>();
   private long violationCount;
   private long firstViolationNanos = Long.MAX_VALUE;
   private String unknown = "";
 
-  Findings(String property) {
+  Findings(Property property) {
     this.property = property;
   }
 

@@ -4,8 +4,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Checks what the Java client told its users over all histories of a run. HOLDERS: a lock has one
- * holder at a time. TOKENS: each holder has a larger token than all before it.
+ * Checks what the Java client told its users over all histories of a run: a lock has one holder at
+ * a time, and each holder has a larger token than all before it.
  */
 public final class Holds {
   private Holds() {}
@@ -32,8 +32,8 @@ public final class Holds {
   }
 
   public static List<Verdict> judge(List<Hold> holds, List<Beginning> beginnings) {
-    Findings holders = new Findings("HOLDERS");
-    Findings tokens = new Findings("TOKENS");
+    Findings holders = new Findings(Property.ONE_HOLDER);
+    Findings tokens = new Findings(Property.GROWING_TOKENS);
     List<Hold> sorted = holds.stream().sorted(Comparator.comparingLong(Hold::fromNanos)).toList();
     for (int i = 0; i < sorted.size(); i++) {
       Hold later = sorted.get(i);

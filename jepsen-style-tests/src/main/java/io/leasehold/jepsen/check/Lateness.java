@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks L1: a lease that is no longer renewed ends soon after its TTL. The allowed lateness
+ * Checks rule S2: a lease that is no longer renewed ends soon after its TTL. The allowed lateness
  * depends on the faults active at its deadline; without a quorum no lease can end. Harness stalls
  * are subtracted.
  *
@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * been revoked, or if it was polled too rarely to time its end.
  */
 final class Lateness implements Checker {
-  static final String PROPERTY = "L1";
 
   /** Name fragments of faults that delay peer messages without losing any. */
   private static final List<String> HOLDING = List.of("LINKS", "PARTITION", "PAUSE");
@@ -33,7 +32,7 @@ final class Lateness implements Checker {
 
   @Override
   public Verdict check(Evidence evidence, RunParameters parameters) {
-    Findings findings = new Findings(PROPERTY);
+    Findings findings = new Findings(Property.BOUNDED_LATE);
     List<Double> millis = new ArrayList<>();
     ends(evidence, parameters, findings).forEach(end -> millis.add(end.lateMillis()));
     if (millis.isEmpty()) {

@@ -12,23 +12,22 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Checks L2: each leader change extends an unrenewed lease by at most the outage, one checkpoint
- * interval and one election timeout. It never restores the full TTL. The outage is the time in
- * which nothing was acknowledged.
+ * Checks rule S2: each leader change extends an unrenewed lease by at most the outage, one
+ * checkpoint interval and one election timeout. It never restores the full TTL. The outage is the
+ * time in which nothing was acknowledged.
  *
  * <p>A lease seen alive past its bound is a violation, even if its end was never observed.
  */
 final class LeaderChangeLateness implements Checker {
-  private static final String PROPERTY = "L2";
 
   @Override
   public Verdict check(Evidence evidence, RunParameters parameters) {
     List<Long> changes = leaderChanges(evidence);
     if (changes.isEmpty()) {
-      return Verdict.notApplicable(PROPERTY, "the leader never changed");
+      return Verdict.notApplicable(Property.BOUNDED_EXTENSION, "the leader never changed");
     }
     Outages outages = new Outages(evidence, parameters);
-    Findings findings = new Findings(PROPERTY);
+    Findings findings = new Findings(Property.BOUNDED_EXTENSION);
     findings.figure("leader changes", changes.size());
     long judged = 0;
     long most = 0;
@@ -75,7 +74,8 @@ final class LeaderChangeLateness implements Checker {
       }
     }
     if (judged == 0) {
-      return Verdict.notApplicable(PROPERTY, "no lease lived through a leader change unrenewed");
+      return Verdict.notApplicable(
+          Property.BOUNDED_EXTENSION, "no lease lived through a leader change unrenewed");
     }
     findings.figure("leases judged", judged);
     findings.figure("most leader changes of one lease", most);

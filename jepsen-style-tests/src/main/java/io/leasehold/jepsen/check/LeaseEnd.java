@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * Records when one unrenewed lease was due to expire, how late it expired, and how much lateness
- * property L1 allows.
+ * rule S2 allows.
  *
  * @param last the acknowledged grant or renewal with the latest deadline
  * @param dueNanos the latest possible deadline
@@ -18,6 +18,6 @@ public record LeaseEnd(
 
   /** Returns all observed lease ends, in grant order. */
   public static List<LeaseEnd> observed(Evidence evidence, RunParameters parameters) {
-    return Lateness.ends(evidence, parameters, new Findings(Lateness.PROPERTY));
+    return Lateness.ends(evidence, parameters, new Findings(Property.BOUNDED_LATE));
   }
 }

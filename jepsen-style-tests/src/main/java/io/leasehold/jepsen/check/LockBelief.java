@@ -12,12 +12,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks P3b: no two clients believe that they hold the same lock at once. This assumes that each
+ * Checks that no two clients believe that they hold the same lock at once. This assumes that each
  * stops when its last acknowledged TTL elapses, counted on its own clock from sending that renewal.
  * Equal timestamps prove nothing.
  */
 final class LockBelief implements Checker {
-  private static final String PROPERTY = "P3b";
 
   /**
    * The interval from the lock response until the client no longer believes that it holds the lock.
@@ -47,9 +46,9 @@ final class LockBelief implements Checker {
       }
     }
     if (all.isEmpty()) {
-      return Verdict.notApplicable(PROPERTY, "no client acquired a lock");
+      return Verdict.notApplicable(Property.MUTUAL_EXCLUSION, "no client acquired a lock");
     }
-    Findings findings = new Findings(PROPERTY);
+    Findings findings = new Findings(Property.MUTUAL_EXCLUSION);
     findings.figure("holds", all.size());
     // A client whose response came too late never believes that it holds the lock.
     all.removeIf(held -> held.toNanos() < held.fromNanos());

@@ -12,11 +12,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Checks LOG: no member logs a message that indicates a malfunction, unless an injected fault
+ * Checks that no member logs a message that indicates a malfunction, unless an injected fault
  * explains it. Single-threaded.
  */
 public final class MemberLogs {
-  static final String PROPERTY = "LOG";
   private static final int LINE_MAX = 300;
   private static final Pattern NOTHING = Pattern.compile("(?!)");
 
@@ -56,7 +55,7 @@ public final class MemberLogs {
   }
 
   private final History history;
-  private final Findings findings = new Findings(PROPERTY);
+  private final Findings findings = new Findings(Property.CLEAN_LOGS);
   private long lines;
 
   public MemberLogs(History history) {
@@ -117,7 +116,7 @@ public final class MemberLogs {
   public Verdict verdict() {
     findings.figure("lines", lines);
     return lines == 0
-        ? Verdict.notApplicable(PROPERTY, "no member wrote anything")
+        ? Verdict.notApplicable(Property.CLEAN_LOGS, "no member wrote anything")
         : findings.verdict();
   }
 }

@@ -4,16 +4,15 @@ import io.leasehold.jepsen.check.LeaseLife.Promise;
 import io.leasehold.jepsen.check.LeaseLife.Sighting;
 
 /**
- * Checks P1: an unrevoked lease never ends before the TTL of its last acknowledged grant or
+ * Checks rule S1: an unrevoked lease never ends before the TTL of its last acknowledged grant or
  * renewal, counted from the send time. This holds across leader changes: an acknowledged renewal
  * found the lease alive and gave it its TTL.
  */
 final class NeverEarly implements Checker {
-  private static final String PROPERTY = "P1";
 
   @Override
   public Verdict check(Evidence evidence, RunParameters parameters) {
-    Findings findings = new Findings(PROPERTY);
+    Findings findings = new Findings(Property.NEVER_EARLY);
     long leases = 0;
     long ended = 0;
     double narrowestMillis = Double.MAX_VALUE;
@@ -39,7 +38,7 @@ final class NeverEarly implements Checker {
       }
     }
     if (leases == 0) {
-      return Verdict.notApplicable(PROPERTY, "no lease was granted");
+      return Verdict.notApplicable(Property.NEVER_EARLY, "no lease was granted");
     }
     findings.figure("leases", leases);
     findings.figure("ended by expiry", ended);

@@ -4,16 +4,15 @@ import io.leasehold.jepsen.check.LeaseLife.Sighting;
 import io.leasehold.jepsen.history.Op;
 
 /**
- * Checks P2: a lease is never seen alive before its grant or after it was seen gone. Its lifetime
- * is one interval exactly if no observation of it begins after one of its absence completes, so two
- * timestamps per lease decide. Equal timestamps prove nothing.
+ * Checks rule S3: a lease is never seen alive before its grant or after it was seen gone. Its
+ * lifetime is one interval exactly if no observation of it begins after one of its absence
+ * completes, so two timestamps per lease decide. Equal timestamps prove nothing.
  */
 final class OneLife implements Checker {
-  private static final String PROPERTY = "P2";
 
   @Override
   public Verdict check(Evidence evidence, RunParameters parameters) {
-    Findings findings = new Findings(PROPERTY);
+    Findings findings = new Findings(Property.NO_RESURRECTION);
     long leases = 0;
     long ended = 0;
     for (LeaseLife life : evidence.leases().all()) {
@@ -41,7 +40,7 @@ final class OneLife implements Checker {
       }
     }
     if (leases == 0) {
-      return Verdict.notApplicable(PROPERTY, "no lease was granted");
+      return Verdict.notApplicable(Property.NO_RESURRECTION, "no lease was granted");
     }
     findings.figure("leases", leases);
     findings.figure("seen gone", ended);

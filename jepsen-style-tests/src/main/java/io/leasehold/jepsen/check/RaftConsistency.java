@@ -5,15 +5,14 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Checks P10: a term has one leader, no member's term decreases, and members that applied the same
- * entries have the same state.
+ * Checks rule S10: a term has one leader, no member's term decreases, and members that applied the
+ * same entries have the same state.
  */
 final class RaftConsistency implements Checker {
-  private static final String PROPERTY = "P10";
 
   @Override
   public Verdict check(Evidence evidence, RunParameters parameters) {
-    Findings findings = new Findings(PROPERTY);
+    Findings findings = new Findings(Property.DETERMINISTIC_APPLY);
     Map<Long, MemberState> leaders = new HashMap<>();
     Map<String, MemberState> latest = new HashMap<>();
     Map<Long, MemberState> digests = new HashMap<>();
@@ -40,7 +39,8 @@ final class RaftConsistency implements Checker {
       }
     }
     if (latest.isEmpty()) {
-      return Verdict.notApplicable(PROPERTY, "no member was asked for its state");
+      return Verdict.notApplicable(
+          Property.DETERMINISTIC_APPLY, "no member was asked for its state");
     }
     findings.figure("terms with a leader", leaders.size());
     findings.figure("digests compared", compared);

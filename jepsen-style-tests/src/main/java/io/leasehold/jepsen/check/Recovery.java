@@ -10,11 +10,10 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Checks L4: soon after the last fault is healed, every queried member serves grants, revokes and
+ * Checks that soon after the last fault is healed, every queried member serves grants, revokes and
  * writes again.
  */
 final class Recovery implements Checker {
-  private static final String PROPERTY = "L4";
 
   /** Bound for members that no fault hit while a quorum was intact: they wait for no restart. */
   private static final long UNTOUCHED_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
@@ -27,7 +26,7 @@ final class Recovery implements Checker {
     History history = evidence.history();
     long healedNanos = history.faults().stream().mapToLong(FaultWindow::toNanos).max().orElse(-1);
     if (healedNanos < 0) {
-      return Verdict.notApplicable(PROPERTY, "nothing was broken");
+      return Verdict.notApplicable(Property.RECOVERY, "nothing was broken");
     }
     long untilNanos = healedNanos + parameters.recoveryNanosMax();
     Map<String, Op> written = new TreeMap<>();
@@ -47,7 +46,7 @@ final class Recovery implements Checker {
       tried.put(op.node(), op);
       askedSince.merge(op.node(), op.invokedNanos(), Math::min);
     }
-    Findings findings = new Findings(PROPERTY);
+    Findings findings = new Findings(Property.RECOVERY);
     long slowestNanos = 0;
     for (Map.Entry<String, Op> node : tried.entrySet()) {
       Op first = written.get(node.getKey());
@@ -77,7 +76,8 @@ final class Recovery implements Checker {
       }
     }
     if (tried.isEmpty()) {
-      return Verdict.notApplicable(PROPERTY, "no write was asked for after the last fault");
+      return Verdict.notApplicable(
+          Property.RECOVERY, "no write was asked for after the last fault");
     }
     findings.figure("slowest member, ms", slowestNanos / 1e6);
     findings.figure("allowed who was hit, ms", parameters.recoveryNanosMax() / 1e6);

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * compare-and-set by value; no lease) are linearizable.
  */
 final class Registers implements Checker {
-  private static final String PROPERTY = "WGL";
   private static final int KEYS_MAX = 2_000;
   private static final int CALLS_OF_A_KEY_MAX = 2_000;
   private static final long STEPS_OF_A_KEY_MAX = 2_000_000;
@@ -32,9 +31,9 @@ final class Registers implements Checker {
     IdentityHashMap<Call, Op> sources = new IdentityHashMap<>();
     Map<String, List<Call>> registers = registers(evidence, sources);
     if (registers.isEmpty()) {
-      return Verdict.notApplicable(PROPERTY, "no key was used as a register");
+      return Verdict.notApplicable(Property.LINEARIZABLE, "no key was used as a register");
     }
-    Findings findings = new Findings(PROPERTY);
+    Findings findings = new Findings(Property.LINEARIZABLE);
     Linearizability linearizability = new Linearizability(STEPS_OF_A_KEY_MAX);
     long keys = 0;
     long calls = 0;

@@ -7,12 +7,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Checks L3: a client that renews every third of the TTL, through any responding member, keeps its
+ * Checks that a client that renews every third of the TTL, through any responding member, keeps its
  * lease while one member is faulty. Skips leases that were renewed less often or may have been
  * revoked.
  */
 final class RenewalAvailability implements Checker {
-  private static final String PROPERTY = "L3";
 
   /** A client's timer is never exact. */
   private static final double SLACK = 1.25;
@@ -20,9 +19,9 @@ final class RenewalAvailability implements Checker {
   @Override
   public Verdict check(Evidence evidence, RunParameters parameters) {
     if (!parameters.minorityFaultsOnly()) {
-      return Verdict.notApplicable(PROPERTY, "more than one member was broken");
+      return Verdict.notApplicable(Property.RENEWALS_SUCCEED, "more than one member was broken");
     }
-    Findings findings = new Findings(PROPERTY);
+    Findings findings = new Findings(Property.RENEWALS_SUCCEED);
     long kept = 0;
     long lost = 0;
     for (LeaseLife life : evidence.leases().all()) {
@@ -49,7 +48,8 @@ final class RenewalAvailability implements Checker {
       }
     }
     if (kept + lost == 0) {
-      return Verdict.notApplicable(PROPERTY, "no lease was renewed every third of its TTL");
+      return Verdict.notApplicable(
+          Property.RENEWALS_SUCCEED, "no lease was renewed every third of its TTL");
     }
     findings.figure("leases renewed in time", kept + lost);
     findings.figure("leases lost", lost);

@@ -10,12 +10,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks L5: no member stays alive without making progress. A member whose disk fails to persist
+ * Checks that no member stays alive without making progress. A member whose disk fails to persist
  * writes must exit. A member that reports its state must catch up with the others some time after
  * the last fault.
  */
 public final class SilentMembers {
-  static final String PROPERTY = "L5";
 
   /** Name prefixes of faults after which a member must exit. */
   private static final String FATAL = "FAILING_DISK";
@@ -24,7 +23,7 @@ public final class SilentMembers {
 
   public static Verdict judge(
       List<UnexpectedExit> ends, History history, RunParameters parameters) {
-    Findings findings = new Findings(PROPERTY);
+    Findings findings = new Findings(Property.NO_HANGS);
     long stopped = 0;
     for (FaultWindow fault : history.faults()) {
       if (fault.kind().startsWith(FATAL)) {
@@ -39,7 +38,8 @@ public final class SilentMembers {
     }
     long states = judgeStates(history, parameters, findings);
     if (states == 0 && stopped == 0 && findings.isClean()) {
-      return Verdict.notApplicable(PROPERTY, "no member was looked at long enough after a fault");
+      return Verdict.notApplicable(
+          Property.NO_HANGS, "no member was looked at long enough after a fault");
     }
     findings.figure("members stopped by their disks", stopped);
     findings.figure("states judged", states);

@@ -11,14 +11,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks P9: key requests take effect serially, each at one instant between its invocation and
+ * Checks that key requests take effect serially, each at one instant between its invocation and
  * response. The canonical log gives each revision's changes, and every response carries its
  * revision. If replaying the log yields exactly these responses, and revisions respect real time,
  * they define the order and no search is needed. A header with a wrong revision is itself a
  * violation.
  */
 final class StrictSerializability implements Checker {
-  private static final String PROPERTY = "P9";
 
   @Override
   public Verdict check(Evidence evidence, RunParameters parameters) {
@@ -29,9 +28,9 @@ final class StrictSerializability implements Checker {
       }
     }
     if (answered.isEmpty()) {
-      return Verdict.notApplicable(PROPERTY, "no request on keys was answered");
+      return Verdict.notApplicable(Property.SERIALIZABLE, "no request on keys was answered");
     }
-    Findings findings = new Findings(PROPERTY);
+    Findings findings = new Findings(Property.SERIALIZABLE);
     findings.figure("requests", answered.size());
     evidence.log().conflicts().forEach(findings::violated);
     judgeRealTime(evidence, findings);

@@ -15,17 +15,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks P6: a reported remaining time is at least what previously acknowledged renewals guarantee,
- * and at most the TTL. An unrevoked lease lives as long as reported. Reports are in whole seconds,
- * so one second either way is tolerated.
+ * Checks that a reported remaining time is at least what previously acknowledged renewals
+ * guarantee, and at most the TTL. An unrevoked lease lives as long as reported. Reports are in
+ * whole seconds, so one second either way is tolerated.
  */
 final class TtlReports implements Checker {
-  private static final String PROPERTY = "P6";
   private static final long ROUNDING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   @Override
   public Verdict check(Evidence evidence, RunParameters parameters) {
-    Findings findings = new Findings(PROPERTY);
+    Findings findings = new Findings(Property.REPORTED_TTLS);
     Map<Long, Promises> byLease = new HashMap<>();
     long reports = 0;
     for (Op op : evidence.history().ops()) {
@@ -43,7 +42,7 @@ final class TtlReports implements Checker {
       judge(op, left, life, promises, parameters, findings);
     }
     if (reports == 0) {
-      return Verdict.notApplicable(PROPERTY, "no client requested a time to live");
+      return Verdict.notApplicable(Property.REPORTED_TTLS, "no client requested a time to live");
     }
     findings.figure("reports", reports);
     return findings.verdict();

@@ -7,12 +7,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Checks END: a member exits on its own if and only if its disk or data was damaged.
+ * Checks that a member exits on its own if and only if its disk or data was damaged.
  *
  * <p>Exits are not part of the history, which holds what clients and the nemesis observed.
  */
 public final class UnexpectedEnds {
-  static final String PROPERTY = "END";
 
   /** Name prefixes of fault kinds after which a member may exit. A removed member does. */
   private static final List<String> EXCUSES =
@@ -24,7 +23,7 @@ public final class UnexpectedEnds {
   private UnexpectedEnds() {}
 
   public static Verdict judge(List<UnexpectedExit> ends, History history) {
-    Findings findings = new Findings(PROPERTY);
+    Findings findings = new Findings(Property.NO_CRASHES);
     long excused = 0;
     for (UnexpectedExit end : ends) {
       if (history.faults().stream().anyMatch(fault -> excuses(fault, end))) {

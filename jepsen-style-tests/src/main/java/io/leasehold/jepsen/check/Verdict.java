@@ -8,13 +8,12 @@ import java.util.Map;
 /**
  * Holds the result of checking one property on the history of a fault run.
  *
- * @param property as the README lists it: {@code P1}
  * @param reason why, in a sentence; empty if it is OK
  * @param violations the first of them; figure {@code violations} counts all
  * @param figures in the order in which a report shows them
  */
 public record Verdict(
-    String property,
+    Property property,
     Ruling ruling,
     String reason,
     List<Violation> violations,
@@ -27,11 +26,11 @@ public record Verdict(
     figures = Collections.unmodifiableMap(new LinkedHashMap<>(figures));
   }
 
-  static Verdict notApplicable(String property, String reason) {
+  static Verdict notApplicable(Property property, String reason) {
     return new Verdict(property, Ruling.NOT_APPLICABLE, reason, List.of(), Map.of());
   }
 
-  static Verdict unknown(String property, String reason) {
+  static Verdict unknown(Property property, String reason) {
     return new Verdict(property, Ruling.UNKNOWN, reason, List.of(), Map.of());
   }
 

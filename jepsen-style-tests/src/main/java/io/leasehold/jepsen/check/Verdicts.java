@@ -49,9 +49,9 @@ public record Verdicts(List<Verdict> each, Map<String, Double> counters, List<St
    *
    * @throws IllegalArgumentException if there is no such property
    */
-  public Verdict of(String property) {
+  public Verdict of(Property property) {
     return each.stream()
-        .filter(verdict -> verdict.property().equals(property))
+        .filter(verdict -> verdict.property() == property)
         .findFirst()
         .orElseThrow(() -> new IllegalArgumentException("no property " + property));
   }

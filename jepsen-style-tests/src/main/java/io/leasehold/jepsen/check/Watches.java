@@ -16,22 +16,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks P8: every watch delivers all requested events from its start revision, in order and
+ * Checks that every watch delivers all requested events from its start revision, in order and
  * exactly once. Each revision comes in one response, with correct previous and new values. Progress
  * is reported only after all its events were delivered. A watch is cancelled for compaction only if
  * its start revision was compacted.
  */
 final class Watches implements Checker {
-  private static final String PROPERTY = "P8";
 
   @Override
   public Verdict check(Evidence evidence, RunParameters parameters) {
     History history = evidence.history();
     List<WatchOpened> streams = history.all(WatchOpened.class);
     if (streams.isEmpty()) {
-      return Verdict.notApplicable(PROPERTY, "no client opened a watch");
+      return Verdict.notApplicable(Property.COMPLETE_WATCHES, "no client opened a watch");
     }
-    Findings findings = new Findings(PROPERTY);
+    Findings findings = new Findings(Property.COMPLETE_WATCHES);
     evidence.log().conflicts().forEach(findings::violated);
     if (!evidence.log().incompleteness().isEmpty()) {
       findings.unknown(evidence.log().incompleteness());

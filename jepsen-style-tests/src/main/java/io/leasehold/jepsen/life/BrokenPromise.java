@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.life;
 
+import io.leasehold.jepsen.check.Property;
 import io.leasehold.jepsen.check.Ruling;
 import io.leasehold.jepsen.check.Verdict;
 import java.util.List;
@@ -9,12 +10,9 @@ import java.util.Map;
 final class BrokenPromise extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  private final String property;
+  private final Property property;
 
-  /**
-   * @param property as the README lists it
-   */
-  BrokenPromise(String property, String message) {
+  BrokenPromise(Property property, String message) {
     super(message);
     this.property = property;
   }

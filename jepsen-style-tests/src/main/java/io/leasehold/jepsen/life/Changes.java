@@ -2,6 +2,7 @@ package io.leasehold.jepsen.life;
 
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.HarnessException;
+import io.leasehold.jepsen.check.Property;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
@@ -195,7 +196,8 @@ final class Changes {
       restoreMajorities(votersAfter);
       ensureRunning(List.of(subject), 1);
     }
-    expect.await("CHANGE", () -> "the voters are not " + votersAfter + " yet", isDone);
+    expect.await(
+        Property.CHANGES_COMPLETE, () -> "the voters are not " + votersAfter + " yet", isDone);
     fleet.members.forEach(member -> member.votes = votersAfter.contains(member));
     if (journal.chance(0.5) && mayDisturb) {
       faults.disturb();

@@ -2,6 +2,7 @@ package io.leasehold.jepsen.life;
 
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.LogEnd;
+import io.leasehold.jepsen.check.Property;
 import io.leasehold.jepsen.client.RunClock;
 import java.lang.management.ManagementFactory;
 import java.lang.management.OperatingSystemMXBean;
@@ -39,7 +40,7 @@ final class Expectations {
   }
 
   /** Waits for a condition, which is false while it throws. No member may stop meanwhile. */
-  void await(String property, Supplier<String> complaint, Callable<Boolean> condition) {
+  void await(Property property, Supplier<String> complaint, Callable<Boolean> condition) {
     RunClock clock = new RunClock();
     Callable<Boolean> isOver =
         () -> fleet.members.stream().anyMatch(Member::hasFailed) || condition.call();
@@ -63,11 +64,14 @@ final class Expectations {
   /** Returns the first answer that a query gets. */
   <T> T answer(String what, Callable<T> query) {
     List<T> answers = new ArrayList<>();
-    await("SERVICE", () -> "there is no answer to " + what, () -> answers.add(query.call()));
+    await(
+        Property.AVAILABILITY,
+        () -> "there is no answer to " + what,
+        () -> answers.add(query.call()));
     return answers.get(0);
   }
 
-  /** Checks SERVICE: all members serve without faults, and a majority whenever one can talk. */
+  /** Checks that all members serve without faults, and a majority whenever one can talk. */
   void service() {
     if (fleet.isWhole()) {
       serving(fleet.members, fleet.members.size());
@@ -81,7 +85,7 @@ final class Expectations {
     Map<Member, Future<?>> calls = new HashMap<>();
     List<Member> served = new ArrayList<>();
     await(
-        "SERVICE",
+        Property.AVAILABILITY,
         () -> "only %s of %s serve, and %d must".formatted(served, asked, needed),
         () -> {
           for (Member member : asked) {
@@ -108,7 +112,7 @@ final class Expectations {
     for (Member member : fleet.members) {
       AtomicReference<Set<String>> seen = new AtomicReference<>(Set.of());
       await(
-          "VOTERS",
+          Property.AGREED_VOTERS,
           () -> "%s takes %s for the voters, not %s".formatted(member, seen, voters),
           () -> {
             seen.set(fleet.probe.voters(member));
@@ -117,13 +121,13 @@ final class Expectations {
     }
   }
 
-  /** Checks MISTAKE: a stray stops by itself. */
+  /** Checks that a stray stops by itself. */
   void stops(Member stray, String what) {
-    await("MISTAKE", () -> what + " still runs", () -> !stray.isRunning());
+    await(Property.MISTAKES_CONTAINED, () -> what + " still runs", () -> !stray.isRunning());
     fleet.kill(stray);
   }
 
-  /** Checks MISTAKE: a stray stops by itself, or waits without serving. It is then killed. */
+  /** Checks that a stray stops by itself, or waits without serving. It is then killed. */
   void servesNoClient(Member stray, String what) {
     Conditions.until(
         STRAY_WATCH, () -> !stray.isRunning() || Probe.succeeds(fleet.probe.read(stray)));
@@ -159,7 +163,7 @@ final class Expectations {
     boolean staysRunning = line.contains("replace");
     try {
       await(
-          "CHANGE",
+          Property.CHANGES_COMPLETE,
           () -> "%s has no effect:\n%s".formatted(line, LogEnd.of(fleet.leasectlOutput())),
           () -> {
             boolean hasEnded = attempts.stream().allMatch(attempt -> attempt.exit().isDone());

@@ -3,6 +3,7 @@ package io.leasehold.jepsen.life;
 import io.grpc.StatusRuntimeException;
 import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.harness.LogEnd;
+import io.leasehold.jepsen.check.Property;
 import io.leasehold.jepsen.cluster.Cleanup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -162,10 +163,11 @@ final class Fleet implements AutoCloseable {
     unplug(member);
   }
 
-  /** Checks END: a member stops only for a mistake that concerns it, or when it was removed. */
+  /** Checks that a member stops only for a mistake that concerns it, or when it was removed. */
   void requireNoExit(Member member) {
     if (member.hasFailed()) {
-      throw new BrokenPromise("END", member + " stopped by itself:\n" + LogEnd.of(log(member)));
+      throw new BrokenPromise(
+          Property.NO_CRASHES, member + " stopped by itself:\n" + LogEnd.of(log(member)));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.leasehold.jepsen.life;
 
 import io.leasehold.harness.Directories;
+import io.leasehold.jepsen.check.Property;
 import io.leasehold.jepsen.workload.LifeCycleLoad;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -149,7 +150,7 @@ final class Foundings {
         joinTogether ? List.of(joiners) : joiners.stream().map(List::of).toList()) {
       group.forEach(changes::startReplacement);
       expect.await(
-          "CHANGE",
+          Property.CHANGES_COMPLETE,
           () -> group + " have not joined",
           () -> group.stream().allMatch(changes::hasReplaced));
     }
@@ -186,12 +187,12 @@ final class Foundings {
     return expect.answer("a read at " + member, () -> fleet.probe.keys(member, LifeCycleLoad.KEPT));
   }
 
-  /** Checks P5 across histories. */
+  /** Checks durability across histories. */
   private void requireKeys(List<String> acknowledged) {
     Set<String> lost = new TreeSet<>(acknowledged);
     keptKeys(fleet.members.get(0)).forEach(lost::remove);
     if (!lost.isEmpty()) {
-      throw new BrokenPromise("P5", "the new history lacks " + lost);
+      throw new BrokenPromise(Property.DURABLE, "the new history lacks " + lost);
     }
   }
 

@@ -3,6 +3,7 @@ package io.leasehold.jepsen.life;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.HarnessException;
 import io.leasehold.jepsen.check.MemberLogs;
+import io.leasehold.jepsen.check.Property;
 import io.leasehold.jepsen.check.Ruling;
 import io.leasehold.jepsen.check.Verdict;
 import io.leasehold.jepsen.history.Entry.FaultWindow;
@@ -183,7 +184,8 @@ final class LifeCycleRun {
     } catch (BrokenPromise e) {
       verdicts.add(e.verdict());
     } catch (HarnessException e) {
-      verdicts.add(new Verdict("RUN", Ruling.UNKNOWN, e.toString(), List.of(), Map.of()));
+      verdicts.add(
+          new Verdict(Property.RUN_COMPLETES, Ruling.UNKNOWN, e.toString(), List.of(), Map.of()));
     }
     verdicts.addAll(sessions.judge());
     History excuses =

@@ -2,6 +2,7 @@ package io.leasehold.jepsen.life;
 
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Directories;
+import io.leasehold.jepsen.check.Property;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +33,7 @@ final class Mistakes {
     expect.wholeCluster();
     for (Member member : fleet.members) {
       expect.await(
-          "CHANGE",
+          Property.CHANGES_COMPLETE,
           () -> "the cluster version of " + member + " has not risen",
           () -> fleet.probe.hasNewestClusterVersion(member));
     }
@@ -96,7 +97,7 @@ final class Mistakes {
     member.data = old;
     fleet.start(member);
     expect.await(
-        "MISTAKE",
+        Property.MISTAKES_CONTAINED,
         () -> member + " has neither noticed its short log nor caught up",
         () -> Files.exists(old.resolve("short-log")) || Probe.succeeds(fleet.probe.read(member)));
     if (behind > 0) {
@@ -119,7 +120,7 @@ final class Mistakes {
     member.mayExit = true;
     fleet.start(member);
     expect.await(
-        "MISTAKE",
+        Property.MISTAKES_CONTAINED,
         () -> member + " neither serves nor stops",
         () -> !member.isRunning() || Probe.succeeds(fleet.probe.read(member)));
     // If it serves, the recorded clients find out whether it does so as a member.

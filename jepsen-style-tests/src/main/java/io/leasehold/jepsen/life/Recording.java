@@ -2,6 +2,7 @@ package io.leasehold.jepsen.life;
 
 import io.grpc.StatusRuntimeException;
 import io.leasehold.jepsen.check.Judge;
+import io.leasehold.jepsen.check.Property;
 import io.leasehold.jepsen.check.RunParameters;
 import io.leasehold.jepsen.check.Verdict;
 import io.leasehold.jepsen.client.Client;
@@ -114,7 +115,7 @@ final class Recording implements AutoCloseable {
     context.close();
     Member first = fleet.members.get(0);
     expect.await(
-        "L1",
+        Property.BOUNDED_LATE,
         () -> "leases that are not renewed still have their keys",
         () ->
             fleet.probe.keys(first, "leased/").isEmpty()
@@ -123,7 +124,7 @@ final class Recording implements AutoCloseable {
     context.record(new Phase(Phase.FINAL, clock.nowNanos()));
     List<MemberState> states = new ArrayList<>();
     expect.await(
-        "P10",
+        Property.DETERMINISTIC_APPLY,
         () -> "the members have not applied the same entries: " + states,
         () -> {
           states.clear();
@@ -140,7 +141,7 @@ final class Recording implements AutoCloseable {
     List<String> watched = fleet.members.stream().map(member -> member.machine.name()).toList();
     CanonicalWatches open = Objects.requireNonNull(watches);
     expect.await(
-        "P8",
+        Property.COMPLETE_WATCHES,
         () -> "a watch has not reached revision " + revision,
         () -> open.awaitRevision(watched, revision, Duration.ZERO));
   }
@@ -158,9 +159,9 @@ final class Recording implements AutoCloseable {
             .withLeaderChangeNanosMax(LEADER_CHANGE_MAX.toNanos())
             .withQuorumLossFaults(Set.of(OUTAGE))
             .withMinorityFaultsOnly(false);
-    // SERVICE takes the place of L4, which expects a member at every address.
+    // Availability is checked instead of recovery, which expects a member at every address.
     return Judge.judge(HistoryReader.read(file), parameters).each().stream()
-        .filter(verdict -> !verdict.property().equals("L4"))
+        .filter(verdict -> verdict.property() != Property.RECOVERY)
         .toList();
   }
 

@@ -7,6 +7,7 @@ import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseholdException;
 import io.leasehold.client.Session;
 import io.leasehold.jepsen.check.Holds;
+import io.leasehold.jepsen.check.Property;
 import io.leasehold.jepsen.check.Verdict;
 import io.leasehold.jepsen.client.RepeatingTask;
 import io.leasehold.jepsen.client.RunClock;
@@ -130,14 +131,15 @@ final class SessionClients implements AutoCloseable {
   }
 
   /**
-   * Checks CLIENTS in a healthy cluster: each session takes a lock, and each cache follows the
-   * cluster.
+   * Checks that in a healthy cluster each session takes a lock, and each cache follows the cluster.
    */
   void requireProgress() {
     IntStream.rangeClosed(1, CLIENTS).forEach(i -> withoutLock.add(name(i)));
-    expect.await("CLIENTS", () -> withoutLock + " get no lock", withoutLock::isEmpty);
+    expect.await(
+        Property.CLIENTS_RECOVER, () -> withoutLock + " get no lock", withoutLock::isEmpty);
     if (!failures.isEmpty()) {
-      throw new BrokenPromise("CLIENTS", "a session's call has failed with " + failures.get(0));
+      throw new BrokenPromise(
+          Property.CLIENTS_RECOVER, "a session's call has failed with " + failures.get(0));
     }
     requireCachesFollow();
   }
@@ -146,11 +148,11 @@ final class SessionClients implements AutoCloseable {
     Member member = fleet.members.get(0);
     Bytes value = Bytes.of("at " + clock.nowNanos());
     expect.await(
-        "SERVICE",
+        Property.AVAILABILITY,
         () -> member + " takes no write",
         () -> Probe.succeeds(fleet.probe.write(member, value.text())));
     expect.await(
-        "CLIENTS",
+        Property.CLIENTS_RECOVER,
         () -> "a cache shows an old state: " + caches.stream().map(KeyCache::entries).toList(),
         () ->
             caches.stream()
@@ -158,11 +160,11 @@ final class SessionClients implements AutoCloseable {
                     cache -> cache.get(Bytes.of(Probe.KEY)).orElseThrow().value().equals(value)));
   }
 
-  /** Checks CLIENTS while they rest: no lock stays taken, though the sessions live. */
+  /** Checks that, while the clients rest, no lock stays taken, though the sessions live. */
   void requireLocksFree() {
     Member member = fleet.members.get(0);
     expect.await(
-        "CLIENTS",
+        Property.CLIENTS_RECOVER,
         () -> "a lock that no session holds is still taken",
         () -> fleet.probe.keys(member, LOCK_PREFIX).isEmpty());
   }

@@ -4,8 +4,6 @@ import io.leasehold.jepsen.cluster.Capability;
 import io.leasehold.jepsen.nemesis.LossFault.Part;
 import io.leasehold.jepsen.nemesis.OutageFault.Manner;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
@@ -150,12 +148,5 @@ public enum FaultKind {
 
   public Set<Capability> requires() {
     return create(0, Duration.ZERO).requires();
-  }
-
-  /** Returns the kinds that a cluster supports. */
-  public static List<FaultKind> possibleWith(Set<Capability> capabilities) {
-    return Arrays.stream(values())
-        .filter(kind -> capabilities.containsAll(kind.requires()))
-        .toList();
   }
 }

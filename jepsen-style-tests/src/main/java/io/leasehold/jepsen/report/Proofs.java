@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.report;
 
+import io.leasehold.jepsen.check.Property;
 import io.leasehold.jepsen.check.Verdict;
 import io.leasehold.jepsen.check.Verdicts;
 import io.leasehold.jepsen.check.Violation;
@@ -43,7 +44,7 @@ final class Proofs {
   }
 
   /** One violation with its number, from 1. Public for the templates. */
-  public record Numbered(int number, String property, Violation violation) {}
+  public record Numbered(int number, Property property, Violation violation) {}
 
   static Proofs of(@Nullable Verdicts verdicts) {
     List<Numbered> violations = new ArrayList<>();

@@ -96,17 +96,16 @@ final class Arguments {
 
   /** As above, for a series that tests snapshots. */
   RunSpec spec(String group, int secondsOtherwise, int snapshotCountOtherwise) {
-    RunSpec spec =
-        new RunSpec(
-            workload == null ? "leases-and-locks" : workload,
-            group,
-            seconds == null ? secondsOtherwise : seconds,
-            seed(),
-            size,
-            backend == null ? RunSpec.backendFor(group) : backend,
-            target,
-            checkpointSeconds,
-            snapshotCount == null ? snapshotCountOtherwise : snapshotCount);
-    return spec.withTls(hasTls);
+    return new RunSpec(
+        workload == null ? "leases-and-locks" : workload,
+        group,
+        seconds == null ? secondsOtherwise : seconds,
+        seed(),
+        size,
+        backend == null ? RunSpec.backendFor(group) : backend,
+        target,
+        checkpointSeconds,
+        snapshotCount == null ? snapshotCountOtherwise : snapshotCount,
+        hasTls);
   }
 }

@@ -4,10 +4,10 @@ import io.leasehold.harness.HarnessException;
 import io.leasehold.jepsen.bugs.Bug;
 import io.leasehold.jepsen.bugs.BuggyClasses;
 import io.leasehold.jepsen.bugs.StaleBugException;
+import io.leasehold.jepsen.check.Property;
 import io.leasehold.jepsen.check.Ruling;
 import io.leasehold.jepsen.check.Verdict;
 import io.leasehold.jepsen.client.RunClock;
-import io.leasehold.jepsen.cluster.ServerProgram;
 import io.leasehold.jepsen.life.LifeCyclePlan;
 import io.leasehold.jepsen.life.LifeCycleSeries;
 import java.io.IOException;
@@ -40,16 +40,10 @@ final class BugHunt {
 
   /** The scenario in which a bug must be caught. */
   static RunSpec spec(Bug bug) {
-    return new RunSpec(
-        bug.workload(),
-        bug.faults(),
-        bug.seconds(),
-        bug.seed(),
-        bug.members(),
-        RunSpec.backendFor(bug.faults()),
-        ServerProgram.LEASEHOLD,
-        bug.checkpointSeconds(),
-        bug.snapshotEntries());
+    return RunSpec.of(bug.workload(), bug.faults(), bug.seconds(), bug.seed())
+        .withSize(bug.members())
+        .withCheckpointSeconds(bug.checkpointSeconds())
+        .withSnapshotCount(bug.snapshotEntries());
   }
 
   /** Runs members with the bug. Keeps the run's files only if the bug was not caught. */
@@ -82,7 +76,7 @@ final class BugHunt {
     LifeCycleSeries series =
         new LifeCycleSeries(
             LifeCyclePlan.fast(LifeCyclePlan.STEPS, bound, only, classes), directory, out);
-    Supplier<Optional<String>> catcher =
+    Supplier<Optional<Property>> catcher =
         () ->
             series.failures().values().stream()
                 .flatMap(List::stream)

@@ -251,17 +251,12 @@ public final class JepsenCommands {
     out.println("soak, seed " + seed);
     while (System.nanoTime() - endNanos < 0 && (keepsGoing || series.isOk() || series.isEmpty())) {
       RunSpec spec =
-          new RunSpec(
-                  any(Workloads.shortOnes(), random),
-                  "none",
-                  common.seconds(),
-                  random.nextInt(1_000_000),
-                  SIZES[random.nextInt(SIZES.length)],
-                  common.backend(),
-                  common.target(),
-                  CHECKPOINT_SECONDS[random.nextInt(CHECKPOINT_SECONDS.length)],
-                  SNAPSHOT_COUNTS[random.nextInt(SNAPSHOT_COUNTS.length)])
-              .withTls(common.hasTls())
+          common
+              .withWorkload(any(Workloads.shortOnes(), random))
+              .withSeed(random.nextInt(1_000_000))
+              .withSize(SIZES[random.nextInt(SIZES.length)])
+              .withCheckpointSeconds(CHECKPOINT_SECONDS[random.nextInt(CHECKPOINT_SECONDS.length)])
+              .withSnapshotCount(SNAPSHOT_COUNTS[random.nextInt(SNAPSHOT_COUNTS.length)])
               .withFaults(any(SOAK_FAULTS, random));
       runner.run(spec, series, arguments.runs(), true);
       out.println("so far: " + series.total());

@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.run;
 
+import io.leasehold.jepsen.check.Property;
 import io.leasehold.jepsen.check.Ruling;
 import io.leasehold.jepsen.check.Verdict;
 import io.leasehold.jepsen.check.Verdicts;
@@ -18,15 +19,17 @@ import java.util.Set;
 record RunResult(RunPlan plan, Path directory, Verdicts verdicts) {
   private static final int VIOLATIONS_SHOWN = 3;
 
-  /** Discards the P10 verdict for servers that do not report leader and term atomically. */
+  /** Discards the verdict on terms for servers that do not report leader and term atomically. */
   static Verdicts withoutUnobservable(Verdicts found, ServerProgram target) {
     if (target == ServerProgram.LEASEHOLD) {
       return found;
     }
     String why = target + " says who leads and in which term at two moments";
     return found.replacing(
-        verdict -> verdict.property().equals("P10"),
-        verdict -> new Verdict("P10", Ruling.NOT_APPLICABLE, why, List.of(), Map.of()));
+        verdict -> verdict.property() == Property.DETERMINISTIC_APPLY,
+        verdict ->
+            new Verdict(
+                Property.DETERMINISTIC_APPLY, Ruling.NOT_APPLICABLE, why, List.of(), Map.of()));
   }
 
   /**
@@ -39,10 +42,7 @@ record RunResult(RunPlan plan, Path directory, Verdicts verdicts) {
     }
     String why = "the harness stood still for too long to tell: ";
     return found.replacing(
-        verdict ->
-            verdict.ruling() == Ruling.VIOLATED
-                && verdict.property().startsWith("L")
-                && !verdict.property().equals("LOG"),
+        verdict -> verdict.ruling() == Ruling.VIOLATED && verdict.property().isLiveness(),
         verdict -> verdict.overruled(Ruling.UNKNOWN, why + verdict.reason()));
   }
 
@@ -50,7 +50,7 @@ record RunResult(RunPlan plan, Path directory, Verdicts verdicts) {
    * Treats expected violations as success, and any error of the run itself as a reason to distrust
    * it.
    */
-  static Verdicts expecting(Verdicts found, Set<String> mustBeViolated, List<String> complaints) {
+  static Verdicts expecting(Verdicts found, Set<Property> mustBeViolated, List<String> complaints) {
     List<Verdict> each = new ArrayList<>();
     List<String> missing = new ArrayList<>(found.missing());
     missing.addAll(complaints);
@@ -92,7 +92,7 @@ record RunResult(RunPlan plan, Path directory, Verdicts verdicts) {
     for (Verdict verdict : verdicts.each()) {
       out.printf(
           Locale.ROOT,
-          "  %-4s %-14s %s%n",
+          "  %-29s %-14s %s%n",
           verdict.property(),
           verdict.ruling().name().replace('_', ' '),
           verdict.reason().isEmpty() ? figures(verdict.figures()) : verdict.reason());

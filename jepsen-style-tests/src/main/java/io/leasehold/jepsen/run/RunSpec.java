@@ -40,27 +40,18 @@ record RunSpec(
     tls = Boolean.TRUE.equals(tls) ? tls : null;
   }
 
-  /** Specifies a run without TLS. */
-  RunSpec(
-      String workload,
-      String faults,
-      int seconds,
-      long seed,
-      int size,
-      FaultBackend backend,
-      ServerProgram target,
-      int checkpointSeconds,
-      int snapshotCount) {
-    this(
+  /** Specifies a run on three Leasehold processes with the default settings. */
+  static RunSpec of(String workload, String faults, int seconds, long seed) {
+    return new RunSpec(
         workload,
         faults,
         seconds,
         seed,
-        size,
-        backend,
-        target,
-        checkpointSeconds,
-        snapshotCount,
+        3,
+        backendFor(faults),
+        ServerProgram.LEASEHOLD,
+        CHECKPOINT_SECONDS,
+        SNAPSHOT_COUNT,
         null);
   }
 

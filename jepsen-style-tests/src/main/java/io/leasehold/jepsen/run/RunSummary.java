@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * Summarizes a fault run in a few figures, which are kept when its history is deleted.
  *
  * @param verdict the ruling, or {@code unfinished}
- * @param violated properties, in the order in which they are judged
+ * @param violated titles of properties, in the order in which they are judged
  * @param figures what happened and what was measured, by the names below; missing figures are 0
  */
 record RunSummary(
@@ -43,7 +43,7 @@ record RunSummary(
   /** Leases that expired at a known time. */
   static final String EXPIRED = "ended by expiry";
 
-  /** Acknowledged changes that are missing or altered, according to P5 and P9. */
+  /** Acknowledged changes that are missing or altered, in any read. */
   static final String MISSING = "acknowledged and missing";
 
   static final String RENEWED_IN_TIME = "leases renewed in time";
@@ -84,26 +84,26 @@ record RunSummary(
     for (Verdict verdict : result.verdicts().each()) {
       double violations = verdict.figure("violations");
       switch (verdict.property()) {
-        case "P1" -> {
+        case NEVER_EARLY -> {
           figures.put(EARLY, violations);
           copy(verdict, EXPIRED, figures);
         }
-        case "L1" -> {
+        case BOUNDED_LATE -> {
           figures.put(LATE, violations);
           copy(verdict, ENDS_OBSERVED, figures);
           copy(verdict, LATENESS_P99, figures);
           copy(verdict, LATENESS_MAX, figures);
         }
-        case "L2" -> {
+        case BOUNDED_EXTENSION -> {
           figures.put(OUTLIVED, violations);
           copy(verdict, ADDED_BY_CHANGE, figures);
         }
-        case "L3" -> {
+        case RENEWALS_SUCCEED -> {
           copy(verdict, RENEWED_IN_TIME, figures);
           copy(verdict, LOST, figures);
         }
-        case "P5", "P9" -> figures.merge(MISSING, violations, Double::sum);
-        case "L4" -> copy(verdict, RECOVERY, figures);
+        case DURABLE, SERIALIZABLE -> figures.merge(MISSING, violations, Double::sum);
+        case RECOVERY -> copy(verdict, RECOVERY, figures);
         default -> {
           // Says nothing that a table shows.
         }
@@ -114,7 +114,7 @@ record RunSummary(
         result.ruling().name(),
         result.verdicts().each().stream()
             .filter(verdict -> verdict.ruling() == Ruling.VIOLATED)
-            .map(Verdict::property)
+            .map(verdict -> verdict.property().toString())
             .toList(),
         figures);
   }

@@ -1,6 +1,7 @@
 package io.leasehold.jepsen.workload;
 
 import io.leasehold.jepsen.check.Belief;
+import io.leasehold.jepsen.check.Property;
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Request;
 import java.time.Duration;
@@ -48,7 +49,7 @@ final class LockNaive implements Workload {
   }
 
   @Override
-  public Set<String> mustBeViolated() {
-    return Set.of("P3b");
+  public Set<Property> mustBeViolated() {
+    return Set.of(Property.MUTUAL_EXCLUSION);
   }
 }

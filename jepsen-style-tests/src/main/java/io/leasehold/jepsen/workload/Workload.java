@@ -1,6 +1,7 @@
 package io.leasehold.jepsen.workload;
 
 import io.leasehold.jepsen.check.Belief;
+import io.leasehold.jepsen.check.Property;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -24,7 +25,7 @@ public interface Workload {
   }
 
   /** Properties that must be found violated: what these clients do is known to be wrong. */
-  default Set<String> mustBeViolated() {
+  default Set<Property> mustBeViolated() {
     return Set.of();
   }
 }

@@ -4,27 +4,7 @@
   q = statics["io.leasehold.jepsen.report.ReadableNumbers"]
   phrases = statics["io.leasehold.jepsen.report.Phrases"]
   families = statics["io.leasehold.jepsen.report.FaultFamily"]
-  timeline = statics["io.leasehold.jepsen.report.Timeline"]
-  properties = {
-    "P1": "no lease ends before its TTL is over",
-    "P2": "a lease that was seen gone never lives again",
-    "P3a": "fencing tokens keep former holders out",
-    "P3b": "no two clients believe that they hold one lock",
-    "P4": "all keys of a lease go with it, in one revision",
-    "P5": "what was acknowledged is kept",
-    "P6": "reported TTLs are true",
-    "P8": "watches tell all that happened, in order, once",
-    "P9": "keys and transactions are strictly serializable",
-    "P10": "a term has one leader, and the same entries make the same state",
-    "L1": "a lease that nobody renews ends in time",
-    "L2": "a change of leader does not start TTLs anew",
-    "L3": "a client that renews in time keeps its lease",
-    "L4": "all works again after the last fault",
-    "L5": "no member is alive and does nothing",
-    "LOG": "members write nothing that must not be in their logs",
-    "END": "no member ends by itself without a reason",
-    "WGL": "single keys are linearizable, searched without revisions"
-  }>
+  timeline = statics["io.leasehold.jepsen.report.Timeline"]>
 
 <#macro asset name><#assign file = .get_optional_template(name, {"parse": false})><@file.include /></#macro>
 
@@ -71,7 +51,7 @@
 <#macro proof violation>
 <#local lines = violation.violation.proof>
 <div class="proof" id="violation-${violation.number}">
-<p><span class="mark">Violation ${violation.number}, ${violation.property}<#if properties[violation.property]??> (${properties[violation.property]})</#if>.</span>
+<p><span class="mark">Violation ${violation.number}, ${violation.property} (${violation.property.claim()}).</span>
 ${violation.violation.message}</p>
 <div class="scroll"><table class="wide">
 <tr><th></th><th class="number">sent</th><th class="number">ended</th><th>who</th><th>what</th></tr>

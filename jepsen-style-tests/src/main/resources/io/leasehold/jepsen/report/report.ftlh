@@ -38,9 +38,9 @@
 <#if run.verdicts??>
 <h2 id="verdicts">Verdict on each property</h2>
 <div class="scroll"><table class="wide">
-<tr><th></th><th>property</th><th>ruling</th><th>why, and figures</th></tr>
+<tr><th>property</th><th>meaning</th><th>ruling</th><th>why, and figures</th></tr>
 <#list each as verdict>
-<tr><td class="name">${verdict.property}</td><td>${page.properties[verdict.property]!}</td>
+<tr><td class="name">${verdict.property}</td><td>${verdict.property.claim()}</td>
 <td class="ruling ${verdict.ruling}">${verdict.ruling?string?replace("_", " ")}</td>
 <td>${verdict.reason}
 <#list plots.violations()?filter(v -> v.property == verdict.property) as violation>

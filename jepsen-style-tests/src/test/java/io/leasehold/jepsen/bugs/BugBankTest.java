@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.harness.Repository;
+import io.leasehold.jepsen.check.Property;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -50,7 +51,7 @@ class BugBankTest {
                 "seconds: 15",
                 "seed: 4",
                 "members: 5",
-                "caught by: P1, P9",
+                "caught by: S1 never early, strict serializability",
                 "",
                 "--- x",
                 "+++ x",
@@ -59,7 +60,7 @@ class BugBankTest {
                 "+b"));
 
     assertThat(bug.what()).isEqualTo("A slip: of the pen.");
-    assertThat(bug.caughtBy()).containsExactly("P1", "P9");
+    assertThat(bug.caughtBy()).containsExactly(Property.NEVER_EARLY, Property.SERIALIZABLE);
     assertThat(bug.checkpointSeconds()).isEqualTo(5);
     assertThat(bug.members()).isEqualTo(5);
     assertThat(bug.patch().files()).hasSize(1);

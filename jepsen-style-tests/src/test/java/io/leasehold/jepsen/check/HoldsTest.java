@@ -16,29 +16,35 @@ class HoldsTest {
   void holdersOfOneLockTakeTurns() {
     assertThat(violated(NONE, hold(1, 0, 10), hold(2, 10, 20))).isEmpty();
     assertThat(violated(NONE, hold(1, 0, 10), new Hold("other", "b", 1, 5, 20))).isEmpty();
-    assertThat(violated(NONE, hold(1, 0, 11), hold(2, 10, 20))).containsExactly("HOLDERS");
+    assertThat(violated(NONE, hold(1, 0, 11), hold(2, 10, 20)))
+        .containsExactly(Property.ONE_HOLDER);
   }
 
   @Test
   void aHolderFromBeforeARestoreMayTrustItsLeaseAndNoLonger() {
     assertThat(violated(RESTORE, hold(1, 90, 200), hold(2, 110, 300))).isEmpty();
-    assertThat(violated(RESTORE, hold(1, 90, 201), hold(2, 110, 300))).containsExactly("HOLDERS");
-    assertThat(violated(RESTORE, hold(1, 101, 150), hold(2, 110, 300))).containsExactly("HOLDERS");
+    assertThat(violated(RESTORE, hold(1, 90, 201), hold(2, 110, 300)))
+        .containsExactly(Property.ONE_HOLDER);
+    assertThat(violated(RESTORE, hold(1, 101, 150), hold(2, 110, 300)))
+        .containsExactly(Property.ONE_HOLDER);
   }
 
   @Test
   void tokensBeginAgainOnlyInAClusterThatBeganEmpty() {
-    assertThat(violated(NONE, hold(2, 0, 10), hold(2, 20, 30))).containsExactly("TOKENS");
-    assertThat(violated(RESTORE, hold(2, 0, 10), hold(1, 110, 120))).containsExactly("TOKENS");
+    assertThat(violated(NONE, hold(2, 0, 10), hold(2, 20, 30)))
+        .containsExactly(Property.GROWING_TOKENS);
+    assertThat(violated(RESTORE, hold(2, 0, 10), hold(1, 110, 120)))
+        .containsExactly(Property.GROWING_TOKENS);
     assertThat(violated(WIPE, hold(2, 0, 10), hold(1, 110, 120))).isEmpty();
-    assertThat(violated(WIPE, hold(2, 101, 105), hold(1, 110, 120))).containsExactly("TOKENS");
+    assertThat(violated(WIPE, hold(2, 101, 105), hold(1, 110, 120)))
+        .containsExactly(Property.GROWING_TOKENS);
   }
 
   private static Hold hold(long token, long from, long to) {
     return new Hold("lock", "client", token, from, to);
   }
 
-  private static List<String> violated(List<Beginning> beginnings, Hold... holds) {
+  private static List<Property> violated(List<Beginning> beginnings, Hold... holds) {
     return Holds.judge(List.of(holds), beginnings).stream()
         .filter(verdict -> verdict.ruling() == Ruling.VIOLATED)
         .map(Verdict::property)

@@ -23,8 +23,21 @@ class JudgeTest {
     Verdicts verdicts = judge(new HistoryBuilder(), Map.of());
     assertThat(verdicts.each().stream().map(Verdict::property))
         .containsExactly(
-            "P1", "P2", "P3a", "P3b", "P4", "P5", "P6", "P8", "P9", "P10", "L1", "L2", "L3", "L4",
-            "WGL");
+            Property.NEVER_EARLY,
+            Property.NO_RESURRECTION,
+            Property.FENCING,
+            Property.MUTUAL_EXCLUSION,
+            Property.ATOMIC_ENDS,
+            Property.DURABLE,
+            Property.REPORTED_TTLS,
+            Property.COMPLETE_WATCHES,
+            Property.SERIALIZABLE,
+            Property.DETERMINISTIC_APPLY,
+            Property.BOUNDED_LATE,
+            Property.BOUNDED_EXTENSION,
+            Property.RENEWALS_SUCCEED,
+            Property.RECOVERY,
+            Property.LINEARIZABLE);
     assertThat(verdicts.each())
         .allSatisfy(
             each -> {
@@ -39,7 +52,7 @@ class JudgeTest {
     Verdicts verdicts = judge(good(), Map.of("leases", 1.0, "ops ok", 2.0));
     assertThat(verdicts.missing()).isEmpty();
     assertThat(verdicts.ruling()).isEqualTo(Ruling.OK);
-    assertThat(verdicts.of("P1").ruling()).isEqualTo(Ruling.OK);
+    assertThat(verdicts.of(Property.NEVER_EARLY).ruling()).isEqualTo(Ruling.OK);
   }
 
   @Test
@@ -66,13 +79,13 @@ class JudgeTest {
     Verdicts verdicts =
         judge(good().granted(2, 4, 0, 10).gone(2, 100, 110), Map.of("leases", 1000.0));
     assertThat(verdicts.ruling()).isEqualTo(Ruling.VIOLATED);
-    assertThat(verdicts.of("P1").ruling()).isEqualTo(Ruling.VIOLATED);
+    assertThat(verdicts.of(Property.NEVER_EARLY).ruling()).isEqualTo(Ruling.VIOLATED);
   }
 
   @Test
   void anInconclusiveResultIsNotOk() {
     Verdicts verdicts = judge(good().put("a", "1", 0, 2, 20, 30), Map.of());
-    assertThat(verdicts.of("P9").ruling()).isEqualTo(Ruling.UNKNOWN);
+    assertThat(verdicts.of(Property.SERIALIZABLE).ruling()).isEqualTo(Ruling.UNKNOWN);
     assertThat(verdicts.ruling()).isEqualTo(Ruling.UNKNOWN);
   }
 
@@ -138,7 +151,7 @@ class JudgeTest {
   @Test
   void aHistoryOfManyOperationsIsJudgedInTime() {
     History history = new History(LegalRun.of(1, 5_000));
-    assertThat(Judge.judge(history, RunParameters.defaults()).of("P9").ruling())
+    assertThat(Judge.judge(history, RunParameters.defaults()).of(Property.SERIALIZABLE).ruling())
         .isEqualTo(Ruling.OK);
   }
 

@@ -11,7 +11,7 @@ import io.leasehold.jepsen.history.History;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the L5 checker with members that have ten seconds to recover after a fault. */
+/** Tests the check for hangs with members that have ten seconds to recover after a fault. */
 class SilentMembersTest {
   private static Verdict judge(List<UnexpectedExit> ends, Entry... entries) {
     return SilentMembers.judge(ends, History.of(entries), RunParameters.defaults());

@@ -231,9 +231,6 @@ final class NemesisTest {
     assertThat(report.hasHappened()).isFalse();
     assertThat(report.complaint()).contains("CUTS");
     assertThat(callsBeforeRestore()).isEmpty();
-    assertThat(FaultKind.possibleWith(cluster.capabilities))
-        .contains(FaultKind.KILL_LEADER)
-        .doesNotContain(FaultKind.PARTITION_RING);
   }
 
   @Test

@@ -71,7 +71,7 @@ final class FakeRun {
     return this;
   }
 
-  /** Adds a lease that was seen gone long before its TTL was over, which violates P1. */
+  /** Adds a lease that was seen gone long before its TTL was over, which violates rule S1. */
   FakeRun withEarlyEnd(long lease, long from) {
     op(9001, new Request.Grant(lease, 4), new Answer.Granted(lease, 4), from, 3);
     op(9001, new Request.Renew(lease), new Answer.Renewed(4), from + 900, 4);
@@ -79,7 +79,7 @@ final class FakeRun {
     return this;
   }
 
-  /** Adds a member that takes itself for the leader of another's term, which violates P10. */
+  /** Adds a member that takes itself for the leader of another's term. */
   FakeRun withTwoLeaders(long at) {
     String other = NODES.get((int) ((elections(at) + 1) % NODES.size()));
     return with(new MemberState(other, at * MILLI, 2 + elections(at), true, at, at, 20, ""));

@@ -40,7 +40,7 @@ class ReportTest {
     Document page = write(run, Report.REPORT);
     for (Verdict verdict : run.verdicts().each()) {
       Element row = page.selectXpath("//tr[td[1]='" + verdict.property() + "']").first();
-      assertThat(row).as(verdict.property()).isNotNull();
+      assertThat(row).as("%s", verdict.property()).isNotNull();
       assertThat(row.child(1).text()).isNotEmpty();
       assertThat(row.child(2).text()).isEqualTo(verdict.ruling().name().replace('_', ' '));
       assertThat(row.child(3).text()).contains(verdict.reason());
@@ -53,7 +53,7 @@ class ReportTest {
     Document page = write(new FakeRun(1, 3, 20_000).withEarlyEnd(77, 6_000), Report.REPORT);
     assertThat(page.select(".banner").text()).startsWith("VIOLATED");
     assertThat(page.select("#violation-1").text())
-        .contains("P1", "lease 77", "6.900 s", "7.80", "n3", "ok: gone");
+        .contains("S1 never early", "lease 77", "6.900 s", "7.80", "n3", "ok: gone");
     List<JsonNode> bars = bars(page.select("figure").first());
     bars.removeIf(bar -> bar.get("lane").asText().equals("leader"));
     assertThat(bars).hasSize(3).allMatch(bar -> bar.get("words").asText().contains("lease 77"));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.jepsen.bugs.Bug;
 import io.leasehold.jepsen.bugs.BugBank;
+import io.leasehold.jepsen.check.Property;
 import io.leasehold.jepsen.check.Ruling;
 import io.leasehold.jepsen.check.Verdict;
 import io.leasehold.jepsen.check.Verdicts;
@@ -43,26 +44,31 @@ class BugHuntTest {
             RunPlan.of(spec), directory, new Verdicts(List.of(verdicts), Map.of(), List.of())));
   }
 
-  private static Verdict violated(String property, double seconds) {
+  private static Verdict violated(Property property, double seconds) {
     return new Verdict(
         property, Ruling.VIOLATED, "so it is", List.of(), Map.of(Verdict.FIRST_VIOLATION, seconds));
   }
 
   @Test
   void aBugIsCaughtByThePropertyThatItMustViolate() throws IOException {
-    judge(violated("P1", 1.5), violated("P9", 4.25), violated("P4", 3.1));
+    judge(
+        violated(Property.NEVER_EARLY, 1.5),
+        violated(Property.SERIALIZABLE, 4.25),
+        violated(Property.ATOMIC_ENDS, 3.1));
 
     assertThat(hunt.isOk()).isTrue();
     assertThat(hunt.table())
         .contains(
-            "| `end-in-several-revisions` | S7 | attach, none, 15 s | 1 | **P4**, P1, P9 | 3.1 |");
+            "| `end-in-several-revisions` | S7 | attach, none, 15 s | 1 | **S7 atomic ends**, S1 never early, strict serializability | 3.1 |");
     assertThat(hunt.total()).isEqualTo("1 of 1 bugs caught, 0 skipped");
     assertThat(directory).doesNotExist();
   }
 
   @Test
   void aBugThatOnlyViolatesSomethingElseIsNotCaught() throws IOException {
-    judge(violated("P1", 1.5), new Verdict("P4", Ruling.OK, "", List.of(), Map.of()));
+    judge(
+        violated(Property.NEVER_EARLY, 1.5),
+        new Verdict(Property.ATOMIC_ENDS, Ruling.OK, "", List.of(), Map.of()));
 
     assertThat(hunt.isOk()).isFalse();
     assertThat(hunt.table()).contains("| not caught |");

@@ -2,10 +2,10 @@ package io.leasehold.jepsen.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.jepsen.check.Property;
 import io.leasehold.jepsen.check.Ruling;
 import io.leasehold.jepsen.check.Verdict;
 import io.leasehold.jepsen.cluster.FaultBackend;
-import io.leasehold.jepsen.cluster.ServerProgram;
 import io.leasehold.jepsen.cluster.Skips;
 import io.leasehold.jepsen.report.Report;
 import java.io.IOException;
@@ -32,8 +32,8 @@ final class RunIT {
   void leadersAreKilledWhileClientsRenew() throws IOException {
     RunResult result = execute("lease-renew", "leader-kill");
     assertNothingUnsafe(result);
-    assertThat(result.verdicts().of("P1").ruling()).isEqualTo(Ruling.OK);
-    assertThat(result.verdicts().of("P2").ruling()).isEqualTo(Ruling.OK);
+    assertThat(result.verdicts().of(Property.NEVER_EARLY).ruling()).isEqualTo(Ruling.OK);
+    assertThat(result.verdicts().of(Property.NO_RESURRECTION).ruling()).isEqualTo(Ruling.OK);
     assertThat(result.counter("leader changes")).isPositive();
     assertThat(result.directory().resolve(Report.REPORT)).isNotEmptyFile();
 
@@ -48,7 +48,7 @@ final class RunIT {
   void fencingTokensHoldWhileMembersArePaused() throws IOException {
     RunResult result = execute("lock-fenced", "pause");
     assertNothingUnsafe(result);
-    assertThat(result.verdicts().of("P3a").ruling()).isEqualTo(Ruling.OK);
+    assertThat(result.verdicts().of(Property.FENCING).ruling()).isEqualTo(Ruling.OK);
   }
 
   @Test
@@ -56,14 +56,14 @@ final class RunIT {
   void membersComeAndGoWhileClientsRenew() throws IOException {
     RunResult result = execute("lease-steady", "members");
     assertNothingUnsafe(result);
-    assertThat(result.verdicts().of("P1").ruling()).isEqualTo(Ruling.OK);
+    assertThat(result.verdicts().of(Property.NEVER_EARLY).ruling()).isEqualTo(Ruling.OK);
   }
 
   @Test
   @Tag("long")
   void twoHoldersAreFoundIfClientsNeverRenew() throws IOException {
     RunResult result = execute("lock-naive", "none");
-    assertThat(result.verdicts().of("P3b").violations()).isNotEmpty();
+    assertThat(result.verdicts().of(Property.MUTUAL_EXCLUSION).violations()).isNotEmpty();
   }
 
   /** Cut off, clients reach it no more than the other members do, and it comes back elsewhere. */
@@ -72,7 +72,7 @@ final class RunIT {
   void leaderInAContainerIsCutOffWhileClientsRenew() throws IOException {
     RunResult result = execute("lease-renew", "partition-leader", FaultBackend.CONTAINERS);
     assertNothingUnsafe(result);
-    assertThat(result.verdicts().of("P1").ruling()).isEqualTo(Ruling.OK);
+    assertThat(result.verdicts().of(Property.NEVER_EARLY).ruling()).isEqualTo(Ruling.OK);
     assertThat(result.counter("leader changes")).isPositive();
     assertThat(result.directory().resolve("cluster/n1.log")).isNotEmptyFile();
   }
@@ -84,7 +84,7 @@ final class RunIT {
     RunResult result =
         execute(spec("lease-renew", "leader-kill", FaultBackend.PROCESS).withTls(true));
     assertNothingUnsafe(result);
-    assertThat(result.verdicts().of("P1").ruling()).isEqualTo(Ruling.OK);
+    assertThat(result.verdicts().of(Property.NEVER_EARLY).ruling()).isEqualTo(Ruling.OK);
     assertThat(result.counter("leader changes")).isPositive();
   }
 
@@ -98,16 +98,7 @@ final class RunIT {
   }
 
   private static RunSpec spec(String workload, String faults, FaultBackend backend) {
-    return new RunSpec(
-        workload,
-        faults,
-        SECONDS,
-        SEED,
-        3,
-        backend,
-        ServerProgram.LEASEHOLD,
-        RunSpec.CHECKPOINT_SECONDS,
-        RunSpec.SNAPSHOT_COUNT);
+    return RunSpec.of(workload, faults, SECONDS, SEED).withBackend(backend);
   }
 
   private RunResult execute(RunSpec spec) throws IOException {
@@ -127,13 +118,15 @@ final class RunIT {
   private static void assertNothingUnsafe(RunResult result) {
     List<Verdict> unsafe =
         result.verdicts().each().stream()
-            .filter(verdict -> !verdict.property().startsWith("L"))
+            .filter(
+                verdict ->
+                    !verdict.property().isLiveness() && verdict.property() != Property.CLEAN_LOGS)
             .filter(verdict -> verdict.ruling() == Ruling.VIOLATED)
             .toList();
     assertThat(unsafe).isEmpty();
   }
 
-  private static Map<String, Ruling> rulings(RunResult result) {
+  private static Map<Property, Ruling> rulings(RunResult result) {
     return result.verdicts().each().stream()
         .collect(Collectors.toMap(Verdict::property, Verdict::ruling));
   }

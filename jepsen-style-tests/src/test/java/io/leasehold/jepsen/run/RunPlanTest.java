@@ -27,9 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
 class RunPlanTest {
-  private static final RunSpec SPEC =
-      new RunSpec(
-          "lease-renew", "kill", 60, 7, 3, FaultBackend.PROCESS, ServerProgram.LEASEHOLD, 5, 2000);
+  private static final RunSpec SPEC = RunSpec.of("lease-renew", "kill", 60, 7);
 
   @Test
   void aPlanIsStoredAndReadAgain() throws IOException {
@@ -67,16 +65,7 @@ class RunPlanTest {
   }
 
   private static RunSpec inContainers(String faults) {
-    return new RunSpec(
-        "lease-renew",
-        faults,
-        600,
-        7,
-        3,
-        FaultBackend.CONTAINERS,
-        ServerProgram.LEASEHOLD,
-        5,
-        2000);
+    return RunSpec.of("lease-renew", faults, 600, 7).withBackend(FaultBackend.CONTAINERS);
   }
 
   @Test
@@ -149,9 +138,7 @@ class RunPlanTest {
   }
 
   private static RunPlan partitions(int size) {
-    return RunPlan.of(
-        new RunSpec(
-            "set", "partition", 60, 7, size, FaultBackend.NETNS, ServerProgram.LEASEHOLD, 5, 2000));
+    return RunPlan.of(RunSpec.of("set", "partition", 60, 7).withSize(size));
   }
 
   @Test

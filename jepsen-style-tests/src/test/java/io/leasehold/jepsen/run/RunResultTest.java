@@ -2,6 +2,7 @@ package io.leasehold.jepsen.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.jepsen.check.Property;
 import io.leasehold.jepsen.check.Ruling;
 import io.leasehold.jepsen.check.Verdict;
 import io.leasehold.jepsen.check.Verdicts;
@@ -19,8 +20,13 @@ class RunResultTest {
   private static Verdicts verdicts(Ruling ruling) {
     return new Verdicts(
         List.of(
-            new Verdict("P1", Ruling.OK, "", List.of(), Map.of()),
-            new Verdict("P3b", ruling, "two believe", List.of(), Map.of("violations", 4.0))),
+            new Verdict(Property.NEVER_EARLY, Ruling.OK, "", List.of(), Map.of()),
+            new Verdict(
+                Property.MUTUAL_EXCLUSION,
+                ruling,
+                "two believe",
+                List.of(),
+                Map.of("violations", 4.0))),
         Map.of("ops", 10.0, "leases", 3.0),
         List.of());
   }
@@ -31,13 +37,14 @@ class RunResultTest {
 
   private static RunResult result(
       Verdicts verdicts, String workload, String faults, ServerProgram target) {
-    RunSpec spec = new RunSpec(workload, faults, 60, 7, 3, FaultBackend.PROCESS, target, 5, 2000);
+    RunSpec spec =
+        RunSpec.of(workload, faults, 60, 7).withBackend(FaultBackend.PROCESS).withTarget(target);
     return new RunResult(RunPlan.of(spec), Path.of("somewhere"), verdicts);
   }
 
   @Test
   void anExpectedViolationIsOkOnlyIfItOccurs() {
-    Set<String> must = Set.of("P3b");
+    Set<Property> must = Set.of(Property.MUTUAL_EXCLUSION);
 
     assertThat(RunResult.expecting(verdicts(Ruling.VIOLATED), must, List.of()).ruling())
         .isEqualTo(Ruling.OK);
@@ -52,30 +59,35 @@ class RunResultTest {
     Verdicts found =
         new Verdicts(
             List.of(
-                new Verdict("L4", Ruling.VIOLATED, "late", List.of(), Map.of()),
-                new Verdict("LOG", Ruling.VIOLATED, "a trace", List.of(), Map.of()),
-                new Verdict("P1", Ruling.VIOLATED, "early", List.of(), Map.of())),
+                new Verdict(Property.RECOVERY, Ruling.VIOLATED, "late", List.of(), Map.of()),
+                new Verdict(Property.CLEAN_LOGS, Ruling.VIOLATED, "a trace", List.of(), Map.of()),
+                new Verdict(Property.NEVER_EARLY, Ruling.VIOLATED, "early", List.of(), Map.of())),
             Map.of("stalled share", 0.3),
             List.of("the harness was stalled for 30 % of the run"));
 
     assertThat(RunResult.withoutTimingIfStalled(found, 0.3)).isEqualTo(found);
     Verdicts told = RunResult.withoutTimingIfStalled(found, 0.2);
-    assertThat(told.of("L4").ruling()).isEqualTo(Ruling.UNKNOWN);
-    assertThat(told.of("L4").reason()).endsWith("late");
-    assertThat(told.of("LOG").ruling()).isEqualTo(Ruling.VIOLATED);
-    assertThat(told.of("P1").ruling()).isEqualTo(Ruling.VIOLATED);
+    assertThat(told.of(Property.RECOVERY).ruling()).isEqualTo(Ruling.UNKNOWN);
+    assertThat(told.of(Property.RECOVERY).reason()).endsWith("late");
+    assertThat(told.of(Property.CLEAN_LOGS).ruling()).isEqualTo(Ruling.VIOLATED);
+    assertThat(told.of(Property.NEVER_EARLY).ruling()).isEqualTo(Ruling.VIOLATED);
   }
 
   @Test
   void oneLeaderATermIsOnlyJudgedWhereBothAreReadAtOnce() {
     Verdicts found =
         new Verdicts(
-            List.of(new Verdict("P10", Ruling.VIOLATED, "two", List.of(), Map.of())),
+            List.of(
+                new Verdict(
+                    Property.DETERMINISTIC_APPLY, Ruling.VIOLATED, "two", List.of(), Map.of())),
             Map.of(),
             List.of());
 
     assertThat(RunResult.withoutUnobservable(found, ServerProgram.LEASEHOLD)).isEqualTo(found);
-    assertThat(RunResult.withoutUnobservable(found, ServerProgram.ETCD).of("P10").ruling())
+    assertThat(
+            RunResult.withoutUnobservable(found, ServerProgram.ETCD)
+                .of(Property.DETERMINISTIC_APPLY)
+                .ruling())
         .isEqualTo(Ruling.NOT_APPLICABLE);
   }
 
@@ -163,16 +175,26 @@ class RunResultTest {
     Verdicts judged =
         new Verdicts(
             List.of(
-                new Verdict("P1", Ruling.VIOLATED, "early", List.of(), Map.of("violations", 4.0)),
-                new Verdict("L1", Ruling.OK, "", List.of(), Map.of("lateness max, ms", 2345.0)),
                 new Verdict(
-                    "L2",
+                    Property.NEVER_EARLY,
+                    Ruling.VIOLATED,
+                    "early",
+                    List.of(),
+                    Map.of("violations", 4.0)),
+                new Verdict(
+                    Property.BOUNDED_LATE,
+                    Ruling.OK,
+                    "",
+                    List.of(),
+                    Map.of("lateness max, ms", 2345.0)),
+                new Verdict(
+                    Property.BOUNDED_EXTENSION,
                     Ruling.OK,
                     "",
                     List.of(),
                     Map.of("most added by a leader change, ms", 1234.0)),
                 new Verdict(
-                    "L3",
+                    Property.RENEWALS_SUCCEED,
                     Ruling.VIOLATED,
                     "lost",
                     List.of(),
@@ -184,7 +206,7 @@ class RunResultTest {
 
     assertThat(series.comparison())
         .contains(
-            "| lease-renew | pause | 7 | etcd | 3 | 1,000 | 4 | 900 | 2 | 2.3 | 1.2 | P1, L3 |");
+            "| lease-renew | pause | 7 | etcd | 3 | 1,000 | 4 | 900 | 2 | 2.3 | 1.2 | S1 never early, renewals succeed |");
     assertThat(series.renewalsTable()).contains("| pause | 7 | 5 | 3 | 0 | 900 | 2 |");
   }
 
@@ -193,8 +215,18 @@ class RunResultTest {
     Verdicts judged =
         new Verdicts(
             List.of(
-                new Verdict("P5", Ruling.VIOLATED, "lost", List.of(), Map.of("violations", 2.0)),
-                new Verdict("P9", Ruling.VIOLATED, "lost", List.of(), Map.of("violations", 3.0))),
+                new Verdict(
+                    Property.DURABLE,
+                    Ruling.VIOLATED,
+                    "lost",
+                    List.of(),
+                    Map.of("violations", 2.0)),
+                new Verdict(
+                    Property.SERIALIZABLE,
+                    Ruling.VIOLATED,
+                    "lost",
+                    List.of(),
+                    Map.of("violations", 3.0))),
             Map.of(
                 "faults", 1.0,
                 "grants at stake", 1000.0,
