@@ -8,14 +8,10 @@ import io.leasehold.harness.LoopbackCluster;
 import io.leasehold.harness.OptionalPrograms;
 import io.leasehold.harness.Server;
 import io.leasehold.harness.TlsFixtures;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,13 +29,9 @@ final class GatewayExamplesIT {
   /** Where the page finds a member. */
   private static final String URL = "http://127.0.0.1:2379";
 
-  private static final Pattern BLOCK = Pattern.compile("```\n(\\$ curl .*?)```", Pattern.DOTALL);
   private static final int COMMANDS_MIN = 8;
 
   @TempDir Path home;
-
-  /** A command and what the page says that it prints. */
-  private record Example(String command, String output) {}
 
   @Test
   void commandsOfThePagePrintWhatItShows() throws Exception {
@@ -82,9 +74,9 @@ final class GatewayExamplesIT {
    * @param options curl options in addition to those on the page
    */
   private static void run(String url, String options) throws Exception {
-    List<Example> examples = examples();
+    List<PageExample> examples = PageExample.read(PAGE, "curl ");
     assertThat(examples).hasSizeGreaterThanOrEqualTo(COMMANDS_MIN);
-    for (Example example : examples) {
+    for (PageExample example : examples) {
       String command = example.command().replace(URL, url).replace("curl ", "curl " + options);
       Process process =
           new ProcessBuilder("sh", "-c", command)
@@ -93,32 +85,6 @@ final class GatewayExamplesIT {
       String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       assertThat(plain(output)).as(command).isEqualTo(plain(example.output()));
     }
-  }
-
-  private static List<Example> examples() throws IOException {
-    List<Example> examples = new ArrayList<>();
-    Matcher blocks = BLOCK.matcher(Files.readString(PAGE));
-    while (blocks.find()) {
-      for (String example : blocks.group(1).split("(?m)^\\$ ", -1)) {
-        if (!example.isBlank()) {
-          int end = endOfCommand(example);
-          examples.add(new Example(example.substring(0, end), example.substring(end)));
-        }
-      }
-    }
-    return examples;
-  }
-
-  /** Returns the end of the first line that is not within quotes. */
-  private static int endOfCommand(String example) {
-    boolean isQuoted = false;
-    for (int i = 0; i < example.length(); i++) {
-      isQuoted ^= example.charAt(i) == '\'';
-      if (!isQuoted && example.charAt(i) == '\n') {
-        return i;
-      }
-    }
-    return example.length();
   }
 
   /** Returns a text without what differs from cluster to cluster. */
