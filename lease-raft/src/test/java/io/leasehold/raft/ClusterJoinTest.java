@@ -37,7 +37,7 @@ class ClusterJoinTest {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       for (String name : cluster.names()) {
         cluster.awaitMembersOnRecord(name);
-        assertThat(cluster.replica(name).members().get(0).clientUrls())
+        assertThat(cluster.replica(name).state().members().get(0).clientUrls())
             .containsExactly("http://127.0.0.1:1/n1");
       }
     }
@@ -53,7 +53,7 @@ class ClusterJoinTest {
       cluster.grant(1);
       cluster.start("n3");
       cluster.awaitSameState();
-      assertThat(cluster.replica("n3").leases().get(1)).isNotNull();
+      assertThat(cluster.replica("n3").state().leases().get(1)).isNotNull();
       assertThat(cluster.fatalLines()).isEmpty();
     }
   }
@@ -115,7 +115,7 @@ class ClusterJoinTest {
       cluster.start(wiped, ClusterState.NEW, true);
       cluster.awaitVoters("n1", "n2", "n3");
       cluster.awaitSameState();
-      assertThat(cluster.replica(wiped).leases().size()).isEqualTo(60);
+      assertThat(cluster.replica(wiped).state().leases().size()).isEqualTo(60);
       assertThat(cluster.fatalLines()).isEmpty();
 
       // It votes again: with another member down, the majority depends on it.
@@ -153,15 +153,17 @@ class ClusterJoinTest {
       Replica survivor = cluster.replica(stale);
       // Several election timeouts: the stale member alone must not win, or the lease is lost.
       CompletableFuture<Void> led = new CompletableFuture<>();
-      survivor.onLeadershipChange(
-          leadership -> {
-            if (leadership.isLeader()) {
-              led.complete(null);
-            }
-          });
+      survivor
+          .log()
+          .onLeadershipChange(
+              leadership -> {
+                if (leadership.isLeader()) {
+                  led.complete(null);
+                }
+              });
       assertThatThrownBy(() -> led.get(3, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
       cluster.start(leader);
-      await("the lease on the stale member").until(() -> survivor.leases().get(1) != null);
+      await("the lease on the stale member").until(() -> survivor.state().leases().get(1) != null);
       assertThatThrownBy(() -> resultOf(start)).hasMessageContaining("may not vote again");
     }
   }

@@ -141,7 +141,7 @@ class CopiedMemberTest {
       cluster.grant(1); // acknowledged by n1 and n3 alone
       cluster.stop("n3");
       Replica first = cluster.replica("n1");
-      await("the leader steps down").until(() -> first.leadership().leader() == null);
+      await("the leader steps down").until(() -> first.log().leadership().leader() == null);
       cluster.copy("old", "n3");
       cluster.start("n3");
       Path mark = cluster.dataDirectory("n3").resolve("short-log");
@@ -152,13 +152,13 @@ class CopiedMemberTest {
       cluster.start("n3");
       await("no leader without the lease")
           .during(Duration.ofMillis(5 * LocalCluster.ELECTION_TIMEOUT_MILLIS))
-          .until(() -> cluster.replica("n2").leadership().leader() == null);
+          .until(() -> cluster.replica("n2").log().leadership().leader() == null);
 
       cluster.start("n1");
       await("it has caught up").until(() -> !Files.exists(mark));
       assertThat(cluster.awaitLeader()).isEqualTo("n1");
       cluster.stop("n1");
-      assertThat(cluster.replica(cluster.awaitLeader()).leases().get(1)).isNotNull();
+      assertThat(cluster.replica(cluster.awaitLeader()).state().leases().get(1)).isNotNull();
     }
   }
 
@@ -178,7 +178,7 @@ class CopiedMemberTest {
       assertThatThrownBy(() -> cluster.start("empty", ClusterState.EXISTING, false))
           .hasMessageContaining("may not vote again");
       assertThat(cluster.recordOf("n3", "n1")).isEqualTo(record);
-      assertThat(cluster.replica("n1").voters()).hasSize(3);
+      assertThat(cluster.replica("n1").log().voters()).hasSize(3);
     }
   }
 }

@@ -38,7 +38,7 @@ class EarlierReleaseTest {
               () ->
                   Files.readString(identity)
                       .contains("version=" + (1 + ClusterVersion.NEWEST) + "\n"));
-      assertThat(cluster.replica("n1").clusterVersion()).isEqualTo(ClusterVersion.NEWEST);
+      assertThat(cluster.replica("n1").state().clusterVersion()).isEqualTo(ClusterVersion.NEWEST);
     }
   }
 
@@ -48,10 +48,10 @@ class EarlierReleaseTest {
       cluster.names().forEach(cluster::awaitMembersOnRecord);
       for (String name : cluster.names()) {
         await("the cluster's version at " + name)
-            .until(() -> cluster.replica(name).clusterVersion() == ClusterVersion.NEWEST);
+            .until(() -> cluster.replica(name).state().clusterVersion() == ClusterVersion.NEWEST);
       }
       String outdated = cluster.follower();
-      List<MemberRecord> records = cluster.replica(outdated).members();
+      List<MemberRecord> records = cluster.replica(outdated).state().members();
       String identity = cluster.recordOf(outdated, outdated).identity();
       EarlierMember member =
           new EarlierMember(cluster.member(outdated).clusterId(), outdated, identity);
@@ -68,8 +68,8 @@ class EarlierReleaseTest {
         } finally {
           channel.shutdownNow();
         }
-        assertThat(cluster.replica(name).members()).isEqualTo(records);
-        assertThat(cluster.replica(name).voters()).isEqualTo(cluster.names());
+        assertThat(cluster.replica(name).state().members()).isEqualTo(records);
+        assertThat(cluster.replica(name).log().voters()).isEqualTo(cluster.names());
       }
     }
   }

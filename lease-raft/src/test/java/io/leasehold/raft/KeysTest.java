@@ -46,7 +46,7 @@ class KeysTest {
       List<RecordingListener> listeners = new ArrayList<>();
       for (String name : cluster.names()) {
         RecordingListener listener = new RecordingListener(cluster.replica(name));
-        cluster.replica(name).onKeyChange(listener);
+        cluster.replica(name).state().onKeyChange(listener);
         listeners.add(listener);
       }
       cluster.grant(1);
@@ -78,9 +78,9 @@ class KeysTest {
       for (String name : cluster.names()) {
         Replica replica = cluster.replica(name);
         CompletableFuture<Boolean> purged = new CompletableFuture<>();
-        replica.whenPurged(11, purged::complete);
+        replica.state().whenPurged(11, purged::complete);
         assertThat(resultOf(purged)).isTrue();
-        assertThat(replica.revision()).isEqualTo(11);
+        assertThat(replica.state().revision()).isEqualTo(11);
       }
       assertThat(cluster.fatalLines()).isEmpty();
     }
@@ -105,7 +105,7 @@ class KeysTest {
           });
       cluster.awaitSameState();
       for (String name : cluster.names()) {
-        try (KeyReadTransaction reading = cluster.replica(name).openKeys()) {
+        try (KeyReadTransaction reading = cluster.replica(name).state().openKeys()) {
           long now = reading.revision();
           for (int i = 0; i < LONGEST_VALUES; i++) {
             VersionedKeyValue found = reading.get(ByteArray.utf8("k" + i), now);
@@ -129,11 +129,11 @@ class KeysTest {
       cluster.start(follower);
       cluster.awaitLeader();
       Replica replica = cluster.replica(follower);
-      await("a snapshot").until(() -> replica.revision() == 152);
+      await("a snapshot").until(() -> replica.state().revision() == 152);
       cluster.apply(put("last", 10, 0));
       cluster.awaitSameState();
-      try (KeyReadTransaction reading = replica.openKeys();
-          KeyReadTransaction leaders = cluster.replica(cluster.awaitLeader()).openKeys()) {
+      try (KeyReadTransaction reading = replica.state().openKeys();
+          KeyReadTransaction leaders = cluster.replica(cluster.awaitLeader()).state().openKeys()) {
         assertThat(reading.get(ByteArray.utf8("k7"), 153)).isNotNull();
         assertThat(reading.hash(153)).isEqualTo(leaders.hash(153));
       }
@@ -163,7 +163,7 @@ class KeysTest {
           revision
               + ": "
               + String.join(" ", events.stream().map(event -> event.key().toString()).toList()));
-      try (KeyReadTransaction reading = replica.openKeys()) {
+      try (KeyReadTransaction reading = replica.state().openKeys()) {
         if (reading.revision() < revision) {
           unread.add("revision " + revision);
         }

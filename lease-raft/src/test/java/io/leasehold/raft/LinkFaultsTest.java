@@ -37,7 +37,10 @@ class LinkFaultsTest {
       List<String> followers = cluster.followers();
       cluster.link(leader).refuse();
       await("a follower leads")
-          .until(() -> followers.stream().anyMatch(name -> cluster.replica(name).lessor() != null));
+          .until(
+              () ->
+                  followers.stream()
+                      .anyMatch(name -> cluster.replica(name).log().lessor() != null));
     }
   }
 
@@ -46,15 +49,15 @@ class LinkFaultsTest {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       String former = cluster.awaitLeader();
       Replica replica = cluster.replica(former);
-      long term = replica.leadership().term();
+      long term = replica.log().leadership().term();
       // The member receives nothing; its own messages still arrive, except on previously open
       // connections.
       cluster.names().stream()
           .filter(name -> !name.equals(former))
           .forEach(name -> cluster.link(name).stall());
       cluster.link(former).stall();
-      await("the former leader gives up").until(() -> !replica.leadership().isLeader());
-      assertThat(replica.isCertainlyLeader(term)).isFalse();
+      await("the former leader gives up").until(() -> !replica.log().leadership().isLeader());
+      assertThat(replica.log().isCertainlyLeader(term)).isFalse();
       cluster.names().forEach(name -> cluster.link(name).heal());
       cluster.awaitLeader();
       cluster.assertGrants(1);
@@ -69,7 +72,7 @@ class LinkFaultsTest {
       Replica replica = cluster.replica(cluster.awaitLeader());
       long stalledNanos = System.nanoTime();
       cluster.names().forEach(name -> cluster.link(name).stall());
-      await("the leader gives up").until(() -> !replica.leadership().isLeader());
+      await("the leader gives up").until(() -> !replica.log().leadership().isLeader());
       assertThat(Duration.ofNanos(System.nanoTime() - stalledNanos))
           .isGreaterThan(Duration.ofMillis(LocalCluster.ELECTION_TIMEOUT_MILLIS));
     }
@@ -93,7 +96,7 @@ class LinkFaultsTest {
         long until = System.nanoTime() + (long) (random.nextDouble() * FAULT_NANOS_MAX);
         while (System.nanoTime() - until < 0) {
           for (String name : cluster.runningNames()) {
-            if (cluster.replica(name).leadership().isLeader()) {
+            if (cluster.replica(name).log().leadership().isLeader()) {
               grants.add(cluster.propose(name, new Command.Grant(nextLease++, 600_000)));
             }
           }
@@ -135,7 +138,7 @@ class LinkFaultsTest {
           && applied.outcome() instanceof Outcome.Granted granted) {
         acknowledged++;
         for (String name : cluster.names()) {
-          assertThat(cluster.replica(name).leases().get(granted.leaseId()))
+          assertThat(cluster.replica(name).state().leases().get(granted.leaseId()))
               .as("lease %d on %s, seed %d", granted.leaseId(), name, seed)
               .isNotNull();
         }
@@ -158,7 +161,7 @@ class LinkFaultsTest {
       cluster.link(follower).heal();
       await("the follower applies again")
           .atMost(Duration.ofSeconds(5))
-          .until(() -> cluster.replica(follower).leases().size() == 3);
+          .until(() -> cluster.replica(follower).state().leases().size() == 3);
     }
   }
 }

@@ -34,7 +34,7 @@ class MemberChangesTest {
       cluster.join("n5", false, null);
       cluster.awaitVoters("n1", "n2", "n3", "n4", "n5");
       cluster.awaitSameState();
-      assertThat(cluster.replica("n5").leases().size()).isEqualTo(50);
+      assertThat(cluster.replica("n5").state().leases().size()).isEqualTo(50);
       assertThat(cluster.member("n5").clusterId()).isEqualTo(clusterId);
       assertThat(cluster.member("n5").memberId("n2")).isEqualTo(memberId);
 
@@ -84,7 +84,7 @@ class MemberChangesTest {
       }
       cluster.awaitVoters("n4", "n5", "n6");
       cluster.awaitSameState();
-      assertThat(cluster.replica("n6").leases().size()).isEqualTo(3);
+      assertThat(cluster.replica("n6").state().leases().size()).isEqualTo(3);
       cluster.stopAll();
       for (String name : List.of("n4", "n5", "n6")) {
         var unused = cluster.startInBackground(name, ClusterState.NEW, false);
@@ -102,7 +102,8 @@ class MemberChangesTest {
       long goneId = cluster.memberId(gone);
       cluster.stop(gone);
       Replica leader = cluster.replica(cluster.awaitLeader());
-      await("the leader misses " + gone).until(() -> !leader.answeringVoters().contains(gone));
+      await("the leader misses " + gone)
+          .until(() -> !leader.log().answeringVoters().contains(gone));
       // To remove another one would leave two members of which one answers.
       String healthy = cluster.follower();
       ChangeResult refused = cluster.change(new MemberChange.Remove(cluster.memberId(healthy)));
@@ -114,8 +115,8 @@ class MemberChangesTest {
       await("the new member votes in its place")
           .until(
               () ->
-                  cluster.replica("n4").voters().contains("n4")
-                      && !cluster.replica("n4").voters().contains(gone));
+                  cluster.replica("n4").log().voters().contains("n4")
+                      && !cluster.replica("n4").log().voters().contains(gone));
       // Its vote goes first, its record a moment later.
       await("the former member is off the record")
           .until(
@@ -147,7 +148,7 @@ class MemberChangesTest {
       String leader = cluster.awaitLeader();
       String stale = leader.equals("n1") ? "n2" : "n1";
       if (leader.equals("n3")) {
-        assertThat(cluster.replica("n3").transferLeadership("n1")).isTrue();
+        assertThat(cluster.replica("n3").log().transferLeadership("n1")).isTrue();
         leader = cluster.awaitLeaderOtherThan("n3");
         stale = leader.equals("n1") ? "n2" : "n1";
       }

@@ -34,7 +34,7 @@ class MovedMemberTest {
       cluster.tell(moved, moved, address);
       cluster.start(moved);
       cluster.awaitSameState();
-      assertThat(cluster.replica(moved).leases().get(10)).isNotNull();
+      assertThat(cluster.replica(moved).state().leases().get(10)).isNotNull();
       assertThat(cluster.member(moved).clusterId()).isEqualTo(clusterId);
       assertThat(cluster.member(moved).memberId(moved)).isEqualTo(memberId);
       for (String name : cluster.names()) {
@@ -68,7 +68,7 @@ class MovedMemberTest {
       // The moved one lacks entries, so it can only vote, and has to be asked where it is now.
       assertThat(cluster.awaitLeader()).isEqualTo(survivor);
       cluster.awaitSameState();
-      assertThat(cluster.replica(moved).leases().get(10)).isNotNull();
+      assertThat(cluster.replica(moved).state().leases().get(10)).isNotNull();
     }
   }
 
@@ -88,7 +88,7 @@ class MovedMemberTest {
       assertThat(cluster.awaitLeader()).isIn("n1", "n2");
       cluster.assertGrants(100);
       cluster.awaitSameState();
-      assertThat(cluster.replica("n3").leases().size()).isEqualTo(11);
+      assertThat(cluster.replica("n3").state().leases().size()).isEqualTo(11);
       assertThat(cluster.fatalLines()).isEmpty();
     }
   }
@@ -106,7 +106,7 @@ class MovedMemberTest {
       cluster.startAll();
       cluster.assertGrants(2);
       cluster.awaitSameState();
-      assertThat(cluster.replica("n1").leases().get(1)).isNotNull();
+      assertThat(cluster.replica("n1").state().leases().get(1)).isNotNull();
     }
   }
 
@@ -131,13 +131,13 @@ class MovedMemberTest {
           .hasMessageContaining("may not vote again");
       cluster.start("n3", ClusterState.NEW, true);
       await("the replaced member votes")
-          .until(() -> cluster.replica("n3").voters().equals(cluster.names()));
+          .until(() -> cluster.replica("n3").log().voters().equals(cluster.names()));
       cluster.awaitSameState();
       assertThat(cluster.member("n3").clusterId()).isEqualTo(clusterId);
       cluster.stop("n3");
       cluster.start("n3");
       cluster.awaitSameState();
-      assertThat(cluster.replica("n3").leases().size()).isEqualTo(10);
+      assertThat(cluster.replica("n3").state().leases().size()).isEqualTo(10);
       assertThat(cluster.fatalLines()).isEmpty();
     }
   }

@@ -114,8 +114,9 @@ class ReleasedDataTest {
       cluster.startAll();
       for (String name : NAMES) {
         await("the newest cluster version at " + name)
-            .until(() -> cluster.replica(name).clusterVersion() == ClusterVersion.NEWEST);
-        await("a history ID at " + name).until(() -> cluster.replica(name).history().isBound());
+            .until(() -> cluster.replica(name).state().clusterVersion() == ClusterVersion.NEWEST);
+        await("a history ID at " + name)
+            .until(() -> cluster.replica(name).state().history().isBound());
       }
       cluster.awaitSameState();
       NAMES.forEach(name -> assertHoldsWhatItHeld(cluster.replica(name)));
@@ -134,9 +135,9 @@ class ReleasedDataTest {
       cluster.awaitLeader();
       cluster.awaitSameState();
       for (String name : NAMES) {
-        assertThat(cluster.replica(name).leases().get(1)).isNull();
-        assertThat(cluster.replica(name).leases().get(6)).isNotNull();
-        try (KeyReadTransaction keys = cluster.replica(name).openKeys()) {
+        assertThat(cluster.replica(name).state().leases().get(1)).isNull();
+        assertThat(cluster.replica(name).state().leases().get(6)).isNotNull();
+        try (KeyReadTransaction keys = cluster.replica(name).state().openKeys()) {
           assertThat(keys.get(ByteArray.utf8("attached/a"), keys.revision())).isNull();
           assertThat(value(keys, "attached/a", revision())).isEqualTo(ByteArray.utf8("a"));
         }
@@ -190,16 +191,16 @@ class ReleasedDataTest {
   }
 
   private void assertHoldsWhatItHeld(Replica replica) {
-    assertThat(replica.leases().size()).isEqualTo(4);
+    assertThat(replica.state().leases().size()).isEqualTo(4);
     for (long leaseId : new long[] {1, 2, 3, -5}) {
-      assertThat(replica.leases().get(leaseId).ttlMillis()).isEqualTo(86_400_000);
+      assertThat(replica.state().leases().get(leaseId).ttlMillis()).isEqualTo(86_400_000);
     }
-    assertThat(replica.leases().get(1).endMillis()).isZero();
-    assertThat(replica.leases().get(2).endMillis()).isEqualTo(40_000_000);
-    assertThat(replica.leases().get(3).endMillis()).isEqualTo(51_000_000);
-    assertThat(replica.alarms()).containsExactly(new AlarmRecord(7, Alarm.NO_SPACE));
-    assertThat(replica.revision()).isEqualTo(revision());
-    try (KeyReadTransaction keys = replica.openKeys()) {
+    assertThat(replica.state().leases().get(1).endMillis()).isZero();
+    assertThat(replica.state().leases().get(2).endMillis()).isEqualTo(40_000_000);
+    assertThat(replica.state().leases().get(3).endMillis()).isEqualTo(51_000_000);
+    assertThat(replica.state().alarms()).containsExactly(new AlarmRecord(7, Alarm.NO_SPACE));
+    assertThat(replica.state().revision()).isEqualTo(revision());
+    try (KeyReadTransaction keys = replica.state().openKeys()) {
       assertThat(keys.compactedRevision()).isEqualTo(10);
       assertThat(value(keys, "history", revision())).isEqualTo(ByteArray.utf8("value 20"));
       assertThat(value(keys, "history", 15)).isEqualTo(ByteArray.utf8("value 14"));
@@ -213,7 +214,7 @@ class ReleasedDataTest {
 
   private void assertKeepsUsersMembersAndEvents(RaftMember member) {
     Replica replica = member.replica();
-    AuthState auth = replica.auth();
+    AuthState auth = replica.state().auth();
     assertThat(auth.mode()).isEqualTo(AuthMode.ON);
     assertThat(auth.user("web").roles()).containsExactly("app");
     assertThat(auth.role("app").permissions()).hasSize(1);
@@ -221,7 +222,7 @@ class ReleasedDataTest {
         .containsExactly(new Limit(Limit.Kind.USER_LEASES, ByteArray.utf8("web"), 9));
 
     assertThat(Long.toString(member.clusterId())).isEqualTo(expected.getProperty("cluster.id"));
-    assertThat(replica.voters()).isEqualTo(NAMES);
+    assertThat(replica.log().voters()).isEqualTo(NAMES);
     assertThat(member.members().list())
         .extracting(one -> Long.toString(one.id()))
         .containsExactlyInAnyOrderElementsOf(
@@ -230,7 +231,7 @@ class ReleasedDataTest {
         .filteredOn(one -> !one.isPresent())
         .hasSize(1);
 
-    assertThat(replica.eventsBefore(Long.MAX_VALUE, Integer.MAX_VALUE))
+    assertThat(replica.state().eventsBefore(Long.MAX_VALUE, Integer.MAX_VALUE))
         .extracting(events -> events.index() + ":" + Arrays.hashCode(events.record().array()))
         .endsWith(expected.getProperty("events").split(",", -1));
   }
@@ -246,7 +247,7 @@ class ReleasedDataTest {
             () -> {
               Replica leader = cluster.replica(cluster.awaitLeader());
               CompletableFuture<ProposalResult> result = new CompletableFuture<>();
-              leader.propose(disable, leader.leadership().term(), result::complete);
+              leader.log().propose(disable, leader.log().leadership().term(), result::complete);
               return LocalCluster.resultOf(result) instanceof ProposalResult.Applied;
             });
   }

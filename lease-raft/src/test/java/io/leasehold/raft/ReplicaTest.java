@@ -51,8 +51,8 @@ class ReplicaTest {
     String leader = cluster.awaitLeader();
     for (String name : cluster.names()) {
       RaftMember member = cluster.member(name);
-      assertThat(member.replica().leadership().leader()).isEqualTo(leader);
-      assertThat(member.replica().voters()).isEqualTo(cluster.names());
+      assertThat(member.replica().log().leadership().leader()).isEqualTo(leader);
+      assertThat(member.replica().log().voters()).isEqualTo(cluster.names());
       assertThat(member.clusterId()).isNotZero().isEqualTo(cluster.member(leader).clusterId());
       assertThat(member.memberId(leader))
           .isNotZero()
@@ -64,7 +64,7 @@ class ReplicaTest {
   void commandsOfManyThreadsAreAppliedOnceAndAnswered() throws Exception {
     String leader = cluster.awaitLeader();
     Replica replica = cluster.replica(leader);
-    long term = replica.leadership().term();
+    long term = replica.log().leadership().term();
     int threads = 4;
     int each = 250;
     long first = 1_000_000;
@@ -78,7 +78,9 @@ class ReplicaTest {
                 List<CompletableFuture<ProposalResult>> results = new ArrayList<>();
                 for (int i = 0; i < each; i++) {
                   CompletableFuture<ProposalResult> result = new CompletableFuture<>();
-                  replica.propose(new Command.Grant(base + i, 60_000), term, result::complete);
+                  replica
+                      .log()
+                      .propose(new Command.Grant(base + i, 60_000), term, result::complete);
                   results.add(result);
                 }
                 return results;
@@ -106,18 +108,23 @@ class ReplicaTest {
     String leader = cluster.awaitLeader();
     Replica replica = cluster.replica(leader);
     CompletableFuture<ProposalResult> result = new CompletableFuture<>();
-    replica.propose(
-        new Command.Grant(77, 60_000), replica.leadership().term() + 1, result::complete);
+    replica
+        .log()
+        .propose(
+            new Command.Grant(77, 60_000), replica.log().leadership().term() + 1, result::complete);
     assertThat(resultOf(result))
         .isEqualTo(new ProposalResult.Rejected(ProposalResult.Rejection.NOT_LEADER));
-    assertThat(replica.leases().get(77)).isNull();
+    assertThat(replica.state().leases().get(77)).isNull();
   }
 
   @Test
   void aFollowerAppendsNothing() {
     Replica follower = cluster.replica(cluster.follower());
     CompletableFuture<ProposalResult> result = new CompletableFuture<>();
-    follower.propose(new Command.Grant(78, 60_000), follower.leadership().term(), result::complete);
+    follower
+        .log()
+        .propose(
+            new Command.Grant(78, 60_000), follower.log().leadership().term(), result::complete);
     assertThat(resultOf(result))
         .isEqualTo(new ProposalResult.Rejected(ProposalResult.Rejection.NOT_LEADER));
   }
@@ -128,10 +135,10 @@ class ReplicaTest {
     for (long id = 2_000; id < 2_020; id++) {
       cluster.grant(id);
       awaitReadBarrier(follower);
-      assertThat(follower.leases().get(id)).isNotNull();
+      assertThat(follower.state().leases().get(id)).isNotNull();
       cluster.apply(new Command.Revoke(LeaseIds.of(id), RevokeCause.REQUESTED, 0));
       awaitReadBarrier(follower);
-      assertThat(follower.leases().get(id)).isNull();
+      assertThat(follower.state().leases().get(id)).isNull();
     }
   }
 
@@ -146,14 +153,16 @@ class ReplicaTest {
   void onlyTheLeaderOfATermIsCertainOfIt() {
     String leader = cluster.awaitLeader();
     Replica leading = cluster.replica(leader);
-    long term = leading.leadership().term();
-    await("the lease").atMost(Duration.ofSeconds(5)).until(() -> leading.isCertainlyLeader(term));
+    long term = leading.log().leadership().term();
+    await("the lease")
+        .atMost(Duration.ofSeconds(5))
+        .until(() -> leading.log().isCertainlyLeader(term));
     assertThat(resultOf(LocalCluster.leaderBarrier(leading, term))).isTrue();
-    assertThat(leading.isCertainlyLeader(term - 1)).isFalse();
+    assertThat(leading.log().isCertainlyLeader(term - 1)).isFalse();
     assertThat(resultOf(LocalCluster.leaderBarrier(leading, term - 1))).isFalse();
     for (String name : cluster.names()) {
       if (!name.equals(leader)) {
-        assertThat(cluster.replica(name).isCertainlyLeader(term)).isFalse();
+        assertThat(cluster.replica(name).log().isCertainlyLeader(term)).isFalse();
         assertThat(resultOf(LocalCluster.leaderBarrier(cluster.replica(name), term))).isFalse();
       }
     }
@@ -166,7 +175,9 @@ class ReplicaTest {
     long index = ((ProposalResult.Applied) result).index();
     Replica follower = cluster.replica(cluster.follower());
     CompletableFuture<Boolean> applied = new CompletableFuture<>();
-    follower.whenApplied(index, () -> applied.complete(follower.leases().get(79) != null));
+    follower
+        .log()
+        .whenApplied(index, () -> applied.complete(follower.state().leases().get(79) != null));
     assertThat(resultOf(applied)).isTrue();
   }
 
@@ -179,7 +190,7 @@ class ReplicaTest {
       for (String name : cluster.names()) {
         await("alarms of " + name)
             .atMost(Duration.ofSeconds(10))
-            .until(() -> cluster.replica(name).alarms().equals(alarms));
+            .until(() -> cluster.replica(name).state().alarms().equals(alarms));
       }
     }
   }
@@ -188,9 +199,9 @@ class ReplicaTest {
   void leadershipIsTransferredToTheMemberThatIsNamed() {
     String target = cluster.follower();
     String former = cluster.awaitLeader();
-    assertThat(cluster.replica(target).transferLeadership(former)).isFalse();
-    assertThat(cluster.replica(former).transferLeadership(former)).isFalse();
-    assertThat(cluster.replica(former).transferLeadership(target)).isTrue();
+    assertThat(cluster.replica(target).log().transferLeadership(former)).isFalse();
+    assertThat(cluster.replica(former).log().transferLeadership(former)).isFalse();
+    assertThat(cluster.replica(former).log().transferLeadership(target)).isTrue();
     assertThat(cluster.awaitLeaderOtherThan(former)).isEqualTo(target);
   }
 
@@ -198,11 +209,11 @@ class ReplicaTest {
   void leadershipIsTransferredAndTheFormerLeaderIsCertainNoMore() {
     String former = cluster.awaitLeader();
     Replica replica = cluster.replica(former);
-    long term = replica.leadership().term();
-    replica.transferLeadership();
+    long term = replica.log().leadership().term();
+    replica.log().transferLeadership();
     String next = cluster.awaitLeaderOtherThan(former);
-    assertThat(replica.isCertainlyLeader(term)).isFalse();
-    assertThat(cluster.replica(next).leadership().term()).isGreaterThan(term);
+    assertThat(replica.log().isCertainlyLeader(term)).isFalse();
+    assertThat(cluster.replica(next).log().leadership().term()).isGreaterThan(term);
     assertThat(resultOf(LocalCluster.leaderBarrier(replica, term))).isFalse();
     cluster.assertGrants(4_000);
   }

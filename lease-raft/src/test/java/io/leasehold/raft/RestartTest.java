@@ -65,7 +65,7 @@ class RestartTest {
       cluster.awaitMembersOnRecord("n1");
       cluster.awaitMembershipsOnRecord("n1");
       cluster.awaitSameState();
-      Replica.Status before = cluster.replica("n1").status();
+      ReplicaMaintenance.Status before = cluster.replica("n1").maintenance().status();
       List<StoredEvents> eventsBefore = events(cluster.replica("n1"));
       cluster.stopAll();
       cluster.startAll();
@@ -73,12 +73,12 @@ class RestartTest {
       assertThat(cluster.grant(50)).isEqualTo(new Outcome.LeaseExists(50));
       cluster.awaitSameState();
       for (String name : cluster.names()) {
-        assertThat(cluster.replica(name).leases().size()).isEqualTo(50);
-        assertThat(cluster.replica(name).revision()).isEqualTo(before.revision());
+        assertThat(cluster.replica(name).state().leases().size()).isEqualTo(50);
+        assertThat(cluster.replica(name).state().revision()).isEqualTo(before.revision());
         // Only leader changes have been recorded since then.
         assertThat(events(cluster.replica(name)))
             .endsWith(eventsBefore.toArray(StoredEvents[]::new));
-        assertThat(cluster.replica(name).status().appliedIndex())
+        assertThat(cluster.replica(name).maintenance().status().appliedIndex())
             .isGreaterThanOrEqualTo(before.appliedIndex());
       }
       assertThat(cluster.fatalLines()).isEmpty();
@@ -87,7 +87,7 @@ class RestartTest {
 
   /** Returns what is on record of entries, the newest first. */
   private static List<StoredEvents> events(Replica replica) {
-    return replica.eventsBefore(Long.MAX_VALUE, Integer.MAX_VALUE);
+    return replica.state().eventsBefore(Long.MAX_VALUE, Integer.MAX_VALUE);
   }
 
   @Test
@@ -95,12 +95,12 @@ class RestartTest {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.grant(1);
       cluster.awaitSameState();
-      long term = cluster.replica("n1").status().term();
+      long term = cluster.replica("n1").maintenance().status().term();
       cluster.stopAll();
       cluster.start("n1");
-      assertThat(cluster.replica("n1").status().term()).isGreaterThanOrEqualTo(term);
+      assertThat(cluster.replica("n1").maintenance().status().term()).isGreaterThanOrEqualTo(term);
       // What the headers of answers say.
-      assertThat(cluster.replica("n1").leadership().term()).isGreaterThanOrEqualTo(term);
+      assertThat(cluster.replica("n1").log().leadership().term()).isGreaterThanOrEqualTo(term);
     }
   }
 
@@ -114,7 +114,7 @@ class RestartTest {
       cluster.start(follower);
       cluster.awaitLeader();
       cluster.awaitSameState();
-      assertThat(cluster.replica(follower).leases().size()).isEqualTo(155);
+      assertThat(cluster.replica(follower).state().leases().size()).isEqualTo(155);
       assertThat(cluster.dataDirectory(follower).resolve("raft").resolve("snapshot"))
           .isNotEmptyDirectory();
       assertThat(cluster.fatalLines()).isEmpty();
@@ -133,19 +133,20 @@ class RestartTest {
       long leases = 0;
       // After the third, the log begins behind what the follower has; and the next is far away.
       for (int i = 0; i < 3; i++) {
-        long before = leading.status().snapshotIndex();
-        while (leading.status().snapshotIndex() == before) {
+        long before = leading.maintenance().status().snapshotIndex();
+        while (leading.maintenance().status().snapshotIndex() == before) {
           cluster.grant(++leases);
         }
         await("the snapshot is in place")
-            .until(() -> holdsOnlyTheLast(snapshots, leading.status().snapshotIndex()));
+            .until(
+                () -> holdsOnlyTheLast(snapshots, leading.maintenance().status().snapshotIndex()));
       }
       damageTables(snapshots);
       cluster.start(follower);
       long granted = leases;
       await("the follower has everything")
-          .until(() -> cluster.replica(follower).leases().size() == granted);
-      assertThat(leading.figures().get("snapshot_files_damaged")).isPositive();
+          .until(() -> cluster.replica(follower).state().leases().size() == granted);
+      assertThat(leading.maintenance().metric(EngineMetric.SNAPSHOT_FILES_DAMAGED)).isPositive();
       assertThat(cluster.awaitLeader()).isNotEqualTo(leader);
       assertThat(cluster.fatalLines()).isEmpty();
     }
@@ -184,7 +185,7 @@ class RestartTest {
       cluster.grantEach(1, 5);
       cluster.start(follower);
       cluster.awaitSameState();
-      assertThat(cluster.replica(follower).leases().size()).isEqualTo(5);
+      assertThat(cluster.replica(follower).state().leases().size()).isEqualTo(5);
       assertThat(cluster.fatalLines()).isEmpty();
     }
   }
@@ -194,14 +195,14 @@ class RestartTest {
     try (LocalCluster cluster = LocalCluster.started(root, 1, 20)) {
       cluster.grantEach(1, 30);
       Replica replica = cluster.replica("n1");
-      long term = replica.leadership().term();
+      long term = replica.log().leadership().term();
       assertThat(resultOf(LocalCluster.readBarrier(replica))).isTrue();
       assertThat(resultOf(LocalCluster.leaderBarrier(replica, term))).isTrue();
       cluster.stop("n1", Duration.ofSeconds(5));
       cluster.start("n1");
       cluster.awaitLeader();
       assertThat(cluster.grant(30)).isEqualTo(new Outcome.LeaseExists(30));
-      assertThat(cluster.replica("n1").leases().size()).isEqualTo(30);
+      assertThat(cluster.replica("n1").state().leases().size()).isEqualTo(30);
     }
   }
 }

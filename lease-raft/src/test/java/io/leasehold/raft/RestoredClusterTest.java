@@ -54,7 +54,7 @@ class RestoredClusterTest {
   }
 
   private static VersionedKeyValue key(Replica replica, ByteArray key) {
-    try (KeyReadTransaction keys = replica.openKeys()) {
+    try (KeyReadTransaction keys = replica.state().openKeys()) {
       return keys.get(key, keys.revision());
     }
   }
@@ -69,9 +69,9 @@ class RestoredClusterTest {
       cluster.grant(LEASE);
       long token = put(cluster, LOCK, LEASE);
       long clusterId = cluster.member("n1").clusterId();
-      long history = cluster.replica(cluster.awaitLeader()).history().id();
+      long history = cluster.replica(cluster.awaitLeader()).state().history().id();
       cluster.awaitSameState();
-      try (StateCopy copy = cluster.replica("n2").copyState()) {
+      try (StateCopy copy = cluster.replica("n2").maintenance().copyState()) {
         long lost = put(cluster, ByteArray.utf8("after the backup"), 0);
         cluster.stopAll();
         for (String name : cluster.names()) {
@@ -94,10 +94,10 @@ class RestoredClusterTest {
       cluster.awaitSameState();
       for (String name : cluster.names()) {
         assertThat(cluster.member(name).clusterId()).isNotEqualTo(clusterId);
-        assertThat(cluster.replica(name).history().id()).isNotIn(0L, history);
-        assertThat(cluster.replica(name).history().predecessors()).containsExactly(history);
+        assertThat(cluster.replica(name).state().history().id()).isNotIn(0L, history);
+        assertThat(cluster.replica(name).state().history().predecessors()).containsExactly(history);
         assertThat(key(cluster.replica(name), LOCK).createRevision()).isEqualTo(token);
-        assertThat(cluster.replica(name).leases().get(LEASE)).isNotNull();
+        assertThat(cluster.replica(name).state().leases().get(LEASE)).isNotNull();
       }
 
       // A member that loses its data gets the state from the others.
@@ -144,12 +144,12 @@ class RestoredClusterTest {
       }
       cluster.start("n1");
       assertThat(cluster.awaitLeader()).isEqualTo("n1");
-      assertThat(cluster.replica("n1").voters()).containsExactly("n1");
+      assertThat(cluster.replica("n1").log().voters()).containsExactly("n1");
       assertThat(put(cluster, ByteArray.utf8("next"), 0)).isGreaterThan(BUMP_MIN);
 
       // A member of the former cluster detects the mismatch and stops without disrupting the new
       // cluster.
-      long term = cluster.replica("n1").leadership().term();
+      long term = cluster.replica("n1").log().leadership().term();
       cluster.start("n2");
       await("the former member stops")
           .until(
@@ -157,7 +157,7 @@ class RestoredClusterTest {
                   cluster.fatalLines().stream()
                       .anyMatch(line -> line.contains("belongs to cluster")));
       cluster.stop("n2");
-      assertThat(cluster.replica("n1").leadership().term()).isEqualTo(term);
+      assertThat(cluster.replica("n1").log().leadership().term()).isEqualTo(term);
 
       // They join together, and n3 meets n2 before that knows the new cluster.
       cluster.link("n1").refuse();
@@ -179,7 +179,7 @@ class RestoredClusterTest {
   @Test
   void memberFromAnotherBackupStopsAloneAndNamesBoth() throws RaftStartException {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
-      try (StateCopy copy = cluster.replica(cluster.awaitLeader()).copyState()) {
+      try (StateCopy copy = cluster.replica(cluster.awaitLeader()).maintenance().copyState()) {
         cluster.stopAll();
         for (String name : cluster.names()) {
           cluster.wipe(name);
@@ -206,7 +206,7 @@ class RestoredClusterTest {
     Path directory = root.resolve("n1");
     Files.createDirectories(directory.resolve("something"));
     try (LocalCluster cluster = LocalCluster.started(root.resolve("cluster"), 1);
-        StateCopy copy = cluster.replica("n1").copyState()) {
+        StateCopy copy = cluster.replica("n1").maintenance().copyState()) {
       RestoredMember member =
           new RestoredMember(directory, "n1", cluster.addresses(), "t", "5f0c", Set.of("n1"));
       assertThatThrownBy(() -> member.create(copy, now(), RANDOM))

@@ -46,16 +46,16 @@ class SecondFoundingTest {
       cluster.forget("n1", "n3");
       cluster.start("n1");
       Replica second = cluster.replica("n1");
-      await("it founds the cluster again").until(() -> second.lessor() != null);
+      await("it founds the cluster again").until(() -> second.log().lessor() != null);
       assertThat(cluster.member("n1").clusterId()).isEqualTo(cluster.member("n2").clusterId());
       resultOf(cluster.propose("n1", new Command.Grant(99, 600_000)));
       cluster.link("n1").heal();
 
       cluster.awaitFatalLine("n1", MISTAKE);
-      assertThat(second.leases().get(1)).isNull();
+      assertThat(second.state().leases().get(1)).isNull();
       assertThatThrownBy(() -> cluster.start("n1")).hasMessageContaining(MISTAKE);
       cluster.assertGrants(99);
-      assertThat(real.leases().get(5)).isNotNull();
+      assertThat(real.state().leases().get(5)).isNotNull();
     }
   }
 
@@ -101,8 +101,8 @@ class SecondFoundingTest {
 
       await("both stop").until(() -> cluster.fatalLines().size() == 2);
       assertThat(cluster.fatalLines()).allMatch(line -> line.contains(MISTAKE));
-      assertThat(cluster.replica("n1").members()).hasSize(2);
-      assertThat(cluster.replica("n3").leases().size()).isZero();
+      assertThat(cluster.replica("n1").state().members()).hasSize(2);
+      assertThat(cluster.replica("n3").state().leases().size()).isZero();
     }
   }
 

@@ -40,8 +40,10 @@ class VotersOverTimeTest {
       cluster.join("n2", false, null);
       cluster.join("n3", false, null);
       cluster.awaitVoters("n1", "n2", "n3");
-      long grown = cluster.replica("n1").status().lastLogIndex();
-      for (int id = 1; cluster.replica("n1").status().snapshotIndex() <= grown; id++) {
+      long grown = cluster.replica("n1").maintenance().status().lastLogIndex();
+      for (int id = 1;
+          cluster.replica("n1").maintenance().status().snapshotIndex() <= grown;
+          id++) {
         cluster.grant(id);
       }
       cluster.makeLeader("n2"); // a stable configuration follows the snapshot
@@ -51,13 +53,13 @@ class VotersOverTimeTest {
 
       cluster.start("n1");
       Replica first = cluster.replica("n1");
-      assertThat(first.voters()).hasSize(3);
+      assertThat(first.log().voters()).hasSize(3);
       cluster.makeLeader("n1");
-      long term = first.leadership().term();
+      long term = first.log().leadership().term();
       cluster.stop("n2");
       cluster.stop("n3");
       // JRaft itself steps down later than the leader lease ends.
-      await("the leader lease ends").until(() -> !first.isCertainlyLeader(term));
+      await("the leader lease ends").until(() -> !first.log().isCertainlyLeader(term));
       assertThat(resultOf(LocalCluster.leaderBarrier(first, term))).isFalse();
     }
   }
@@ -101,7 +103,9 @@ class VotersOverTimeTest {
       cluster.join("n2", true, null);
       PeerAddress learner = ClusterIdentity.raftAddressOf(cluster.memberId("n2"));
       cluster.stop("n2");
-      for (int id = 1; cluster.replica("n1").figures().get("snapshots_saved") < 4; id++) {
+      for (int id = 1;
+          cluster.replica("n1").maintenance().metric(EngineMetric.SNAPSHOTS_SAVED) < 4;
+          id++) {
         cluster.grant(id);
       }
       cluster.link("n1").stall(); // so that the copy takes a while
@@ -147,7 +151,7 @@ class VotersOverTimeTest {
       cluster.awaitFatalLine("n1", "was removed");
       cluster.awaitVoters("n2");
       cluster.assertGrants(2);
-      assertThat(cluster.replica("n2").leases().get(1)).isNotNull();
+      assertThat(cluster.replica("n2").state().leases().get(1)).isNotNull();
     }
   }
 
@@ -157,7 +161,7 @@ class VotersOverTimeTest {
       cluster.join("n2", true, null);
       // No lease: the leader would write its checkpoints.
       cluster.put("key");
-      long hash = cluster.replica("n1").stateHash();
+      long hash = cluster.replica("n1").state().stateHash();
       cluster.awaitSameState();
       cluster.stop("n2");
       // A crash loses the state that was not flushed.
@@ -165,7 +169,8 @@ class VotersOverTimeTest {
 
       cluster.start("n2");
 
-      await("the log is applied again").until(() -> cluster.replica("n2").stateHash() == hash);
+      await("the log is applied again")
+          .until(() -> cluster.replica("n2").state().stateHash() == hash);
     }
   }
 }

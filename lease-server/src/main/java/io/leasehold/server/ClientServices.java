@@ -5,6 +5,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.leasehold.core.event.EntryEvents;
 import io.leasehold.raft.Environment;
+import io.leasehold.raft.Leadership;
 import io.leasehold.raft.Replica;
 import io.leasehold.server.admin.EtcdGauges;
 import io.leasehold.server.admin.MemberGauges;
@@ -140,23 +141,31 @@ final class ClientServices implements ClientPort.Services {
     this.router = newRouter(pending);
     this.catchUp = new StartupCatchUp(router, threads.router);
     this.openStreams = new OpenStreams(config.electionTimeoutMillis(), threads.router);
-    this.progress = new ProgressGuard(replica, catchUp::isOver, openStreams);
-    this.headers = new ResponseHeaders(engine.clusterId(), memberId, replica);
+    this.progress = new ProgressGuard(replica.maintenance(), catchUp::isOver, openStreams);
+    this.headers =
+        new ResponseHeaders(engine.clusterId(), memberId, replica.log(), replica.state());
     this.keyReads =
         new KeyReads(
-            replica::openKeys,
+            replica.state()::openKeys,
             Math.max(2, Runtime.getRuntime().availableProcessors()),
             ServerThreads.named("key-reads"),
             ServerThreads.named("key-scans"));
     this.keyMetrics = new KeyMetrics(registry);
     this.auth =
         new MemberAuth(
-            config.auth(), environment, replica, router, keyReads, headers, loops, registry);
+            config.auth(),
+            environment,
+            replica.state(),
+            router,
+            keyReads,
+            headers,
+            loops,
+            registry);
     this.watchHub =
         new WatchHub(
             WATCH_RECENT_BYTES_MAX,
-            replica::revision,
-            replica::openKeys,
+            replica.state()::revision,
+            replica.state()::openKeys,
             threads.watchDispatch,
             threads.watchReads);
     this.quota =
@@ -164,12 +173,13 @@ final class ClientServices implements ClientPort.Services {
             memberId,
             config.quotaBytes(),
             !config.historyRetention().isOff(),
-            replica,
+            replica.state(),
+            replica.maintenance(),
             router,
             threads.spaceQuota);
     this.backups =
         new BackupSender(
-            replica,
+            replica.maintenance(),
             router,
             environment.clock(),
             environment.wallClock(),
@@ -177,7 +187,10 @@ final class ClientServices implements ClientPort.Services {
     this.connections = new ClientProbers(environment.wallClock());
     this.lastRenewals =
         new LastRenewals(
-            replica.leases(), environment.leaseClock(), environment.wallClock(), connections);
+            replica.state().leases(),
+            environment.leaseClock(),
+            environment.wallClock(),
+            connections);
     this.renewals =
         new RenewalContext(
             router,
@@ -190,15 +203,23 @@ final class ClientServices implements ClientPort.Services {
     this.bypassed =
         new BypassedInterceptors(
             auth.callers(),
-            new RequireLeader(replica, openStreams),
-            new HistoryInterceptor(engine.clusterId(), replica),
+            new RequireLeader(replica.log(), openStreams),
+            new HistoryInterceptor(engine.clusterId(), replica.log(), replica.state()),
             progress,
             new CallMetrics(registry, environment.clock()));
-    PeerFanOut peers = new PeerFanOut(config.name(), replica, engine::channel);
+    PeerFanOut peers =
+        new PeerFanOut(config.name(), replica.log(), replica.state(), engine::channel);
     this.holders =
         new HolderQueries(
-            replica, environment, keyReads, router, lastRenewals, peers, threads.insight);
-    this.events = new EventStreams(replica, holders.atRisk());
+            replica.log(),
+            replica.state(),
+            environment,
+            keyReads,
+            router,
+            lastRenewals,
+            peers,
+            threads.insight);
+    this.events = new EventStreams(replica.state(), replica.maintenance(), holders.atRisk());
     this.leaseEnds = new LeaseEndMetrics(registry);
     this.insight = newInsight(peerInsight, peers);
     this.gauges = new MemberGauges(registry, replica, router, openStreams, watchHub);
@@ -208,13 +229,15 @@ final class ClientServices implements ClientPort.Services {
   private RequestRouter newRouter(PendingCommands pending) {
     LocalLeader localLeader =
         new LocalLeader(
-            replica,
+            replica.log(),
+            replica.state(),
             environment.leaseClock(),
             metrics::proposed,
             (request, why) -> pending.refused(request.number(), why));
     return new RequestRouter(
         config.name(),
-        replica,
+        replica.log(),
+        replica.state(),
         localLeader,
         forwardClient::to,
         pending,
@@ -262,7 +285,7 @@ final class ClientServices implements ClientPort.Services {
         new LeaseService(
             auth.access(),
             renewals,
-            new LeaseLister(config.name(), replica, engine::channel),
+            new LeaseLister(config.name(), replica.log(), replica.state(), engine::channel),
             config.minTtl(),
             threads.bulkReads,
             keyReads,
@@ -277,7 +300,7 @@ final class ClientServices implements ClientPort.Services {
     return List.of(
         new KvService(
             auth.access(),
-            replica,
+            replica.state(),
             router,
             catchUp,
             keyReads,
@@ -299,11 +322,11 @@ final class ClientServices implements ClientPort.Services {
   }
 
   private List<BindableService> clusterServices() {
-    MoveLeaderHandler transfers = new MoveLeaderHandler(replica, threads.router);
+    MoveLeaderHandler transfers = new MoveLeaderHandler(replica.log(), threads.router);
     HttpUrl ownPeerUrl = config.initialCluster().get(config.name());
     return List.of(
         new MemberService(config.name(), replica, engine.members(), keyReads::execute),
-        new LeadershipService(replica, transfers, engine::channel, headers),
+        new LeadershipService(replica.log(), transfers, engine::channel, headers),
         new ClusterService(
             engine.members(), router, headers, ownPeerUrl != null && ownPeerUrl.isTls()),
         new MaintenanceService(
@@ -372,14 +395,16 @@ final class ClientServices implements ClientPort.Services {
    * @param servingChanged runs when this member falls behind, and when it keeps up again
    */
   void start(Runnable servingChanged) {
-    replica.onKeyChange(
-        new KeyListeners(
-            List.of(keyMetrics, watchHub, historyGrowth, auth.renewals().keyListener()),
-            events::skipped));
+    replica
+        .state()
+        .onKeyChange(
+            new KeyListeners(
+                List.of(keyMetrics, watchHub, historyGrowth, auth.renewals().keyListener()),
+                events::skipped));
     // Covers revisions applied between the creation of the hub and its first change.
-    watchHub.reset(replica.revision());
+    watchHub.reset(replica.state().revision());
     Consumer<EntryEvents> buffer = events::applied;
-    replica.onEvents(buffer.andThen(leaseEnds).andThen(holders::applied));
+    replica.state().onEvents(buffer.andThen(leaseEnds).andThen(holders::applied));
     events.start(threads.insight);
     router.start();
     catchUp.start();
@@ -398,12 +423,13 @@ final class ClientServices implements ClientPort.Services {
             threads.maintenance)
         .start(threads.spaceQuota);
     if (!config.historyRetention().isOff()) {
-      new AbsentMemberAlarms(engine::memberId, replica, router, environment.clock())
+      new AbsentMemberAlarms(
+              engine::memberId, replica.log(), replica.state(), router, environment.clock())
           .start(threads.spaceQuota);
     }
   }
 
-  void leadershipChanged(Replica.Leadership leadership) {
+  void leadershipChanged(Leadership leadership) {
     metrics.etcd().leadershipChanged(leadership);
     forwardClient.leadershipChanged(leadership);
     openStreams.leadershipChanged(leadership);

@@ -1,6 +1,6 @@
 package io.leasehold.server;
 
-import io.leasehold.raft.Replica.Leadership;
+import io.leasehold.raft.Leadership;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -2,6 +2,7 @@ package io.leasehold.server;
 
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.Environment;
+import io.leasehold.raft.Leadership;
 import io.leasehold.raft.Replica;
 import io.leasehold.server.admin.AdminPort;
 import io.leasehold.server.admin.HealthChecks;
@@ -164,7 +165,7 @@ public final class LeaseholdServer implements AutoCloseable {
                   List.of(
                       forwardService(replica, environment, metrics),
                       peerInsight,
-                      new LeaderTransferService(replica)),
+                      new LeaderTransferService(replica.log())),
               metrics,
               fatal);
       this.engine = started;
@@ -206,7 +207,8 @@ public final class LeaseholdServer implements AutoCloseable {
   private ForwardService forwardService(
       Replica replica, Environment environment, ServerMetrics metrics) {
     return new ForwardService(
-        replica,
+        replica.log(),
+        replica.state(),
         environment.leaseClock(),
         metrics::proposed,
         threads.forwardAnswers,
@@ -231,8 +233,8 @@ public final class LeaseholdServer implements AutoCloseable {
     Replica replica = engine.replica();
     LeadershipNotifier notifier =
         new LeadershipNotifier(
-            replica::leadership, List.of(services::leadershipChanged, this::updateServing));
-    replica.onLeadershipChange(leadership -> notifier.changed());
+            replica.log()::leadership, List.of(services::leadershipChanged, this::updateServing));
+    replica.log().onLeadershipChange(leadership -> notifier.changed());
     services.start(notifier::changed);
     try {
       clientPort.start();
@@ -303,17 +305,21 @@ public final class LeaseholdServer implements AutoCloseable {
   /** Transfers leadership before disconnecting clients, so that they find a leader elsewhere. */
   private void handOver(Duration timeout) {
     Replica replica = engine.replica();
-    if (timeout.isZero() || !replica.leadership().isLeader() || replica.voters().size() < 2) {
+    if (timeout.isZero()
+        || !replica.log().leadership().isLeader()
+        || replica.log().voters().size() < 2) {
       return;
     }
     CountDownLatch isHandedOver = new CountDownLatch(1);
-    replica.onLeadershipChange(
-        leadership -> {
-          if (!leadership.isLeader() && leadership.leader() != null) {
-            isHandedOver.countDown();
-          }
-        });
-    replica.transferLeadership();
+    replica
+        .log()
+        .onLeadershipChange(
+            leadership -> {
+              if (!leadership.isLeader() && leadership.leader() != null) {
+                isHandedOver.countDown();
+              }
+            });
+    replica.log().transferLeadership();
     try {
       if (!isHandedOver.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
         log.warn("no other member took over within {} s", timeout.toSeconds());
@@ -324,7 +330,7 @@ public final class LeaseholdServer implements AutoCloseable {
   }
 
   /** Updates the serving status, unless the member is stopping: then the status is final. */
-  private void updateServing(Replica.Leadership leadership) {
+  private void updateServing(Leadership leadership) {
     if (!isStopping.get()) {
       clientPort.setServing(leadership.leader() != null && services.isServing());
     }

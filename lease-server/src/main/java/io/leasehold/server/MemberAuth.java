@@ -2,7 +2,7 @@ package io.leasehold.server;
 
 import io.grpc.BindableService;
 import io.leasehold.raft.Environment;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.AuditLog;
 import io.leasehold.server.auth.AuthDryRun;
@@ -60,7 +60,7 @@ final class MemberAuth implements AutoCloseable {
   MemberAuth(
       AuthSettings settings,
       Environment environment,
-      Replica replica,
+      ReplicatedState state,
       RequestRouter router,
       KeyReads keyReads,
       ResponseHeaders headers,
@@ -86,25 +86,25 @@ final class MemberAuth implements AutoCloseable {
             ServerThreads.named("passwords"));
     this.callers =
         new Authenticator(
-            replica::auth,
+            state::auth,
             tokens,
             new CertificateNames(settings.certificateName()),
             environment.wallClock());
-    this.access = new AccessChecker(replica::auth, replica.leases());
+    this.access = new AccessChecker(state::auth, state.leases());
     KeyViewExecutor views = (reader, failed) -> keyReads.read(false, reader::accept, failed);
     DryRunDenialLog reports = new DryRunDenialLog(registry);
     AuthDryRun reporter = new AuthDryRun(access, reports, views);
     UserLimiter rates = new UserLimiter(environment.clock());
     this.renewals =
         new RenewalAuthorizer(
-            access, replica.leases(), views, router, reports, audit, environment.clock());
+            access, state.leases(), views, router, reports, audit, environment.clock());
     this.watches = new WatchAccess(access, reporter, rates, audit);
     this.watcherLimit = new WatcherLimitInterceptor(access, rates);
     this.interceptor =
         new AccessInterceptor(callers, access, rates, reporter, audit, router, loops);
     this.services =
         UserServices.of(
-            replica, router, tokens, settings.bcryptCost(), headers, environment, passwordThreads);
+            state, router, tokens, settings.bcryptCost(), headers, environment, passwordThreads);
   }
 
   private static @Nullable AuditLog auditLog(AuthSettings settings, Environment environment)

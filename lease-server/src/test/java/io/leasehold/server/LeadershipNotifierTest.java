@@ -2,7 +2,7 @@ package io.leasehold.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.raft.Replica.Leadership;
+import io.leasehold.raft.Leadership;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -250,12 +250,12 @@ public final class LeaseholdCluster
       if (replica == null) {
         continue;
       }
-      String leader = replica.leadership().leader();
+      String leader = replica.log().leadership().leader();
       if (leader == null || (followed != null && !followed.equals(leader))) {
         return null;
       }
       followed = leader;
-      if (leader.equals(member.name().name()) && replica.lessor() != null) {
+      if (leader.equals(member.name().name()) && replica.log().lessor() != null) {
         leading = member;
       }
     }
@@ -360,11 +360,11 @@ public final class LeaseholdCluster
         changes.await(
             () -> {
               Replica replica = leading().replica();
-              Lessor lessor = replica == null ? null : replica.lessor();
+              Lessor lessor = replica == null ? null : replica.log().lessor();
               if (replica == null || lessor == null) {
                 return null;
               }
-              if (!isAsked[0] && replica.leases().get(leaseId) == null) {
+              if (!isAsked[0] && replica.state().leases().get(leaseId) == null) {
                 throw new IllegalArgumentException("there is no lease " + hex(leaseId));
               }
               isAsked[0] = true;
@@ -404,7 +404,7 @@ public final class LeaseholdCluster
                 return null;
               }
               CompletableFuture<ProposalResult> result = new CompletableFuture<>();
-              replica.propose(command, replica.leadership().term(), result::complete);
+              replica.log().propose(command, replica.log().leadership().term(), result::complete);
               return await(result, "the answer to a change of users")
                       instanceof ProposalResult.Applied applied
                   ? applied.index()
@@ -419,7 +419,7 @@ public final class LeaseholdCluster
       Replica replica = member.isReachable() ? member.replica() : null;
       if (replica != null) {
         CompletableFuture<Boolean> applied = new CompletableFuture<>();
-        replica.whenApplied(index, () -> applied.complete(true));
+        replica.log().whenApplied(index, () -> applied.complete(true));
         boolean unused = await(applied, "entry " + index + " on " + member.name());
       }
     }
@@ -449,7 +449,7 @@ public final class LeaseholdCluster
     return changes.await(
         () -> {
           Replica replica = leading().replica();
-          return replica == null ? null : replica.lessor();
+          return replica == null ? null : replica.log().lessor();
         },
         () -> "a leader with a lessor: " + conditions());
   }
@@ -468,11 +468,12 @@ public final class LeaseholdCluster
               due.clear();
               LocalMember leader = leading();
               Replica replica = leader.replica();
-              Lessor lessor = replica == null ? null : replica.lessor();
+              Lessor lessor = replica == null ? null : replica.log().lessor();
               if (replica == null || lessor == null) {
                 return null;
               }
               replica
+                  .state()
                   .leases()
                   .forEach(
                       lease -> {
@@ -486,7 +487,7 @@ public final class LeaseholdCluster
             () -> "the end of " + due.size() + " leases whose time is over: " + conditions());
     Replica ahead = unused.replica();
     if (ahead != null) {
-      awaitApplied(ahead.status().appliedIndex());
+      awaitApplied(ahead.maintenance().status().appliedIndex());
     }
   }
 

@@ -4,6 +4,7 @@ import io.leasehold.core.time.NanoClock;
 import io.leasehold.core.time.RandomSource;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.Environment;
+import io.leasehold.raft.Leadership;
 import io.leasehold.raft.Replica;
 import io.leasehold.raft.net.PeerRoutes;
 import io.leasehold.server.LeaseholdServer;
@@ -95,7 +96,7 @@ final class LocalMember {
     if (replica == null) {
       return name + " is dead" + (failure == null ? "" : ": " + failure);
     }
-    Replica.Leadership leadership = replica.leadership();
+    Leadership leadership = replica.log().leadership();
     String role =
         leadership.isLeader()
             ? "leads"
@@ -120,7 +121,7 @@ final class LocalMember {
     try {
       LeaseholdServer started =
           LeaseholdServer.start(ServerConfig.of(arguments, Map.of()), environment, this::failed);
-      started.engine().replica().onLeadershipChange(leadership -> changes.changed());
+      started.engine().replica().log().onLeadershipChange(leadership -> changes.changed());
       clientWire.leadTo(started.clientPort());
       server = started;
     } catch (ConfigurationException | StartException e) {

@@ -4,45 +4,40 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
-import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LoggedCommand;
-import io.leasehold.core.event.EntryEvents;
-import io.leasehold.core.event.StoredEvents;
-import io.leasehold.core.key.KeyBounds;
-import io.leasehold.core.key.KeyListener;
-import io.leasehold.core.key.KeyReadTransaction;
-import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.lessor.Lessor;
 import io.leasehold.core.lessor.LessorConfig;
 import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.member.Membership;
-import io.leasehold.core.state.AlarmRecord;
-import io.leasehold.core.state.History;
 import io.leasehold.core.state.LeaseStateMachine;
-import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.EntryListener;
 import io.leasehold.raft.Environment;
 import io.leasehold.raft.FatalErrorHandler;
+import io.leasehold.raft.Leadership;
 import io.leasehold.raft.RaftMemberConfig;
 import io.leasehold.raft.RaftStartException;
 import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicaMaintenance;
 import io.leasehold.raft.ReplicaObserver;
+import io.leasehold.raft.ReplicatedLog;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.raft.directory.ClusterIdentity;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.directory.DiskSpace;
-import io.leasehold.raft.directory.LogProgress;
 import io.leasehold.raft.jraft.apply.AppliedWaiters;
 import io.leasehold.raft.jraft.apply.CommittedKeyChanges;
 import io.leasehold.raft.jraft.apply.EntryAppender;
 import io.leasehold.raft.jraft.apply.LeaseStateMachineAdapter;
+import io.leasehold.raft.jraft.apply.LocalState;
 import io.leasehold.raft.jraft.apply.ObservableCommitIndex;
 import io.leasehold.raft.jraft.health.DiskSpaceGuard;
 import io.leasehold.raft.jraft.health.EngineHealth;
+import io.leasehold.raft.jraft.health.NodeProgress;
 import io.leasehold.raft.jraft.lead.CommitIndexNotifier;
 import io.leasehold.raft.jraft.lead.ElectionTimeoutTuner;
 import io.leasehold.raft.jraft.lead.LeadershipTracker;
@@ -51,7 +46,6 @@ import io.leasehold.raft.jraft.lead.LessorLifecycle;
 import io.leasehold.raft.jraft.lead.ReadBarrier;
 import io.leasehold.raft.jraft.log.StorageFault;
 import io.leasehold.raft.jraft.log.TermTracker;
-import io.leasehold.raft.jraft.node.NodeInternals;
 import io.leasehold.raft.jraft.node.RaftNode;
 import io.leasehold.raft.jraft.node.RaftSettings;
 import io.leasehold.raft.jraft.rpc.AppendListener;
@@ -66,18 +60,15 @@ import io.leasehold.raft.jraft.voters.RaftMembership;
 import io.leasehold.raft.jraft.voters.Voters;
 import io.leasehold.raft.leaderlease.LeaderLease;
 import io.leasehold.raft.leaderlease.LeaderStickiness;
+import io.leasehold.raft.leaderlease.VoteWindow;
 import io.leasehold.raft.member.Roster;
 import io.leasehold.raft.member.VoterChanges;
 import io.leasehold.raft.propose.ProposalBatcher;
-import io.leasehold.raft.state.StateCopy;
 import io.leasehold.raft.storage.RocksStateStore;
 import io.leasehold.raft.time.WallClock;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.OptionalLong;
-import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -87,30 +78,31 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements {@link Replica} with SOFAJRaft and RocksDB, by delegating each call to one of its
- * parts.
+ * Assembles a {@link Replica} from SOFAJRaft and RocksDB, and implements its log by delegating each
+ * call to one of its parts.
  *
  * <p>Roles change and entries are applied on JRaft's apply thread; everything else may be called
  * from any thread.
  */
-public final class JraftReplica implements Replica {
+public final class JraftReplica implements Replica, ReplicatedLog {
   /** The maximum number of election timeouts between a leader's last action and the next leader. */
   private static final int LEADERLESS_ELECTIONS = 3;
 
   private final RaftMemberConfig config;
   private final Roster roster;
-  private final OptionalLong formerClusterId;
-  private final DataDirectory directory;
+
   private final ScheduledExecutorService timer;
   private final RaftNode node;
   private final WallClock wallClock;
-  private final RocksStateStore store;
-  private final CommittedKeyChanges keyChanges = new CommittedKeyChanges();
-  private final LeaseStateMachine machine;
+  private final LocalState local;
+  private final JraftState state;
+  private final JraftMaintenance maintenance;
+  private final LeaderStickiness stickiness;
+  private final LeaderLease lease;
   private final RaftMembership membership;
   private final Voters voters;
   private final ClusterVersionRaiser versionRaiser;
-  private final Snapshots snapshots;
+
   private final SnapshotTrigger snapshotTrigger;
   private final LeaseStateMachineAdapter stateMachine;
   private final AppliedWaiters waiters = new AppliedWaiters();
@@ -143,18 +135,20 @@ public final class JraftReplica implements Replica {
       Environment environment,
       ScheduledExecutorService timer,
       Executor workers,
-      TermTracker terms,
-      LeaderStickiness stickiness,
-      LeaderLease lease,
       ReplicaObserver observer,
       FatalErrorHandler fatal) {
     this.config = config;
     this.roster = roster;
-    this.formerClusterId = roster.own().cluster().formerClusterId();
-    this.directory = directory;
+
     this.wallClock = environment.wallClock();
     NanoClock clock = environment.clock();
     this.timer = timer;
+    long electionNanos = config.electionTimeoutMillis() * 1_000_000L;
+    TermTracker terms = new TermTracker();
+    this.stickiness = new LeaderStickiness(clock, VoteWindow.longest(electionNanos), electionNanos);
+    this.lease =
+        new LeaderLease(
+            clock, terms::term, config.usesLeaderLease(), new VoteWindow(electionNanos));
     StorageFault fault = new StorageFault(directory.raftMeta());
     this.node = new RaftNode(config, directory, terms, fault, workers, clock, observer::logWritten);
     this.proposals = new ProposalBatcher(appender, this::entryMillis);
@@ -172,9 +166,7 @@ public final class JraftReplica implements Replica {
     this.membership =
         new RaftMembership(
             roster,
-            this::memberships,
-            this::clusterVersion,
-            this::appliedIndex,
+            this::applied,
             node,
             leadership,
             commitNotices,
@@ -197,13 +189,11 @@ public final class JraftReplica implements Replica {
             this::appliedIndex);
     this.health =
         new EngineHealth(
-            node,
+            progress(),
             roster,
             voters,
             leadership,
             transfer,
-            commitNotices,
-            this::appliedIndex,
             clock,
             config.electionTimeoutMillis(),
             workers);
@@ -219,13 +209,11 @@ public final class JraftReplica implements Replica {
             this::proposeNoOp);
     this.lessors =
         new LessorLifecycle(
-            LessorConfig.of(
-                    config.electionTimeoutMillis() * 1_000_000L, checkpointEveryNanos(config))
+            LessorConfig.of(electionNanos, checkpointEveryNanos(config))
                 .withRevokeRate(config.revokeRatePerSecond()),
-            this::leases,
+            new LessorLifecycle.State(
+                () -> state().leases(), this::clusterVersion, this::firstCommand),
             this,
-            this::firstCommand,
-            this::clusterVersion,
             leadership,
             environment.leaseClock(),
             timer,
@@ -242,20 +230,22 @@ public final class JraftReplica implements Replica {
             leadership::leadership,
             voters::names);
 
-    this.store =
+    RocksStateStore store =
         RocksStateStore.open(
             directory.state(), () -> directory.clusterVersion() >= ClusterVersion.REQUEST_IDS);
-    this.machine = new LeaseStateMachine(store, store.keys(), lessors, keyChanges);
-    this.snapshots = new Snapshots(store, snapshotWriter, fatal);
+    CommittedKeyChanges keyChanges = new CommittedKeyChanges();
+    this.local =
+        new LocalState(
+            new LeaseStateMachine(store, store.keys(), lessors, keyChanges),
+            store,
+            keyChanges,
+            new Snapshots(store, snapshotWriter, fatal));
     this.snapshotTrigger =
         new SnapshotTrigger(node::get, timer, config.snapshotEntries(), store.appliedIndex());
     this.stateMachine =
         new LeaseStateMachineAdapter(
             clock,
-            machine,
-            store,
-            keyChanges,
-            snapshots,
+            local,
             observableIndex,
             waiters,
             new RoleChangeDispatcher(
@@ -271,6 +261,46 @@ public final class JraftReplica implements Replica {
             fatal,
             fault);
     waiters.applied(store.appliedIndex());
+    ClusterIdentity cluster = roster.own().cluster();
+    this.state = new JraftState(local, stateMachine, directory, cluster.formerClusterId());
+    this.maintenance =
+        new JraftMaintenance(
+            node,
+            local,
+            stateMachine,
+            leadership,
+            health,
+            snapshotTrigger,
+            proposals,
+            directory,
+            cluster);
+  }
+
+  @Override
+  public ReplicatedLog log() {
+    return this;
+  }
+
+  @Override
+  public ReplicatedState state() {
+    return state;
+  }
+
+  @Override
+  public ReplicaMaintenance maintenance() {
+    return maintenance;
+  }
+
+  public LeaderStickiness stickiness() {
+    return stickiness;
+  }
+
+  public LeaderLease leaderLease() {
+    return lease;
+  }
+
+  private int clusterVersion() {
+    return applied().clusterVersion();
   }
 
   /** Returns the timestamp for a new entry; 0 while members of an earlier release may read it. */
@@ -319,13 +349,6 @@ public final class JraftReplica implements Replica {
     health.start(timer, links);
   }
 
-  // ---------------------------------------------------------------- state and leadership
-
-  @Override
-  public LeaseTable leases() {
-    return machine.leases();
-  }
-
   @Override
   public @Nullable Lessor lessor() {
     return leadership.lessor();
@@ -364,10 +387,10 @@ public final class JraftReplica implements Replica {
    * Returns the command to apply before serving clients, or null if there is none. Apply thread.
    */
   private @Nullable Command firstCommand() {
-    RestoreMarker restoration = machine.restoration();
+    RestoreMarker restoration = local.machine().restoration();
     if (restoration != null) {
       return new Command.CompleteRestore(
-          restoration.revisionAfter(machine.revision(), wallClock.millis()));
+          restoration.revisionAfter(local.machine().revision(), wallClock.millis()));
     }
     return versionRaiser.firstCommand();
   }
@@ -392,48 +415,8 @@ public final class JraftReplica implements Replica {
   }
 
   @Override
-  public KeyReadTransaction openKeys() {
-    return store.openKeys();
-  }
-
-  @Override
-  public long keysAbout(KeyBounds range) {
-    return store.keysAbout(range);
-  }
-
-  @Override
-  public void whenReadAhead(KeyBounds range, Runnable done) {
-    store.whenReadAhead(range, done);
-  }
-
-  @Override
-  public void onKeyChange(KeyListener listener) {
-    keyChanges.listener(listener);
-  }
-
-  @Override
   public void onApply(EntryListener listener) {
     stateMachine.listener(listener);
-  }
-
-  @Override
-  public void onEvents(Consumer<EntryEvents> listener) {
-    stateMachine.eventListener(listener);
-  }
-
-  @Override
-  public List<StoredEvents> eventsBefore(long beforeIndex, int bytesMax) {
-    return store.eventsBefore(beforeIndex, bytesMax);
-  }
-
-  @Override
-  public void whenPurged(long revision, Consumer<Boolean> done) {
-    store.whenPurged(revision, done);
-  }
-
-  @Override
-  public List<MemberRecord> members() {
-    return applied().members();
   }
 
   /**
@@ -442,41 +425,6 @@ public final class JraftReplica implements Replica {
    */
   public List<Membership> memberships() {
     return applied().memberships();
-  }
-
-  @Override
-  public List<AlarmRecord> alarms() {
-    return applied().alarms();
-  }
-
-  @Override
-  public AuthState auth() {
-    return stateMachine.auth();
-  }
-
-  @Override
-  public int clusterVersion() {
-    return applied().clusterVersion();
-  }
-
-  @Override
-  public History history() {
-    History history = applied().history();
-    // After a crash, the state may lack the entry that the directory has seen applied.
-    long id = history.isBound() ? history.id() : directory.history();
-    return new History(id, history.predecessors()).after(formerClusterId);
-  }
-
-  @Override
-  public void defragment() {
-    store.defragment(directory.space().freeBytes());
-  }
-
-  @Override
-  public StateCopy copyState() {
-    ClusterIdentity cluster = roster.own().cluster();
-    long clusterId = ClusterIdentity.ofNew(cluster.token(), cluster.raftAddresses()).id();
-    return store.copy(clusterId, directory.space().freeBytes());
   }
 
   @Override
@@ -499,75 +447,14 @@ public final class JraftReplica implements Replica {
     return membership.isCaughtUp(learner);
   }
 
-  @Override
-  public long stateHash() {
-    return applied().stateHash();
-  }
-
-  @Override
-  public long revision() {
-    return applied().revision();
-  }
-
   /** Returns the index up to which this member has applied the log. Takes no lock. */
   private long appliedIndex() {
     return applied().index();
   }
 
   /** Returns how far the log reaches. */
-  public LogProgress progress() {
+  public NodeProgress progress() {
     return new NodeProgress(node, this::appliedIndex, commitNotices);
-  }
-
-  @Override
-  public @Nullable String stall() {
-    return health.stall();
-  }
-
-  @Override
-  public long backlog() {
-    return health.backlog();
-  }
-
-  @Override
-  public boolean leadsInRaft() {
-    return node.isLeader();
-  }
-
-  @Override
-  public Status status() {
-    LeaseStateMachineAdapter.Applied applied = applied();
-    return new Status(
-        Math.max(leadership().term(), applied.term()),
-        Math.max(node.index(NodeInternals::lastIndex), applied.index()),
-        Math.max(node.index(NodeInternals::committedIndex), applied.index()),
-        applied.index(),
-        snapshotTrigger.index(),
-        applied.stateHash(),
-        applied.revision(),
-        store.sizeBytes());
-  }
-
-  @Override
-  public LogPosition lastEntry() {
-    LeaseStateMachineAdapter.Applied applied = applied();
-    LogPosition last = node.lastEntry();
-    return last.term() == 0 || last.index() <= applied.index()
-        ? new LogPosition(applied.term(), applied.index())
-        : last;
-  }
-
-  /** Returns metrics of the state store and in-flight proposals, by name. Any thread. */
-  @Override
-  public Map<String, Long> figures() {
-    Map<String, Long> figures = new TreeMap<>(node.figures());
-    store.figures().forEach((name, value) -> figures.put("rocksdb_" + name, value));
-    figures.put("snapshots_loaded", snapshots.loaded());
-    figures.put("snapshots_saved", snapshots.saved());
-    figures.put("disk_free_bytes", space.freeBytes());
-    figures.put("proposals_queued", (long) proposals.queued());
-    figures.put("proposal_entries_in_flight", (long) proposals.inFlight());
-    return figures;
   }
 
   /** Returns the listener for appends sent to followers. */
@@ -586,8 +473,6 @@ public final class JraftReplica implements Replica {
     health.setReplicators(byJraft);
     snapshotTrigger.postponeWhile(byJraft::isSendingSnapshot);
   }
-
-  // ---------------------------------------------------------------- stopping
 
   @Override
   public void transferLeadership() {
@@ -630,6 +515,6 @@ public final class JraftReplica implements Replica {
     node.stop();
     lessors.end("this member is stopping");
     snapshotWriter.shutdown();
-    store.close();
+    local.store().close();
   }
 }

@@ -6,7 +6,7 @@ import io.leasehold.raft.FatalErrorHandler;
 import io.leasehold.raft.RaftMemberConfig;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
 import io.leasehold.raft.RaftStartException;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedLog;
 import io.leasehold.raft.directory.ClusterIdentity;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.directory.DataDirectoryException;
@@ -53,12 +53,12 @@ public final class ClusterJoin implements MembershipService.Self {
   private final Roster roster;
   private final ClusterIdentity cluster;
   private final MembershipClient calls;
-  private final Replica replica;
-  private final LogProgress log;
-  private final TwinFinder twins;
+  private final ReplicatedLog log;
+  private final LogProgress progress;
+
   private final Quarantine quarantine;
   private final NanoClock clock;
-  private final boolean usesTls;
+
   private final long begunNanos;
   private long reportedNanos;
   private String reportedFinding = "";
@@ -73,23 +73,21 @@ public final class ClusterJoin implements MembershipService.Self {
       DataDirectory directory,
       Roster roster,
       MembershipClient calls,
-      Replica replica,
-      LogProgress log,
-      TwinFinder twins,
+      ReplicatedLog log,
+      LogProgress progress,
       Quarantine quarantine,
-      NanoClock clock,
-      boolean usesTls) {
+      NanoClock clock) {
     this.config = config;
     this.directory = directory;
     this.roster = roster;
     this.cluster = roster.own().cluster();
     this.calls = calls;
-    this.replica = replica;
     this.log = log;
-    this.twins = twins;
+    this.progress = progress;
+
     this.quarantine = quarantine;
     this.clock = clock;
-    this.usesTls = usesTls;
+
     this.begunNanos = clock.nanoTime();
     this.reportedNanos = begunNanos;
   }
@@ -97,10 +95,10 @@ public final class ClusterJoin implements MembershipService.Self {
   @Override
   public @Nullable Boolean isFresh() {
     // A previously admitted member cannot report whether it has data until its log is open.
-    if (!directory.isFresh() && !log.isOpen()) {
+    if (!directory.isFresh() && !progress.isOpen()) {
       return null;
     }
-    return log.heldIndex() == 0 && !hasLeader();
+    return progress.heldIndex() == 0 && !hasLeader();
   }
 
   @Override
@@ -114,7 +112,7 @@ public final class ClusterJoin implements MembershipService.Self {
   }
 
   private boolean hasLeader() {
-    return replica.leadership().leader() != null;
+    return log.leadership().leader() != null;
   }
 
   /**
@@ -160,10 +158,7 @@ public final class ClusterJoin implements MembershipService.Self {
   private void refuseCopy() throws RaftStartException, DataDirectoryException {
     String registered = directory.registeredUrl();
     String url = registered.isEmpty() ? config.ownAddress().url() : registered;
-    TwinFinder.Twin twin =
-        twins
-            .find(url, config.name(), identity(), twins.process(), MembershipClient.CALL_MILLIS_MAX)
-            .join();
+    TwinFinder.Twin twin = calls.findTwin(url).join();
     if (twin != null) {
       throw new RaftStartException(quarantine.mark(TwinFinder.copyOf(config.name(), twin)));
     }
@@ -354,7 +349,7 @@ public final class ClusterJoin implements MembershipService.Self {
   /** Asks one member after the other to register this one, and returns whether one has. */
   private boolean ask(List<String> members, boolean replace, boolean running)
       throws RaftStartException {
-    List<String> voters = replica.voters();
+    List<String> voters = log.voters();
     OtherClusters others = new OtherClusters(roster.own(), voters.isEmpty() ? named() : voters);
     for (String member : members) {
       RegisterReply reply = calls.register(member, replace, running);
@@ -422,7 +417,7 @@ public final class ClusterJoin implements MembershipService.Self {
   }
 
   private String notAdded(ClusterIdentity formed) {
-    String url = (usesTls ? "https://" : "http://") + config.ownAddress();
+    String url = calls.ownPeerUrl();
     return String.format(
         "cluster %016x has no member at %s; add it first: leasectl member add %s --peer-urls=%s",
         formed.id(), url, config.name(), url);

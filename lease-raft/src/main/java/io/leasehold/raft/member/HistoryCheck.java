@@ -3,7 +3,8 @@ package io.leasehold.raft.member;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.net.PeerAddress;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedLog;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.raft.directory.ClusterIdentity;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.directory.LogProgress;
@@ -25,20 +26,23 @@ final class HistoryCheck {
 
   private final DataDirectory directory;
   private final Roster roster;
-  private final Replica replica;
-  private final LogProgress log;
+  private final ReplicatedLog log;
+  private final ReplicatedState state;
+  private final LogProgress progress;
   private final Quarantine quarantine;
 
   HistoryCheck(
       DataDirectory directory,
       Roster roster,
-      Replica replica,
-      LogProgress log,
+      ReplicatedLog log,
+      ReplicatedState state,
+      LogProgress progress,
       Quarantine quarantine) {
     this.directory = directory;
     this.roster = roster;
-    this.replica = replica;
     this.log = log;
+    this.state = state;
+    this.progress = progress;
     this.quarantine = quarantine;
   }
 
@@ -48,7 +52,7 @@ final class HistoryCheck {
     if (member == null) {
       return peer != null && roster.wasRemoved(peer) ? REMOVED : "";
     }
-    MemberRecord record = MemberRecord.named(replica.members(), member.name());
+    MemberRecord record = MemberRecord.named(state.members(), member.name());
     return record == null ? "" : record.identity();
   }
 
@@ -68,9 +72,12 @@ final class HistoryCheck {
     if (!differ && !(knowsAnother && isStranger && !recorded.equals(REMOVED) && hasFounded())) {
       return null;
     }
-    if (knowsAnother && isStranger && log.isReplayed() && (view.hasLeader() || !isDeliberate())) {
+    if (knowsAnother
+        && isStranger
+        && progress.isReplayed()
+        && (view.hasLeader() || !isDeliberate())) {
       stopAsMistaken(peer);
-    } else if (knowsAnother && log.isOpen() && view.hasLeader() && !hasLeader()) {
+    } else if (knowsAnother && progress.isOpen() && view.hasLeader() && !hasLeader()) {
       quarantine.stop(
           String.format(
               "belongs to another history than member %s at %s, whose cluster has a leader and"
@@ -122,11 +129,11 @@ final class HistoryCheck {
   }
 
   private boolean hasLeader() {
-    return replica.leadership().leader() != null;
+    return log.leadership().leader() != null;
   }
 
   private boolean hasFounded() {
-    return log.isReplayed() && !roster.own().isAdded() && !directory.isReplacementOnRecord();
+    return progress.isReplayed() && !roster.own().isAdded() && !directory.isReplacementOnRecord();
   }
 
   /**
@@ -134,7 +141,7 @@ final class HistoryCheck {
    * forgotten member of an older one must not stop such a cluster.
    */
   private boolean isDeliberate() {
-    List<MemberRecord> records = replica.members();
+    List<MemberRecord> records = state.members();
     return records.size() > 1
         && roster.own().cluster().raftAddresses().values().stream()
             .noneMatch(founder -> recordedIdentity(founder).isEmpty());

@@ -13,6 +13,7 @@ import io.leasehold.core.member.Membership;
 import io.leasehold.core.member.Membership.Role;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.PeerAddress;
+import io.leasehold.raft.Leadership;
 import io.leasehold.raft.Replica;
 import io.leasehold.raft.proto.v1.MemberChangeReply;
 import io.leasehold.raft.proto.v1.MemberChangeReply.Result;
@@ -71,20 +72,22 @@ public final class LeaderMemberChanges {
       ClientIdentity client,
       boolean isForced,
       Consumer<MemberChangeReply> done) {
-    Replica.Leadership leadership = replica.leadership();
+    Leadership leadership = replica.log().leadership();
     if (!leadership.isLeader()) {
       done.accept(reply(Result.TRY_AGAIN, "the leader is " + leadership.leader()));
       return;
     }
-    replica.leaderBarrier(
-        leadership.term(),
-        isLeading -> {
-          if (isLeading) {
-            decide(change, client, isForced, leadership.term(), done);
-          } else {
-            done.accept(reply(Result.TRY_AGAIN, "leadership is changing"));
-          }
-        });
+    replica
+        .log()
+        .leaderBarrier(
+            leadership.term(),
+            isLeading -> {
+              if (isLeading) {
+                decide(change, client, isForced, leadership.term(), done);
+              } else {
+                done.accept(reply(Result.TRY_AGAIN, "leadership is changing"));
+              }
+            });
   }
 
   private void decide(
@@ -109,7 +112,7 @@ public final class LeaderMemberChanges {
   }
 
   private @Nullable MemberChangeReply objection(MemberChange change, boolean isForced) {
-    int version = replica.clusterVersion();
+    int version = replica.state().clusterVersion();
     if (version < ClusterVersion.MEMBER_CHANGES) {
       return reply(
           Result.TOO_EARLY,
@@ -129,32 +132,34 @@ public final class LeaderMemberChanges {
       return null;
     }
     // After a recovery, the lost members are on record without a vote in Raft's configuration.
-    List<String> voters = replica.voters();
+    List<String> voters = replica.log().voters();
     List<Membership> voting =
         roster.present().stream().filter(member -> voters.contains(member.name())).toList();
-    String why = new QuorumCheck(voting, replica.answeringVoters()).objection(change);
+    String why = new QuorumCheck(voting, replica.log().answeringVoters()).objection(change);
     return why == null ? null : reply(Result.UNHEALTHY, why);
   }
 
   private void propose(
       MemberChange change, ClientIdentity client, long term, Consumer<MemberChangeReply> done) {
-    replica.propose(
-        new LoggedCommand(RequestId.NONE, client, new Command.ChangeMembers(change)),
-        term,
-        result -> {
-          if (!(result instanceof ProposalResult.Applied applied)) {
-            done.accept(reply(Result.TRY_AGAIN, result.toString()));
-          } else if (applied.outcome() instanceof Outcome.MemberChanged changed) {
-            LOG.info("membership change: {}", described(change));
-            MemberChangeReply.Builder reply =
-                MemberChangeReply.newBuilder()
-                    .setMemberId(changed.memberId())
-                    .setLogIndex(applied.index());
-            awaitComplete(change, reply, clock.nanoTime() + COMPLETE_NANOS, done);
-          } else {
-            done.accept(refusal(applied.outcome()));
-          }
-        });
+    replica
+        .log()
+        .propose(
+            new LoggedCommand(RequestId.NONE, client, new Command.ChangeMembers(change)),
+            term,
+            result -> {
+              if (!(result instanceof ProposalResult.Applied applied)) {
+                done.accept(reply(Result.TRY_AGAIN, result.toString()));
+              } else if (applied.outcome() instanceof Outcome.MemberChanged changed) {
+                LOG.info("membership change: {}", described(change));
+                MemberChangeReply.Builder reply =
+                    MemberChangeReply.newBuilder()
+                        .setMemberId(changed.memberId())
+                        .setLogIndex(applied.index());
+                awaitComplete(change, reply, clock.nanoTime() + COMPLETE_NANOS, done);
+              } else {
+                done.accept(refusal(applied.outcome()));
+              }
+            });
   }
 
   /** Responds once the member has reached its target role. */
@@ -164,9 +169,9 @@ public final class LeaderMemberChanges {
       long deadlineNanos,
       Consumer<MemberChangeReply> done) {
     if (isComplete(change)) {
-      long index = Math.max(reply.getLogIndex(), replica.status().appliedIndex());
+      long index = Math.max(reply.getLogIndex(), replica.maintenance().status().appliedIndex());
       done.accept(reply.setResult(Result.DONE).setLogIndex(index).build());
-    } else if (clock.nanoTime() - deadlineNanos > 0 || !replica.leadership().isLeader()) {
+    } else if (clock.nanoTime() - deadlineNanos > 0 || !replica.log().leadership().isLeader()) {
       done.accept(reply.setResult(Result.TRY_AGAIN).build());
     } else {
       try {

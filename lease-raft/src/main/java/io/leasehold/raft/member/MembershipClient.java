@@ -10,6 +10,7 @@ import io.leasehold.raft.proto.v1.HelloRequest;
 import io.leasehold.raft.proto.v1.MembershipGrpc;
 import io.leasehold.raft.proto.v1.RegisterReply;
 import io.leasehold.raft.proto.v1.RegisterRequest;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -28,6 +29,8 @@ public final class MembershipClient {
   private final Function<String, Channel> channels;
   private final BiConsumer<String, String> reportedPeerUrls;
   private final RegisterRequest own;
+  private final TwinFinder twins;
+  private final String ownPeerUrl;
 
   /**
    * @param identity that of the data directory
@@ -39,9 +42,12 @@ public final class MembershipClient {
       MemberIdentity member,
       String identity,
       TwinFinder twins,
+      boolean usesTls,
       Function<String, Channel> channels,
       BiConsumer<String, String> reportedPeerUrls) {
     this.channels = channels;
+    this.twins = twins;
+    this.ownPeerUrl = (usesTls ? "https://" : "http://") + config.ownAddress();
     this.reportedPeerUrls = reportedPeerUrls;
     this.own =
         RegisterRequest.newBuilder()
@@ -54,6 +60,16 @@ public final class MembershipClient {
             .setMemberId(member.addedId())
             .setProcess(twins.process())
             .build();
+  }
+
+  /** Returns this member's peer URL, with the scheme that it dials. */
+  String ownPeerUrl() {
+    return ownPeerUrl;
+  }
+
+  /** Asks a peer URL whether another process runs there with this member's directory. */
+  CompletableFuture<TwinFinder.@Nullable Twin> findTwin(String url) {
+    return twins.find(url, own.getName(), own.getIdentity(), twins.process(), CALL_MILLIS_MAX);
   }
 
   /** Asks a member who it is; returns null if it does not answer. */

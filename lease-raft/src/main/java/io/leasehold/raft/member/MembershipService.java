@@ -11,7 +11,9 @@ import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.FatalErrorHandler;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.Leadership;
+import io.leasehold.raft.ReplicatedLog;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.raft.directory.ClusterIdentity;
 import io.leasehold.raft.proto.v1.HelloReply;
 import io.leasehold.raft.proto.v1.HelloRequest;
@@ -43,7 +45,8 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
 
   private final Roster roster;
   private final ClusterIdentity cluster;
-  private final Replica replica;
+  private final ReplicatedLog log;
+  private final ReplicatedState state;
   private final VoterChanges voterChanges;
   private final Self self;
   private final Supplier<Map<String, String>> peerUrls;
@@ -71,7 +74,8 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
    */
   public MembershipService(
       Roster roster,
-      Replica replica,
+      ReplicatedLog log,
+      ReplicatedState state,
       VoterChanges voterChanges,
       Self self,
       Supplier<Map<String, String>> peerUrls,
@@ -79,7 +83,8 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
       TwinFinder twins) {
     this.roster = roster;
     this.cluster = roster.own().cluster();
-    this.replica = replica;
+    this.log = log;
+    this.state = state;
     this.voterChanges = voterChanges;
     this.self = self;
     this.peerUrls = peerUrls;
@@ -118,7 +123,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     String name = request.getName();
     String why = links.objectionToCopy(name, request.getIdentity(), request.getPeerUrl());
     // Only the leader's record is certainly the latest.
-    MemberRecord known = replica.leadership().isLeader() ? record(name) : null;
+    MemberRecord known = log.leadership().isLeader() ? record(name) : null;
     String recordedUrl =
         known != null && known.identity().equals(request.getIdentity()) ? known.peerUrl() : null;
     String url = why == null ? recordedUrl : links.connectedUrl(request.getIdentity());
@@ -180,7 +185,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
    */
   private boolean understandsVersion(
       RegisterRequest request, StreamObserver<RegisterReply> answers) {
-    int clusterVersion = replica.clusterVersion();
+    int clusterVersion = state.clusterVersion();
     int required = Math.max(ClusterVersion.REQUEST_IDS, clusterVersion);
     String outdated = ClusterVersion.objection(request.getName(), request.getVersion(), required);
     if (outdated != null) {
@@ -233,7 +238,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     refusal
         .setResult(Result.REFUSED)
         .setCluster(cluster.toMessage())
-        .setLacksLeader(replica.leadership().leader() == null);
+        .setLacksLeader(log.leadership().leader() == null);
     Membership caller = memberOf(request);
     if (caller != null) {
       boolean isFounder = caller.id() == roster.idOf(request.getName(), 0);
@@ -267,7 +272,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
   }
 
   private void whenCertainlyLeading(StreamObserver<RegisterReply> answers, Consumer<Long> then) {
-    Replica.Leadership leadership = replica.leadership();
+    Leadership leadership = log.leadership();
     if (!leadership.isLeader()) {
       // The caller may know only the former address of the leader, or of the voters that would
       // elect it.
@@ -280,7 +285,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
               .build());
       return;
     }
-    replica.leaderBarrier(
+    log.leaderBarrier(
         leadership.term(),
         leads -> {
           if (leads) {
@@ -302,7 +307,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
       answer(answers, Result.DONE, "on record");
       return;
     }
-    replica.propose(
+    log.propose(
         registration(request, false),
         term,
         result -> {
@@ -358,7 +363,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     String name = request.getName();
     MemberRecord known = record(name);
     boolean onRecord = known != null && known.identity().equals(request.getIdentity());
-    boolean votes = replica.voters().contains(name);
+    boolean votes = log.voters().contains(name);
     Membership member = roster.named(name);
     boolean isLearner = member != null && member.isLearner();
     if (onRecord && (votes || (isLearner && request.getRunning()))) {
@@ -375,7 +380,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
       voterChanges.removeVoter(name, why -> changed(answers, "removing " + name, why));
     } else {
       // Here DONE means more than recorded, so make the caller retry.
-      replica.propose(
+      log.propose(
           registration(request, true),
           term,
           result -> answer(answers, Result.TRY_AGAIN, "registration: " + result));
@@ -391,7 +396,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
   }
 
   private @Nullable MemberRecord record(String name) {
-    return MemberRecord.named(replica.members(), name);
+    return MemberRecord.named(state.members(), name);
   }
 
   /** Returns the one-line fatal error for a member that lost its data. */

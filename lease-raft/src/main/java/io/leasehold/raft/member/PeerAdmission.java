@@ -3,7 +3,8 @@ package io.leasehold.raft.member;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.net.PeerAddress;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedLog;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.directory.LogProgress;
 import io.leasehold.raft.directory.Quarantine;
@@ -41,8 +42,9 @@ public final class PeerAdmission implements PeerGuard {
 
   private final DataDirectory directory;
   private final Roster roster;
-  private final Replica replica;
-  private final LogProgress log;
+  private final ReplicatedLog log;
+  private final ReplicatedState state;
+  private final LogProgress progress;
   private final InboundLinks links;
   private final HistoryCheck histories;
   private final Quarantine quarantine;
@@ -54,17 +56,19 @@ public final class PeerAdmission implements PeerGuard {
   public PeerAdmission(
       DataDirectory directory,
       Roster roster,
-      Replica replica,
-      LogProgress log,
+      ReplicatedLog log,
+      ReplicatedState state,
+      LogProgress progress,
       InboundLinks links,
       Quarantine quarantine,
       ShortLog shortLog) {
     this.directory = directory;
     this.roster = roster;
-    this.replica = replica;
     this.log = log;
+    this.state = state;
+    this.progress = progress;
     this.links = links;
-    this.histories = new HistoryCheck(directory, roster, replica, log, quarantine);
+    this.histories = new HistoryCheck(directory, roster, log, state, progress, quarantine);
     this.quarantine = quarantine;
     this.shortLog = shortLog;
   }
@@ -73,13 +77,13 @@ public final class PeerAdmission implements PeerGuard {
   public Peer.View viewFor(@Nullable PeerAddress peer) {
     Admitted known = peer == null ? null : admitted.get(peer);
     return new Peer.View(
-        log.heldIndex(),
+        progress.heldIndex(),
         directory.history(),
-        replica.leadership().leader() != null,
+        log.leadership().leader() != null,
         histories.recordedIdentity(peer),
         known == null || peer == null
             ? 0
-            : Math.max(known.durableIndex.get(), log.acknowledgedBy(peer)),
+            : Math.max(known.durableIndex.get(), progress.acknowledgedBy(peer)),
         known == null ? "" : known.peer.identity(),
         histories.label(peer));
   }
@@ -102,12 +106,12 @@ public final class PeerAdmission implements PeerGuard {
   @Override
   public int requiredVersion() {
     return Math.max(
-        ClusterVersion.REQUEST_IDS, Math.max(directory.clusterVersion(), replica.clusterVersion()));
+        ClusterVersion.REQUEST_IDS, Math.max(directory.clusterVersion(), state.clusterVersion()));
   }
 
   @Override
   public @Nullable String objection(Peer peer) {
-    List<MemberRecord> records = log.isReplayed() ? replica.members() : null;
+    List<MemberRecord> records = progress.isReplayed() ? state.members() : null;
     String why = firstObjection(peer);
     PeerAddress address = raftAddressOf(peer);
     if (why == null && address != null) {
@@ -130,7 +134,7 @@ public final class PeerAdmission implements PeerGuard {
   /** Returns whether a member has known this member's durable log to be longer than it is. */
   private boolean claimsMore(Peer peer) {
     // A former leader may attribute the acknowledgements of a replaced member to its successor.
-    return peer.view().durableIndex() > log.heldIndex()
+    return peer.view().durableIndex() > progress.heldIndex()
         && peer.view().durableIdentity().equals(directory.identity())
         && !directory.isJoining();
   }
@@ -144,9 +148,9 @@ public final class PeerAdmission implements PeerGuard {
         peer.view().recordedIdentity().equals(directory.identity())
             || (directory.history() != 0 && directory.history() == peer.view().history());
     return isOfThisHistory
-        && log.isReplayed()
+        && progress.isReplayed()
         && (roster.withId(roster.idOf(peer.name(), peer.addedId())) == null || claimsMore(peer))
-        && replica.voters().equals(List.of(roster.own().name()));
+        && log.voters().equals(List.of(roster.own().name()));
   }
 
   private @Nullable String firstObjection(Peer peer) {
@@ -178,7 +182,7 @@ public final class PeerAdmission implements PeerGuard {
       if (roster.named(peer.name()) == null) {
         return "no member of this cluster is named " + peer.name();
       }
-      MemberRecord record = MemberRecord.named(replica.members(), peer.name());
+      MemberRecord record = MemberRecord.named(state.members(), peer.name());
       if (record != null && !record.identity().equals(peer.identity())) {
         return "member "
             + peer.name()
@@ -194,13 +198,13 @@ public final class PeerAdmission implements PeerGuard {
    */
   private boolean mayKnowMore(Peer peer) {
     long own = directory.history();
-    return peer.view().lastLogIndex() > log.appliedIndex()
+    return peer.view().lastLogIndex() > progress.appliedIndex()
         && (own == 0 || own == peer.view().history());
   }
 
   @Override
   public RaftFrame.Builder stamp(RaftFrame.Builder frame) {
-    return frame.setHistory(directory.history()).setDurableIndex(log.durableIndex());
+    return frame.setHistory(directory.history()).setDurableIndex(progress.durableIndex());
   }
 
   @Override
@@ -216,11 +220,11 @@ public final class PeerAdmission implements PeerGuard {
     if (frame.getDurableIndex() > known.durableIndex.get()) {
       known.durableIndex.accumulateAndGet(frame.getDurableIndex(), Math::max);
     }
-    if (known.checked == null && !log.isReplayed()) {
+    if (known.checked == null && !progress.isReplayed()) {
       return true;
     }
     // The member may have been removed or replaced by entries that were applied since.
-    List<MemberRecord> records = replica.members();
+    List<MemberRecord> records = state.members();
     if (!records.equals(known.checked)) {
       known.isRefused = firstObjection(known.peer) != null;
     }

@@ -11,7 +11,9 @@ import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.core.time.RandomSource;
 import io.leasehold.raft.ClusterMembers;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.Leadership;
+import io.leasehold.raft.ReplicatedLog;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.raft.codec.MemberCodec;
 import io.leasehold.raft.directory.ClusterIdentity;
 import io.leasehold.raft.proto.v1.ClientRecord;
@@ -39,7 +41,8 @@ public final class RoutedMemberChanges implements ClusterMembers {
 
   private static final long PAUSE_MILLIS = 100;
 
-  private final Replica replica;
+  private final ReplicatedLog log;
+  private final ReplicatedState state;
   private final Roster roster;
   private final LeaderMemberChanges local;
   private final Function<String, Channel> channels;
@@ -52,14 +55,16 @@ public final class RoutedMemberChanges implements ClusterMembers {
    * @param channels gives the channel to the peer port of the member of that name
    */
   public RoutedMemberChanges(
-      Replica replica,
+      ReplicatedLog log,
+      ReplicatedState state,
       Roster roster,
       LeaderMemberChanges local,
       Function<String, Channel> channels,
       NanoClock clock,
       RandomSource random,
       ScheduledExecutorService timer) {
-    this.replica = replica;
+    this.log = log;
+    this.state = state;
     this.roster = roster;
     this.local = local;
     this.channels = channels;
@@ -71,7 +76,7 @@ public final class RoutedMemberChanges implements ClusterMembers {
   @Override
   public List<Member> list() {
     Map<String, MemberRecord> records = new HashMap<>();
-    replica.members().forEach(record -> records.put(record.name(), record));
+    state.members().forEach(record -> records.put(record.name(), record));
     List<Member> members = new ArrayList<>();
     for (Membership member : roster.present()) {
       MemberRecord record = records.get(member.name());
@@ -138,7 +143,7 @@ public final class RoutedMemberChanges implements ClusterMembers {
 
     void ask() {
       long leftNanos = deadlineNanos - clock.nanoTime();
-      Replica.Leadership leadership = replica.leadership();
+      Leadership leadership = log.leadership();
       String leader = leadership.leader();
       if (leftNanos <= 0) {
         end(Answer.TIMED_OUT, "", 0);
@@ -203,7 +208,7 @@ public final class RoutedMemberChanges implements ClusterMembers {
       } catch (RejectedExecutionException e) {
         end.run();
       }
-      replica.whenApplied(reply.getLogIndex(), end);
+      log.whenApplied(reply.getLogIndex(), end);
     }
 
     private void end(Answer answer, String detail, long memberId) {

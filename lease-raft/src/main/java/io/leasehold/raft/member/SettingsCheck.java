@@ -4,7 +4,8 @@ import io.leasehold.core.member.Membership;
 import io.leasehold.raft.RaftMemberConfig;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
 import io.leasehold.raft.RaftStartException;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicaMaintenance;
+import io.leasehold.raft.ReplicatedLog;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,12 +27,15 @@ public final class SettingsCheck {
 
   private final RaftMemberConfig config;
   private final Roster roster;
-  private final Replica replica;
+  private final ReplicatedLog log;
+  private final ReplicaMaintenance maintenance;
 
-  public SettingsCheck(RaftMemberConfig config, Roster roster, Replica replica) {
+  public SettingsCheck(
+      RaftMemberConfig config, Roster roster, ReplicatedLog log, ReplicaMaintenance maintenance) {
     this.config = config;
     this.roster = roster;
-    this.replica = replica;
+    this.log = log;
+    this.maintenance = maintenance;
   }
 
   /**
@@ -44,14 +48,14 @@ public final class SettingsCheck {
         || config.initialCluster().size() == 1
         || roster.own().isAdded()
         || roster.own().cluster().raftAddresses().size() > 1
-        || !replica.voters().equals(alone)) {
+        || !log.voters().equals(alone)) {
       return;
     }
     // Only the whole log shows whether a member was ever added.
     CountDownLatch leads = new CountDownLatch(1);
-    replica.onLeadershipChange(leadership -> leads.countDown());
-    boolean isReplayed = replica.lessor() != null || leads.await(REPLAY_MINUTES, TimeUnit.MINUTES);
-    if (isReplayed && replica.lessor() != null && roster.everMembers() == 1) {
+    log.onLeadershipChange(leadership -> leads.countDown());
+    boolean isReplayed = log.lessor() != null || leads.await(REPLAY_MINUTES, TimeUnit.MINUTES);
+    if (isReplayed && log.lessor() != null && roster.everMembers() == 1) {
       throw new RaftStartException(
           String.format(
               "%s: holds a cluster of %s alone, but --initial-cluster names %s. To bootstrap that"
@@ -77,11 +81,11 @@ public final class SettingsCheck {
   }
 
   private void warnOfStrangers() {
-    replica.readBarrier(
+    log.readBarrier(
         isCurrent -> {
           if (!isCurrent) {
             // A joining member knows only the founders until it has caught up.
-            replica.whenApplied(replica.status().appliedIndex() + 1, this::warnOfStrangers);
+            log.whenApplied(maintenance.status().appliedIndex() + 1, this::warnOfStrangers);
             return;
           }
           List<String> strangers = strangers();

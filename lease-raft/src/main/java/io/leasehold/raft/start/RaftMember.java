@@ -29,13 +29,9 @@ import io.leasehold.raft.directory.MemberIdentity;
 import io.leasehold.raft.directory.Quarantine;
 import io.leasehold.raft.directory.ShortLog;
 import io.leasehold.raft.jraft.JraftReplica;
-import io.leasehold.raft.jraft.log.TermTracker;
 import io.leasehold.raft.jraft.rpc.MemberNodeOptions;
 import io.leasehold.raft.jraft.rpc.PeerLinkContext;
 import io.leasehold.raft.jraft.rpc.RaftLinkService;
-import io.leasehold.raft.leaderlease.LeaderLease;
-import io.leasehold.raft.leaderlease.LeaderStickiness;
-import io.leasehold.raft.leaderlease.VoteWindow;
 import io.leasehold.raft.member.ClusterJoin;
 import io.leasehold.raft.member.InboundLinks;
 import io.leasehold.raft.member.LeaderMemberChanges;
@@ -104,8 +100,7 @@ public final class RaftMember implements AutoCloseable {
       Executors.newScheduledThreadPool(TIMER_THREADS, threads("raft-timer"));
   private final ExecutorService workers = Executors.newCachedThreadPool(threads("raft-worker"));
   private final PeerEventLoops loops = new PeerEventLoops();
-  private final LeaderStickiness stickiness;
-  private final LeaderLease lease;
+
   private final InboundLinks inbound = new InboundLinks();
   private final JraftReplica replica;
   private final Quarantine quarantine;
@@ -136,8 +131,7 @@ public final class RaftMember implements AutoCloseable {
     this.tls = tls;
     this.directory = directory;
     NanoClock clock = environment.clock();
-    long electionNanos = config.electionTimeoutMillis() * 1_000_000L;
-    TermTracker terms = new TermTracker();
+
     AtomicReference<@Nullable JraftReplica> opened = new AtomicReference<>();
     this.roster = new Roster(member, config.initialCluster(), () -> memberships(opened.get()));
     try {
@@ -146,24 +140,9 @@ public final class RaftMember implements AutoCloseable {
       // valid.
       ClusterFile.write(directory.root(), member);
       this.shortLog = new ShortLog(directory);
-      this.stickiness =
-          new LeaderStickiness(clock, VoteWindow.longest(electionNanos), electionNanos);
-      this.lease =
-          new LeaderLease(
-              clock, terms::term, config.usesLeaderLease(), new VoteWindow(electionNanos));
       this.replica =
-          new JraftReplica(
-              config,
-              roster,
-              directory,
-              environment,
-              timer,
-              workers,
-              terms,
-              stickiness,
-              lease,
-              observer,
-              fatal);
+          new JraftReplica(config, roster, directory, environment, timer, workers, observer, fatal);
+
     } catch (DataDirectoryException | InterruptedException | RuntimeException e) {
       release();
       throw e;
@@ -171,10 +150,11 @@ public final class RaftMember implements AutoCloseable {
     opened.set(replica);
     this.traffic = new PeerTraffic(peer -> observerOf(roster.at(peer), observer));
     LogProgress log = replica.progress();
-    stickiness.abstainWhile(() -> shortLog.isShort(log));
+    replica.stickiness().abstainWhile(() -> shortLog.isShort(log));
     this.quarantine = new Quarantine(directory, fatal, workers);
     this.admission =
-        new PeerAdmission(directory, roster, replica, log, inbound, quarantine, shortLog);
+        new PeerAdmission(
+            directory, roster, replica.log(), replica.state(), log, inbound, quarantine, shortLog);
     this.identity =
         new PeerIdentity(
             member,
@@ -184,14 +164,21 @@ public final class RaftMember implements AutoCloseable {
             admission);
     this.addresses =
         new PeerAddressBook(
-            config.initialCluster(), roster, environment.routes(), replica::members);
+            config.initialCluster(), roster, environment.routes(), replica.state()::members);
     this.channels =
         new PeerChannels(roster, config.ownAddress(), addresses, identity.clientInterceptor(), tls);
     this.changes =
         new LeaderMemberChanges(replica, roster, replica::isCaughtUp, clock, timer, workers);
     this.members =
         new RoutedMemberChanges(
-            replica, roster, changes, channels::channel, clock, environment.random(), timer);
+            replica.log(),
+            replica.state(),
+            roster,
+            changes,
+            channels::channel,
+            clock,
+            environment.random(),
+            timer);
   }
 
   /**
@@ -268,7 +255,8 @@ public final class RaftMember implements AutoCloseable {
   private void join(List<BindableService> peerServices, FatalErrorHandler fatal)
       throws RaftStartException, DataDirectoryException, IOException, InterruptedException {
     LogProgress log = replica.progress();
-    RaftLinkService links = new RaftLinkService(stickiness, admission, inbound, traffic, workers);
+    RaftLinkService links =
+        new RaftLinkService(replica.stickiness(), admission, inbound, traffic, workers);
     TwinFinder twins =
         new TwinFinder(
             clusterId(),
@@ -286,21 +274,27 @@ public final class RaftMember implements AutoCloseable {
                 roster.own(),
                 directory.identity(),
                 twins,
+                tls.dialsTls(),
                 channels::channel,
                 addresses::reported),
-            replica,
+            replica.log(),
             log,
-            twins,
             quarantine,
-            environment.clock(),
-            tls.dialsTls());
+            environment.clock());
     List<BindableService> forMembers = new ArrayList<>(peerServices);
     forMembers.add(new MemberChangeService(changes));
     forMembers.add(links);
     peerServer =
         listen(
             new MembershipService(
-                roster, replica, replica.voterChanges(), join, addresses::peerUrls, inbound, twins),
+                roster,
+                replica.log(),
+                replica.state(),
+                replica.voterChanges(),
+                join,
+                addresses::peerUrls,
+                inbound,
+                twins),
             forMembers);
     ScheduledFuture<?> unused =
         timer.scheduleWithFixedDelay(
@@ -321,8 +315,8 @@ public final class RaftMember implements AutoCloseable {
             others(roster),
             loops.links(),
             addresses,
-            stickiness,
-            lease,
+            replica.stickiness(),
+            replica.leaderLease(),
             replica::setReplicators,
             replica.appends(),
             traffic,
@@ -334,7 +328,8 @@ public final class RaftMember implements AutoCloseable {
         isFounder ? roster.own().cluster().raftAddresses().values() : List.of(),
         links,
         new MemberNodeOptions(transport));
-    SettingsCheck settings = new SettingsCheck(config, roster, replica);
+    SettingsCheck settings =
+        new SettingsCheck(config, roster, replica.log(), replica.maintenance());
     settings.refuseLoneFounder();
     Thread thread =
         threads("cluster-join").newThread(() -> join.confirm(settings::warnOfDifferences, fatal));

@@ -15,6 +15,7 @@ import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.core.state.StateStore;
 import io.leasehold.core.state.StateStoreException;
+import io.leasehold.raft.EngineMetric;
 import io.leasehold.raft.state.StateCopy;
 import io.leasehold.raft.storage.backup.BackupStateCopy;
 import io.leasehold.raft.storage.db.DamagedValueException;
@@ -38,7 +39,6 @@ import io.leasehold.raft.storage.rows.MembershipRow;
 import io.leasehold.raft.storage.rows.StateCodec;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -486,19 +486,29 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
 
   /** Returns the size of the state on disk and in memtables, in bytes. Any thread. */
   public long sizeBytes() {
-    Map<String, Long> figures = database.figures();
-    return figures.getOrDefault("sst_bytes", 0L) + figures.getOrDefault("memtable_bytes", 0L);
+    return metric(EngineMetric.ROCKSDB_SST_BYTES) + metric(EngineMetric.ROCKSDB_MEMTABLE_BYTES);
   }
 
-  /** Returns metrics, by name. Any thread; empty when closed. */
-  public Map<String, Long> figures() {
-    Map<String, Long> figures = database.figures();
-    if (!figures.isEmpty()) {
-      figures.put("scrubbed_revision", compactor.purgedRevision());
-      figures.put("swept_keys", cleaner.cleanedKeys());
-      figures.put("unswept_leases", cleaner.pendingLeases());
-    }
-    return figures;
+  /** Returns one of the metrics of RocksDB. Any thread. */
+  public long metric(EngineMetric metric) {
+    return switch (metric) {
+      case ROCKSDB_MEMTABLE_BYTES -> database.property("cur-size-all-mem-tables");
+      // Excludes obsolete tables that only an open iterator pins: they go when it closes.
+      case ROCKSDB_SST_BYTES -> database.property("live-sst-files-size");
+      case ROCKSDB_LIVE_DATA_BYTES -> database.property("estimate-live-data-size");
+      case ROCKSDB_KEYS_ESTIMATE -> database.property("estimate-num-keys");
+      case ROCKSDB_PENDING_COMPACTION_BYTES ->
+          database.property("estimate-pending-compaction-bytes");
+      case ROCKSDB_RUNNING_COMPACTIONS -> database.property("num-running-compactions");
+      case ROCKSDB_RUNNING_FLUSHES -> database.property("num-running-flushes");
+      case ROCKSDB_BACKGROUND_ERRORS -> database.property("background-errors");
+      case ROCKSDB_BLOCK_CACHE_BYTES -> database.property("block-cache-usage");
+      case ROCKSDB_OPEN_SNAPSHOTS -> database.property("num-snapshots");
+      case ROCKSDB_SCRUBBED_REVISION -> compactor.purgedRevision();
+      case ROCKSDB_SWEPT_KEYS -> cleaner.cleanedKeys();
+      case ROCKSDB_UNSWEPT_LEASES -> cleaner.pendingLeases();
+      default -> throw new IllegalArgumentException("not a metric of RocksDB: " + metric);
+    };
   }
 
   /**

@@ -19,6 +19,7 @@ import io.leasehold.raft.ClusterMembers.Answer;
 import io.leasehold.raft.ClusterMembers.ChangeResult;
 import io.leasehold.raft.CountingObserver;
 import io.leasehold.raft.Environment;
+import io.leasehold.raft.Leadership;
 import io.leasehold.raft.RaftMemberConfig;
 import io.leasehold.raft.RaftMemberConfig.ClusterState;
 import io.leasehold.raft.RaftStartException;
@@ -366,7 +367,7 @@ public final class LocalCluster implements AutoCloseable {
             () -> {
               String leader = agreedLeader();
               if (leader != null) {
-                boolean unused = replica(leader).transferLeadership(name);
+                boolean unused = replica(leader).log().transferLeadership(name);
               }
               return name.equals(leader);
             });
@@ -422,14 +423,14 @@ public final class LocalCluster implements AutoCloseable {
   private String agreedLeader() {
     String agreed = null;
     for (String name : runningNames()) {
-      Replica.Leadership leadership = replica(name).leadership();
+      Leadership leadership = replica(name).log().leadership();
       String leader = leadership.leader();
       if (leader == null || (agreed != null && !agreed.equals(leader))) {
         return null;
       }
       agreed = leader;
     }
-    return agreed != null && running.containsKey(agreed) && replica(agreed).lessor() != null
+    return agreed != null && running.containsKey(agreed) && replica(agreed).log().lessor() != null
         ? agreed
         : null;
   }
@@ -446,7 +447,7 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Returns what one member has on record of another. */
   public MemberRecord recordOf(String name, String at) {
-    return replica(at).members().stream()
+    return replica(at).state().members().stream()
         .filter(member -> member.name().equals(name))
         .findFirst()
         .orElseThrow();
@@ -456,7 +457,7 @@ public final class LocalCluster implements AutoCloseable {
   public CompletableFuture<ProposalResult> propose(String name, Command command) {
     Replica replica = replica(name);
     CompletableFuture<ProposalResult> result = new CompletableFuture<>();
-    replica.propose(command, replica.leadership().term(), result::complete);
+    replica.log().propose(command, replica.log().leadership().term(), result::complete);
     return result;
   }
 
@@ -507,14 +508,17 @@ public final class LocalCluster implements AutoCloseable {
     await("the same state on " + runningNames())
         .until(
             () ->
-                runningNames().stream().map(name -> replica(name).stateHash()).distinct().count()
+                runningNames().stream()
+                        .map(name -> replica(name).state().stateHash())
+                        .distinct()
+                        .count()
                     == 1);
   }
 
   /** Waits until a member sees that all members have registered, which they do after startup. */
   public void awaitMembersOnRecord(String name) {
     await("all members on record at " + name)
-        .until(() -> replica(name).members().size() == names().size());
+        .until(() -> replica(name).state().members().size() == names().size());
   }
 
   /** Waits until a member has the membership list, which the first leader records. */
@@ -536,13 +540,13 @@ public final class LocalCluster implements AutoCloseable {
   /** Returns the answer of a barrier. */
   public static CompletableFuture<Boolean> readBarrier(Replica replica) {
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
-    replica.readBarrier(answer::complete);
+    replica.log().readBarrier(answer::complete);
     return answer;
   }
 
   public static CompletableFuture<Boolean> leaderBarrier(Replica replica, long term) {
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
-    replica.leaderBarrier(term, answer::complete);
+    replica.log().leaderBarrier(term, answer::complete);
     return answer;
   }
 

@@ -8,6 +8,7 @@ import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.StateStoreException;
+import io.leasehold.raft.EngineMetric;
 import io.leasehold.raft.storage.db.DamagedValueException;
 import io.leasehold.raft.storage.db.Database;
 import io.leasehold.raft.storage.rows.StateCodec;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -105,14 +107,14 @@ class RocksStateStoreTest {
       }
       store.commit(1, 1);
       store.defragment(Long.MAX_VALUE);
-      long full = store.figures().getOrDefault("sst_bytes", 0L);
+      long full = store.metric(EngineMetric.ROCKSDB_SST_BYTES);
       assertThat(full).isPositive();
       for (long id = 2; id <= 50_000; id++) {
         store.deleteLease(id);
       }
       store.commit(2, 1);
       store.defragment(Long.MAX_VALUE);
-      assertThat(store.figures().get("sst_bytes")).isLessThan(full / 4);
+      assertThat(store.metric(EngineMetric.ROCKSDB_SST_BYTES)).isLessThan(full / 4);
       assertThat(leases(store)).containsOnlyKeys(1L);
     }
   }
@@ -127,7 +129,7 @@ class RocksStateStoreTest {
       }
       database.commit(() -> {});
       database.defragment();
-      long full = database.figures().getOrDefault("sst_bytes", 0L);
+      long full = database.property("live-sst-files-size");
       assertThat(full).isPositive();
       database.use(
           "cannot read the state",
@@ -139,7 +141,7 @@ class RocksStateStoreTest {
               }
               database.commit(() -> {});
               database.defragment();
-              assertThat(database.figures().get("sst_bytes")).isLessThan(full / 4);
+              assertThat(database.property("live-sst-files-size")).isLessThan(full / 4);
               assertThat(reader.isValid()).isTrue();
             }
           });
@@ -490,7 +492,7 @@ class RocksStateStoreTest {
     store.putLease(1, 2_000, 0);
     store.close();
     store.close();
-    assertThat(store.figures()).isEmpty();
+
     assertThat(store.sizeBytes()).isZero();
     assertFailsInOneLine(() -> store.putLease(1, 2_000, 0), dir());
     assertFailsInOneLine(() -> store.commit(1, 1), dir());
@@ -509,9 +511,10 @@ class RocksStateStoreTest {
   @Test
   void figuresNameWhatIsWorthWatching() {
     try (RocksStateStore store = RocksStateStore.open(dir())) {
-      assertThat(store.figures())
-          .containsKeys(
-              "memtable_bytes", "sst_bytes", "pending_compaction_bytes", "background_errors");
+      for (EngineMetric metric :
+          EnumSet.range(EngineMetric.ROCKSDB_MEMTABLE_BYTES, EngineMetric.ROCKSDB_UNSWEPT_LEASES)) {
+        assertThat(store.metric(metric)).as(metric.name()).isNotNegative();
+      }
       assertThat(store.sizeBytes()).isPositive();
     }
   }

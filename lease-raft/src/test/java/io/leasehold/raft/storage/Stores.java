@@ -6,6 +6,7 @@ import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyView;
+import io.leasehold.raft.EngineMetric;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,7 +23,7 @@ public final class Stores {
 
   /** Returns whether the rows of all revoked leases and deleted ranges are written. */
   public static boolean isCleanedUp(RocksStateStore store) {
-    return store.figures().get("unswept_leases") == 0;
+    return store.metric(EngineMetric.ROCKSDB_UNSWEPT_LEASES) == 0;
   }
 
   public static void awaitCleanedUp(RocksStateStore store) {

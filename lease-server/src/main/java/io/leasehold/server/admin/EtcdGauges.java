@@ -36,18 +36,20 @@ public final class EtcdGauges {
   }
 
   private void role(Replica replica, BooleanSupplier isLearner) {
-    flag("has.leader", "knows a leader", () -> replica.leadership().leader() != null);
-    flag("is.leader", "is the leader", () -> replica.leadership().isLeader());
+    flag("has.leader", "knows a leader", () -> replica.log().leadership().leader() != null);
+    flag("is.leader", "is the leader", () -> replica.log().leadership().isLeader());
     flag("is.learner", "is a learner", isLearner);
   }
 
   private void proposals(Replica replica, PendingCommands pending) {
     FunctionCounter.builder(
-            "etcd.server.proposals.committed", replica, r -> r.status().committedIndex())
+            "etcd.server.proposals.committed",
+            replica,
+            r -> r.maintenance().status().committedIndex())
         .description("Committed log entries.")
         .register(registry);
     FunctionCounter.builder(
-            "etcd.server.proposals.applied", replica, r -> r.status().appliedIndex())
+            "etcd.server.proposals.applied", replica, r -> r.maintenance().status().appliedIndex())
         .description("Applied log entries.")
         .register(registry);
     FunctionCounter.builder("etcd.server.proposals.failed", pending, PendingCommands::failures)
@@ -64,15 +66,15 @@ public final class EtcdGauges {
     gauge(
         "etcd.mvcc.db.total.size.in.bytes",
         "Size of the state on disk.",
-        () -> replica.status().stateBytes());
+        () -> replica.maintenance().status().stateBytes());
     gauge(
         "etcd.mvcc.db.total.size.in.use.in.bytes",
         "Estimated size of the state after a defragmentation.",
-        () -> quota.bytesInUse(replica.status().stateBytes()));
+        () -> quota.bytesInUse(replica.maintenance().status().stateBytes()));
     gauge(
         "etcd.debugging.mvcc.current.revision",
         "Current revision of the key space.",
-        replica::revision);
+        replica.state()::revision);
     gauge(
         "etcd.debugging.mvcc.compact.revision",
         "Revision of the last compaction.",

@@ -85,10 +85,10 @@ public final class HealthChecks {
     String problem =
         switch (name) {
           case "serving" -> isStopping.getAsBoolean() ? "the member is stopping" : null;
-          case "progress" -> replica.stall();
-          case LEADER -> replica.leadership().leader() == null ? "no leader is known" : null;
+          case "progress" -> replica.maintenance().stall();
+          case LEADER -> replica.log().leadership().leader() == null ? "no leader is known" : null;
           case "data_corruption" ->
-              replica.alarms().stream().anyMatch(raised -> raised.alarm() == Alarm.CORRUPT)
+              replica.state().alarms().stream().anyMatch(raised -> raised.alarm() == Alarm.CORRUPT)
                   ? "alarm activated: CORRUPT"
                   : null;
           case NON_LEARNER -> isLearner.getAsBoolean() ? "not supported for learner" : null;
@@ -100,7 +100,7 @@ public final class HealthChecks {
 
   private @Nullable String localReadProblem() {
     try {
-      replica.openKeys().close();
+      replica.state().openKeys().close();
       return null;
     } catch (StateStoreException e) {
       return String.valueOf(e.getMessage());
@@ -119,20 +119,20 @@ public final class HealthChecks {
     if (isStopping.getAsBoolean()) {
       return CompletableFuture.completedFuture("STOPPING");
     }
-    for (AlarmRecord alarm : replica.alarms()) {
+    for (AlarmRecord alarm : replica.state().alarms()) {
       String name = alarm.alarm() == Alarm.NO_SPACE ? "NOSPACE" : "CORRUPT";
       if (!excluded.contains(name)) {
         return CompletableFuture.completedFuture("ALARM " + name);
       }
     }
-    String stall = replica.stall();
+    String stall = replica.maintenance().stall();
     if (stall != null) {
       return CompletableFuture.completedFuture("STALLED: " + stall);
     }
     if (isSerializable) {
       return CompletableFuture.completedFuture("");
     }
-    if (replica.leadership().leader() == null) {
+    if (replica.log().leadership().leader() == null) {
       return CompletableFuture.completedFuture("RAFT NO LEADER");
     }
     return read().thenApply(read -> read.isPassed() ? "" : "RANGE ERROR:" + read.problem());
@@ -140,7 +140,7 @@ public final class HealthChecks {
 
   private CompletableFuture<Check> read() {
     String name = LINEARIZABLE_READ;
-    if (replica.leadership().leader() == null) {
+    if (replica.log().leadership().leader() == null) {
       return CompletableFuture.completedFuture(new Check(name, "no leader is known"));
     }
     CompletableFuture<Check> answer = new CompletableFuture<>();

@@ -2,7 +2,9 @@ package io.leasehold.server.admin;
 
 import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.lessor.Lessor;
+import io.leasehold.raft.EngineMetric;
 import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicaMaintenance;
 import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.config.Version;
 import io.leasehold.server.route.RequestRouter;
@@ -17,6 +19,7 @@ import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
 /** Registers the Prometheus gauges of the replica, the server and the JVM. */
@@ -38,14 +41,14 @@ public final class MemberGauges implements AutoCloseable {
         "leasehold.cluster.version",
         "Cluster version: the format version that all members support.",
         replica,
-        Replica::clusterVersion);
-    gauge(registry, "leasehold.leases", "Live leases.", replica, r -> r.leases().size());
+        r -> r.state().clusterVersion());
+    gauge(registry, "leasehold.leases", "Live leases.", replica, r -> r.state().leases().size());
     gauge(
         registry,
         "leasehold.key.revision",
         "Current revision of the key space.",
         replica,
-        Replica::revision);
+        r -> r.state().revision());
     gauge(
         registry,
         "leasehold.key.compacted.revision",
@@ -57,7 +60,7 @@ public final class MemberGauges implements AutoCloseable {
         "leasehold.alarms",
         "Alarms raised by any member.",
         replica,
-        r -> r.alarms().size());
+        r -> r.state().alarms().size());
     gauge(
         registry,
         "leasehold.lessor.waiting",
@@ -92,27 +95,32 @@ public final class MemberGauges implements AutoCloseable {
         "leasehold.raft.leader",
         "1 if this member is the leader.",
         replica,
-        r -> r.leadership().isLeader() ? 1 : 0);
+        r -> r.log().leadership().isLeader() ? 1 : 0);
     gauge(
         registry,
         "leasehold.raft.leader.known",
         "1 if this member has a leader.",
         replica,
-        r -> r.leadership().leader() == null ? 0 : 1);
-    gauge(registry, "leasehold.raft.term", "Raft term.", replica, r -> r.leadership().term());
+        r -> r.log().leadership().leader() == null ? 0 : 1);
+    gauge(registry, "leasehold.raft.term", "Raft term.", replica, r -> r.log().leadership().term());
     status(
         registry,
         replica,
         "last.log.index",
         "Last entry in the log.",
-        Replica.Status::lastLogIndex);
+        ReplicaMaintenance.Status::lastLogIndex);
     status(
         registry,
         replica,
         "committed.index",
         "Last entry known to be committed.",
-        Replica.Status::committedIndex);
-    status(registry, replica, "applied.index", "Last entry applied.", Replica.Status::appliedIndex);
+        ReplicaMaintenance.Status::committedIndex);
+    status(
+        registry,
+        replica,
+        "applied.index",
+        "Last entry applied.",
+        ReplicaMaintenance.Status::appliedIndex);
     status(
         registry,
         replica,
@@ -124,16 +132,16 @@ public final class MemberGauges implements AutoCloseable {
         replica,
         "snapshot.index",
         "Last entry covered by a snapshot.",
-        Replica.Status::snapshotIndex);
-    for (String figure : replica.figures().keySet()) {
+        ReplicaMaintenance.Status::snapshotIndex);
+    for (EngineMetric metric : EngineMetric.values()) {
       gauge(
           registry,
-          "leasehold.engine." + figure.replace('_', '.'),
+          "leasehold.engine." + metric.name().toLowerCase(Locale.ROOT).replace('_', '.'),
           "Internal storage and proposal statistic.",
           replica,
-          r -> r.figures().getOrDefault(figure, 0L));
+          r -> r.maintenance().metric(metric));
     }
-    Gauge.builder("leasehold.state.size", replica, r -> r.status().stateBytes())
+    Gauge.builder("leasehold.state.size", replica, r -> r.maintenance().status().stateBytes())
         .baseUnit("bytes")
         .description("RocksDB: size of the applied state on disk.")
         .register(registry);
@@ -148,12 +156,12 @@ public final class MemberGauges implements AutoCloseable {
   }
 
   private static double lessorWaiting(Replica replica) {
-    Lessor lessor = replica.lessor();
+    Lessor lessor = replica.log().lessor();
     return lessor == null ? 0 : lessor.waiting();
   }
 
   static double compactedRevision(Replica replica) {
-    try (KeyReadTransaction keys = replica.openKeys()) {
+    try (KeyReadTransaction keys = replica.state().openKeys()) {
       return keys.compactedRevision();
     }
   }
@@ -168,8 +176,13 @@ public final class MemberGauges implements AutoCloseable {
       Replica replica,
       String name,
       String help,
-      ToDoubleFunction<Replica.Status> value) {
-    gauge(registry, "leasehold.raft." + name, help, replica, r -> value.applyAsDouble(r.status()));
+      ToDoubleFunction<ReplicaMaintenance.Status> value) {
+    gauge(
+        registry,
+        "leasehold.raft." + name,
+        help,
+        replica,
+        r -> value.applyAsDouble(r.maintenance().status()));
   }
 
   @Override

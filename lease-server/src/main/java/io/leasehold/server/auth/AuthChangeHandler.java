@@ -6,7 +6,7 @@ import io.leasehold.core.auth.AuthResult;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.call.UnaryAnswer;
@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  * error. Any thread.
  */
 final class AuthChangeHandler {
-  private final Replica replica;
+  private final ReplicatedState state;
   private final RequestRouter router;
   private final ResponseHeaders headers;
 
-  AuthChangeHandler(Replica replica, RequestRouter router, ResponseHeaders headers) {
-    this.replica = replica;
+  AuthChangeHandler(ReplicatedState state, RequestRouter router, ResponseHeaders headers) {
+    this.state = state;
     this.router = router;
     this.headers = headers;
   }
@@ -39,7 +39,7 @@ final class AuthChangeHandler {
       AuthChange change,
       UnaryAnswer<T> answer,
       Function<ResponseHeader, T> response) {
-    if (replica.clusterVersion() < ClusterVersion.REQUEST_IDS) {
+    if (state.clusterVersion() < ClusterVersion.REQUEST_IDS) {
       answer.refuse(EtcdError.EARLIER_MEMBERS);
       return;
     }
@@ -62,7 +62,7 @@ final class AuthChangeHandler {
     // The user may just have been added through another member.
     router.readBarrier(
         () -> {
-          if (replica.auth().user(user) == null) {
+          if (state.auth().user(user) == null) {
             answer.refuse(EtcdError.USER_NOT_FOUND);
           } else {
             next.run();

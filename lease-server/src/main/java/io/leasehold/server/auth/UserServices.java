@@ -2,7 +2,7 @@ package io.leasehold.server.auth;
 
 import io.grpc.BindableService;
 import io.leasehold.raft.Environment;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.server.call.ResponseHeaders;
 import io.leasehold.server.route.RequestRouter;
 import java.util.List;
@@ -19,20 +19,20 @@ public final class UserServices {
    * @param passwordThreads run tasks of about 100 ms; reject tasks when overloaded
    */
   public static List<BindableService> of(
-      Replica replica,
+      ReplicatedState state,
       RequestRouter router,
       Tokens tokens,
       int bcryptCost,
       ResponseHeaders headers,
       Environment environment,
       Executor passwordThreads) {
-    AuthChangeHandler changes = new AuthChangeHandler(replica, router, headers);
+    AuthChangeHandler changes = new AuthChangeHandler(state, router, headers);
     Passwords passwords =
         new Passwords(bcryptCost, environment.clock(), environment.random(), passwordThreads);
-    Logins logins = new Logins(replica::auth, router, passwords, tokens, environment.wallClock());
+    Logins logins = new Logins(state::auth, router, passwords, tokens, environment.wallClock());
     return List.of(
         new AuthService(
-            replica::auth, router, changes, logins, passwords, headers, environment.random()),
-        new RightsService(replica::auth, changes, headers, environment.random()));
+            state::auth, router, changes, logins, passwords, headers, environment.random()),
+        new RightsService(state::auth, changes, headers, environment.random()));
   }
 }

@@ -4,7 +4,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.leasehold.api.etcdserverpb.SnapshotResponse;
 import io.leasehold.backup.BackupWriter;
 import io.leasehold.core.time.NanoClock;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicaMaintenance;
 import io.leasehold.raft.state.StateCopy;
 import io.leasehold.raft.time.WallClock;
 import io.leasehold.server.call.EtcdError;
@@ -32,19 +32,19 @@ public final class BackupSender implements AutoCloseable {
   private static final long IDLE_SECONDS = 10;
   private static final long END_SECONDS = 5;
 
-  private final Replica replica;
+  private final ReplicaMaintenance maintenance;
   private final RequestRouter router;
   private final NanoClock clock;
   private final WallClock wallClock;
   private final ExecutorService threads;
 
   public BackupSender(
-      Replica replica,
+      ReplicaMaintenance maintenance,
       RequestRouter router,
       NanoClock clock,
       WallClock wallClock,
       ThreadFactory threads) {
-    this.replica = replica;
+    this.maintenance = maintenance;
     this.router = router;
     this.clock = clock;
     this.wallClock = wallClock;
@@ -82,7 +82,7 @@ public final class BackupSender implements AutoCloseable {
     if (stream.isGivenUp()) {
       return;
     }
-    try (StateCopy state = replica.copyState()) {
+    try (StateCopy state = maintenance.copyState()) {
       BackupWriter backup = new BackupWriter(state, wallClock.millis());
       LOG.info(
           "sending a backup of revision {}: {} bytes", state.summary().revision(), backup.bytes());

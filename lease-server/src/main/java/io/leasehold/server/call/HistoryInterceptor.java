@@ -10,7 +10,8 @@ import io.leasehold.api.history.ClusterHistory;
 import io.leasehold.api.history.HistoryHeaders;
 import io.leasehold.api.history.HistoryReport;
 import io.leasehold.core.state.History;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedLog;
+import io.leasehold.raft.ReplicatedState;
 
 /**
  * Refuses calls that expect another history than this member's, and names the history in the
@@ -20,16 +21,18 @@ import io.leasehold.raft.Replica;
  */
 public final class HistoryInterceptor implements ServerInterceptor {
   private final long clusterId;
-  private final Replica replica;
+  private final ReplicatedLog log;
+  private final ReplicatedState state;
 
-  public HistoryInterceptor(long clusterId, Replica replica) {
+  public HistoryInterceptor(long clusterId, ReplicatedLog log, ReplicatedState state) {
     this.clusterId = clusterId;
-    this.replica = replica;
+    this.log = log;
+    this.state = state;
   }
 
   /** Returns the value of {@link HistoryHeaders#HISTORY} that names this member's history now. */
   public String header() {
-    return new ClusterHistory(clusterId, replica.history().id()).header();
+    return new ClusterHistory(clusterId, state.history().id()).header();
   }
 
   @Override
@@ -39,12 +42,12 @@ public final class HistoryInterceptor implements ServerInterceptor {
     if (expected == null) {
       return next.startCall(call, metadata);
     }
-    History history = replica.history();
+    History history = state.history();
     ClusterHistory own = new ClusterHistory(clusterId, history.id());
     if (isServed(expected, own)) {
       return next.startCall(new DescribedCall<>(call), metadata);
     }
-    boolean hasLeader = replica.leadership().leader() != null;
+    boolean hasLeader = log.leadership().leader() != null;
     call.close(
         HistoryHeaders.refusal(own),
         new HistoryReport(own, history.predecessors(), hasLeader).trailers());

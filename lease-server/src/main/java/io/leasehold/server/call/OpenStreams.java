@@ -1,6 +1,6 @@
 package io.leasehold.server.call;
 
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.Leadership;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -69,7 +69,7 @@ public final class OpenStreams {
   }
 
   /** Call at the start, and after each change of leadership. */
-  public synchronized void leadershipChanged(Replica.Leadership leadership) {
+  public synchronized void leadershipChanged(Leadership leadership) {
     boolean hasLeaderNow = leadership.leader() != null;
     boolean isFirst = leaderEpoch.get() == 0;
     if (hasLeaderNow == hasLeader && !isFirst) {

@@ -12,7 +12,7 @@ import io.leasehold.api.v1.InsightGrpc;
 import io.leasehold.api.v1.RenewalsGrpc;
 import io.leasehold.api.v3electionpb.ElectionGrpc;
 import io.leasehold.api.v3lockpb.LockGrpc;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicaMaintenance;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +48,7 @@ public final class ProgressGuard implements ServerInterceptor {
           ElectionGrpc.SERVICE_NAME,
           InsightGrpc.getEventsMethod().getFullMethodName());
 
-  private final Replica replica;
+  private final ReplicaMaintenance maintenance;
   private final BooleanSupplier hasCaughtUp;
   private final OpenStreams streams;
 
@@ -62,8 +62,9 @@ public final class ProgressGuard implements ServerInterceptor {
   /**
    * @param hasCaughtUp whether everything is applied that was committed before the start
    */
-  public ProgressGuard(Replica replica, BooleanSupplier hasCaughtUp, OpenStreams streams) {
-    this.replica = replica;
+  public ProgressGuard(
+      ReplicaMaintenance maintenance, BooleanSupplier hasCaughtUp, OpenStreams streams) {
+    this.maintenance = maintenance;
     this.hasCaughtUp = hasCaughtUp;
     this.streams = streams;
   }
@@ -80,20 +81,20 @@ public final class ProgressGuard implements ServerInterceptor {
   }
 
   private void check(Runnable changed) {
-    String stall = replica.stall();
+    String stall = maintenance.stall();
     if (stall != null && !wasStalled) {
       LOG.warn("this member is making no progress: {}", stall);
     } else if (stall == null && wasStalled) {
       LOG.info("this member is making progress again");
     }
     wasStalled = stall != null;
-    long backlog = replica.backlog();
+    long backlog = maintenance.backlog();
     if (Math.min(backlog, formerBacklog) > BACKLOG_MAX
         && backlog > REPLAY_CHECKS_MAX * (formerBacklog - backlog)) {
       isReplayLong = true;
     }
     formerBacklog = backlog;
-    boolean refuses = (wasStalled && !replica.leadsInRaft()) || isReplaying();
+    boolean refuses = (wasStalled && !maintenance.leadsInRaft()) || isReplaying();
     if (refuses != wasRefusing) {
       wasRefusing = refuses;
       changed.run();
@@ -104,12 +105,12 @@ public final class ProgressGuard implements ServerInterceptor {
   }
 
   private boolean isReplaying() {
-    return isReplayLong && !hasCaughtUp.getAsBoolean() && replica.backlog() > BACKLOG_MAX;
+    return isReplayLong && !hasCaughtUp.getAsBoolean() && maintenance.backlog() > BACKLOG_MAX;
   }
 
   /** Returns whether calls about keys and leases are refused now. */
   public boolean refuses() {
-    return isReplaying() || (wasRefusing && replica.stall() != null);
+    return isReplaying() || (wasRefusing && maintenance.stall() != null);
   }
 
   @Override

@@ -7,7 +7,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedLog;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,12 +19,12 @@ public final class RequireLeader implements ServerInterceptor {
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
   private static final Context.Key<Boolean> REQUIRED = Context.key("leasehold-require-leader");
 
-  private final Replica replica;
+  private final ReplicatedLog log;
   private final OpenStreams streams;
 
-  public RequireLeader(Replica replica, OpenStreams streams) {
+  public RequireLeader(ReplicatedLog log, OpenStreams streams) {
     this.streams = streams;
-    this.replica = replica;
+    this.log = log;
   }
 
   /** Returns whether the call being started requires a leader. */
@@ -34,7 +34,7 @@ public final class RequireLeader implements ServerInterceptor {
 
   /** Returns whether calls that require a leader may be refused now. */
   public boolean refuses() {
-    return replica.leadership().leader() == null;
+    return log.leadership().leader() == null;
   }
 
   @Override

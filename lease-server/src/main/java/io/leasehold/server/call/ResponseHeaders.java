@@ -1,7 +1,8 @@
 package io.leasehold.server.call;
 
 import io.leasehold.api.etcdserverpb.ResponseHeader;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedLog;
+import io.leasehold.raft.ReplicatedState;
 
 /**
  * Builds etcd's {@code ResponseHeader} for every response: cluster ID, member ID, revision and
@@ -11,16 +12,18 @@ import io.leasehold.raft.Replica;
 public final class ResponseHeaders {
   private final long clusterId;
   private final long memberId;
-  private final Replica replica;
+  private final ReplicatedLog log;
+  private final ReplicatedState state;
   private volatile ResponseHeader latest;
 
   /** The header last requested for an earlier revision: many watchers need the same one. */
   private volatile ResponseHeader earlier;
 
-  public ResponseHeaders(long clusterId, long memberId, Replica replica) {
+  public ResponseHeaders(long clusterId, long memberId, ReplicatedLog log, ReplicatedState state) {
     this.clusterId = clusterId;
     this.memberId = memberId;
-    this.replica = replica;
+    this.log = log;
+    this.state = state;
     this.latest = build(0, 0);
     this.earlier = latest;
   }
@@ -28,8 +31,8 @@ public final class ResponseHeaders {
   /** Returns the header of an answer about leases or keys. */
   public ResponseHeader current() {
     ResponseHeader header = latest;
-    long revision = replica.revision();
-    long term = replica.leadership().term();
+    long revision = state.revision();
+    long term = log.leadership().term();
     if (!isOf(header, revision, term)) {
       header = build(revision, term);
       latest = header;
@@ -39,7 +42,7 @@ public final class ResponseHeaders {
 
   /** Returns the header of a response as of a revision. */
   public ResponseHeader at(long revision) {
-    long term = replica.leadership().term();
+    long term = log.leadership().term();
     ResponseHeader header = latest;
     if (isOf(header, revision, term)) {
       return header;
@@ -58,7 +61,7 @@ public final class ResponseHeaders {
 
   /** Returns the header of an answer about the cluster itself, which has no revision. */
   public ResponseHeader withoutRevision() {
-    return build(0, replica.leadership().term());
+    return build(0, log.leadership().term());
   }
 
   private ResponseHeader build(long revision, long term) {

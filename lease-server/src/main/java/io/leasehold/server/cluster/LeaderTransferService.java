@@ -2,7 +2,7 @@ package io.leasehold.server.cluster;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedLog;
 import io.leasehold.raft.proto.v1.BeginTransferRequest;
 import io.leasehold.raft.proto.v1.BeginTransferResponse;
 import io.leasehold.raft.proto.v1.LeaderTransferGrpc;
@@ -12,16 +12,15 @@ import io.leasehold.raft.proto.v1.LeaderTransferGrpc;
  * event loops.
  */
 public final class LeaderTransferService extends LeaderTransferGrpc.LeaderTransferImplBase {
-  private final Replica replica;
+  private final ReplicatedLog log;
 
-  public LeaderTransferService(Replica replica) {
-    this.replica = replica;
+  public LeaderTransferService(ReplicatedLog log) {
+    this.log = log;
   }
 
   @Override
   public void begin(BeginTransferRequest request, StreamObserver<BeginTransferResponse> observer) {
-    if (replica.leadership().term() == request.getTerm()
-        && replica.transferLeadership(request.getTo())) {
+    if (log.leadership().term() == request.getTerm() && log.transferLeadership(request.getTo())) {
       observer.onNext(BeginTransferResponse.getDefaultInstance());
       observer.onCompleted();
     } else {

@@ -6,7 +6,8 @@ import io.grpc.stub.StreamObserver;
 import io.leasehold.api.v1.LeadershipGrpc;
 import io.leasehold.api.v1.TransferLeadershipRequest;
 import io.leasehold.api.v1.TransferLeadershipResponse;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.Leadership;
+import io.leasehold.raft.ReplicatedLog;
 import io.leasehold.raft.proto.v1.BeginTransferRequest;
 import io.leasehold.raft.proto.v1.LeaderTransferGrpc;
 import io.leasehold.server.call.EtcdError;
@@ -23,7 +24,7 @@ import java.util.function.Function;
 public final class LeadershipService extends LeadershipGrpc.LeadershipImplBase {
   private static final long ANSWER_MILLIS = 1000;
 
-  private final Replica replica;
+  private final ReplicatedLog log;
   private final MoveLeaderHandler transfers;
   private final Function<String, Channel> channels;
   private final ResponseHeaders headers;
@@ -32,11 +33,11 @@ public final class LeadershipService extends LeadershipGrpc.LeadershipImplBase {
    * @param channels gives the channel to the peer port of the member of that name
    */
   public LeadershipService(
-      Replica replica,
+      ReplicatedLog log,
       MoveLeaderHandler transfers,
       Function<String, Channel> channels,
       ResponseHeaders headers) {
-    this.replica = replica;
+    this.log = log;
     this.transfers = transfers;
     this.channels = channels;
     this.headers = headers;
@@ -46,11 +47,11 @@ public final class LeadershipService extends LeadershipGrpc.LeadershipImplBase {
   public void transfer(
       TransferLeadershipRequest request, StreamObserver<TransferLeadershipResponse> observer) {
     UnaryAnswer<TransferLeadershipResponse> answer = new UnaryAnswer<>(observer);
-    Replica.Leadership now = replica.leadership();
+    Leadership now = log.leadership();
     String leader = now.leader();
     if (leader == null) {
       answer.fail(EtcdError.NO_LEADER);
-    } else if (!replica.voters().contains(request.getTo())) {
+    } else if (!log.voters().contains(request.getTo())) {
       answer.refuse(EtcdError.BAD_LEADER_TRANSFEREE);
     } else if (now.term() != request.getTerm()) {
       answer.refuse(EtcdError.LEADER_CHANGED);
@@ -74,7 +75,7 @@ public final class LeadershipService extends LeadershipGrpc.LeadershipImplBase {
   private void begin(
       boolean isHere, String leader, TransferLeadershipRequest request, Runnable refused) {
     if (isHere) {
-      if (!replica.transferLeadership(request.getTo())) {
+      if (!log.transferLeadership(request.getTo())) {
         refused.run();
       }
       return;

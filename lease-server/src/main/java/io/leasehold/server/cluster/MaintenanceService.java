@@ -29,7 +29,9 @@ import io.leasehold.core.key.HistoryHash;
 import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.core.state.StateStoreException;
+import io.leasehold.raft.Leadership;
 import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicaMaintenance;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.backup.BackupSender;
 import io.leasehold.server.call.EtcdError;
@@ -97,8 +99,8 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
   @Override
   public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
-    Replica.Status status = replica.status();
-    Replica.Leadership leadership = replica.leadership();
+    ReplicaMaintenance.Status status = replica.maintenance().status();
+    Leadership leadership = replica.log().leadership();
     StatusResponse.Builder response =
         StatusResponse.newBuilder()
             .setHeader(headers.current())
@@ -117,7 +119,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     } else {
       response.setLeader(memberIds.applyAsLong(leader));
     }
-    for (AlarmRecord alarm : replica.alarms()) {
+    for (AlarmRecord alarm : replica.state().alarms()) {
       response.addErrors(
           "memberID:"
               + Long.toUnsignedString(alarm.memberId())
@@ -144,7 +146,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     router.readBarrier(
         () -> {
           AlarmResponse.Builder response = AlarmResponse.newBuilder().setHeader(headers.current());
-          for (AlarmRecord alarm : replica.alarms()) {
+          for (AlarmRecord alarm : replica.state().alarms()) {
             AlarmType type = type(alarm.alarm());
             boolean isMeant =
                 (request.getMemberID() == 0 || request.getMemberID() == alarm.memberId())
@@ -200,30 +202,35 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
   private void defragmentWhenPurged(UnaryAnswer<DefragmentResponse> answer) {
     long compactedRevision;
-    try (KeyReadTransaction keys = replica.openKeys()) {
+    try (KeyReadTransaction keys = replica.state().openKeys()) {
       compactedRevision = keys.compactedRevision();
     } catch (StateStoreException e) {
       LOG.error("cannot defragment", e);
       answer.fail(EtcdError.FAILED);
       return;
     }
-    replica.whenPurged(
-        compactedRevision,
-        isPurged -> {
-          if (isPurged) {
-            defragmentations.execute(() -> defragment(answer));
-          } else {
-            answer.fail(EtcdError.STOPPED);
-          }
-        });
+    replica
+        .state()
+        .whenPurged(
+            compactedRevision,
+            isPurged -> {
+              if (isPurged) {
+                defragmentations.execute(() -> defragment(answer));
+              } else {
+                answer.fail(EtcdError.STOPPED);
+              }
+            });
   }
 
   private void defragment(UnaryAnswer<DefragmentResponse> answer) {
     try {
-      long before = replica.status().stateBytes();
-      replica.defragment();
+      long before = replica.maintenance().status().stateBytes();
+      replica.maintenance().defragment();
       quota.check();
-      LOG.info("defragmented the state from {} to {} bytes", before, replica.status().stateBytes());
+      LOG.info(
+          "defragmented the state from {} to {} bytes",
+          before,
+          replica.maintenance().status().stateBytes());
     } catch (StateStoreException e) {
       LOG.error("defragmentation failed", e);
       answer.fail(EtcdError.FAILED);
@@ -238,7 +245,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         .send(
             HashResponse.newBuilder()
                 .setHeader(headers.current())
-                .setHash(folded(replica.stateHash()))
+                .setHash(folded(replica.state().stateHash()))
                 .build());
   }
 
@@ -273,12 +280,12 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
   public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> observer) {
     UnaryAnswer<MoveLeaderResponse> answer = new UnaryAnswer<>(observer);
     String target = null;
-    for (String member : replica.voters()) {
+    for (String member : replica.log().voters()) {
       if (memberIds.applyAsLong(member) == request.getTargetID()) {
         target = member;
       }
     }
-    if (!replica.leadership().isLeader()) {
+    if (!replica.log().leadership().isLeader()) {
       answer.refuse(EtcdError.NOT_LEADER);
     } else if (target == null) {
       answer.refuse(EtcdError.BAD_LEADER_TRANSFEREE);

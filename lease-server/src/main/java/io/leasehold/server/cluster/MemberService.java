@@ -16,6 +16,7 @@ import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.member.MemberChange;
 import io.leasehold.raft.ClusterMembers;
 import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicaMaintenance;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.UnaryAnswer;
 import io.leasehold.server.config.Version;
@@ -56,7 +57,7 @@ public final class MemberService extends MembersGrpc.MembersImplBase {
             VersionResponse.newBuilder()
                 .setLeasehold(Version.leasehold())
                 .setEtcd(Version.ETCD)
-                .setClusterVersion(replica.clusterVersion())
+                .setClusterVersion(replica.state().clusterVersion())
                 .setNewestClusterVersion(ClusterVersion.NEWEST)
                 .build());
   }
@@ -125,9 +126,9 @@ public final class MemberService extends MembersGrpc.MembersImplBase {
   }
 
   private void readLog(UnaryAnswer<LogResponse> answer) {
-    Replica.LogPosition last;
+    ReplicaMaintenance.LogPosition last;
     try {
-      last = replica.lastEntry();
+      last = replica.maintenance().lastEntry();
     } catch (RuntimeException e) {
       LOG.error("the log cannot be read", e);
       answer.fail(EtcdError.FAILED);
@@ -138,8 +139,8 @@ public final class MemberService extends MembersGrpc.MembersImplBase {
             .setMember(name)
             .setLastTerm(last.term())
             .setLastIndex(last.index())
-            .setAppliedIndex(replica.status().appliedIndex())
-            .setLeader(Objects.requireNonNullElse(replica.leadership().leader(), ""))
+            .setAppliedIndex(replica.maintenance().status().appliedIndex())
+            .setLeader(Objects.requireNonNullElse(replica.log().leadership().leader(), ""))
             .build());
   }
 }

@@ -1,6 +1,7 @@
 package io.leasehold.server.cluster;
 
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.Leadership;
+import io.leasehold.raft.ReplicatedLog;
 import io.leasehold.server.route.RequestRouter;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -13,15 +14,15 @@ import java.util.function.Consumer;
  * Transfers leadership to the member that an operator names, and reports when it leads. Any thread.
  */
 public final class MoveLeaderHandler {
-  private final Replica replica;
+  private final ReplicatedLog log;
   private final ScheduledExecutorService scheduler;
 
   private final List<Transfer> waiting = new CopyOnWriteArrayList<>();
 
-  public MoveLeaderHandler(Replica replica, ScheduledExecutorService scheduler) {
-    this.replica = replica;
+  public MoveLeaderHandler(ReplicatedLog log, ScheduledExecutorService scheduler) {
+    this.log = log;
     this.scheduler = scheduler;
-    replica.onLeadershipChange(this::leadershipChanged);
+    log.onLeadershipChange(this::leadershipChanged);
   }
 
   /**
@@ -34,7 +35,7 @@ public final class MoveLeaderHandler {
     transferTo(
         member,
         refused -> {
-          if (!replica.transferLeadership(member)) {
+          if (!log.transferLeadership(member)) {
             refused.run();
           }
         },
@@ -52,14 +53,14 @@ public final class MoveLeaderHandler {
     var unused =
         scheduler.schedule(
             () -> transfer.end(false), RequestRouter.DEADLINE_NANOS, TimeUnit.NANOSECONDS);
-    if (member.equals(replica.leadership().leader())) {
+    if (member.equals(log.leadership().leader())) {
       transfer.end(true);
     } else {
       begin.accept(() -> transfer.end(false));
     }
   }
 
-  private void leadershipChanged(Replica.Leadership leadership) {
+  private void leadershipChanged(Leadership leadership) {
     for (Transfer transfer : waiting) {
       if (transfer.member.equals(leadership.leader())) {
         transfer.end(true);

@@ -2,7 +2,7 @@ package io.leasehold.server.forward;
 
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.Leadership;
 import io.leasehold.server.route.LeaderOperations;
 import io.leasehold.server.route.PendingCommands;
 import java.util.HashMap;
@@ -68,7 +68,7 @@ public final class ForwardClient implements AutoCloseable {
    * Closes every stream that does not go to the leader. Closes none while no leader is known: after
    * a late heartbeat, a follower may find the same leader again in the same term.
    */
-  public void leadershipChanged(Replica.Leadership leadership) {
+  public void leadershipChanged(Leadership leadership) {
     if (leadership.leader() == null) {
       return;
     }

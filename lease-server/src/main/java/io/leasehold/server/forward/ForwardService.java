@@ -6,7 +6,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.time.NanoClock;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedLog;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.raft.proto.v1.CommandBatch;
 import io.leasehold.raft.proto.v1.CommandRefusals;
 import io.leasehold.raft.proto.v1.ForwardAnswers;
@@ -30,7 +31,8 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
   /** Leases in one part of a list: half a megabyte. */
   private static final int LISTED_MAX = 1 << 16;
 
-  private final Replica replica;
+  private final ReplicatedLog log;
+  private final ReplicatedState state;
   private final LocalLeader leader;
   private final Executor answerExecutor;
   private final Executor listExecutor;
@@ -44,14 +46,16 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
    * @param listExecutor lists all leases, one list at a time
    */
   public ForwardService(
-      Replica replica,
+      ReplicatedLog log,
+      ReplicatedState state,
       NanoClock leaseClock,
       Consumer<ProposalResult> proposalObserver,
       Executor answerExecutor,
       Executor listExecutor,
       ForwardObserver observer) {
-    this.replica = replica;
-    this.leader = new LocalLeader(replica, leaseClock, proposalObserver, commands::refused);
+    this.log = log;
+    this.state = state;
+    this.leader = new LocalLeader(log, state, leaseClock, proposalObserver, commands::refused);
     this.answerExecutor = answerExecutor;
     this.listExecutor = listExecutor;
     this.observer = observer;
@@ -117,11 +121,11 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
     if (parts.isCancelled()) {
       return;
     }
-    if (replica.lessor() == null) {
+    if (log.lessor() == null) {
       parts.onError(Status.UNAVAILABLE.withDescription("not the leader").asRuntimeException());
       return;
     }
-    long[] ids = LeaseOrder.byTimeLeft(replica.leases());
+    long[] ids = LeaseOrder.byTimeLeft(state.leases());
     for (int from = 0; from < ids.length; from += LISTED_MAX) {
       ListLeasesPart.Builder part = ListLeasesPart.newBuilder();
       for (int i = from; i < Math.min(ids.length, from + LISTED_MAX); i++) {

@@ -2,7 +2,8 @@ package io.leasehold.server.forward;
 
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedLog;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.raft.proto.v1.ForwardGrpc;
 import io.leasehold.raft.proto.v1.ListLeasesPart;
 import io.leasehold.raft.proto.v1.ListLeasesRequest;
@@ -30,25 +31,31 @@ public final class LeaseLister {
   private static final long ANSWER_SECONDS = 5;
 
   private final String memberName;
-  private final Replica replica;
+  private final ReplicatedLog log;
+  private final ReplicatedState state;
   private final Function<String, Channel> channels;
 
   /**
    * @param channels gives the channel to the peer port of the member of that name
    */
-  public LeaseLister(String memberName, Replica replica, Function<String, Channel> channels) {
+  public LeaseLister(
+      String memberName,
+      ReplicatedLog log,
+      ReplicatedState state,
+      Function<String, Channel> channels) {
     this.memberName = memberName;
-    this.replica = replica;
+    this.log = log;
+    this.state = state;
     this.channels = channels;
   }
 
   /** Returns the IDs of all leases. */
   public long[] byTimeLeft() {
-    if (replica.lessor() != null) {
-      return LeaseOrder.byTimeLeft(replica.leases());
+    if (log.lessor() != null) {
+      return LeaseOrder.byTimeLeft(state.leases());
     }
-    long[] ids = LeaseOrder.byId(replica.leases());
-    String leader = replica.leadership().leader();
+    long[] ids = LeaseOrder.byId(state.leases());
+    String leader = log.leadership().leader();
     if (ids.length < 2 || leader == null || leader.equals(memberName)) {
       return ids;
     }

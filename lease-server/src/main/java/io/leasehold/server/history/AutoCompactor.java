@@ -75,7 +75,7 @@ public final class AutoCompactor {
   /** Compacts what is due. Executor. */
   void check() {
     try {
-      long revision = replica.revision();
+      long revision = replica.state().revision();
       compactWhenDue(revision);
       reclaimer.check(revision);
     } catch (RuntimeException e) {
@@ -86,7 +86,7 @@ public final class AutoCompactor {
   private void compactWhenDue(long newest) {
     long nowNanos = clock.nanoTime();
     long passed = window.moveTo(nowNanos, newest);
-    if (nowNanos - compactedNanos < intervalNanos || !replica.leadership().isLeader()) {
+    if (nowNanos - compactedNanos < intervalNanos || !replica.log().leadership().isLeader()) {
       return;
     }
     long byTime = retention.millis() == 0 ? newest : passed;

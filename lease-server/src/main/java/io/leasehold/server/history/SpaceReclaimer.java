@@ -5,6 +5,7 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.state.StateStoreException;
 import io.leasehold.core.time.NanoClock;
+import io.leasehold.raft.Leadership;
 import io.leasehold.raft.Replica;
 import io.leasehold.server.quota.SpaceQuota;
 import io.leasehold.server.route.Reply;
@@ -188,9 +189,9 @@ final class SpaceReclaimer {
 
   /** Returns how many members come before this one: in order of names, but the leader last. */
   private int turn() {
-    Replica.Leadership leadership = replica.leadership();
+    Leadership leadership = replica.log().leadership();
     int before = 0;
-    for (String voter : replica.voters()) {
+    for (String voter : replica.log().voters()) {
       boolean isBefore = leadership.isLeader() || voter.compareTo(name) < 0;
       if (isBefore && !voter.equals(name) && !voter.equals(leadership.leader())) {
         before++;
@@ -210,7 +211,7 @@ final class SpaceReclaimer {
    */
   private void run(long newest, long passed) {
     long compacted;
-    try (KeyReadTransaction keys = replica.openKeys()) {
+    try (KeyReadTransaction keys = replica.state().openKeys()) {
       compacted = keys.compactedRevision();
     }
     boolean isUnderAlarm = quota.isExceeded();
@@ -242,15 +243,17 @@ final class SpaceReclaimer {
   }
 
   private void reclaimWhenPurged(long revision, Run run) {
-    replica.whenPurged(
-        revision,
-        isPurged -> {
-          if (isPurged) {
-            maintenance.execute(() -> reclaim(revision, run));
-          } else {
-            isRunning.set(false); // this member stops
-          }
-        });
+    replica
+        .state()
+        .whenPurged(
+            revision,
+            isPurged -> {
+              if (isPurged) {
+                maintenance.execute(() -> reclaim(revision, run));
+              } else {
+                isRunning.set(false); // this member stops
+              }
+            });
   }
 
   private void reclaim(long revision, Run run) {
@@ -258,7 +261,7 @@ final class SpaceReclaimer {
     long before = quota.usedBytes();
     boolean isRewritten = false;
     try {
-      replica.defragment();
+      replica.maintenance().defragment();
       isRewritten = true;
       quota.check();
       LOG.info(

@@ -84,13 +84,13 @@ public final class MemberInsightService extends MemberInsightGrpc.MemberInsightI
     executor.execute(
         () -> {
           Sources known = sources;
-          if (known == null || known.facts().replica().lessor() == null) {
+          if (known == null || known.facts().replica().log().lessor() == null) {
             answer.sendError(Status.UNAVAILABLE.withDescription("not the leader"));
             return;
           }
           answer.send(
               ExpiringLeaseFinder.answer(
-                  known.facts().replica().leases(),
+                  known.facts().replica().state().leases(),
                   known.facts().leaseClock().nanoTime(),
                   request));
         });

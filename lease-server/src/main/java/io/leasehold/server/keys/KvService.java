@@ -30,7 +30,7 @@ import io.leasehold.core.key.TxnOpResult;
 import io.leasehold.core.key.TxnOutcome;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.time.NanoClock;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
@@ -60,7 +60,7 @@ public final class KvService extends KVGrpc.KVImplBase {
   private static final long KEY_OVERHEAD_BYTES = 32;
 
   private final AccessChecker access;
-  private final Replica replica;
+  private final ReplicatedState state;
   private final RequestRouter router;
   private final StartupCatchUp startupCatchUp;
   private final KeyReads reads;
@@ -78,7 +78,7 @@ public final class KvService extends KVGrpc.KVImplBase {
    */
   public KvService(
       AccessChecker access,
-      Replica replica,
+      ReplicatedState state,
       RequestRouter router,
       StartupCatchUp startupCatchUp,
       KeyReads reads,
@@ -90,12 +90,12 @@ public final class KvService extends KVGrpc.KVImplBase {
       NanoClock clock,
       KeyMetrics metrics) {
     this.access = access;
-    this.replica = replica;
+    this.state = state;
     this.router = router;
     this.startupCatchUp = startupCatchUp;
     this.reads = reads;
     this.readMemory = readMemory;
-    this.transactions = new TransactionProposer(replica, router);
+    this.transactions = new TransactionProposer(state, router);
     this.check = new KeyRequestCheck(operationsMax, requestBytesMax);
     this.quota = quota;
     this.headers = headers;
@@ -223,7 +223,7 @@ public final class KvService extends KVGrpc.KVImplBase {
               CompactionResponse response =
                   CompactionResponse.newBuilder().setHeader(headers.at(revision)).build();
               if (request.getPhysical()) {
-                replica.whenPurged(
+                state.whenPurged(
                     request.getRevision(),
                     isPurged -> {
                       if (isPurged) {
@@ -267,7 +267,7 @@ public final class KvService extends KVGrpc.KVImplBase {
 
   /** Reads, unless members have diverged: one could then return data that the others lack. */
   private void readNow(boolean isSmall, KeyAnswer<?> answer, Consumer<KeyView> read) {
-    if (replica.alarms().stream().anyMatch(record -> record.alarm() == Alarm.CORRUPT)) {
+    if (state.alarms().stream().anyMatch(record -> record.alarm() == Alarm.CORRUPT)) {
       answer.refuse(EtcdError.CORRUPT);
     } else {
       reads.read(

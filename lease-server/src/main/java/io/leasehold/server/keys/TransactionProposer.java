@@ -5,7 +5,7 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.server.route.Reply;
 import io.leasehold.server.route.RequestFailure;
 import io.leasehold.server.route.RequestRouter;
@@ -22,11 +22,11 @@ final class TransactionProposer {
   /** Minimum number of keys that justifies an extra log entry. */
   static final long KEYS_MIN = 8192;
 
-  private final Replica replica;
+  private final ReplicatedState state;
   private final RequestRouter router;
 
-  TransactionProposer(Replica replica, RequestRouter router) {
-    this.replica = replica;
+  TransactionProposer(ReplicatedState state, RequestRouter router) {
+    this.state = state;
     this.router = router;
   }
 
@@ -45,7 +45,7 @@ final class TransactionProposer {
         new Command.Transact(Transaction.announcing(deletion)),
         deadlineNanos,
         Reply.of(
-            outcome -> replica.whenReadAhead(deletion.range(), proposeDeletion),
+            outcome -> state.whenReadAhead(deletion.range(), proposeDeletion),
             why -> {
               if (why == RequestFailure.NO_LEADER) {
                 reply.failed(why); // the deadline has passed and nothing was deleted
@@ -68,7 +68,7 @@ final class TransactionProposer {
     for (TxnOp operation : txn.success()) {
       if (operation instanceof TxnOp.DeleteRange deletion
           && !deletion.range().isSingle()
-          && replica.keysAbout(deletion.range()) >= KEYS_MIN) {
+          && state.keysAbout(deletion.range()) >= KEYS_MIN) {
         return deletion;
       }
     }

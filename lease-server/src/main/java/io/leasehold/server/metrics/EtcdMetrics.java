@@ -1,6 +1,6 @@
 package io.leasehold.server.metrics;
 
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.Leadership;
 import io.leasehold.raft.net.PeerObserver;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -78,7 +78,7 @@ public final class EtcdMetrics {
     clientBytesSent.increment(bytes);
   }
 
-  public synchronized void leadershipChanged(Replica.Leadership leadership) {
+  public synchronized void leadershipChanged(Leadership leadership) {
     if (leadership.leader() != null && leadership.term() > ledTerm) {
       ledTerm = leadership.term();
       leaderChanges.increment();

@@ -6,7 +6,8 @@ import io.leasehold.core.command.Command;
 import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.time.NanoClock;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedLog;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.server.route.Reply;
 import io.leasehold.server.route.RequestRouter;
 import java.util.HashMap;
@@ -37,7 +38,8 @@ public final class AbsentMemberAlarms {
   static final long ABSENT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final ToLongFunction<String> memberIds;
-  private final Replica replica;
+  private final ReplicatedLog log;
+  private final ReplicatedState state;
   private final RequestRouter router;
   private final NanoClock clock;
   private final AtomicBoolean isEnding = new AtomicBoolean();
@@ -49,9 +51,14 @@ public final class AbsentMemberAlarms {
    * @param memberIds returns the ID under which the alarms of a member are raised
    */
   public AbsentMemberAlarms(
-      ToLongFunction<String> memberIds, Replica replica, RequestRouter router, NanoClock clock) {
+      ToLongFunction<String> memberIds,
+      ReplicatedLog log,
+      ReplicatedState state,
+      RequestRouter router,
+      NanoClock clock) {
     this.memberIds = memberIds;
-    this.replica = replica;
+    this.log = log;
+    this.state = state;
     this.router = router;
     this.clock = clock;
   }
@@ -84,15 +91,15 @@ public final class AbsentMemberAlarms {
 
   private Set<Long> absentWithAlarm() {
     Set<Long> absent = new HashSet<>();
-    List<AlarmRecord> alarms = replica.alarms();
+    List<AlarmRecord> alarms = state.alarms();
     if (alarms.isEmpty()) {
       return absent;
     }
-    List<String> answering = replica.answeringVoters();
+    List<String> answering = log.answeringVoters();
     if (answering.isEmpty()) {
       return absent; // this member does not lead
     }
-    for (MemberRecord member : replica.members()) {
+    for (MemberRecord member : state.members()) {
       long memberId = memberIds.applyAsLong(member.name());
       if (!answering.contains(member.name())
           && alarms.contains(new AlarmRecord(memberId, Alarm.NO_SPACE))) {

@@ -4,7 +4,7 @@ import io.leasehold.core.command.Alarm;
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.state.AlarmRecord;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.server.route.Reply;
 import io.leasehold.server.route.RequestRouter;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -22,7 +22,7 @@ final class NoSpaceAlarm {
 
   private final AlarmRecord alarm;
   private final String advice;
-  private final Replica replica;
+  private final ReplicatedState state;
   private final RequestRouter router;
   private final AtomicBoolean isChanging = new AtomicBoolean();
 
@@ -34,10 +34,10 @@ final class NoSpaceAlarm {
   /**
    * @param advice what an operator can do when it is raised
    */
-  NoSpaceAlarm(long memberId, String advice, Replica replica, RequestRouter router) {
+  NoSpaceAlarm(long memberId, String advice, ReplicatedState state, RequestRouter router) {
     this.alarm = new AlarmRecord(memberId, Alarm.NO_SPACE);
     this.advice = advice;
-    this.replica = replica;
+    this.state = state;
     this.router = router;
   }
 
@@ -52,7 +52,7 @@ final class NoSpaceAlarm {
 
   /** Returns whether any member's alarm is raised, so that nothing is added anywhere. */
   boolean isRaisedAnywhere() {
-    return replica.alarms().stream().anyMatch(raised -> raised.alarm() == Alarm.NO_SPACE);
+    return state.alarms().stream().anyMatch(raised -> raised.alarm() == Alarm.NO_SPACE);
   }
 
   /** Returns whether the alarm is raised, and by this member itself. */
@@ -116,7 +116,7 @@ final class NoSpaceAlarm {
 
   /** Records whether the alarm is raised; once it has ended, forgets who raised it. */
   synchronized void observe() {
-    boolean isRaised = replica.alarms().contains(alarm);
+    boolean isRaised = state.alarms().contains(alarm);
     if (wasRaised && !isRaised) {
       isOwn = false;
     }

@@ -1,8 +1,9 @@
 package io.leasehold.server.quota;
 
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.EngineMetric;
+import io.leasehold.raft.ReplicaMaintenance;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.server.route.RequestRouter;
-import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -17,12 +18,6 @@ import org.slf4j.LoggerFactory;
  * added. Any thread; measuring runs on the executor or the defragmenting thread.
  */
 public final class SpaceQuota {
-  /** The engine's statistic for live data on disk, excluding deleted data. */
-  private static final String LIVE_BYTES = "rocksdb_live_data_bytes";
-
-  /** The engine's statistic for data not yet flushed to disk. */
-  private static final String MEMTABLE_BYTES = "rocksdb_memtable_bytes";
-
   private static final Logger LOG = LoggerFactory.getLogger(SpaceQuota.class);
   private static final long LOOK_MILLIS = 500;
 
@@ -31,7 +26,7 @@ public final class SpaceQuota {
 
   private final long quotaBytes;
   private final boolean endsAlarm;
-  private final Replica replica;
+  private final ReplicaMaintenance maintenance;
   private final NoSpaceAlarm alarm;
   private final ScheduledExecutorService executor;
   private final LongAdder letThroughBytes = new LongAdder();
@@ -45,19 +40,20 @@ public final class SpaceQuota {
       long memberId,
       long quotaBytes,
       boolean endsAlarm,
-      Replica replica,
+      ReplicatedState state,
+      ReplicaMaintenance maintenance,
       RequestRouter router,
       ScheduledExecutorService executor) {
     this.quotaBytes = quotaBytes;
     this.endsAlarm = endsAlarm;
-    this.replica = replica;
+    this.maintenance = maintenance;
     this.alarm =
         new NoSpaceAlarm(
             memberId,
             endsAlarm
                 ? "delete keys, or raise --quota-backend-bytes"
                 : "compact, defragment, then run \"leasectl alarm disarm\"",
-            replica,
+            state,
             router);
     this.executor = executor;
   }
@@ -87,11 +83,10 @@ public final class SpaceQuota {
 
   /** Estimates the size after defragmentation: clients compare it with the total size. */
   public long bytesInUse(long stateBytes) {
-    Map<String, Long> figures = replica.figures();
-    Long onDisk = figures.get(LIVE_BYTES);
-    return onDisk == null
-        ? stateBytes
-        : Math.min(stateBytes, onDisk + figures.getOrDefault(MEMTABLE_BYTES, 0L));
+    return Math.min(
+        stateBytes,
+        maintenance.metric(EngineMetric.ROCKSDB_LIVE_DATA_BYTES)
+            + maintenance.metric(EngineMetric.ROCKSDB_MEMTABLE_BYTES));
   }
 
   /**
@@ -131,7 +126,7 @@ public final class SpaceQuota {
    */
   public synchronized void check() {
     try {
-      stateBytes = replica.status().stateBytes();
+      stateBytes = maintenance.status().stateBytes();
       letThroughBytes.reset();
       alarm.observe();
       if (stateBytes > quotaBytes) {

@@ -66,7 +66,7 @@ final class CommandRequest extends RoutedRequest {
 
   /** Answers as under the NOSPACE alarm. */
   void answerNoSpace() {
-    answer(new Outcome.KeysRefused(KeyRefusal.NO_SPACE, router.replica().revision()));
+    answer(new Outcome.KeysRefused(KeyRefusal.NO_SPACE, router.revision()));
   }
 
   @Override

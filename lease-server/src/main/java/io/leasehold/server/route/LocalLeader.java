@@ -10,7 +10,8 @@ import io.leasehold.core.log.CommandLog;
 import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.log.ProposalResult.Rejection;
 import io.leasehold.core.time.NanoClock;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedLog;
+import io.leasehold.raft.ReplicatedState;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -32,7 +33,8 @@ public final class LocalLeader implements LeaderOperations {
   /** Sentinel TTL for a lease that was renewed without a proof of leadership. */
   private static final long UNPROVEN = -4;
 
-  private final Replica replica;
+  private final ReplicatedLog log;
+  private final ReplicatedState state;
   private final NanoClock clock;
   private final Consumer<ProposalResult> observer;
   private final BiConsumer<RequestId, Rejection> refused;
@@ -43,11 +45,13 @@ public final class LocalLeader implements LeaderOperations {
    *     thread and must not block
    */
   public LocalLeader(
-      Replica replica,
+      ReplicatedLog log,
+      ReplicatedState state,
       NanoClock clock,
       Consumer<ProposalResult> observer,
       BiConsumer<RequestId, Rejection> refused) {
-    this.replica = replica;
+    this.log = log;
+    this.state = state;
     this.clock = clock;
     this.observer = observer;
     this.refused = refused;
@@ -73,7 +77,7 @@ public final class LocalLeader implements LeaderOperations {
    * @param by null for the clients of another member
    */
   int renew(@Nullable Renewer by, long[] leaseIds, int count, long[] answers) {
-    Lessor lessor = replica.lessor();
+    Lessor lessor = log.lessor();
     if (lessor == null) {
       Arrays.fill(answers, 0, count, Lessor.NOT_LEADING);
       return 0;
@@ -87,7 +91,7 @@ public final class LocalLeader implements LeaderOperations {
       renewed += answer > 0 ? 1 : 0;
     }
     // Checked after the lessor has answered for all of them (rule S6).
-    if (renewed == 0 || replica.isCertainlyLeader(lessor.term())) {
+    if (renewed == 0 || log.isCertainlyLeader(lessor.term())) {
       return renewed;
     }
     for (int i = 0; i < count; i++) {
@@ -109,7 +113,7 @@ public final class LocalLeader implements LeaderOperations {
 
   private void renew(
       long[] leaseIds, int[] positions, boolean isBehindBarrier, RenewalReply reply) {
-    Lessor lessor = replica.lessor();
+    Lessor lessor = log.lessor();
     if (lessor == null) {
       reply.failed(positions, RequestFailure.NO_LEADER);
       return;
@@ -173,8 +177,8 @@ public final class LocalLeader implements LeaderOperations {
   }
 
   private void remaining(long leaseId, boolean isBehindBarrier, Reply<TimeLeft> reply) {
-    Lessor lessor = replica.lessor();
-    Lease lease = replica.leases().get(leaseId);
+    Lessor lessor = log.lessor();
+    Lease lease = state.leases().get(leaseId);
     long remainingMillis;
     if (lessor == null) {
       remainingMillis = Lessor.NOT_LEADING;
@@ -204,7 +208,7 @@ public final class LocalLeader implements LeaderOperations {
    */
   @Override
   public void append(LoggedCommand command, long term) {
-    Lessor lessor = replica.lessor();
+    Lessor lessor = log.lessor();
     if (lessor == null || lessor.term() != term) {
       refused.accept(command.request(), Rejection.NOT_LEADER);
       return;
@@ -219,15 +223,15 @@ public final class LocalLeader implements LeaderOperations {
     if (command.command() instanceof Command.Revoke) {
       lessor.revoke(command, callback);
     } else {
-      replica.propose(command, term, callback);
+      log.propose(command, term, callback);
     }
   }
 
   private void whenProven(long term, Runnable proven, Runnable notProven) {
-    replica.leaderBarrier(term, isProven -> (isProven ? proven : notProven).run());
+    log.leaderBarrier(term, isProven -> (isProven ? proven : notProven).run());
   }
 
   private void behindReadBarrier(Runnable passed, Runnable failed) {
-    replica.readBarrier(isPassed -> (isPassed ? passed : failed).run());
+    log.readBarrier(isPassed -> (isPassed ? passed : failed).run());
   }
 }

@@ -8,7 +8,9 @@ import io.leasehold.core.command.Outcome;
 import io.leasehold.core.lease.Renewer;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.core.time.RandomSource;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.Leadership;
+import io.leasehold.raft.ReplicatedLog;
+import io.leasehold.raft.ReplicatedState;
 import java.util.ArrayDeque;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -54,7 +56,8 @@ public final class RequestRouter implements AutoCloseable {
   private static final long CATCH_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final String memberName;
-  private final Replica replica;
+  private final ReplicatedLog log;
+  private final ReplicatedState state;
   private final LocalLeader localLeader;
   private final Function<String, LeaderOperations> remoteLeaders;
   private final PendingCommands pending;
@@ -78,7 +81,8 @@ public final class RequestRouter implements AutoCloseable {
    */
   public RequestRouter(
       String memberName,
-      Replica replica,
+      ReplicatedLog log,
+      ReplicatedState state,
       LocalLeader localLeader,
       Function<String, LeaderOperations> remoteLeaders,
       PendingCommands pending,
@@ -86,7 +90,8 @@ public final class RequestRouter implements AutoCloseable {
       RandomSource random,
       ScheduledExecutorService scheduler) {
     this.memberName = memberName;
-    this.replica = replica;
+    this.log = log;
+    this.state = state;
     this.localLeader = localLeader;
     this.remoteLeaders = remoteLeaders;
     this.pending = pending;
@@ -99,8 +104,8 @@ public final class RequestRouter implements AutoCloseable {
   /** Starts to listen for changes of leadership and to watch the deadlines. Call once. */
   public void start() {
     ranNanos = clock.nanoTime();
-    replica.onApply(pending);
-    replica.onLeadershipChange(leadership -> retryNow());
+    log.onApply(pending);
+    log.onLeadershipChange(leadership -> retryNow());
     var unused =
         scheduler.scheduleWithFixedDelay(
             this::failOverdue, DEADLINE_CHECK_MILLIS, DEADLINE_CHECK_MILLIS, TimeUnit.MILLISECONDS);
@@ -139,7 +144,7 @@ public final class RequestRouter implements AutoCloseable {
 
   /** Returns whether all members can read lease holder descriptions. */
   public boolean recordsHolders() {
-    return replica.clusterVersion() >= ClusterVersion.EVENTS;
+    return state.clusterVersion() >= ClusterVersion.EVENTS;
   }
 
   /** Creates a lease with an ID that no other lease has. */
@@ -203,7 +208,7 @@ public final class RequestRouter implements AutoCloseable {
         new RetriedQuery<Boolean>(
             this,
             deadline(),
-            (leader, answer) -> replica.readBarrier(isPassed -> answerBarrier(isPassed, answer)),
+            (leader, answer) -> log.readBarrier(isPassed -> answerBarrier(isPassed, answer)),
             Reply.of(isPassed -> passed.run(), failed)));
   }
 
@@ -217,7 +222,7 @@ public final class RequestRouter implements AutoCloseable {
 
   /** Returns whether requests have a leader to go to now. */
   public boolean knowsLeader() {
-    return replica.leadership().leader() != null;
+    return log.leadership().leader() != null;
   }
 
   /**
@@ -244,8 +249,8 @@ public final class RequestRouter implements AutoCloseable {
 
   /* Methods that requests call. */
 
-  Replica replica() {
-    return replica;
+  long revision() {
+    return state.revision();
   }
 
   long nanoTime() {
@@ -326,7 +331,7 @@ public final class RequestRouter implements AutoCloseable {
       fail(request);
       return;
     }
-    Replica.Leadership leadership = replica.leadership();
+    Leadership leadership = log.leadership();
     LeaderOperations leader = leader(leadership);
     if (leader == null) {
       request.park();
@@ -335,9 +340,9 @@ public final class RequestRouter implements AutoCloseable {
     }
   }
 
-  private @Nullable LeaderOperations leader(Replica.Leadership leadership) {
+  private @Nullable LeaderOperations leader(Leadership leadership) {
     if (leadership.isLeader()) {
-      return replica.lessor() == null ? null : localLeader;
+      return log.lessor() == null ? null : localLeader;
     }
     String leader = leadership.leader();
     return leader == null || leader.equals(memberName) ? null : remoteLeaders.apply(leader);

@@ -25,8 +25,13 @@ import io.leasehold.core.state.LeaseStateMachine;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.MemoryStore;
 import io.leasehold.core.state.StateStoreException;
+import io.leasehold.raft.EngineMetric;
 import io.leasehold.raft.EntryListener;
+import io.leasehold.raft.Leadership;
 import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicaMaintenance;
+import io.leasehold.raft.ReplicatedLog;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.raft.state.StateCopy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +51,8 @@ import org.jspecify.annotations.Nullable;
  * Simulates one member of a {@link FakeCluster} with the real state machine and lessor. One thread
  * is both the apply thread and the lessor's owner thread.
  */
-public final class FakeReplica implements Replica {
+public final class FakeReplica
+    implements Replica, ReplicatedLog, ReplicatedState, ReplicaMaintenance {
   private static final long TICK_MILLIS = 5;
 
   private final FakeCluster cluster;
@@ -489,24 +495,37 @@ public final class FakeReplica implements Replica {
   }
 
   @Override
-  public Map<String, Long> figures() {
-    return Map.of(
-        "rocksdb_sst_bytes",
-        1L,
-        "snapshots_saved",
-        0L,
-        "snapshots_loaded",
-        0L,
-        "snapshot_files_damaged",
-        0L,
-        "disk_free_bytes",
-        1L,
-        "log_write_micros",
-        0L,
-        "proposals_queued",
-        0L,
-        "proposal_entries_in_flight",
-        0L);
+  public long metric(EngineMetric metric) {
+    return switch (metric) {
+      case ROCKSDB_LIVE_DATA_BYTES -> status().stateBytes();
+      case DISK_FREE_BYTES -> 1;
+      default -> 0;
+    };
+  }
+
+  @Override
+  public ReplicatedLog log() {
+    return this;
+  }
+
+  @Override
+  public ReplicatedState state() {
+    return this;
+  }
+
+  @Override
+  public ReplicaMaintenance maintenance() {
+    return this;
+  }
+
+  @Override
+  public long stateHash() {
+    return status().stateHash();
+  }
+
+  @Override
+  public boolean leadsInRaft() {
+    return leadership.isLeader();
   }
 
   @Override

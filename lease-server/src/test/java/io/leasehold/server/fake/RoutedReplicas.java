@@ -60,6 +60,7 @@ public final class RoutedReplicas implements AutoCloseable {
         new RequestRouter(
             name,
             replica(name),
+            replica(name),
             leader(name, pending),
             remoteLeaders,
             pending,
@@ -78,6 +79,7 @@ public final class RoutedReplicas implements AutoCloseable {
    */
   private LocalLeader leader(String name, PendingCommands pending) {
     return new LocalLeader(
+        replicas.replica(name),
         replicas.replica(name),
         clock,
         result -> {},

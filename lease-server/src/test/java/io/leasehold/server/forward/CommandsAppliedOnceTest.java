@@ -162,7 +162,11 @@ final class CommandsAppliedOnceTest {
       pending = new PendingCommands(1 + NAMES.indexOf(name), 1);
       toOthers =
           new LocalLeader(
-              replicas.replica(name), System::nanoTime, result -> {}, forwarded::refused);
+              replicas.replica(name),
+              replicas.replica(name),
+              System::nanoTime,
+              result -> {},
+              forwarded::refused);
       router = routed.startRouter(name, pending, leader -> new BadLink(this, members.get(leader)));
     }
 

@@ -39,7 +39,7 @@ final class TransactionProposerTest {
   @AutoClose private final RoutedReplicas replicas = new RoutedReplicas(nanos::get, MEMBER);
   private final FakeReplica replica = replicas.replica(MEMBER);
   private final RequestRouter router = replicas.router(MEMBER);
-  private final TransactionProposer proposer = new TransactionProposer(replica, router);
+  private final TransactionProposer proposer = new TransactionProposer(replica.state(), router);
 
   @BeforeEach
   void putKeys() {

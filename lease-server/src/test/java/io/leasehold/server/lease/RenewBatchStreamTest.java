@@ -47,7 +47,7 @@ final class RenewBatchStreamTest {
         new RenewalContext(
             router,
             AllPermissions.renewals(router),
-            new ResponseHeaders(1, 2, replica),
+            new ResponseHeaders(1, 2, replica.log(), replica.state()),
             new OpenStreams(1000, replicas.scheduler()),
             new LastRenewals(
                 replica.leases(),

@@ -33,7 +33,8 @@ class CancelledQueueEntryTest {
   CancelledQueueEntryTest() {
     FakeCluster cluster = new FakeCluster(() -> 0, 1, "n1");
     cluster.elect("n1");
-    ResponseHeaders headers = new ResponseHeaders(1, 1, cluster.replica("n1"));
+    ResponseHeaders headers =
+        new ResponseHeaders(1, 1, cluster.replica("n1"), cluster.replica("n1"));
     OpenStreams streams = new OpenStreams(1, scheduler);
     locks = new LockService(caller -> keys, headers, streams);
     elections = new ElectionService(caller -> keys, headers, streams);

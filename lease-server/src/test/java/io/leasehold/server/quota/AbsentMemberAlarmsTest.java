@@ -22,6 +22,7 @@ final class AbsentMemberAlarmsTest {
     return new AbsentMemberAlarms(
         member -> Long.parseLong(member.substring(1)),
         members.replica(name),
+        members.replica(name),
         members.router(name),
         nanos::get);
   }

@@ -17,7 +17,8 @@ final class LocalLeaderTest {
 
   private final FakeReplica replica = replicas.replica("n1");
   private final LocalLeader leader =
-      new LocalLeader(replica, System::nanoTime, result -> {}, (request, why) -> {});
+      new LocalLeader(
+          replica.log(), replica.state(), System::nanoTime, result -> {}, (request, why) -> {});
 
   @BeforeEach
   void start() {

@@ -136,10 +136,7 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
    */
   public LeaseStateMachineAdapter(
       NanoClock clock,
-      LeaseStateMachine machine,
-      RocksStateStore store,
-      CommittedKeyChanges keyChanges,
-      Snapshots snapshots,
+      LocalState local,
       ObservableCommitIndex observableIndex,
       AppliedWaiters waiters,
       Roles roles,
@@ -147,10 +144,10 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
       FatalErrorHandler fatal,
       StorageFault fault) {
     this.clock = clock;
-    this.machine = machine;
-    this.store = store;
-    this.keyChanges = keyChanges;
-    this.snapshots = snapshots;
+    this.machine = local.machine();
+    this.store = local.store();
+    this.keyChanges = local.keyChanges();
+    this.snapshots = local.snapshots();
     this.observableIndex = observableIndex;
     this.waiters = waiters;
     this.roles = roles;

@@ -43,27 +43,24 @@ public final class EngineHealth implements LeaderWatchdog.Engine {
   private volatile @Nullable RaftLinkService links;
 
   /**
-   * @param stateIndex the applied index of the state
    * @param workers may wait for JRaft's locks
    */
   public EngineHealth(
-      RaftNode node,
+      NodeProgress progress,
       Roster roster,
       Voters voters,
       LeadershipTracker leadership,
       LeadershipTransfer transfer,
-      CommitIndexNotifier commitNotices,
-      LongSupplier stateIndex,
       NanoClock clock,
       int electionTimeoutMillis,
       Executor workers) {
-    this.node = node;
+    this.node = progress.node();
     this.roster = roster;
     this.voters = voters;
     this.leadership = leadership;
     this.transfer = transfer;
-    this.commitNotices = commitNotices;
-    this.stateIndex = stateIndex;
+    this.commitNotices = progress.commitNotices();
+    this.stateIndex = progress.applied();
     this.electionTimeoutMillis = electionTimeoutMillis;
     this.stalls =
         new StallMonitor(
@@ -89,12 +86,12 @@ public final class EngineHealth implements LeaderWatchdog.Engine {
     watchdog.stop();
   }
 
-  /** As {@link io.leasehold.raft.Replica#stall}. */
+  /** As {@link io.leasehold.raft.ReplicaMaintenance#stall}. */
   public @Nullable String stall() {
     return stalls.check();
   }
 
-  /** As {@link io.leasehold.raft.Replica#backlog}. */
+  /** As {@link io.leasehold.raft.ReplicaMaintenance#backlog}. */
   public long backlog() {
     return Math.max(0, committedIndex() - appliedIndex());
   }

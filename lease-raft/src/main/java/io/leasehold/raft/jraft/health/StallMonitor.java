@@ -56,7 +56,7 @@ final class StallMonitor {
     this.sampledNanos = clock.nanoTime();
   }
 
-  /** Takes a sample; returns what {@link io.leasehold.raft.Replica#stall} does. */
+  /** Takes a sample; returns what {@link io.leasehold.raft.ReplicaMaintenance#stall} does. */
   synchronized @Nullable String check() {
     long now = clock.nanoTime();
     // A pause of the whole process is no stall.

@@ -3,7 +3,7 @@ package io.leasehold.raft.jraft.lead;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import io.leasehold.core.time.NanoClock;
-import io.leasehold.raft.Replica.Leadership;
+import io.leasehold.raft.Leadership;
 import io.leasehold.raft.jraft.node.RaftSettings;
 import io.leasehold.raft.leaderlease.LeaderStickiness;
 import io.leasehold.raft.leaderlease.VoteWindow;

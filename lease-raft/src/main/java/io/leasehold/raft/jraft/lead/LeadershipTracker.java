@@ -1,7 +1,7 @@
 package io.leasehold.raft.jraft.lead;
 
 import io.leasehold.core.lessor.Lessor;
-import io.leasehold.raft.Replica.Leadership;
+import io.leasehold.raft.Leadership;
 import io.leasehold.raft.leaderlease.LeaderLease;
 import io.leasehold.raft.leaderlease.LeaderStickiness;
 import io.leasehold.raft.leaderlease.VoteWindow;
@@ -83,7 +83,7 @@ public final class LeadershipTracker {
     return lessor;
   }
 
-  /** As {@link io.leasehold.raft.Replica#onLeadershipChange}. */
+  /** As {@link io.leasehold.raft.ReplicatedLog#onLeadershipChange}. */
   public void onChange(Consumer<Leadership> listener) {
     listeners.add(listener);
   }
@@ -143,12 +143,12 @@ public final class LeadershipTracker {
     }
   }
 
-  /** As {@link io.leasehold.raft.Replica#isCertainlyLeader}. */
+  /** As {@link io.leasehold.raft.ReplicatedLog#isCertainlyLeader}. */
   public boolean isCertain(long term) {
     return lease.isCertain(term);
   }
 
-  /** As {@link io.leasehold.raft.Replica#leaderBarrier}. */
+  /** As {@link io.leasehold.raft.ReplicatedLog#leaderBarrier}. */
   public void barrier(long term, Consumer<Boolean> done) {
     if (lease.isCertain(term)) {
       done.accept(true);

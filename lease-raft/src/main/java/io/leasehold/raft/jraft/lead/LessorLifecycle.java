@@ -63,25 +63,30 @@ public final class LessorLifecycle implements LeaseChangeListener {
   private @Nullable LessorThread formerThread;
 
   /**
+   * Gives access to what a lessor needs of the applied state.
+   *
    * @param firstCommand supplies the next command to apply before serving clients, or null if there
    *     is none
    */
+  public record State(
+      Supplier<LeaseTable> leases,
+      IntSupplier clusterVersion,
+      Supplier<@Nullable Command> firstCommand) {}
+
   public LessorLifecycle(
       LessorConfig config,
-      Supplier<LeaseTable> leases,
+      State state,
       CommandLog log,
-      Supplier<@Nullable Command> firstCommand,
-      IntSupplier clusterVersion,
       LeadershipTracker leadership,
       NanoClock clock,
       ScheduledExecutorService timer,
       ReplicaObserver observer,
       FatalErrorHandler fatal) {
     this.config = config;
-    this.leases = leases;
+    this.leases = state.leases();
     this.log = log;
-    this.firstCommand = firstCommand;
-    this.clusterVersion = clusterVersion;
+    this.firstCommand = state.firstCommand();
+    this.clusterVersion = state.clusterVersion();
     this.leadership = leadership;
     this.clock = clock;
     this.timer = timer;

@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.rpc.RaftClientService;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
-import io.leasehold.raft.Replica.Leadership;
+import io.leasehold.raft.Leadership;
 import io.leasehold.raft.jraft.apply.AppliedWaiters;
 import io.leasehold.raft.jraft.apply.ObservableCommitIndex;
 import io.leasehold.raft.jraft.node.RaftSettings;
@@ -84,7 +84,7 @@ public final class ReadBarrier implements ReadIndexSource {
     client = null;
   }
 
-  /** As {@link io.leasehold.raft.Replica#readBarrier}. */
+  /** As {@link io.leasehold.raft.ReplicatedLog#readBarrier}. */
   public void pass(Consumer<Boolean> done) {
     if (leadership.leadership().isLeader()) {
       readIndex(index -> whenApplied(index, done));

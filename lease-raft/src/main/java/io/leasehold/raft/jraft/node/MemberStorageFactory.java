@@ -7,7 +7,7 @@ import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import io.leasehold.core.time.NanoClock;
-import io.leasehold.raft.Replica.LogPosition;
+import io.leasehold.raft.ReplicaMaintenance.LogPosition;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.jraft.log.DiskWrite;
 import io.leasehold.raft.jraft.log.RaftLogStorage;

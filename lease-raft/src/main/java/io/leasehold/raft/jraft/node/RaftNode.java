@@ -13,7 +13,7 @@ import io.leasehold.core.time.NanoClock;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.RaftMemberConfig;
 import io.leasehold.raft.RaftStartException;
-import io.leasehold.raft.Replica.LogPosition;
+import io.leasehold.raft.ReplicaMaintenance.LogPosition;
 import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.jraft.log.RaftLogStorage;
 import io.leasehold.raft.jraft.log.StorageFault;
@@ -22,7 +22,6 @@ import io.leasehold.raft.jraft.rpc.MemberNodeOptions;
 import io.leasehold.raft.jraft.rpc.RaftLinkService;
 import io.leasehold.raft.jraft.snapshot.SnapshotAudit;
 import java.util.Collection;
-import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 import java.util.function.ToLongFunction;
@@ -176,14 +175,15 @@ public final class RaftNode {
     return node == null ? new LogPosition(0, 0) : storages.lastEntry();
   }
 
-  /** Returns metrics of the log and of snapshots, by name. */
-  public Map<String, Long> figures() {
+  /** Returns how many files of this member's snapshot were found damaged. */
+  public long damagedSnapshotFiles() {
     SnapshotAudit audit = snapshotAudit;
-    return Map.of(
-        "snapshot_files_damaged",
-        audit == null ? 0L : audit.damagedFiles(),
-        "log_write_micros",
-        storages.logWriteMicros());
+    return audit == null ? 0 : audit.damagedFiles();
+  }
+
+  /** Returns the average time of the latest writes to the log. */
+  public long logWriteMicros() {
+    return storages.logWriteMicros();
   }
 
   /** Stops the node and waits for its threads. */

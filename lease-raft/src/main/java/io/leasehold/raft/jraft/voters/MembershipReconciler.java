@@ -9,6 +9,7 @@ import io.leasehold.core.log.CommandLog;
 import io.leasehold.core.member.MemberChange;
 import io.leasehold.core.member.Membership;
 import io.leasehold.net.PeerAddress;
+import io.leasehold.raft.jraft.apply.LeaseStateMachineAdapter.Applied;
 import io.leasehold.raft.jraft.lead.LeadershipTracker;
 import io.leasehold.raft.jraft.node.RaftSettings;
 import io.leasehold.raft.jraft.rpc.Replicators;
@@ -18,8 +19,6 @@ import io.leasehold.raft.time.PeriodicCheck;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.IntSupplier;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,8 +39,8 @@ final class MembershipReconciler {
   private static final long CHECK_MILLIS = 200;
 
   private final Roster roster;
-  private final Supplier<List<Membership>> recorded;
-  private final IntSupplier clusterVersion;
+  private final Supplier<Applied> applied;
+
   private final Supplier<@Nullable Node> node;
   private final ConfigurationChanges changes;
 
@@ -68,9 +67,7 @@ final class MembershipReconciler {
    */
   MembershipReconciler(
       Roster roster,
-      Supplier<List<Membership>> recorded,
-      IntSupplier clusterVersion,
-      LongSupplier appliedIndex,
+      Supplier<Applied> applied,
       Supplier<@Nullable Node> node,
       ConfigurationChanges changes,
       LeadershipTracker leadership,
@@ -78,8 +75,8 @@ final class MembershipReconciler {
       Runnable handOver,
       Executor workers) {
     this.roster = roster;
-    this.recorded = recorded;
-    this.clusterVersion = clusterVersion;
+    this.applied = applied;
+
     this.node = node;
     this.changes = changes;
 
@@ -87,7 +84,7 @@ final class MembershipReconciler {
     this.log = log;
     this.handOver = handOver;
     this.workers = workers;
-    this.progress = new LearnerProgress(appliedIndex);
+    this.progress = new LearnerProgress(() -> applied.get().index());
     this.check = new PeriodicCheck(workers, this::isDue, this::check);
   }
 
@@ -133,8 +130,8 @@ final class MembershipReconciler {
     if (isPromoting || changes.isChanging()) {
       return;
     }
-    if (recorded.get().isEmpty()) {
-      if (clusterVersion.getAsInt() >= ClusterVersion.MEMBER_CHANGES) {
+    if (applied.get().memberships().isEmpty()) {
+      if (applied.get().clusterVersion() >= ClusterVersion.MEMBER_CHANGES) {
         propose(new MemberChange.Found(roster.present()), led.term());
       }
       return;
@@ -155,7 +152,7 @@ final class MembershipReconciler {
     }
     Step step =
         new MembershipSteps(
-                recorded.get(),
+                applied.get().memberships(),
                 peers,
                 learners,
                 answering,
@@ -174,14 +171,14 @@ final class MembershipReconciler {
    * change would never finish.
    */
   private void proposeNoOp(long term) {
-    log.propose(new Command.SetClusterVersion(clusterVersion.getAsInt()), term, result -> {});
+    log.propose(new Command.SetClusterVersion(applied.get().clusterVersion()), term, result -> {});
   }
 
   /** Returns whether all members are recorded as voters, in which case JRaft is not queried. */
   private boolean isSteady() {
-    List<Membership> members = recorded.get();
+    List<Membership> members = applied.get().memberships();
     return members.isEmpty()
-        ? clusterVersion.getAsInt() < ClusterVersion.MEMBER_CHANGES
+        ? applied.get().clusterVersion() < ClusterVersion.MEMBER_CHANGES
         : members.stream()
             .allMatch(member -> !member.isPresent() || member.role() == Membership.Role.VOTER);
   }

@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.leasehold.core.log.CommandLog;
 import io.leasehold.core.member.Membership;
+import io.leasehold.raft.jraft.apply.LeaseStateMachineAdapter.Applied;
 import io.leasehold.raft.jraft.lead.CommitIndexNotifier;
 import io.leasehold.raft.jraft.lead.LeadershipTracker;
 import io.leasehold.raft.jraft.node.RaftNode;
@@ -17,8 +18,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.IntSupplier;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,7 +34,7 @@ public final class RaftMembership {
   /** JRaft does not report that a configuration was appended, truncated or installed. */
   private static final long CONFIGURATION_CHECK_MILLIS = 200;
 
-  private final Supplier<List<Membership>> recorded;
+  private final Supplier<Applied> applied;
   private final RaftNode node;
 
   private final CommitIndexNotifier commitNotices;
@@ -63,9 +62,7 @@ public final class RaftMembership {
    */
   public RaftMembership(
       Roster roster,
-      Supplier<List<Membership>> recorded,
-      IntSupplier clusterVersion,
-      LongSupplier appliedIndex,
+      Supplier<Applied> applied,
       RaftNode node,
       LeadershipTracker leadership,
       CommitIndexNotifier commitNotices,
@@ -73,7 +70,7 @@ public final class RaftMembership {
       Runnable handOver,
       Executor workers) {
 
-    this.recorded = recorded;
+    this.applied = applied;
     this.node = node;
 
     this.commitNotices = commitNotices;
@@ -82,16 +79,7 @@ public final class RaftMembership {
     this.changes = new ConfigurationChanges(node::get, voters);
     this.reconciler =
         new MembershipReconciler(
-            roster,
-            recorded,
-            clusterVersion,
-            appliedIndex,
-            node::get,
-            changes,
-            leadership,
-            log,
-            handOver,
-            workers);
+            roster, applied, node::get, changes, leadership, log, handOver, workers);
     this.configurationCheck =
         new PeriodicCheck(
             workers, () -> !node.configuration().getId().equals(configurationId), this::configured);
@@ -168,7 +156,7 @@ public final class RaftMembership {
    * thread.
    */
   public boolean applied() {
-    List<Membership> now = recorded.get();
+    List<Membership> now = applied.get().memberships();
     if (known.equals(now)) {
       return false;
     }

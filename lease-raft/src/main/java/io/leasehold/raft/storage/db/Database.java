@@ -4,9 +4,7 @@ import io.leasehold.core.state.StateStoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -29,21 +27,6 @@ import org.rocksdb.WriteBatch;
  */
 public final class Database implements DatabaseView, AutoCloseable {
   /** The exported metrics: our name and the RocksDB property of each. */
-  private static final Map<String, String> FIGURES =
-      Map.of(
-          "memtable_bytes", "rocksdb.cur-size-all-mem-tables",
-          // Excludes obsolete tables pinned only by an open iterator: they are deleted when it
-          // closes.
-          "sst_bytes", "rocksdb.live-sst-files-size",
-          "live_data_bytes", "rocksdb.estimate-live-data-size",
-          "keys_estimate", "rocksdb.estimate-num-keys",
-          "pending_compaction_bytes", "rocksdb.estimate-pending-compaction-bytes",
-          "running_compactions", "rocksdb.num-running-compactions",
-          "running_flushes", "rocksdb.num-running-flushes",
-          "background_errors", "rocksdb.background-errors",
-          "block_cache_bytes", "rocksdb.block-cache-usage",
-          "open_snapshots", "rocksdb.num-snapshots");
-
   /**
    * How often to repeat cancelling a blocking defragmentation, in case it has only just started.
    */
@@ -350,23 +333,17 @@ public final class Database implements DatabaseView, AutoCloseable {
     }
   }
 
-  /** Returns metrics, by name. Any thread; empty when closed. */
-  public Map<String, Long> figures() {
-    Map<String, Long> figures = new TreeMap<>();
+  /** Returns a numeric property of RocksDB; 0 when closed. Any thread. */
+  public long property(String name) {
     use.readLock().lock();
     try {
       RocksDB current = db;
-      if (current != null) {
-        for (Map.Entry<String, String> figure : FIGURES.entrySet()) {
-          figures.put(figure.getKey(), current.getLongProperty(figure.getValue()));
-        }
-      }
+      return current == null ? 0 : current.getLongProperty("rocksdb." + name);
     } catch (RocksDBException e) {
       throw failure(dir, "cannot read the statistics of the state", e);
     } finally {
       use.readLock().unlock();
     }
-    return figures;
   }
 
   /**

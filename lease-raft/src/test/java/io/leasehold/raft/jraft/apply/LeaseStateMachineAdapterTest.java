@@ -60,10 +60,8 @@ class LeaseStateMachineAdapterTest {
     log =
         new LeaseStateMachineAdapter(
             System::nanoTime,
-            machine,
-            store,
-            keyChanges,
-            new Snapshots(store, Runnable::run, fatalLines::add),
+            new LocalState(
+                machine, store, keyChanges, new Snapshots(store, Runnable::run, fatalLines::add)),
             observableIndex,
             new AppliedWaiters(),
             new NoRoles(),

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
-import io.leasehold.raft.Replica.Leadership;
+import io.leasehold.raft.Leadership;
 import io.leasehold.raft.leaderlease.LeaderStickiness;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;

@@ -51,10 +51,8 @@ class LessorLifecycleTest {
   private final LessorLifecycle lessors =
       new LessorLifecycle(
           LessorConfig.of(TimeUnit.MILLISECONDS.toNanos(ELECTION_MILLIS), 1),
-          () -> leases,
+          new LessorLifecycle.State(() -> leases, () -> ClusterVersion.NEWEST, () -> firstCommand),
           (command, term, callback) -> proposed.add(callback),
-          () -> firstCommand,
-          () -> ClusterVersion.NEWEST,
           leadership,
           () -> 0,
           timer,

@@ -20,6 +20,7 @@ import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.lessor.LessorListener;
 import io.leasehold.core.state.LeaseStateMachine;
+import io.leasehold.raft.EngineMetric;
 import io.leasehold.raft.storage.RocksStateStore;
 import io.leasehold.raft.storage.db.Database;
 import java.nio.file.Path;
@@ -207,7 +208,7 @@ class KeyCleanupCrashModelTest {
       while (applied < log.size()) {
         applyNext();
         if (random.nextInt(4) == 0) {
-          if (cleaned.figures().get("unswept_leases") > 0) {
+          if (cleaned.metric(EngineMetric.ROCKSDB_UNSWEPT_LEASES) > 0) {
             unsweptSeen++;
           }
           cleaned.commit(applied, RandomCommands.TERM);
@@ -234,7 +235,7 @@ class KeyCleanupCrashModelTest {
     private void commit() {
       named.commit(log.size(), RandomCommands.TERM);
       cleaned.commit(applied, RandomCommands.TERM);
-      if (cleaned.figures().get("unswept_leases") > 0) {
+      if (cleaned.metric(EngineMetric.ROCKSDB_UNSWEPT_LEASES) > 0) {
         unsweptSeen++;
       }
       try (KeyReadTransaction one = named.openKeys();

@@ -15,6 +15,7 @@ import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.core.state.StateStoreException;
+import io.leasehold.raft.EngineMetric;
 import io.leasehold.raft.storage.RocksStateStore;
 import io.leasehold.raft.storage.db.Database;
 import io.leasehold.raft.storage.db.RowIterator;
@@ -269,7 +270,7 @@ class RocksKeyStoreTest {
         assertThat(keys(reading, ALL, 11)).isEmpty();
         assertThat(events(reading, 11, 11)).containsExactly(new KeyEvent.Deleted(key(1), 11));
       }
-      assertThat(store.figures()).containsEntry("open_snapshots", 0L);
+      assertThat(store.metric(EngineMetric.ROCKSDB_OPEN_SNAPSHOTS)).isZero();
     }
   }
 

@@ -2,7 +2,8 @@ package io.leasehold.server.insight.doctor;
 
 import io.grpc.stub.StreamObserver;
 import io.leasehold.api.v1.ExamineResponse;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedLog;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.raft.proto.v1.FactsRequest;
 import io.leasehold.raft.proto.v1.FactsResponse;
 import io.leasehold.server.call.UnaryObserver;
@@ -103,9 +104,10 @@ public final class DiagnosticsCollector {
                 rates.put(member, told.driftSince(earlier));
               }
             });
-    Replica replica = own.replica();
+    ReplicatedLog log = own.replica().log();
+    ReplicatedState state = own.replica().state();
     List<String> alarms =
-        replica.alarms().stream().map(alarm -> alarm.alarm().name()).distinct().toList();
+        state.alarms().stream().map(alarm -> alarm.alarm().name()).distinct().toList();
     return new ClusterDiagnosis(
         peers.ownName(),
         facts,
@@ -113,16 +115,16 @@ public final class DiagnosticsCollector {
         offsets,
         second.silent(),
         own.members().list().stream().filter(member -> member.name().isEmpty()).toList(),
-        replica.voters(),
-        replica.leadership().leader() != null,
+        log.voters(),
+        log.leadership().leader() != null,
         alarms,
-        shortLeases(replica));
+        shortLeases(state));
   }
 
-  private long shortLeases(Replica replica) {
+  private long shortLeases(ReplicatedState state) {
     long shortMillis = ELECTIONS_PER_LEASE * (long) own.config().electionTimeoutMillis();
     long[] count = {0};
-    replica.leases().forEach(lease -> count[0] += lease.ttlMillis() < shortMillis ? 1 : 0);
+    state.leases().forEach(lease -> count[0] += lease.ttlMillis() < shortMillis ? 1 : 0);
     return count[0];
   }
 }

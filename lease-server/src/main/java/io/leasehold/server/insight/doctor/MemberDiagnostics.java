@@ -2,13 +2,14 @@ package io.leasehold.server.insight.doctor;
 
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.ClusterMembers;
+import io.leasehold.raft.EngineMetric;
 import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicaMaintenance;
 import io.leasehold.raft.proto.v1.FactsResponse;
 import io.leasehold.raft.time.WallClock;
 import io.leasehold.server.config.ServerConfig;
 import io.leasehold.server.config.Version;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 
@@ -29,8 +30,9 @@ public record MemberDiagnostics(
     Supplier<List<String>> openPorts,
     Supplier<List<String>> readablePorts) {
   public FactsResponse now() {
-    Replica.Status status = replica.status();
-    Map<String, Long> figures = replica.figures();
+    ReplicaMaintenance maintenance = replica.maintenance();
+    ReplicaMaintenance.Status status = maintenance.status();
+
     return FactsResponse.newBuilder()
         .setVersion(Version.leasehold())
         .setJava(Runtime.version().toString())
@@ -38,13 +40,13 @@ public record MemberDiagnostics(
         .setWallMillis(wallClock.millis())
         .setAppliedIndex(status.appliedIndex())
         .setCommittedIndex(status.committedIndex())
-        .setSyncMicros(figures.getOrDefault("log_write_micros", 0L))
+        .setSyncMicros(maintenance.metric(EngineMetric.LOG_WRITE_MICROS))
         .setStateBytes(status.stateBytes())
         .setQuotaBytes(config.quotaBytes())
-        .setDiskFreeBytes(figures.getOrDefault("disk_free_bytes", 0L))
+        .setDiskFreeBytes(maintenance.metric(EngineMetric.DISK_FREE_BYTES))
         .setElectionTimeoutMillis(config.electionTimeoutMillis())
         .setHeartbeatMillis(config.heartbeatMillis())
-        .setStall(Objects.requireNonNullElse(replica.stall(), ""))
+        .setStall(Objects.requireNonNullElse(maintenance.stall(), ""))
         .addAllOpenPorts(openPorts.get())
         .addAllReadablePorts(readablePorts.get())
         .build();

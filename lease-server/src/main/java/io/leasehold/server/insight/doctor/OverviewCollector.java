@@ -3,7 +3,9 @@ package io.leasehold.server.insight.doctor;
 import io.leasehold.api.v1.OverviewResponse;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.raft.ClusterMembers;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.Leadership;
+import io.leasehold.raft.ReplicatedLog;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.raft.proto.v1.FactsRequest;
 import io.leasehold.raft.proto.v1.FactsResponse;
 import io.leasehold.server.auth.AccessChecker;
@@ -48,8 +50,9 @@ public final class OverviewCollector {
 
   private OverviewResponse.Builder describe(
       Caller caller, PeerFanOut.Answers<FactsResponse> answers) {
-    Replica replica = own.replica();
-    Replica.Leadership leadership = replica.leadership();
+    ReplicatedLog log = own.replica().log();
+    ReplicatedState state = own.replica().state();
+    Leadership leadership = log.leadership();
     String leader = leadership.leader();
     OverviewResponse.Builder response =
         OverviewResponse.newBuilder()
@@ -57,11 +60,11 @@ public final class OverviewCollector {
             .setMillis(own.wallClock().millis())
             .setLeader(leader == null ? "" : leader)
             .setTerm(leadership.term())
-            .setLeases(replica.leases().size())
+            .setLeases(state.leases().size())
             .setChecksRights(access.isOn())
             .setUser(caller.user())
             .setIsAdministrator(access.isAdmin(caller));
-    replica.alarms().stream()
+    state.alarms().stream()
         .map(alarm -> alarm.alarm().name())
         .distinct()
         .forEach(response::addAlarms);
@@ -70,7 +73,7 @@ public final class OverviewCollector {
     long committed =
         facts.values().stream().mapToLong(FactsResponse::getCommittedIndex).max().orElse(0);
     Map<String, List<String>> clientUrls =
-        replica.members().stream()
+        state.members().stream()
             .collect(Collectors.toMap(MemberRecord::name, MemberRecord::clientUrls));
     Map<String, String> peerAddresses = new HashMap<>();
     List<ClusterMembers.Member> unstarted = new ArrayList<>();
@@ -81,7 +84,7 @@ public final class OverviewCollector {
         peerAddresses.put(member.name(), address(member));
       }
     }
-    List<String> voters = replica.voters();
+    List<String> voters = log.voters();
     TreeSet<String> names = new TreeSet<>(facts.keySet());
     names.addAll(answers.silent());
     for (String name : names) {

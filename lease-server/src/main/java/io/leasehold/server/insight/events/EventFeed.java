@@ -7,7 +7,7 @@ import io.leasehold.core.event.EndCause;
 import io.leasehold.core.event.EventPosition;
 import io.leasehold.core.event.TimedEvent;
 import io.leasehold.core.key.KeyReadTransaction;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.server.insight.holders.ClusterLastRenewals;
 import io.leasehold.server.insight.holders.CurrentKeys;
 import io.leasehold.server.insight.holders.HolderMessages;
@@ -24,16 +24,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventFeed {
 
-  private final Replica replica;
+  private final ReplicatedState state;
   private final RecentEventBuffer journal;
   private final CurrentKeys present;
   private final HolderMessages messages;
 
-  EventFeed(Replica replica, RecentEventBuffer journal) {
-    this.replica = replica;
+  EventFeed(ReplicatedState state, RecentEventBuffer journal) {
+    this.state = state;
     this.journal = journal;
-    this.present = new CurrentKeys(replica.leases());
-    this.messages = new HolderMessages(replica.leases());
+    this.present = new CurrentKeys(state.leases());
+    this.messages = new HolderMessages(state.leases());
   }
 
   /**
@@ -51,7 +51,7 @@ final class EventFeed {
 
   /** Returns all events after a position that a user may see. */
   Batch behind(EventPosition position, Visibility visibility) {
-    try (KeyReadTransaction view = replica.openKeys()) {
+    try (KeyReadTransaction view = state.openKeys()) {
       RecentEventBuffer.Behind behind = journal.behind(position, view.revision());
       QueueEvents queues = new QueueEvents(view, present, behind.events());
       List<Event> events = new ArrayList<>();

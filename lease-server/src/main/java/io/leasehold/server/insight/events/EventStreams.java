@@ -6,7 +6,8 @@ import io.leasehold.api.v1.EventsResponse;
 import io.leasehold.core.event.EntryEvents;
 import io.leasehold.core.event.EventPosition;
 import io.leasehold.core.state.StateStoreException;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicaMaintenance;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.server.insight.holders.AtRiskLeases;
 import io.leasehold.server.insight.holders.Visibility;
 import java.util.ArrayDeque;
@@ -40,17 +41,17 @@ public final class EventStreams {
   /** Events in one message. */
   private static final int MESSAGE_EVENTS_MAX = 100;
 
-  private final Replica replica;
+  private final ReplicaMaintenance maintenance;
   private final RecentEventBuffer journal;
   private final EventFeed feed;
   private final AtRiskLeases atRisk;
   private final Set<Stream> streams = ConcurrentHashMap.newKeySet();
   private int looks;
 
-  public EventStreams(Replica replica, AtRiskLeases atRisk) {
-    this.replica = replica;
-    this.journal = new RecentEventBuffer(replica.status().appliedIndex());
-    this.feed = new EventFeed(replica, journal);
+  public EventStreams(ReplicatedState state, ReplicaMaintenance maintenance, AtRiskLeases atRisk) {
+    this.maintenance = maintenance;
+    this.journal = new RecentEventBuffer(maintenance.status().appliedIndex());
+    this.feed = new EventFeed(state, journal);
     this.atRisk = atRisk;
   }
 
@@ -66,7 +67,7 @@ public final class EventStreams {
 
   /** Records that a snapshot has replaced the state, and that its events were not delivered. */
   public void skipped() {
-    journal.startOver(replica.status().appliedIndex());
+    journal.startOver(maintenance.status().appliedIndex());
   }
 
   /**

@@ -4,7 +4,8 @@ import io.grpc.stub.StreamObserver;
 import io.leasehold.api.v1.Event;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.time.NanoClock;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedLog;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.raft.proto.v1.MemberEndingSoonRequest;
 import io.leasehold.raft.proto.v1.MemberEndingSoonResponse;
 import io.leasehold.raft.time.WallClock;
@@ -25,7 +26,8 @@ public final class AtRiskLeases {
   /** Maximum leases reported at once. */
   private static final int LEASES_MAX = 100;
 
-  private final Replica replica;
+  private final ReplicatedLog log;
+  private final ReplicatedState state;
   private final NanoClock leaseClock;
   private final WallClock wallClock;
   private final PeerFanOut peers;
@@ -34,12 +36,18 @@ public final class AtRiskLeases {
   /** Leases already reported. Guarded by this. */
   private Set<Long> known = new HashSet<>();
 
-  AtRiskLeases(Replica replica, NanoClock leaseClock, WallClock wallClock, PeerFanOut peers) {
-    this.replica = replica;
+  AtRiskLeases(
+      ReplicatedLog log,
+      ReplicatedState state,
+      NanoClock leaseClock,
+      WallClock wallClock,
+      PeerFanOut peers) {
+    this.log = log;
+    this.state = state;
     this.leaseClock = leaseClock;
     this.wallClock = wallClock;
     this.peers = peers;
-    this.messages = new HolderMessages(replica.leases());
+    this.messages = new HolderMessages(state.leases());
   }
 
   /** Looks for leases that have become at risk since the last call. */
@@ -63,10 +71,10 @@ public final class AtRiskLeases {
    */
   void ask(
       MemberEndingSoonRequest request, Consumer<MemberEndingSoonResponse> done, Runnable noLeader) {
-    String leader = replica.leadership().leader();
-    if (replica.lessor() != null) {
-      done.accept(ExpiringLeaseFinder.answer(replica.leases(), leaseClock.nanoTime(), request));
-    } else if (leader == null || replica.leadership().isLeader()) {
+    String leader = log.leadership().leader();
+    if (log.lessor() != null) {
+      done.accept(ExpiringLeaseFinder.answer(state.leases(), leaseClock.nanoTime(), request));
+    } else if (leader == null || log.leadership().isLeader()) {
       noLeader.run();
     } else {
       StreamObserver<MemberEndingSoonResponse> observer = new UnaryObserver<>(done, noLeader);
@@ -88,7 +96,7 @@ public final class AtRiskLeases {
   private List<Event.Builder> events(List<Long> leaseIds, Visibility visibility) {
     List<Event.Builder> events = new ArrayList<>();
     for (long leaseId : leaseIds) {
-      Lease lease = replica.leases().get(leaseId);
+      Lease lease = state.leases().get(leaseId);
       if (lease != null) {
         LeasedKey leased = new LeasedKey(leaseId, lease.holder(), LeasedKey.NO_KEY);
         if (visibility.isVisible(leased)) {

@@ -8,7 +8,7 @@ import io.leasehold.core.event.StoredEvents;
 import io.leasehold.core.event.TimedEvent;
 import io.leasehold.core.key.Attachment;
 import io.leasehold.core.key.ByteArray;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -39,11 +39,11 @@ final class EndedKeys {
   /** Keeps the ends up to a log entry. */
   private record IndexedEnds(EndIndex ends, long lastEntry) {}
 
-  private final Replica replica;
+  private final ReplicatedState state;
   private final AtomicReference<@Nullable IndexedEnds> shared = new AtomicReference<>();
 
-  EndedKeys(Replica replica) {
-    this.replica = replica;
+  EndedKeys(ReplicatedState state) {
+    this.state = state;
   }
 
   /**
@@ -125,7 +125,7 @@ final class EndedKeys {
 
   /** Visits the events recorded after a log entry, until the visitor returns false. */
   private void newestFirst(long afterEntry, Predicate<TimedEvent> visitor) {
-    List<StoredEvents> chunk = replica.eventsBefore(Long.MAX_VALUE, FIRST_READ_BYTES);
+    List<StoredEvents> chunk = state.eventsBefore(Long.MAX_VALUE, FIRST_READ_BYTES);
     while (!chunk.isEmpty()) {
       for (StoredEvents entry : chunk) {
         if (entry.index() <= afterEntry) {
@@ -139,7 +139,7 @@ final class EndedKeys {
           }
         }
       }
-      chunk = replica.eventsBefore(chunk.get(chunk.size() - 1).index(), READ_BYTES);
+      chunk = state.eventsBefore(chunk.get(chunk.size() - 1).index(), READ_BYTES);
     }
   }
 

@@ -9,7 +9,8 @@ import io.leasehold.api.v1.HoldsResponse;
 import io.leasehold.api.v1.WhyResponse;
 import io.leasehold.core.event.EntryEvents;
 import io.leasehold.raft.Environment;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedLog;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.raft.proto.v1.MemberEndingSoonRequest;
 import io.leasehold.raft.time.WallClock;
 import io.leasehold.server.call.EtcdError;
@@ -54,7 +55,8 @@ public final class HolderQueries {
    * @param thread handles ended leases
    */
   public HolderQueries(
-      Replica replica,
+      ReplicatedLog log,
+      ReplicatedState state,
       Environment environment,
       KeyReads keyReads,
       RequestRouter router,
@@ -68,11 +70,11 @@ public final class HolderQueries {
     this.thread = thread;
     WallClock clock = environment.wallClock();
     LastRenewalQuery contacts = new LastRenewalQuery(renewals, peers);
-    this.why = new WhyQuery(replica, contacts, router, clock);
+    this.why = new WhyQuery(state, contacts, router, clock);
     this.sharing = new LastRenewalBroadcaster(renewals, peers, thread);
-    this.table = new HoldsQuery(replica);
-    this.soonest = new AtRiskLeases(replica, environment.leaseClock(), clock, peers);
-    this.ending = new EndingSoonQuery(replica.leases(), soonest, contacts, scans, clock);
+    this.table = new HoldsQuery(state);
+    this.soonest = new AtRiskLeases(log, state, environment.leaseClock(), clock, peers);
+    this.ending = new EndingSoonQuery(state.leases(), soonest, contacts, scans, clock);
     this.recentEnds = new EndedLeaseCounter(clock);
   }
 

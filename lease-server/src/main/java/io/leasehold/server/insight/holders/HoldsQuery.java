@@ -6,7 +6,7 @@ import io.leasehold.api.v1.HoldsRequest;
 import io.leasehold.api.v1.HoldsResponse;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyReadTransaction;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.server.keys.KeyMessages;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,10 +30,10 @@ final class HoldsQuery {
   private final EndedKeys past;
   private final HolderMessages messages;
 
-  HoldsQuery(Replica replica) {
-    this.present = new CurrentKeys(replica.leases());
-    this.past = new EndedKeys(replica);
-    this.messages = new HolderMessages(replica.leases());
+  HoldsQuery(ReplicatedState state) {
+    this.present = new CurrentKeys(state.leases());
+    this.past = new EndedKeys(state);
+    this.messages = new HolderMessages(state.leases());
   }
 
   HoldsResponse.Builder list(KeyReadTransaction view, Visibility visibility, HoldsRequest request) {

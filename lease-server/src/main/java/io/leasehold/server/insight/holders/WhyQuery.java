@@ -10,7 +10,7 @@ import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.text.Words;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.raft.time.WallClock;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.insight.holders.WhySubject.Coverage;
@@ -61,10 +61,11 @@ final class WhyQuery {
   private final HolderMessages messages;
   private final WallClock clock;
 
-  WhyQuery(Replica replica, LastRenewalQuery contacts, RequestRouter router, WallClock clock) {
-    this.leases = replica.leases();
+  WhyQuery(
+      ReplicatedState state, LastRenewalQuery contacts, RequestRouter router, WallClock clock) {
+    this.leases = state.leases();
     this.present = new CurrentKeys(leases);
-    this.past = new EndedKeys(replica);
+    this.past = new EndedKeys(state);
     this.contacts = contacts;
     this.router = router;
     this.messages = new HolderMessages(leases);

@@ -3,7 +3,8 @@ package io.leasehold.server.insight.peers;
 import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
 import io.leasehold.core.state.MemberRecord;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedLog;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.raft.proto.v1.MemberInsightGrpc;
 import io.leasehold.raft.proto.v1.MemberInsightGrpc.MemberInsightStub;
 import io.leasehold.server.call.UnaryObserver;
@@ -27,15 +28,21 @@ public final class PeerFanOut {
   private static final long ANSWER_MILLIS = 1000;
 
   private final String ownName;
-  private final Replica replica;
+  private final ReplicatedLog log;
+  private final ReplicatedState state;
   private final Function<String, Channel> channels;
 
   /**
    * @param channels gives the channel to the peer port of the member of that name
    */
-  public PeerFanOut(String ownName, Replica replica, Function<String, Channel> channels) {
+  public PeerFanOut(
+      String ownName,
+      ReplicatedLog log,
+      ReplicatedState state,
+      Function<String, Channel> channels) {
     this.ownName = ownName;
-    this.replica = replica;
+    this.log = log;
+    this.state = state;
     this.channels = channels;
   }
 
@@ -57,8 +64,8 @@ public final class PeerFanOut {
    */
   public <A> void ask(
       BiConsumer<MemberInsightStub, StreamObserver<A>> question, Consumer<Answers<A>> done) {
-    TreeSet<String> names = new TreeSet<>(replica.voters());
-    replica.members().stream().map(MemberRecord::name).forEach(names::add);
+    TreeSet<String> names = new TreeSet<>(log.voters());
+    state.members().stream().map(MemberRecord::name).forEach(names::add);
     names.remove(ownName);
     Gathering<A> gathering = new Gathering<>(names, done);
     if (names.isEmpty()) {

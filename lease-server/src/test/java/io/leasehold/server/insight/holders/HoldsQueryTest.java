@@ -15,7 +15,7 @@ import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyView.Visitor;
 import io.leasehold.core.key.MemoryKeyStore;
 import io.leasehold.core.key.VersionedKeyValue;
-import io.leasehold.raft.Replica;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.fake.FakeKeyReadTransaction;
@@ -85,7 +85,7 @@ final class HoldsQueryTest {
 
   /** Returns the number of holds of each name, in the order of the pages. */
   private Map<String, Integer> listAll(HoldsRequest.Builder request) {
-    Replica replica = cluster.replica("n1");
+    ReplicatedState replica = cluster.replica("n1");
     HoldsQuery lister = new HoldsQuery(replica);
     Visibility all =
         new Visibility(
@@ -131,7 +131,7 @@ final class HoldsQueryTest {
 
   @Test
   void laterPagesShareOneReadOfTheHistory() {
-    Replica real = cluster.replica("n1");
+    ReplicatedState real = cluster.replica("n1");
     AtomicInteger reads = new AtomicInteger();
     // Returns one entry at a time, so that each one that is read counts.
     InvocationHandler oneByOne =
@@ -143,9 +143,11 @@ final class HoldsQueryTest {
         };
     EndedKeys past =
         new EndedKeys(
-            (Replica)
+            (ReplicatedState)
                 Proxy.newProxyInstance(
-                    Replica.class.getClassLoader(), new Class<?>[] {Replica.class}, oneByOne));
+                    ReplicatedState.class.getClassLoader(),
+                    new Class<?>[] {ReplicatedState.class},
+                    oneByOne));
     int locks = 50;
     for (int i = 1; i <= locks; i++) {
       holdAndEnd(i);

@@ -1,4 +1,4 @@
-package io.leasehold.raft.jraft;
+package io.leasehold.raft.jraft.health;
 
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.directory.LogProgress;
@@ -9,7 +9,7 @@ import io.leasehold.raft.jraft.node.RaftSettings;
 import java.util.function.LongSupplier;
 
 /** Implements {@link LogProgress} from the node's log and the applied state. */
-record NodeProgress(RaftNode node, LongSupplier applied, CommitIndexNotifier commitNotices)
+public record NodeProgress(RaftNode node, LongSupplier applied, CommitIndexNotifier commitNotices)
     implements LogProgress {
   @Override
   public boolean isOpen() {

@@ -1,0 +1,94 @@
+package io.leasehold.raft.jraft;
+
+import com.alipay.sofa.jraft.Status;
+import io.leasehold.raft.EngineMetric;
+import io.leasehold.raft.ReplicaMaintenance;
+import io.leasehold.raft.ReplicaMaintenance.LogPosition;
+import io.leasehold.raft.directory.ClusterIdentity;
+import io.leasehold.raft.directory.DataDirectory;
+import io.leasehold.raft.jraft.apply.LeaseStateMachineAdapter;
+import io.leasehold.raft.jraft.apply.LocalState;
+import io.leasehold.raft.jraft.health.EngineHealth;
+import io.leasehold.raft.jraft.lead.LeadershipTracker;
+import io.leasehold.raft.jraft.node.NodeInternals;
+import io.leasehold.raft.jraft.node.RaftNode;
+import io.leasehold.raft.jraft.snapshot.SnapshotTrigger;
+import io.leasehold.raft.propose.ProposalBatcher;
+import io.leasehold.raft.state.StateCopy;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link ReplicaMaintenance} with JRaft's node and the store. */
+record JraftMaintenance(
+    RaftNode node,
+    LocalState local,
+    LeaseStateMachineAdapter stateMachine,
+    LeadershipTracker leadership,
+    EngineHealth health,
+    SnapshotTrigger snapshotTrigger,
+    ProposalBatcher proposals,
+    DataDirectory directory,
+    ClusterIdentity cluster)
+    implements ReplicaMaintenance {
+  @Override
+  public void defragment() {
+    local.store().defragment(directory.space().freeBytes());
+  }
+
+  @Override
+  public StateCopy copyState() {
+    long clusterId = ClusterIdentity.ofNew(cluster.token(), cluster.raftAddresses()).id();
+    return local.store().copy(clusterId, directory.space().freeBytes());
+  }
+
+  @Override
+  public @Nullable String stall() {
+    return health.stall();
+  }
+
+  @Override
+  public long backlog() {
+    return health.backlog();
+  }
+
+  @Override
+  public boolean leadsInRaft() {
+    return node.isLeader();
+  }
+
+  @Override
+  public Status status() {
+    LeaseStateMachineAdapter.Applied applied = stateMachine.applied();
+    return new Status(
+        Math.max(leadership.leadership().term(), applied.term()),
+        Math.max(node.index(NodeInternals::lastIndex), applied.index()),
+        Math.max(node.index(NodeInternals::committedIndex), applied.index()),
+        applied.index(),
+        snapshotTrigger.index(),
+        applied.stateHash(),
+        applied.revision(),
+        local.store().sizeBytes());
+  }
+
+  @Override
+  public LogPosition lastEntry() {
+    LeaseStateMachineAdapter.Applied applied = stateMachine.applied();
+    LogPosition last = node.lastEntry();
+    return last.term() == 0 || last.index() <= applied.index()
+        ? new LogPosition(applied.term(), applied.index())
+        : last;
+  }
+
+  @Override
+  public long metric(EngineMetric metric) {
+    return switch (metric) {
+      case PROPOSALS_QUEUED -> proposals.queued();
+      case PROPOSAL_ENTRIES_IN_FLIGHT -> proposals.inFlight();
+      case LOG_WRITE_MICROS -> node.logWriteMicros();
+      case DISK_FREE_BYTES -> directory.space().freeBytes();
+      case SNAPSHOTS_SAVED -> local.snapshots().saved();
+      case SNAPSHOTS_LOADED -> local.snapshots().loaded();
+      case SNAPSHOT_FILES_DAMAGED -> node.damagedSnapshotFiles();
+      default -> local.store().metric(metric);
+    };
+  }
+}

@@ -1,0 +1,105 @@
+package io.leasehold.raft.jraft;
+
+import io.leasehold.core.auth.AuthState;
+import io.leasehold.core.event.EntryEvents;
+import io.leasehold.core.event.StoredEvents;
+import io.leasehold.core.key.KeyBounds;
+import io.leasehold.core.key.KeyListener;
+import io.leasehold.core.key.KeyReadTransaction;
+import io.leasehold.core.lease.LeaseTable;
+import io.leasehold.core.state.AlarmRecord;
+import io.leasehold.core.state.History;
+import io.leasehold.core.state.MemberRecord;
+import io.leasehold.raft.ReplicatedState;
+import io.leasehold.raft.directory.DataDirectory;
+import io.leasehold.raft.jraft.apply.LeaseStateMachineAdapter;
+import io.leasehold.raft.jraft.apply.LocalState;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/** Implements {@link ReplicatedState} with what the apply thread has published and stored. */
+record JraftState(
+    LocalState local,
+    LeaseStateMachineAdapter stateMachine,
+    DataDirectory directory,
+    OptionalLong formerClusterId)
+    implements ReplicatedState {
+  @Override
+  public LeaseTable leases() {
+    return local.machine().leases();
+  }
+
+  @Override
+  public KeyReadTransaction openKeys() {
+    return local.store().openKeys();
+  }
+
+  @Override
+  public long keysAbout(KeyBounds range) {
+    return local.store().keysAbout(range);
+  }
+
+  @Override
+  public void whenReadAhead(KeyBounds range, Runnable done) {
+    local.store().whenReadAhead(range, done);
+  }
+
+  @Override
+  public void onKeyChange(KeyListener listener) {
+    local.keyChanges().listener(listener);
+  }
+
+  @Override
+  public void onEvents(Consumer<EntryEvents> listener) {
+    stateMachine.eventListener(listener);
+  }
+
+  @Override
+  public List<StoredEvents> eventsBefore(long beforeIndex, int bytesMax) {
+    return local.store().eventsBefore(beforeIndex, bytesMax);
+  }
+
+  @Override
+  public void whenPurged(long revision, Consumer<Boolean> done) {
+    local.store().whenPurged(revision, done);
+  }
+
+  @Override
+  public List<MemberRecord> members() {
+    return stateMachine.applied().members();
+  }
+
+  @Override
+  public List<AlarmRecord> alarms() {
+    return stateMachine.applied().alarms();
+  }
+
+  @Override
+  public AuthState auth() {
+    return stateMachine.auth();
+  }
+
+  @Override
+  public int clusterVersion() {
+    return stateMachine.applied().clusterVersion();
+  }
+
+  @Override
+  public History history() {
+    History history = stateMachine.applied().history();
+    // After a crash, the state may lack the entry that the directory has seen applied.
+    long id = history.isBound() ? history.id() : directory.history();
+    return new History(id, history.predecessors()).after(formerClusterId);
+  }
+
+  @Override
+  public long stateHash() {
+    return stateMachine.applied().stateHash();
+  }
+
+  @Override
+  public long revision() {
+    return stateMachine.applied().revision();
+  }
+}
