@@ -37,7 +37,7 @@ final class JepsenLayersTest {
   }
 
   @Test
-  void checkersKnowHistoriesAlone() {
+  void checkersDependOnlyOnHistories() {
     classes()
         .that()
         .resideInAPackage("..jepsen.check..")

@@ -15,7 +15,7 @@ final class CoreLayersTest {
           .importPackages("io.leasehold.core");
 
   @Test
-  void theStateMachineDoesNotKnowTheLessor() {
+  void stateMachineDoesNotDependOnTheLessor() {
     noClasses()
         .that()
         .resideInAnyPackage(
@@ -32,7 +32,7 @@ final class CoreLayersTest {
   }
 
   @Test
-  void keysKnowNeitherCommandsNorLeases() {
+  void keyPackageDoesNotDependOnCommandsOrLeases() {
     noClasses()
         .that()
         .resideInAPackage("io.leasehold.core.key..")

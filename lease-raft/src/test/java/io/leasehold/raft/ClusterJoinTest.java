@@ -33,7 +33,7 @@ class ClusterJoinTest {
   @TempDir Path root;
 
   @Test
-  void allMembersAreOnRecordSoonAfterTheStart() {
+  void allMembersRegisterSoonAfterTheStart() {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       for (String name : cluster.names()) {
         cluster.awaitMembersOnRecord(name);

@@ -72,7 +72,7 @@ class CopiedMemberTest {
 
   /** The copy may not know where its member is, or may not reach it. */
   @Test
-  void leaderRefusesACopyForGoodOnlyWhileTheMemberAnswers() {
+  void leaderRejectsACopyPermanentlyOnlyWhileTheOriginalResponds() {
     try (LocalCluster cluster = registered()) {
       MemberRecord record = cluster.recordOf("n3", "n1");
       cluster.giveAddress("elsewhere");
@@ -134,7 +134,7 @@ class CopiedMemberTest {
   }
 
   @Test
-  void memberThatWasRolledBackElectsNobodyUntilItHasCaughtUp() {
+  void rolledBackMemberDoesNotVoteUntilItHasCaughtUp() {
     try (LocalCluster cluster = registered()) {
       copyThird(cluster, "old");
       cluster.stop("n2");

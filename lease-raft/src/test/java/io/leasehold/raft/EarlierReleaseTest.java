@@ -30,7 +30,7 @@ class EarlierReleaseTest {
   @TempDir Path root;
 
   @Test
-  void dataOfAClusterWithAVersionAreOfAFormatThatItRefuses() {
+  void clusterVersionRaisesTheDataDirectoryFormat() {
     try (LocalCluster cluster = LocalCluster.started(root, 1)) {
       Path identity = cluster.dataDirectory("n1").resolve("member.properties");
       await("the next format of " + identity)
@@ -43,7 +43,7 @@ class EarlierReleaseTest {
   }
 
   @Test
-  void everyMemberRefusesItByNameAndKeepsItsRecord() {
+  void everyMemberRejectsAnEarlierReleaseAndKeepsItsRecord() {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);
       for (String name : cluster.names()) {

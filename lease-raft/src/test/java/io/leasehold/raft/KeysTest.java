@@ -41,7 +41,7 @@ class KeysTest {
   @TempDir Path root;
 
   @Test
-  void membersHoldTheSameKeysAndTellOfEachChangeOnceItCanBeRead() {
+  void membersHoldTheSameKeysAndReportChangesOnceReadable() {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       List<RecordingListener> listeners = new ArrayList<>();
       for (String name : cluster.names()) {
@@ -118,7 +118,7 @@ class KeysTest {
   }
 
   @Test
-  void aMemberThatCatchesUpBySnapshotHasTheKeysAndSaysSo() {
+  void memberThatCatchesUpBySnapshotHasTheKeys() {
     try (LocalCluster cluster = LocalCluster.started(root, 3, 25)) {
       cluster.apply(put("first", 10, 0));
       String follower = cluster.follower();

@@ -31,7 +31,7 @@ class LinkFaultsTest {
   @TempDir Path root;
 
   @Test
-  void leaderThatNobodyCanConnectToGivesWay() {
+  void leaderThatRefusesInboundConnectionsIsReplaced() {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       String leader = cluster.awaitLeader();
       List<String> followers = cluster.followers();

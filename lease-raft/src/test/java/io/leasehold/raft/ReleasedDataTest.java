@@ -105,7 +105,7 @@ class ReleasedDataTest {
 
   @ParameterizedTest
   @ValueSource(strings = {UNVERSIONED, LAST_RELEASE})
-  void membersHoldWhatTheyHeldAndGoOnWithTheNewestClusterVersion(String release) throws Exception {
+  void releasedDataIsKeptAndUpgradedToTheNewestClusterVersion(String release) throws Exception {
     unpack(release);
     try (LocalCluster cluster = new LocalCluster(root, NAMES.size(), 100_000)) {
       if (release.equals(UNVERSIONED)) {
@@ -151,7 +151,7 @@ class ReleasedDataTest {
    * majority.
    */
   @Test
-  void memberOfTheFormerReleaseIsPutOffUntilTheClusterHasAVersion() throws Exception {
+  void formerReleaseMustRetryUntilTheClusterHasAVersion() throws Exception {
     unpack(UNVERSIONED);
     try (LocalCluster cluster = new LocalCluster(root, NAMES.size(), 100_000)) {
       rememberFirstAddresses();

@@ -47,7 +47,7 @@ class ReplicaTest {
   }
 
   @Test
-  void membersAgreeOnTheLeaderAndTheNumbersThatNameThem() {
+  void membersAgreeOnLeaderClusterIdAndMemberIds() {
     String leader = cluster.awaitLeader();
     for (String name : cluster.names()) {
       RaftMember member = cluster.member(name);
@@ -150,7 +150,7 @@ class ReplicaTest {
   }
 
   @Test
-  void onlyTheLeaderOfATermIsCertainOfIt() {
+  void onlyTheLeaderOfATermHoldsItsLeaderLease() {
     String leader = cluster.awaitLeader();
     Replica leading = cluster.replica(leader);
     long term = leading.log().leadership().term();
@@ -206,7 +206,7 @@ class ReplicaTest {
   }
 
   @Test
-  void leadershipIsTransferredAndTheFormerLeaderIsCertainNoMore() {
+  void leadershipTransferEndsTheFormerLeadersLease() {
     String former = cluster.awaitLeader();
     Replica replica = cluster.replica(former);
     long term = replica.log().leadership().term();

@@ -64,7 +64,7 @@ class RestoredClusterTest {
   }
 
   @Test
-  void wholeClusterIsRestoredAndNeverGoesBack() throws RaftStartException {
+  void wholeClusterIsRestoredWithoutRevisionsGoingBack() throws RaftStartException {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.grant(LEASE);
       long token = put(cluster, LOCK, LEASE);

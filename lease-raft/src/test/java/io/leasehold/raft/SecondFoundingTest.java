@@ -60,7 +60,7 @@ class SecondFoundingTest {
   }
 
   @Test
-  void memberThatFoundsAClusterAloneUnderAnotherIdStopsWhenItsOwnCallsIt() {
+  void wipedMemberThatFoundsANewClusterStopsWhenOldPeersConnect() {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);
       cluster.awaitSameState();
@@ -117,7 +117,7 @@ class SecondFoundingTest {
   }
 
   @Test
-  void directoryOfAClusterThatWasWipedStopsNobodyButItself() {
+  void staleDirectoryOfAWipedClusterStopsOnlyItsOwnMember() {
     try (LocalCluster cluster = LocalCluster.started(root, 3)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);
       cluster.grantEach(1, 30); // its log is the longer one

@@ -35,7 +35,7 @@ class VotersOverTimeTest {
   @TempDir Path root;
 
   @Test
-  void memberThatStartsFromASnapshotOfAJointConfigurationProvesNothingAlone() throws IOException {
+  void leaderStartedFromAJointConfigSnapshotStillNeedsAQuorum() throws IOException {
     try (LocalCluster cluster = LocalCluster.started(root, 1, 40)) {
       cluster.join("n2", false, null);
       cluster.join("n3", false, null);

@@ -18,7 +18,7 @@ class LeadershipNotifierTest {
       new LeadershipNotifier(() -> leadership, List.of(notified::add));
 
   @Test
-  void leaderThatIsFoundBeforeThePortsAreOpenMakesReadyOnlyOnceTheyAre() {
+  void readinessWaitsForOpenPortsEvenIfALeaderIsKnown() {
     leadership = OTHER;
     notifier.changed();
     assertThat(notified).containsExactly(OTHER);
@@ -28,7 +28,7 @@ class LeadershipNotifierTest {
   }
 
   @Test
-  void leaderThatIsFoundAfterThePortsAreOpenMakesReadyOnce() {
+  void readinessIsSignalledOnceAfterALeaderIsFound() {
     notifier.serves(ready::add);
     assertThat(ready).isEmpty();
     leadership = OTHER;

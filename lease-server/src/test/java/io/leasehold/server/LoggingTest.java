@@ -41,7 +41,7 @@ final class LoggingTest {
   }
 
   @Test
-  void aMemberThatHasNotStartedYetIsNoError() {
+  void learnerThatHasNotStartedIsNotLoggedAsAnError() {
     var raft = LoggerFactory.getLogger("com.alipay.sofa.jraft.core.NodeImpl");
     raft.error("Node {} start the learner replicator failed, peer={}.", "n1", "n4");
     raft.error("another error");
@@ -52,7 +52,7 @@ final class LoggingTest {
 
   /** Its container may be gone for long, and is asked for all the time. */
   @Test
-  void memberWhoseNameIsUnknownIsNoStackTraceEachTimeItIsLookedFor() throws Exception {
+  void unresolvableMemberNameLogsNoStackTrace() throws Exception {
     ManagedChannel channel =
         NettyChannelBuilder.forAddress("no-such-member.invalid", 2380).usePlaintext().build();
     try {

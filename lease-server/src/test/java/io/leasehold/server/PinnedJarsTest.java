@@ -47,7 +47,7 @@ final class PinnedJarsTest {
   }
 
   @Test
-  void withoutThatTheyAreNot() throws Exception {
+  void classesOfARemovedJarAreNotFoundWithoutPinning() throws Exception {
     Path jar = jarWithAClass();
     try (URLClassLoader loader = loader(jar)) {
       Files.delete(jar);

@@ -32,7 +32,7 @@ final class ServerLayersTest {
   }
 
   @Test
-  void onlyTheStarterNamesTheRealEngine() {
+  void onlyTheEngineAndItsStarterDependOnRaftMember() {
     noClasses()
         .that()
         .doNotHaveSimpleName("RaftEngineStarter")

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 final class StopTest {
   @Test
-  void memberThatStopsTellsThoseWhoWaitForTheEngine() throws Exception {
+  void stoppingMemberFailsPendingRequestsWithUnavailable() throws Exception {
     try (TestCluster cluster = TestCluster.start("n1")) {
       cluster.replica("n1").holdApply(true);
 

@@ -88,7 +88,7 @@ final class WholeInterfaceTest {
   }
 
   @Test
-  void authenticationAnswersAsWhereItIsOff() {
+  void authCallsMatchEtcdWithAuthDisabled() {
     Map<String, String> answers = new LinkedHashMap<>();
     for (MethodDescriptor<?, ?> method : AuthGrpc.getServiceDescriptor().getMethods()) {
       answers.put(String.valueOf(method.getBareMethodName()), answerToEmptyRequest(method));
@@ -117,7 +117,7 @@ final class WholeInterfaceTest {
   }
 
   @Test
-  void changesOfNoMemberAreRefused() {
+  void invalidMemberAndDowngradeRequestsAreRejected() {
     assertThat(answerToEmptyRequest(ClusterGrpc.getMemberRemoveMethod()))
         .isEqualTo("NOT_FOUND etcdserver: member not found");
     assertThat(answerToEmptyRequest(ClusterGrpc.getMemberAddMethod()))

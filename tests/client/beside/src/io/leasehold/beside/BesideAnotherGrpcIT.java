@@ -47,7 +47,7 @@ final class BesideAnotherGrpcIT {
   @TempDir Path home;
 
   @Test
-  void bothWorkInOneProcess() throws Exception {
+  void shadedClientWorksBesideAnotherGrpcInOneProcess() throws Exception {
     assertThat(neighbours()).containsExactly(System.getProperty("beside.jars").split(",", -1));
 
     Server server = greeter();

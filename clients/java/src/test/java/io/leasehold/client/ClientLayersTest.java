@@ -22,7 +22,7 @@ final class ClientLayersTest {
           .importPackages("io.leasehold.client");
 
   @Test
-  void onlyTheGrpcPackageKnowsOfGrpcAndTheWire() {
+  void onlyTheGrpcPackageDependsOnGrpcAndWireTypes() {
     noClasses()
         .that()
         .resideOutsideOfPackage("io.leasehold.client.internal.grpc..")
@@ -34,7 +34,7 @@ final class ClientLayersTest {
   }
 
   @Test
-  void keepingLeasesAliveIsPureState() {
+  void keepAlivePackageHasNoIoDependencies() {
     classes()
         .that()
         .resideInAPackage("io.leasehold.client.internal.keepalive..")

@@ -43,7 +43,7 @@ final class ClusterSessionsTest {
   }
 
   @Test
-  void eachNameIsLockedWhereItIs() throws Exception {
+  void lockIsTakenInTheClusterThatOwnsItsPrefix() throws Exception {
     Session session = Session.open(main, TTL, OnLoss.STAY_LOST);
     assertThat(BackgroundCall.run(session.lock("nightly")::lockInterruptibly).get()).isTrue();
     assertThat(orders.asked(Kind.GRANT)).isZero();
@@ -83,7 +83,7 @@ final class ClusterSessionsTest {
   }
 
   @Test
-  void aLostLeaseIsReplacedThereToo() throws Exception {
+  void lostLeaseIsReplacedInASecondaryCluster() throws Exception {
     Session session = Session.open(main, TTL, OnLoss.GRANT_ANEW);
     DistributedLock lock = session.lock("orders/42");
     assertThat(BackgroundCall.run(lock::lockInterruptibly).get()).isTrue();

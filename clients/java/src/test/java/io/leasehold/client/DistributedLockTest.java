@@ -80,7 +80,7 @@ final class DistributedLockTest {
 
   /** As after a pause of the whole guest, which no clock of its own has noticed. */
   @Test
-  void theClusterKnowsOfALossThatTheClockHasNotSeen() throws Exception {
+  void confirmHeldDetectsALossBeforeTheLocalDeadline() throws Exception {
     DistributedLock lock = session(TTL).lock("l");
     assertThat(lock.confirmHeld()).isFalse();
     lock.lock();
@@ -91,7 +91,7 @@ final class DistributedLockTest {
   }
 
   @Test
-  void aThreadHoldsTheLockForNoLongerThanItMay() {
+  void atMostLimitsTheHoldTime() {
     DistributedLock lock = session(LONG).lock("l");
     assertThatThrownBy(() -> lock.atMost(TTL)).isInstanceOf(IllegalMonitorStateException.class);
     assertThat(lock.holdCount()).isZero();
@@ -171,7 +171,7 @@ final class DistributedLockTest {
   }
 
   @Test
-  void aQueueEntryThatIsThereAlreadyIsTheSameEntry() throws Exception {
+  void enqueueingAgainReusesTheExistingEntry() throws Exception {
     Session session = session(TTL);
     WaitQueue queue = WaitQueue.of("l");
     Bytes key = queue.key(session.leaseId());
@@ -185,7 +185,7 @@ final class DistributedLockTest {
   }
 
   @Test
-  void givingAQueueEntryUpTakesNoLaterOneWithIt() throws Exception {
+  void leavingTheQueueDoesNotDeleteARecreatedEntry() throws Exception {
     Session session = session(TTL);
     WaitQueue queue = WaitQueue.of("l");
     Bytes key = queue.key(session.leaseId());
@@ -199,7 +199,7 @@ final class DistributedLockTest {
   }
 
   @Test
-  void aLeaseThatEndsBetweenItsEntryAndItsTurnDoesNotHoldTheLock() throws Exception {
+  void waiterWhoseLeaseEndsInTheQueueDoesNotAcquire() throws Exception {
     Session holder = session(TTL);
     Session unlucky = session(TTL);
     hold(holder.lock("l"));
@@ -215,7 +215,7 @@ final class DistributedLockTest {
   }
 
   @Test
-  void aLeaseThatIsGoneTakesNoEntry() {
+  void lockWithARevokedLeaseFailsWithoutAQueueEntry() {
     Session session = session(TTL);
     cluster.endLease(session.leaseId());
     assertLost(LossReason.REVOKED, () -> session.lock("l").lock());
@@ -223,7 +223,7 @@ final class DistributedLockTest {
   }
 
   @Test
-  void aHolderThatGoesBetweenTheReadAndTheWatchIsNotWaitedFor() throws Exception {
+  void releaseBetweenTheReadAndTheWatchIsNotMissed() throws Exception {
     DistributedLock held = session(TTL).lock("l");
     hold(held);
     String key = holdersKey().text();
@@ -322,7 +322,7 @@ final class DistributedLockTest {
   }
 
   @Test
-  void anInterruptDuringARequestIsTheSameInterrupt() throws Exception {
+  void interruptDuringARequestThrowsAndRemovesTheQueueEntry() throws Exception {
     Session session = session(LONG);
     cluster.fallSilent();
     BackgroundCall<Boolean> waiting = BackgroundCall.run(session.lock("l")::lockInterruptibly);
@@ -348,7 +348,7 @@ final class DistributedLockTest {
   }
 
   @Test
-  void aHolderThatWasPausedFindsTheLockLostBeforeAnythingElseRuns() {
+  void pausedHolderSeesTheLossImmediatelyOnResume() {
     DistributedLock lock = session(TTL).lock("l");
     lock.lock();
     assertThat(lock.isHeldByCurrentThread()).isTrue();
@@ -362,7 +362,7 @@ final class DistributedLockTest {
   }
 
   @Test
-  void aThreadThatHoldsTheLockHasItAgainWithoutARequest() {
+  void reentrantLockingSendsNoRequest() {
     DistributedLock lock = session(TTL).lock("l");
     lock.lock();
     int asked = cluster.asked(Kind.COMMIT) + cluster.asked(Kind.READ);

@@ -47,7 +47,7 @@ final class GuardedWorkTest {
   }
 
   @Test
-  void workThatEndsQuietlyOnItsInterruptDoesNotPassForDone() throws Exception {
+  void workThatSwallowsItsInterruptFailsWithLeaseLost() throws Exception {
     BackgroundCall<String> working =
         BackgroundCall.start(
             () ->
@@ -74,7 +74,7 @@ final class GuardedWorkTest {
 
   @ParameterizedTest
   @MethodSource("endsOfInterruptedWork")
-  void whateverInterruptedWorkThrowsTheLockIsTheReason(Exception thrown) throws Exception {
+  void exceptionOfInterruptedWorkIsSuppressedUnderLeaseLost(Exception thrown) throws Exception {
     BackgroundCall<String> working =
         BackgroundCall.start(
             () ->
@@ -90,7 +90,7 @@ final class GuardedWorkTest {
   }
 
   @Test
-  void anInterruptOfAnotherIsLeftToTheThread() throws Exception {
+  void externalInterruptStaysSetOnTheThread() throws Exception {
     BackgroundCall<Boolean> working =
         BackgroundCall.run(
             () ->
@@ -112,7 +112,7 @@ final class GuardedWorkTest {
   }
 
   @Test
-  void workThatFailsAfterAPauseFailsForTheLossOfTheLock() {
+  void workThatThrowsAfterAPauseFailsWithLeaseLost() {
     IllegalStateException thrown = new IllegalStateException("refused by the resource");
     assertThatThrownBy(
             () ->
@@ -126,7 +126,7 @@ final class GuardedWorkTest {
   }
 
   @Test
-  void aLossDoesNotHideTheInterruptOfAnother() throws Exception {
+  void leaseLossPreservesAnExternalInterrupt() throws Exception {
     BackgroundCall<Boolean> working =
         BackgroundCall.run(
             () ->
@@ -140,7 +140,7 @@ final class GuardedWorkTest {
   }
 
   @Test
-  void workIsHandedTheLockAndAsksForItBeforeEachStep() throws Exception {
+  void requireHeldStopsWorkOnceTheLeaseIsAtRisk() throws Exception {
     AtomicBoolean hasStepped = new AtomicBoolean();
     BackgroundCall<Boolean> working =
         BackgroundCall.start(
@@ -161,7 +161,7 @@ final class GuardedWorkTest {
   }
 
   @Test
-  void workDoesNotBeginAtRisk() throws Exception {
+  void workDoesNotStartWhileTheLeaseIsAtRisk() throws Exception {
     Hold hold = session.semaphore("s", 1).acquire();
     AtomicBoolean hasBegun = new AtomicBoolean();
     cluster.fallSilent();

@@ -100,7 +100,7 @@ final class HeldKeyTest {
   }
 
   @Test
-  void anotherValueOfTheKeyChangesNothing() {
+  void overwritingTheLockKeyDoesNotLoseTheLock() {
     DistributedLock lock = session.lock("l");
     lock.lock();
     cluster.pass(SOON);
@@ -110,7 +110,7 @@ final class HeldKeyTest {
   }
 
   @Test
-  void aHolderIsKnownAndItsLockCanBeTaken() throws Exception {
+  void holderCanBeFoundAndItsLockBroken() throws Exception {
     assertThat(LockHolders.find(cluster, "l")).isEmpty();
     assertThat(LockHolders.breakLock(cluster, "l")).isFalse();
     session.lock("l/inner").lock();
@@ -131,7 +131,7 @@ final class HeldKeyTest {
   }
 
   @Test
-  void aHolderOfAnotherKindIsReadAsFarAsItSays() {
+  void valueOfAForeignHolderIsUsedAsItsName() {
     cluster.put("l/1", "anything at all");
     LockHolder holder = LockHolders.find(cluster, "l").orElseThrow();
     assertThat(holder.name()).isEqualTo("anything at all");
@@ -148,7 +148,7 @@ final class HeldKeyTest {
   }
 
   @Test
-  void workThatGivesItsOwnPermitBackGoesOn() throws Exception {
+  void workThatReleasesItsOwnPermitIsNotInterrupted() throws Exception {
     Hold permit = session.semaphore("s", 1).acquire();
     boolean wasInterrupted =
         permit.runWhileHeld(
@@ -197,7 +197,7 @@ final class HeldKeyTest {
   }
 
   @Test
-  void workThatDoesNotStopKeepsAPermitForNoLongerThanALeaseLives() throws Exception {
+  void stuckWorkDelaysThePermitReleaseByAtMostOneTtl() throws Exception {
     Hold permit = session.semaphore("s", 1).acquire();
     CountDownLatch begun = new CountDownLatch(1);
     CompletableFuture<Boolean> end = new CompletableFuture<>();
@@ -222,7 +222,7 @@ final class HeldKeyTest {
   }
 
   @Test
-  void aLeaderWhoseKeyIsDeletedIsDeposedAndStandsAgain() {
+  void leaderWhoseKeyIsDeletedIsDeposedAndCampaignsAgain() {
     List<ElectionEvent> heard = new CopyOnWriteArrayList<>();
     LeaderElection leader = LeaderElection.start(cluster, "e", Bytes.of("me"), TTL, heard::add);
     cluster.awaitThat("it leads", leader::isLeader);

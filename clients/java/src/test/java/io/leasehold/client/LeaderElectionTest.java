@@ -44,7 +44,7 @@ final class LeaderElectionTest {
   }
 
   @Test
-  void aLeaderThatResignsStandsAgainAtTheEndOfTheLine() {
+  void resignedLeaderCampaignsAgainAtTheEndOfTheQueue() {
     LeaderElection first = leader();
     long token = first.fencingToken();
     LeaderElection second = candidate("other", event -> {});
@@ -75,7 +75,7 @@ final class LeaderElectionTest {
   }
 
   @Test
-  void aLeaderWhoseLeaseEndsIsDeposedAndStandsAgain() {
+  void leaderWhoseLeaseEndsIsDeposedAndCampaignsAgain() {
     LeaderElection leader = leader();
     long token = leader.fencingToken();
     cluster.endLease(cluster.queue("e/").get(0).leaseId());
@@ -108,7 +108,7 @@ final class LeaderElectionTest {
   }
 
   @Test
-  void aLeaderThatResignsBeforeASilentClusterIsFreeWhenItsLeaseIsLost() {
+  void resignDuringAnOutageCompletesWhenTheLeaseIsLost() {
     LeaderElection leader = leader();
     int grants = cluster.asked(Kind.GRANT);
     int commits = cluster.asked(Kind.COMMIT);
@@ -124,7 +124,7 @@ final class LeaderElectionTest {
   }
 
   @Test
-  void aPausedLeaderKnowsAtOnce() {
+  void leaderPausedPastItsTtlIsNoLongerLeader() {
     LeaderElection leader = leader();
     cluster.pause(TTL);
     assertThat(leader.isLeader()).isFalse();
@@ -132,7 +132,7 @@ final class LeaderElectionTest {
   }
 
   @Test
-  void closingACandidateThatWaitsLeavesTheLine() {
+  void closingAWaitingCandidateRemovesItsQueueEntry() {
     LeaderElection leader = leader();
     LeaderElection waiting = candidate("other", event -> {});
     Bytes key = cluster.queue("e/").get(0).key();
@@ -144,7 +144,7 @@ final class LeaderElectionTest {
   }
 
   @Test
-  void closingALeaderTellsItThatItIsDeposed() {
+  void closingALeaderEmitsDeposed() {
     LeaderElection leader = leader();
     leader.close();
     leader.close();
@@ -189,7 +189,7 @@ final class LeaderElectionTest {
 
   /** Otherwise the listener would never be notified to stop its work. */
   @Test
-  void aLeaderWhoseClosingIsInterruptedIsDeposedAllTheSame() {
+  void leaderIsDeposedEvenIfCloseIsInterrupted() {
     LeaderElection leader = leader();
     // From then on the leader watches its key, and needs the cluster's monitor to stop that.
     cluster.pass(Duration.ofMillis(100));
@@ -272,7 +272,7 @@ final class LeaderElectionTest {
   }
 
   @Test
-  void aListenerThatHangsKeepsOthersWaitingForNoLongerThanALeaseLives() {
+  void hangingListenerDelaysTheNextLeaderByAtMostOneTtl() {
     CountDownLatch never = new CountDownLatch(1);
     LeaderElection first =
         candidate(
@@ -408,7 +408,7 @@ final class LeaderElectionTest {
   }
 
   @Test
-  void aCandidacyWhoseAnswerWasLostStandsInNobodysWay() {
+  void lostCampaignResponseLeavesNoStaleQueueEntry() {
     cluster.loseAnswer(Kind.COMMIT);
     LeaderElection candidate = leader();
     assertThat(cluster.queue("e/")).hasSize(1);

@@ -25,7 +25,7 @@ import org.slf4j.event.Level;
 final class LeaseClientTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "host", "host:", "host:port", "http://host", "http://host:1/path"})
-  void anEndpointThatIsNoneIsNamed(String endpoint) {
+  void invalidEndpointIsNamedInTheError(String endpoint) {
     assertThatThrownBy(() -> LeaseClient.builder(endpoint))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith("the endpoint \"" + endpoint + "\" ");
@@ -63,7 +63,7 @@ final class LeaseClientTest {
   }
 
   @Test
-  void nonsenseIsRefusedWithoutAsking() {
+  void invalidArgumentsAreRejectedWithoutARequest() {
     assertThatThrownBy(() -> LeaseClient.builder().build())
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> LeaseClient.builder("a:1").clockDrift(0.5).build())
@@ -101,7 +101,7 @@ final class LeaseClientTest {
   }
 
   @Test
-  void aClosedClientSaysSo() {
+  void callOnAClosedClientThrows() {
     LeaseClient client = LeaseClient.connect("127.0.0.1:1");
     client.close();
     client.close();
@@ -221,7 +221,7 @@ final class LeaseClientTest {
 
   @ParameterizedTest
   @MethodSource("waysToRefuse")
-  void whatAGivenExecutorRefusesIsHeardAllTheSame(RuntimeException refusal) {
+  void callbacksRunEvenIfTheGivenExecutorRejectsThem(RuntimeException refusal) {
     CompletableFuture<LeaseEvent> heard = new CompletableFuture<>();
     try (LeaseClient client =
         LeaseClient.builder("127.0.0.1:1")
@@ -260,7 +260,7 @@ final class LeaseClientTest {
   }
 
   @Test
-  void aPrefixEndsWhereTheNextOneBegins() {
+  void prefixEndIncrementsTheLastByte() {
     assertThat(Bytes.of("a/").prefixEnd()).isEqualTo(Bytes.of("a0"));
     byte[] high = {1, (byte) 0xff};
     assertThat(Bytes.copyOf(high).prefixEnd()).isEqualTo(Bytes.copyOf(new byte[] {2}));

@@ -42,7 +42,7 @@ final class LeasedLocksTest {
   }
 
   @Test
-  void aSilentClusterGivesNothingAndKeepsNothing() throws Exception {
+  void acquireDuringAnOutageFailsAndLeavesNoLeaseOrEntry() throws Exception {
     cluster.fallSilent();
     assertThat(BackgroundCall.start(() -> take(Duration.ofMillis(50))).get()).isEmpty();
     cluster.speak();
@@ -51,7 +51,7 @@ final class LeasedLocksTest {
   }
 
   @Test
-  void aLockIsHeldForNoLongerThanItMayBe() throws Exception {
+  void atMostLimitsTheHoldTime() throws Exception {
     Hold hold = take(NOW).orElseThrow().atMost(Duration.ofSeconds(100));
     cluster.pass(Duration.ofSeconds(90));
     assertThat(hold.isHeld()).isTrue();
@@ -67,7 +67,7 @@ final class LeasedLocksTest {
   }
 
   @Test
-  void aPausedProcessFindsTheTimeOver() throws Exception {
+  void holdIsLostAfterAPausePastAtMost() throws Exception {
     Hold hold = take(NOW).orElseThrow().atMost(Duration.ofSeconds(10));
     cluster.pause(Duration.ofSeconds(11));
     assertThat(hold.isHeld()).isFalse();
@@ -76,7 +76,7 @@ final class LeasedLocksTest {
   }
 
   @Test
-  void aHoldTellsThatItIsAtRiskWhileItIsStillHeld() throws Exception {
+  void atRiskCompletesWhileTheLockIsStillHeld() throws Exception {
     Hold hold = take(NOW).orElseThrow();
     CompletableFuture<Void> risk = hold.atRisk();
     cluster.pass(Duration.ofSeconds(110));
@@ -90,7 +90,7 @@ final class LeasedLocksTest {
   }
 
   @Test
-  void aReleaseDoesNotWaitForever() throws Exception {
+  void closeCompletesTheAtRiskFuture() throws Exception {
     Hold hold = take(NOW).orElseThrow();
     CompletableFuture<Void> risk = hold.atRisk();
     hold.close();
@@ -99,7 +99,7 @@ final class LeasedLocksTest {
   }
 
   @Test
-  void aLockIsNotFreeBeforeItsTime() throws Exception {
+  void closeNotBeforeKeepsTheLockAfterClose() throws Exception {
     Hold hold = take(NOW).orElseThrow().closeNotBefore(Duration.ofSeconds(30));
     hold.close();
     assertThat(hold.isHeld()).isFalse();
@@ -110,7 +110,7 @@ final class LeasedLocksTest {
   }
 
   @Test
-  void aLockThatWasTakenAwayIsNotKeptForItsTime() throws Exception {
+  void closeNotBeforeDoesNotRecreateADeletedLock() throws Exception {
     Hold hold = take(NOW).orElseThrow().closeNotBefore(Duration.ofSeconds(30));
     // This process has not been notified yet.
     cluster.delete(hold.key().text());
@@ -119,7 +119,7 @@ final class LeasedLocksTest {
   }
 
   @Test
-  void aLockThatWasHeldForItsTimeIsFreeAtOnce() throws Exception {
+  void closeReleasesAtOnceAfterTheMinimumHoldTime() throws Exception {
     Hold hold = take(NOW).orElseThrow().closeNotBefore(Duration.ofSeconds(30));
     cluster.pass(Duration.ofSeconds(31));
     hold.close();
@@ -178,7 +178,7 @@ final class LeasedLocksTest {
   }
 
   @Test
-  void aLockThatStaysCoversGuardedWorkThatStillStops() throws Exception {
+  void closeNotBeforeAlsoWaitsForGuardedWorkToStop() throws Exception {
     Hold hold = take(NOW).orElseThrow().closeNotBefore(Duration.ofSeconds(5));
     CompletableFuture<Boolean> work = stubbornWork(hold);
     hold.close();
@@ -190,7 +190,7 @@ final class LeasedLocksTest {
   }
 
   @Test
-  void noRenewalCarriesALockPastItsExpiry() throws Exception {
+  void leaseIsNotRenewedPastExpireWithin() throws Exception {
     Duration most = TTL.multipliedBy(2).plusSeconds(1);
     Hold hold = take(NOW).orElseThrow().expireWithin(most);
     long lease = cluster.queue("l/").get(0).leaseId();
@@ -203,7 +203,7 @@ final class LeasedLocksTest {
   }
 
   @Test
-  void aLaterExpiryResumesTheRenewalsWithoutARisk() throws Exception {
+  void extendingTheExpiryResumesRenewalsWithoutAtRisk() throws Exception {
     Hold hold = take(NOW).orElseThrow().expireWithin(TTL);
     CompletableFuture<Void> risk = hold.atRisk();
     cluster.pass(TTL.minusSeconds(2));

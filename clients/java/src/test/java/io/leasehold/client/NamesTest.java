@@ -43,7 +43,7 @@ final class NamesTest {
   }
 
   @Test
-  void readWriteLocksAndSemaphoresOfLongerNamesAreNoRivals() throws Exception {
+  void readWriteLocksAndSemaphoresWithNestedNamesAreIndependent() throws Exception {
     Hold inner = session.readWriteLock("rw/read").write();
     Hold outer = session.readWriteLock("rw").tryWrite(Duration.ZERO).orElseThrow();
     assertThat(session.readWriteLock("rw").tryRead(Duration.ZERO)).isEmpty();
@@ -55,7 +55,7 @@ final class NamesTest {
   }
 
   @Test
-  void anElectionOfALongerNameIsAnotherOne() {
+  void electionsWithNestedNamesAreIndependent() {
     LeaderElection inner =
         LeaderElection.start(cluster, "e/eu", Bytes.of("inner"), TTL, event -> {});
     cluster.awaitThat("the inner one leads", inner::isLeader);

@@ -84,7 +84,7 @@ final class RegistrationTest {
   }
 
   @Test
-  void aLeaseThatEndsWhileItIsRegisteredIsReplacedAllTheSame() {
+  void leaseThatEndsDuringRegistrationIsReplaced() {
     cluster.after(
         Kind.COMMIT,
         () -> {
@@ -95,7 +95,7 @@ final class RegistrationTest {
   }
 
   @Test
-  void aSilentClusterHasTheRegistrationBackWhenItSpeaks() {
+  void registrationIsRestoredAfterAnOutage() {
     Registration registration = register();
     cluster.fallSilent();
     cluster.pass(Duration.ofMinutes(1));
@@ -129,7 +129,7 @@ final class RegistrationTest {
   }
 
   @Test
-  void aValueIsChangedAndSurvivesTheKey() {
+  void updatedValueIsRestoredAfterTheKeyIsDeleted() {
     Registration registration = register();
     registration.update("b");
     assertThat(valueOfKey()).isEqualTo("b");
@@ -151,7 +151,7 @@ final class RegistrationTest {
   }
 
   @Test
-  void aValueIsNotWrittenOverThatOfAnother() {
+  void updateDoesNotOverwriteAnotherClientsRegistration() {
     Registration first = register();
     Registration second = register();
     cluster.settle();
@@ -180,7 +180,7 @@ final class RegistrationTest {
   }
 
   @Test
-  void aRegistrationThatIsRefusedSaysSoOnce() {
+  void rejectedRegistrationLogsOneWarning() {
     cluster.refuse(Kind.COMMIT);
     cluster.refuse(Kind.COMMIT);
     Registration registration =

@@ -27,7 +27,7 @@ final class SessionTest {
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
 
   @Test
-  void aSessionThatIsToStayLostDoes() {
+  void stayLostSessionGetsNoNewLease() {
     Session session = Session.open(cluster, TTL, OnLoss.STAY_LOST);
     List<LeaseEvent> heard = new CopyOnWriteArrayList<>();
     session.addListener(heard::add);
@@ -40,7 +40,7 @@ final class SessionTest {
   }
 
   @Test
-  void aSessionIsGrantedANewLeaseAsSoonAsTheClusterSpeaksAgain() {
+  void sessionGetsANewLeaseRightAfterAnOutage() {
     Session session = Session.open(cluster, TTL, OnLoss.GRANT_ANEW);
     List<LeaseEvent> heard = new CopyOnWriteArrayList<>();
     session.addListener(heard::add);
@@ -77,7 +77,7 @@ final class SessionTest {
   }
 
   @Test
-  void closingRevokesTheLeaseAndTellsWhoListens() {
+  void closeRevokesTheLeaseAndNotifiesListeners() {
     Session session = Session.open(cluster, TTL, OnLoss.GRANT_ANEW);
     List<LeaseEvent> heard = new CopyOnWriteArrayList<>();
     session.addListener(heard::add);
@@ -159,7 +159,7 @@ final class SessionTest {
   }
 
   @Test
-  void aLossIsLoggedOnceAndSoIsItsEnd() {
+  void leaseLossAndRecoveryAreLogged() {
     Session session = Session.open(cluster, TTL, OnLoss.GRANT_ANEW);
     int warnings = RecordedLogs.lines(Level.WARN, "lease " + hex(session)).size();
     long lost = session.leaseId();
@@ -194,7 +194,7 @@ final class SessionTest {
   }
 
   @Test
-  void aLockIsWaitedForThroughTheLossOfALease() throws Exception {
+  void tryLockThroughOutagesSurvivesALeaseLoss() throws Exception {
     Session session = Session.open(cluster, TTL, OnLoss.GRANT_ANEW);
     DistributedLock lock = session.lock("l");
     cluster.fallSilent();
@@ -248,7 +248,7 @@ final class SessionTest {
   }
 
   @Test
-  void aSlowListenerMissesRenewalsAndNoLoss() {
+  void slowListenerMayMissRenewalsButNotALoss() {
     Queue<Runnable> late = new ConcurrentLinkedQueue<>();
     cluster.tellOfLeasesOn(late::add);
     Session session = Session.open(cluster, TTL, OnLoss.GRANT_ANEW);
@@ -263,7 +263,7 @@ final class SessionTest {
   }
 
   @Test
-  void aSessionThatIsRefusedALeaseSaysSoOnce() {
+  void rejectedGrantLogsOneWarning() {
     cluster.refuse(Kind.GRANT);
     cluster.refuse(Kind.GRANT);
     Session session = Session.start(cluster, TTL);
@@ -284,7 +284,7 @@ final class SessionTest {
 
   /** The cluster knows that a lease is gone before its holder does. */
   @Test
-  void aLockIsNotAskedForWithoutPauseUnderALeaseThatIsGone() throws Exception {
+  void lockRetriesBackOffWhileTheLeaseIsGone() throws Exception {
     Session session = Session.open(cluster, TTL, OnLoss.GRANT_ANEW);
     DistributedLock lock = session.lock("l");
     cluster.endLease(session.leaseId());
@@ -317,7 +317,7 @@ final class SessionTest {
   }
 
   @Test
-  void aLossCompletesWhatWaitsForIt() throws Exception {
+  void lossCompletesTheLostFutures() throws Exception {
     Session session = Session.open(cluster, TTL, OnLoss.STAY_LOST);
     Hold permit = session.semaphore("s", 2).acquire();
     Hold other = session.semaphore("s", 2).acquire();

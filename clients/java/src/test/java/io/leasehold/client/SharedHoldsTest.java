@@ -148,7 +148,7 @@ final class SharedHoldsTest {
   }
 
   @Test
-  void aSessionThatIsLostTakesNoPlaceThoughTheClusterSpeaksAgain() {
+  void lostSessionSendsNoAcquireAfterAnOutage() {
     Session doomed = session();
     cluster.fallSilent();
     cluster.pass(TTL);
@@ -175,7 +175,7 @@ final class SharedHoldsTest {
   }
 
   @Test
-  void aPermitWhoseAnswerWasLostIsNobodys() throws Exception {
+  void lostAcquireResponseDoesNotLeakAPermit() throws Exception {
     DistributedSemaphore semaphore = session.semaphore("s", 1);
     cluster.loseAnswer(Kind.COMMIT);
     assertThatThrownBy(semaphore::acquire).isInstanceOf(OutcomeUnknownException.class);
@@ -184,14 +184,14 @@ final class SharedHoldsTest {
   }
 
   @Test
-  void aLeaseThatIsLostWhileItsPlaceIsTakenHoldsNothing() {
+  void acquireFailsIfTheLeaseIsLostWhileEnqueueing() {
     cluster.after(Kind.COMMIT, () -> cluster.pause(TTL.plusSeconds(1)));
     assertThatThrownBy(() -> session.semaphore("s", 1).acquire())
         .isInstanceOf(LeaseLostException.class);
   }
 
   @Test
-  void workDoesNotBeginUnderWhatIsLost() throws Exception {
+  void workDoesNotStartAfterTheHoldIsLost() throws Exception {
     Hold hold = session.semaphore("s", 1).acquire();
     AtomicBoolean hasBegun = new AtomicBoolean();
     cluster.pause(TTL.plusSeconds(1));
@@ -201,7 +201,7 @@ final class SharedHoldsTest {
   }
 
   @Test
-  void workThatWasPausedPastItsHoldDoesNotPassForDone() throws Exception {
+  void workPausedPastItsHoldFailsWithLeaseLost() throws Exception {
     Hold hold = session.semaphore("s", 1).acquire();
     assertThatThrownBy(
             () ->

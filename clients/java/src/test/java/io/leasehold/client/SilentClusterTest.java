@@ -44,7 +44,7 @@ final class SilentClusterTest {
   }
 
   @Test
-  void aPlaceInTheQueueIsGivenUpWhenTheTimeIsOver() throws Exception {
+  void queueEntryIsRemovedAfterATimeout() throws Exception {
     session.lock("l").lock();
     DistributedLock next = session().lock("l");
     cluster.before(Kind.READ, cluster::fallSilent);
@@ -54,7 +54,7 @@ final class SilentClusterTest {
   }
 
   @Test
-  void aLockThatIsWantedNowIsNotHadFromASilentCluster() throws Exception {
+  void tryLockReturnsFalseWhenTheClusterIsUnresponsive() throws Exception {
     DistributedLock lock = session.lock("l");
     cluster.fallSilent();
     BackgroundCall<Boolean> trying = BackgroundCall.start(lock::tryLock);

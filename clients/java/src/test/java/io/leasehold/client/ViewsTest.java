@@ -28,7 +28,7 @@ final class ViewsTest {
   }
 
   @Test
-  void aViewTellsOfEachChangeOnceAndOfItsOwnServiceAlone() {
+  void viewReportsEachChangeOfItsOwnServiceOnce() {
     cluster.put("services/web/1", "a");
     ServiceView view = view();
     assertThat(view.instances()).containsExactly(ONE);
@@ -171,7 +171,7 @@ final class ViewsTest {
   }
 
   @Test
-  void aServiceWhoseNameIsNoneIsRefused() {
+  void invalidServiceNameIsRejected() {
     assertThatThrownBy(() -> registry.discover("a/b", heard::add))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> registry.discover("", heard::add))

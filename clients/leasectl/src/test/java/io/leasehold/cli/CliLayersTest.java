@@ -15,7 +15,7 @@ final class CliLayersTest {
           .importPackages("io.leasehold.cli");
 
   @Test
-  void grammarLocksAndClocksKnowTheJdkAlone() {
+  void flagLockAndTimePackagesDependOnlyOnTheJdk() {
     classes()
         .that()
         .resideInAnyPackage(
@@ -45,7 +45,7 @@ final class CliLayersTest {
   }
 
   @Test
-  void theWireKnowsNoCommand() {
+  void wirePackageDoesNotDependOnCommandsOrOutput() {
     noClasses()
         .that()
         .resideInAPackage("io.leasehold.cli.wire..")
@@ -57,7 +57,7 @@ final class CliLayersTest {
   }
 
   @Test
-  void theClientIsUsedThroughWhatUsersSee() {
+  void cliUsesOnlyThePublicClientApi() {
     noClasses()
         .should()
         .dependOnClassesThat()

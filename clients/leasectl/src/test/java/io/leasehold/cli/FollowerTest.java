@@ -71,7 +71,7 @@ final class FollowerTest {
   }
 
   @Test
-  void topNamesALeaderThatItDoesNotShow() throws Exception {
+  void topNamesALeaderThatIsNotAmongTheEndpoints() throws Exception {
     CommandResult led = run("top", "--once");
     assertThat(led.code()).as(led.err()).isZero();
     assertThat(led.out())

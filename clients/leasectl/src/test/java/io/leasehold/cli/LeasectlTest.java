@@ -56,7 +56,7 @@ final class LeasectlTest {
   }
 
   @Test
-  void mistakesTakeOneLineAndEtcdctlsExitCode() throws Exception {
+  void usageErrorsPrintOneLineAndUseEtcdctlsExitCode() throws Exception {
     assertFails("foo", 1, "unknown command \"foo\" for \"leasectl\"; see leasectl --help");
     assertFails(
         "member invite n4",

@@ -151,7 +151,7 @@ final class LeasectlTlsTest {
   }
 
   @Test
-  void filesMayBeInAnotherEncodingAndAreNamedWhenTheyHoldNothing() throws Exception {
+  void utf16PemFilesAreReadAndFilesWithoutCertificatesAreNamed() throws Exception {
     for (Path file : List.of(server.certificate, user.certificate, user.key)) {
       Files.write(
           home.resolve("wide-" + file.getFileName()),

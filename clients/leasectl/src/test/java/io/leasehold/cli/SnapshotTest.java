@@ -159,7 +159,7 @@ final class SnapshotTest {
   }
 
   @Test
-  void aCompressedBackupIsReadAndOtherFilesAreCalledWhatTheyAre() throws Exception {
+  void gzipBackupIsReadAndOtherFileTypesAreIdentified() throws Exception {
     Path packed = gzip("backup.db.gz", sent);
     assertThat(run("snapshot", "status", packed.toString()).out())
         .isEqualTo("dffd35af, 12, 28, 53 kB\n");
@@ -292,7 +292,7 @@ final class SnapshotTest {
   }
 
   @Test
-  void mistakesAreNamed() throws Exception {
+  void invalidArgumentsAreNamed() throws Exception {
     assertThat(run("recover").err()).contains("recover needs --data-dir");
     assertThat(run("recover", "--data-dir", temp.toString()).err())
         .contains("not a member's data directory");

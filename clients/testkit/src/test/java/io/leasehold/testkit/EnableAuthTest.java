@@ -51,7 +51,7 @@ final class EnableAuthTest {
   }
 
   @Test
-  void theirSessionsAndWatchesGoOnAndNewWatchesBeginAtOnce() throws Exception {
+  void sessionsAndWatchesSurviveEnablingAuth() throws Exception {
     BlockingQueue<WatchEvent> early = new LinkedBlockingQueue<>();
     BlockingQueue<WatchEvent> late = new LinkedBlockingQueue<>();
     KeyRange key = KeyRange.of(Bytes.of("k"));

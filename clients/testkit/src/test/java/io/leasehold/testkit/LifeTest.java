@@ -56,12 +56,12 @@ final class LifeTest {
     @RegisterExtension final LeaseholdCluster cluster = LeaseholdCluster.of(1);
 
     @Test
-    void isForOneTest() {
+    void firstTestGetsAFreshCluster() {
       grantTheOnlyLease();
     }
 
     @Test
-    void isAnotherForTheNextTest() {
+    void nextTestGetsAFreshCluster() {
       grantTheOnlyLease();
     }
 
@@ -82,7 +82,7 @@ final class LifeTest {
 
     @Test
     @Order(1)
-    void isDisturbedByATest() {
+    void testMayLeaveMembersKilledPausedAndIsolated() {
       ENDPOINTS.clear();
       ENDPOINTS.add(cluster.endpoints());
       cluster.kill(cluster.member(1));
@@ -92,7 +92,7 @@ final class LifeTest {
 
     @Test
     @Order(2)
-    void isRestoredForTheNextTest() {
+    void clusterIsRestoredForTheNextTest() {
       ENDPOINTS.add(cluster.endpoints());
       assertThat(cluster.followers()).hasSize(2);
     }
@@ -100,7 +100,7 @@ final class LifeTest {
     @Nested
     final class InANestedClass {
       @Test
-      void isTheSame() {
+      void clusterIsSharedBetweenTests() {
         ENDPOINTS.add(cluster.endpoints());
         assertThat(cluster.leader()).isNotNull();
       }

@@ -52,7 +52,7 @@ final class SeveralClustersTest {
   }
 
   @Test
-  void splittingChangesNoService() throws Exception {
+  void serviceCodeWorksUnchangedWhenKeysAreSplitAcrossClusters() throws Exception {
     try (LeaseholdCluster one = LeaseholdCluster.of(1).open();
         LeaseholdCluster other = LeaseholdCluster.of(1).open();
         LeaseClient first = LeaseClient.connect(one.connectString());

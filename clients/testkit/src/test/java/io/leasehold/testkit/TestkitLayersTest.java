@@ -18,7 +18,7 @@ final class TestkitLayersTest {
           .importPackages("io.leasehold.testkit");
 
   @Test
-  void kitEmbedsTheServerThroughItsPublicFace() {
+  void testkitUsesOnlyTheServersPublicPackages() {
     classes()
         .should()
         .onlyDependOnClassesThat()
@@ -43,7 +43,7 @@ final class TestkitLayersTest {
   }
 
   @Test
-  void usersMeetFourTypes() {
+  void onlyFourTypesArePublic() {
     assertThat(
             KIT.stream()
                 .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))

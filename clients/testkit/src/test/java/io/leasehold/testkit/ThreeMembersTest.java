@@ -35,7 +35,7 @@ final class ThreeMembersTest {
   }
 
   @Test
-  void clientFindsWhatItDidThroughEachMember() {
+  void grantedLeaseIsVisibleOnEveryMember() {
     try (LeaseClient client = client()) {
       GrantedLease lease = client.leases().grant(MINUTE);
       for (Member member : cluster.members()) {
@@ -94,7 +94,7 @@ final class ThreeMembersTest {
   }
 
   @Test
-  void withTooFewMembersThereIsNoLeaderAndThatIsSaid() {
+  void leaderThrowsWithoutAQuorumAndNamesTheDeadMembers() {
     cluster.kill(cluster.member(1));
     cluster.kill(cluster.member(2));
     assertThatThrownBy(cluster::leader)
@@ -211,7 +211,7 @@ final class ThreeMembersTest {
   }
 
   @Test
-  void advanceAgesAllLeasesAndEndsThoseThatAreOver() {
+  void advanceAgesAllLeasesAndExpiresDueOnes() {
     try (LeaseClient client = client()) {
       long shorter = client.leases().grant(Duration.ofSeconds(30)).id();
       long longer = client.leases().grant(Duration.ofMinutes(2)).id();
@@ -241,7 +241,7 @@ final class ThreeMembersTest {
   }
 
   @Test
-  void buttonsThatDoNotApplySayWhy() {
+  void inapplicableFaultCallsThrowWithAReason() {
     Member member = cluster.member(2);
     cluster.kill(member);
     assertThatThrownBy(() -> cluster.kill(member))

@@ -55,7 +55,7 @@ final class UsersTest {
 
   /** Testkit operations need no permissions, and a session survives a leader change. */
   @Test
-  void buttonsWorkInAClosedCluster() {
+  void killAndExpireWorkWithAuthEnabled() {
     try (LeaseClient client = client("ops").build();
         Session session = client.openSession(Duration.ofSeconds(10))) {
       long lease = session.leaseId();

@@ -21,7 +21,7 @@ class BugBankTest {
   /** Compilation is tested where the distribution is built. */
   @ParameterizedTest
   @MethodSource("bugs")
-  void everyBugFitsTodaysSources(String name) throws IOException {
+  void everyBugPatchAppliesToTheCurrentSources(String name) throws IOException {
     Map<String, String> changed = BuggyClasses.changedSources(BugBank.of(name));
 
     assertThat(changed).isNotEmpty();
@@ -32,14 +32,14 @@ class BugBankTest {
   }
 
   @Test
-  void aBugThatThereIsNotIsNamedTogetherWithThoseThatThereAre() {
+  void unknownBugErrorListsTheKnownBugs() {
     assertThatThrownBy(() -> BugBank.of("no-such-bug"))
         .hasMessageContaining("no-such-bug")
         .hasMessageContaining("log-not-synced");
   }
 
   @Test
-  void aBugSaysWhatItBreaksAndWhoMustCatchIt() {
+  void bugHeaderIsParsedAndMustNameWhatItBreaks() {
     Bug bug =
         Bug.parse(
             "slip",

@@ -29,7 +29,7 @@ class PatchTest {
   private final Patch patch = Patch.parse(DIFF);
 
   @Test
-  void eachFileHasChangesOfItsOwn() {
+  void patchIsSplitByFile() {
     assertThat(patch.files())
         .extracting(Patch.FileChange::file)
         .containsExactly("a/First.java", "b/Second.java");
@@ -37,20 +37,20 @@ class PatchTest {
   }
 
   @Test
-  void placesAreFoundByTheirTextWhereverTheyAre() {
+  void hunksAreLocatedByTextNotByLineNumber() {
     assertThat(patch.files().get(0).applyTo("zero\none\n\ntwo\nmore\ngone\nend\n"))
         .isEqualTo("zero\none\n\nthree\nfour\nmore\nend\n");
   }
 
   @Test
-  void aPlaceThatIsNotThereIsAnError() {
+  void hunkWithoutAMatchIsAnError() {
     assertThatThrownBy(() -> patch.files().get(0).applyTo("one\n\n2\ngone\nend\n"))
         .isInstanceOf(StaleBugException.class)
         .hasMessageContaining("a/First.java does not contain");
   }
 
   @Test
-  void aPlaceThatIsThereTwiceIsAnError() {
+  void hunkWithTwoMatchesIsAnError() {
     assertThatThrownBy(() -> patch.files().get(1).applyTo("here\nthere\nhere\n"))
         .isInstanceOf(StaleBugException.class)
         .hasMessageContaining("more than once");

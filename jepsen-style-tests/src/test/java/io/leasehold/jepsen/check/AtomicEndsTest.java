@@ -16,7 +16,7 @@ class AtomicEndsTest {
   private final Checker checker = new AtomicEnds();
 
   @Test
-  void allKeysGoAtOneRevision() {
+  void deletingAllKeysAtOneRevisionPasses() {
     Verdict verdict =
         twoKeysOfOne().watched(1, 4000, deletes("a", 4), deletes("b", 4)).judgedBy(checker);
     assertThat(verdict.ruling()).isEqualTo(Ruling.OK);
@@ -24,7 +24,7 @@ class AtomicEndsTest {
   }
 
   @Test
-  void anEndInTwoRevisionsIsRefused() {
+  void deletingKeysAtTwoRevisionsIsAViolation() {
     twoKeysOfOne()
         .watched(1, 4000, deletes("a", 4))
         .watched(1, 4001, deletes("b", 5))
@@ -32,12 +32,12 @@ class AtomicEndsTest {
   }
 
   @Test
-  void aKeyThatIsLeftBehindIsRefused() {
+  void leavingAnAttachedKeyIsAViolation() {
     twoKeysOfOne().watched(1, 4000, deletes("b", 4)).isRefused(checker, "deletes [b] but");
   }
 
   @Test
-  void aKeyOfAnotherLeaseDoesNotGoAlong() {
+  void deletingAKeyOfAnotherLeaseIsAViolation() {
     twoKeysOfOne()
         .put("c", "vc", 2, 4, 60, 70)
         .watched(1, 70, puts("c", "vc", 4, 4, 1, 2))
@@ -46,7 +46,7 @@ class AtomicEndsTest {
   }
 
   @Test
-  void aKeyWithoutLeaseDoesNotGoAlong() {
+  void deletingAKeyWithoutLeaseIsAViolation() {
     twoKeysOfOne()
         .put("c", "vc", 0, 4, 60, 70)
         .watched(1, 70, puts("c", "vc", 4, 4, 1))
@@ -69,7 +69,7 @@ class AtomicEndsTest {
   }
 
   @Test
-  void aKeyThatMovedToAnotherLeaseGoesWithThatOne() {
+  void reattachedKeyIsDeletedWithItsNewLease() {
     twoKeysOfOne()
         .put("b", "again", 2, 4, 60, 70)
         .watched(1, 70, puts("b", "again", 3, 4, 2, 2))
@@ -79,7 +79,7 @@ class AtomicEndsTest {
   }
 
   @Test
-  void aKeyThatItsOwnerDeletedIsNoEnd() {
+  void explicitDeleteIsNotCountedAsALeaseEnd() {
     twoKeysOfOne()
         .deleted("a", 4, 60, 70)
         .watched(1, 70, deletes("a", 4))
@@ -88,7 +88,7 @@ class AtomicEndsTest {
   }
 
   @Test
-  void aDeleteOfUnknownOutcomeIsNotTakenForTheEnd() {
+  void deleteOfUnknownOutcomeIsNotCountedAsALeaseEnd() {
     leaseOf(4)
         .put("a", "va", 1, 2, 20, 30)
         .unknown(Request.Delete.of("a"), 40, 50)
@@ -101,7 +101,7 @@ class AtomicEndsTest {
   }
 
   @Test
-  void nothingIsAttachedAfterTheEnd() {
+  void attachingAKeyToAnEndedLeaseIsAViolation() {
     twoKeysOfOne()
         .watched(1, 4000, deletes("a", 4), deletes("b", 4))
         .put("a", "again", 1, 5, 5000, 5010)
@@ -110,7 +110,7 @@ class AtomicEndsTest {
   }
 
   @Test
-  void nothingIsReadAtTheRevisionOfTheEndOrLater() {
+  void readingAKeyAfterItsLeaseEndedIsAViolation() {
     HistoryBuilder history =
         ended().read("a", 3, 3990, 4000, new RecordedKeyValue("a", "va", 2, 2, 1, 1));
     history.isFine(checker);
@@ -120,7 +120,7 @@ class AtomicEndsTest {
   }
 
   @Test
-  void historyMayStillBeRead() {
+  void readOfAPastRevisionMayShowKeysOfAnEndedLease() {
     ended()
         .ok(
             new Request.Range(RecordedKeyRange.one("a"), 3, false, 0, false, Request.Order.KEY),
@@ -132,7 +132,7 @@ class AtomicEndsTest {
   }
 
   @Test
-  void aRevokeTakesTheKeysBeforeItIsAcknowledged() {
+  void revokeMustDeleteKeysBeforeItIsAcknowledged() {
     twoKeysOfOne()
         .ok(new Request.Revoke(1), new Answer.Revoked(), 4, 60, 70)
         .watched(1, 70, deletes("a", 4), deletes("b", 4))
@@ -146,7 +146,7 @@ class AtomicEndsTest {
   }
 
   @Test
-  void aLeaseThatIsGoneLeavesNoKeyBehind() {
+  void keyThatOutlivesItsLeaseIsAViolation() {
     twoKeysOfOne()
         .gone(1, 5000, 5010)
         .put("marker", "end", 0, 4, 5011, 5020)
@@ -155,7 +155,7 @@ class AtomicEndsTest {
   }
 
   @Test
-  void aLogThatLacksItsBeginningTellsNothing() {
+  void logWithoutItsBeginningIsInconclusive() {
     leaseOf(4)
         .canonical(1)
         .watched(1, 70, deletes("a", 9))
@@ -163,7 +163,7 @@ class AtomicEndsTest {
   }
 
   @Test
-  void withoutLogThereIsNothingToJudge() {
+  void notApplicableWithoutALog() {
     leaseOf(4).doesNotApply(checker);
   }
 

@@ -31,7 +31,7 @@ class DurabilityTest {
   }
 
   @Test
-  void aLostWriteIsRefused() {
+  void aLostWriteIsAViolation() {
     written().read("k", 2, 1010, 1020).isRefused(checker, "k is lost in the end, on n1");
     written()
         .on("n3")
@@ -45,7 +45,7 @@ class DurabilityTest {
   }
 
   @Test
-  void anOlderOrOtherValueIsRefused() {
+  void staleOrWrongFinalValueIsAViolation() {
     written()
         .read("k", 2, 1010, 1020, new RecordedKeyValue("k", "old", 1, 1, 1, 0))
         .isRefused(checker, "k is older in the end");
@@ -55,7 +55,7 @@ class DurabilityTest {
   }
 
   @Test
-  void aLaterWriteOfUnknownOutcomeMayShow() {
+  void laterWriteOfUnknownOutcomeMayBeVisible() {
     written().read("k", 3, 1010, 1020, new RecordedKeyValue("k", "w", 2, 3, 2, 0)).isFine(checker);
   }
 
@@ -74,7 +74,7 @@ class DurabilityTest {
   }
 
   @Test
-  void aWriteAfterTheDeleteIsThere() {
+  void writeAfterADeleteMustSurvive() {
     new HistoryBuilder()
         .deleted("k", 3, 10, 15)
         .put("k", "v", 0, 4, 20, 30)
@@ -84,7 +84,7 @@ class DurabilityTest {
   }
 
   @Test
-  void theKeysOfALeaseAreThereAsLongAsItIs() {
+  void keysMustSurviveWhileTheirLeaseLives() {
     attached(60).read("k", 2, 1010, 1020).isRefused(checker, "k is lost in the end");
     attached(1).read("k", 2, 1010, 1020).isFine(checker);
     attached(1)
@@ -94,7 +94,7 @@ class DurabilityTest {
   }
 
   @Test
-  void aLeaseThatIsOwedTimeIsThereOnEveryMember() {
+  void unexpiredLeaseMustExistOnEveryMember() {
     attached(60).on("n2").left(1, 58, 60, 1010, 1020).isFine(checker);
     attached(60)
         .on("n2")
@@ -112,7 +112,7 @@ class DurabilityTest {
   }
 
   @Test
-  void membersAgreeInTheEnd() {
+  void finalMemberStatesMustAgree() {
     written().with(state("n1", 5, 7, 2, "a")).with(state("n2", 6, 7, 2, "b")).isFine(checker);
     written()
         .with(state("n1", 5, 7, 2, "a"))
@@ -135,7 +135,7 @@ class DurabilityTest {
   }
 
   @Test
-  void aReadingThatDidNotCountLeasesSaysNothingOfThem() {
+  void stateWithoutALeaseCountIsSkippedInTheCountComparison() {
     written()
         .with(state("n1", 5, 7, 2, "a"))
         .with(state("n2", 5, 7, 2, "a"))
@@ -149,7 +149,7 @@ class DurabilityTest {
   }
 
   @Test
-  void withoutFinalReadsThereIsNothingToJudge() {
+  void notApplicableWithoutFinalReads() {
     new HistoryBuilder().put("k", "v", 0, 2, 20, 30).read("k", 2, 40, 50).doesNotApply(checker);
     written().doesNotApply(checker);
   }

@@ -74,7 +74,7 @@ class FencingTest {
   }
 
   @Test
-  void locksOfOtherNamesAreNoMatter() {
+  void locksWithDifferentNamesAreIndependent() {
     new HistoryBuilder()
         .with(acquired("l", 1, "l/1", 2, 2, 10))
         .with(acquired("m", 2, "m/2", 3, 3, 20))
@@ -85,7 +85,7 @@ class FencingTest {
   }
 
   @Test
-  void aLockIsNotGrantedAfterItsOwnKeyWent() {
+  void grantingALockAfterItsKeyWasDeletedIsAViolation() {
     new HistoryBuilder()
         .with(acquired("l", 1, "l/1", 2, 3, 20))
         .canonical(1)
@@ -130,14 +130,14 @@ class FencingTest {
   }
 
   @Test
-  void withoutLogOnlyTokensAreJudged() {
+  void inconclusiveWithoutALog() {
     new HistoryBuilder()
         .with(acquired("l", 1, "l/1", 2, 2, 10))
         .isInconclusive(checker, "no canonical");
   }
 
   @Test
-  void withoutLocksThereIsNothingToJudge() {
+  void notApplicableWithoutLocks() {
     new HistoryBuilder().doesNotApply(checker);
   }
 

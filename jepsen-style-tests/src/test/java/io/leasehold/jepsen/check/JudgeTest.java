@@ -48,7 +48,7 @@ class JudgeTest {
   }
 
   @Test
-  void aRunInWhichAllHoldsIsOk() {
+  void runWithoutViolationsIsOk() {
     Verdicts verdicts = judge(good(), Map.of("leases", 1.0, "ops ok", 2.0));
     assertThat(verdicts.missing()).isEmpty();
     assertThat(verdicts.ruling()).isEqualTo(Ruling.OK);
@@ -56,7 +56,7 @@ class JudgeTest {
   }
 
   @Test
-  void aRunInWhichTooLittleHappenedIsNotValid() {
+  void runWithTooFewEventsIsInvalid() {
     Verdicts verdicts = judge(good(), Map.of("leases", 2.0, "fault pause", 1.0));
     assertThat(verdicts.ruling()).isEqualTo(Ruling.INVALID);
     assertThat(verdicts.missing())
@@ -75,7 +75,7 @@ class JudgeTest {
   }
 
   @Test
-  void aViolationIsOneHoweverLittleHappened() {
+  void violationCountsEvenInARunWithTooFewEvents() {
     Verdicts verdicts =
         judge(good().granted(2, 4, 0, 10).gone(2, 100, 110), Map.of("leases", 1000.0));
     assertThat(verdicts.ruling()).isEqualTo(Ruling.VIOLATED);
@@ -115,7 +115,7 @@ class JudgeTest {
   }
 
   @Test
-  void operationsAcknowledgedBeforeTheLastFaultAreAtStake() {
+  void operationsAcknowledgedBeforeTheLastFaultAreCounted() {
     Verdicts verdicts =
         judge(
             leaseOf(4)

@@ -41,7 +41,7 @@ class LatenessTest {
   }
 
   @Test
-  void aLeaseThatIsStillAliveTooLateIsRefused() {
+  void leaseAliveBeyondTheLatenessBoundIsAViolation() {
     leftAlone().left(1, 1, 4, 5011, 5020).isRefused(checker, "1001 ms late, or later");
   }
 
@@ -57,7 +57,7 @@ class LatenessTest {
   }
 
   @Test
-  void aRenewalThatALinkHeldUpMayArriveLongAfterItWasGivenUp() {
+  void renewalDelayedByALossyLinkMayArriveAfterItsTimeout() {
     HistoryBuilder history =
         leaseOf(4)
             .renewalUnknown(1, 1000, 1100)
@@ -71,7 +71,7 @@ class LatenessTest {
   }
 
   @Test
-  void aRenewalThatWasNotHeldUpIsOverWhenItIsGivenUp() {
+  void timedOutRenewalOnAHealthyLinkDoesNotExcuseLateness() {
     leaseOf(4)
         .renewalUnknown(1, 1000, 1100)
         .renewed(1, 4, 2000, 2010)
@@ -93,7 +93,7 @@ class LatenessTest {
   }
 
   @Test
-  void aRenewalThatMayBeUnderWayLeavesTheLeaseOut() {
+  void leaseWithARenewalPossiblyInFlightIsSkipped() {
     Verdict verdict =
         leftAlone().renewalUnknown(1, 3900, 3950).gone(1, 6000, 6010).judgedBy(checker);
     assertThat(verdict.ruling()).isEqualTo(Ruling.NOT_APPLICABLE);
@@ -108,7 +108,7 @@ class LatenessTest {
 
   /** A member that was cut off passes on what it was sent when its link comes up again. */
   @Test
-  void aRenewalSentSoonAfterACutMayComeLate() {
+  void renewalSentSoonAfterAPartitionMayArriveLate() {
     aRenewalGivenUpAfterACutUntil(1000).gone(1, 9300, 9310).doesNotApply(checker);
     aRenewalGivenUpAfterACutUntil(-1).gone(1, 9300, 9310).isRefused(checker, "lease 1");
   }
@@ -128,7 +128,7 @@ class LatenessTest {
   }
 
   @Test
-  void aLeaseThatMayHaveBeenRevokedIsLeftOut() {
+  void possiblyRevokedLeaseIsSkipped() {
     leftAlone()
         .unknown(new Request.Revoke(1), 3000, 3500)
         .gone(1, 6000, 6010)
@@ -136,7 +136,7 @@ class LatenessTest {
   }
 
   @Test
-  void theHarnesssOwnStallsAreTakenOff() {
+  void harnessStallsDoNotCountAsLateness() {
     leftAlone().stalled(4500, 4800).gone(1, 4990, 5310).isFine(checker);
     leftAlone().stalled(3000, 3900).gone(1, 4990, 5310).isRefused(checker, "lease 1");
   }
@@ -158,7 +158,7 @@ class LatenessTest {
   }
 
   @Test
-  void eachFurtherFaultMayAddWhatALeaderChangeAdds() {
+  void eachFurtherFaultAddsOneLeaderChangeAllowance() {
     RunParameters parameters =
         RunParameters.defaults()
             .withObservationNanosMax(nanos(10_000))
@@ -191,7 +191,7 @@ class LatenessTest {
   }
 
   @Test
-  void whileNoMajorityIsUpNoTimeRuns() {
+  void timeWithoutQuorumDoesNotCountAsLateness() {
     RunParameters parameters =
         RunParameters.defaults()
             .withObservationNanosMax(nanos(100_000))
@@ -209,7 +209,7 @@ class LatenessTest {
   }
 
   @Test
-  void whereStartsTakeLongerOnlyALeaseThatHadToWaitForThemMayEndLater() {
+  void slowerStartsExtendOnlyTheBudgetsThatIncludeARestart() {
     RunParameters usual =
         RunParameters.defaults()
             .withRecoveryNanosMax(TimeUnit.SECONDS.toNanos(15))
@@ -249,7 +249,7 @@ class LatenessTest {
   }
 
   @Test
-  void eachLeaderChangeMayAddItsShare() {
+  void eachLeaderChangeAddsItsAllowance() {
     RunParameters parameters =
         RunParameters.defaults().withLeaderChangeNanosMax(TimeUnit.SECONDS.toNanos(3));
     MemberState third = leader(3, 6000);
@@ -269,7 +269,7 @@ class LatenessTest {
   }
 
   @Test
-  void aRenewalSoonAfterALeaderChangeLeavesWhatIsLeftOfItsGift() {
+  void renewalSoonAfterALeaderChangeKeepsTheRemainingAllowance() {
     RunParameters parameters =
         RunParameters.defaults().withLeaderChangeNanosMax(TimeUnit.SECONDS.toNanos(6));
 
@@ -296,7 +296,7 @@ class LatenessTest {
   }
 
   @Test
-  void withoutEndsThereIsNothingToJudge() {
+  void notApplicableWithoutLeaseEnds() {
     leaseOf(4).doesNotApply(checker);
   }
 

@@ -16,7 +16,7 @@ class LeaderChangeLatenessTest {
   private final Checker checker = new LeaderChangeLateness();
 
   @Test
-  void eachLeaderChangeMayAddALittle() {
+  void eachLeaderChangeAddsABoundedAllowance() {
     // TTL 4 s, two changes of 2 s each, and the second that any lease may be late.
     assertThat(ruling(changes(2).left(1, 1, 4, 8900, 8905).gone(1, 9000, 9010)))
         .isEqualTo(Ruling.OK);
@@ -25,7 +25,7 @@ class LeaderChangeLatenessTest {
   }
 
   @Test
-  void aTtlThatStartsAgainAtEachChangeIsRefused() {
+  void ttlThatRestartsAtEachLeaderChangeIsAViolation() {
     Verdict verdict = changes(3).left(1, 3, 4, 12_000, 12_005).judgedBy(checker, PARAMETERS);
     assertThat(verdict.ruling()).isEqualTo(Ruling.VIOLATED);
     assertThat(verdict.reason()).contains("lease 1 outlived its TTL of 4 s").contains("3 leader");
@@ -58,7 +58,7 @@ class LeaderChangeLatenessTest {
   }
 
   @Test
-  void timeInWhichNothingWasAnsweredIsTakenOff() {
+  void timeWithoutResponsesDoesNotCountAsLateness() {
     HistoryBuilder quiet =
         new HistoryBuilder().with(leader(1, 0)).with(leader(2, 3000)).granted(1, 4, 0, 10);
     // From 10 to 9000 no client got a response.
@@ -74,7 +74,7 @@ class LeaderChangeLatenessTest {
   }
 
   @Test
-  void withoutLeaderChangesThereIsNothingToJudge() {
+  void notApplicableWithoutLeaderChanges() {
     new HistoryBuilder().with(leader(1, 0)).granted(1, 4, 0, 10).doesNotApply(checker);
     new HistoryBuilder()
         .with(leader(1, 0))

@@ -22,7 +22,7 @@ class LinearizabilityTest {
   private final Linearizability search = new Linearizability(10_000_000);
 
   @Test
-  void callsOneAfterTheOtherMustAgree() {
+  void sequentialCallsMustRespectRealTimeOrder() {
     fine(Call.read(null, 0, 1), Call.write("a", 2, 3), Call.read("a", 4, 5));
     refused(Call.write("a", 2, 3), Call.read(null, 4, 5));
     refused(Call.write("a", 0, 1), Call.write("b", 2, 3), Call.read("a", 4, 5));
@@ -37,13 +37,13 @@ class LinearizabilityTest {
   }
 
   @Test
-  void aTieOfTheClockIsAnOverlap() {
+  void callsWithEqualTimestampsOverlap() {
     fine(Call.write("a", 0, 5), Call.read(null, 5, 9));
     refused(Call.write("a", 0, 5), Call.read(null, 6, 9));
   }
 
   @Test
-  void aCompareAndSetTellsWhatItFound() {
+  void compareAndSetResultMustMatchTheRegister() {
     fine(Call.write("a", 0, 1), Call.compareAndSet("a", "b", true, 2, 3), Call.read("b", 4, 5));
     fine(Call.compareAndSet(null, "b", true, 2, 3), Call.read("b", 4, 5));
     fine(Call.write("a", 0, 1), Call.compareAndSet("x", "b", false, 2, 3), Call.read("a", 4, 5));
@@ -86,7 +86,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void nothingIsSaidWhenTheBudgetEnds() {
+  void resultIsUnknownWhenTheSearchBudgetIsExhausted() {
     List<Call> calls = new ArrayList<>();
     for (int i = 0; i < 30; i++) {
       calls.add(Call.write("v" + i, 0, 1000));
@@ -96,7 +96,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void anOrderThatIsFoundIsAnOrder() {
+  void foundOrderIsLegalAndComplete() {
     for (int seed = 0; seed < MUTATION_SEEDS; seed++) {
       List<Call> calls = legal(new Random(seed), 100);
       Search found = search.search(calls);
@@ -107,7 +107,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void aLegalHistoryWithOneWrongReadIsRefused() {
+  void aLegalHistoryWithOneWrongReadIsAViolation() {
     for (int seed = 0; seed < MUTATION_SEEDS; seed++) {
       Random random = new Random(seed);
       List<Call> calls = legal(random, 100);
@@ -120,7 +120,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void aLegalHistoryThatLacksAWriteThatWasReadIsRefused() {
+  void aLegalHistoryThatLacksAWriteThatWasReadIsAViolation() {
     for (int seed = 0; seed < MUTATION_SEEDS; seed++) {
       List<Call> calls = legal(new Random(seed), 100);
       List<Call> written =
@@ -140,7 +140,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void bruteForceOverAllOrdersSaysTheSame() {
+  void searchAgreesWithBruteForce() {
     int legal = 0;
     for (int seed = 0; seed < BRUTE_FORCE_SEEDS; seed++) {
       Random random = new Random(seed);

@@ -15,7 +15,7 @@ class LockBeliefTest {
   private final Checker checker = new LockBelief();
 
   @Test
-  void aHolderStopsWhenItsTtlIsOver() {
+  void holdEndsWhenItsTtlExpires() {
     leases().with(acquired(1, 100)).with(acquired(2, 3995)).isFine(checker);
     leases()
         .with(acquired(1, 100))
@@ -24,7 +24,7 @@ class LockBeliefTest {
   }
 
   @Test
-  void aRenewalProlongsTheBeliefFromItsSending() {
+  void renewalExtendsTheHoldFromItsSendTime() {
     leases()
         .with(acquired(1, 100))
         .renewed(1, 4, 2000, 3000)
@@ -38,7 +38,7 @@ class LockBeliefTest {
   }
 
   @Test
-  void aRenewalAnsweredTooLateProlongsNothing() {
+  void lateRenewalResponseDoesNotExtendTheHold() {
     leases()
         .with(acquired(1, 100))
         .renewed(1, 4, 2000, 4001)
@@ -47,7 +47,7 @@ class LockBeliefTest {
   }
 
   @Test
-  void aRenewalOfUnknownOutcomeProlongsNothing() {
+  void renewalOfUnknownOutcomeDoesNotExtendTheHold() {
     leases()
         .with(acquired(1, 100))
         .renewalUnknown(1, 2000, 2500)
@@ -88,7 +88,7 @@ class LockBeliefTest {
   }
 
   @Test
-  void anOverlapWithOneBeforeTheLastIsFound() {
+  void overlapWithANonAdjacentHolderIsFound() {
     leases()
         .with(acquired(1, 100))
         .with(acquired(2, 200))
@@ -116,7 +116,7 @@ class LockBeliefTest {
   }
 
   @Test
-  void theNaiveClientIsRefused() {
+  void naiveClientThatHoldsPastItsTtlIsAViolation() {
     HistoryBuilder history =
         leases().with(acquired(1, 100)).with(acquired(2, 5000)).by(1).read("x", 1, 6000, 6010);
     assertThat(history.judgedBy(checker).ruling()).isEqualTo(Ruling.OK);
@@ -135,7 +135,7 @@ class LockBeliefTest {
   }
 
   @Test
-  void withoutLocksThereIsNothingToJudge() {
+  void notApplicableWithoutLocks() {
     new HistoryBuilder().doesNotApply(checker);
   }
 

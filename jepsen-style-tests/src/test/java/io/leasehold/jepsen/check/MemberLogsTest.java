@@ -38,7 +38,7 @@ class MemberLogsTest {
         "    at java.base/java.lang.Thread.run(Unknown Source)",
         "\tat io.leasehold.core.Lessor$Owner.lambda$run$0(Lessor.java:12)"
       })
-  void aLineThatMustNotBeThereIsFound(String line) throws IOException {
+  void forbiddenLogLineIsAViolation(String line) throws IOException {
     Verdict verdict = judge(NOTHING_BROKEN, "INFO  all is well", line, "INFO  all is well");
 
     assertThat(verdict.ruling()).isEqualTo(Ruling.VIOLATED);
@@ -60,7 +60,7 @@ class MemberLogsTest {
   }
 
   @Test
-  void aStackTraceIsOneFindingAndSaysWhatHappened() throws IOException {
+  void stackTraceIsOneFindingWithItsException() throws IOException {
     Verdict verdict =
         judge(
             NOTHING_BROKEN,
@@ -84,7 +84,7 @@ class MemberLogsTest {
   }
 
   @Test
-  void onlyAFaultThatAskedForItExplainsAFinding() throws IOException {
+  void onlyAMatchingFaultExcusesAFinding() throws IOException {
     String line = "leasehold: raft/log: Corruption: bad record";
 
     assertThat(judge(List.of(new FaultWindow("FLIP_LOG", "n1", 0, 1)), line).ruling())

@@ -38,7 +38,7 @@ class NeverEarlyTest {
   }
 
   @Test
-  void theTtlThatWasAnsweredCountsNotTheOneAskedFor() {
+  void grantedTtlCountsNotTheRequestedOne() {
     new HistoryBuilder()
         .ok(new Request.Grant(0, 1), new Answer.Granted(1, 2), 1, 0, 10)
         .gone(1, 1500, 1501)
@@ -46,7 +46,7 @@ class NeverEarlyTest {
   }
 
   @Test
-  void anEarlierRenewalWithALongerRestCounts() {
+  void earlierGrantWithALaterDeadlineStillCounts() {
     new HistoryBuilder()
         .granted(1, 9, 0, 1)
         .renewed(1, 4, 1000, 1001)
@@ -55,12 +55,12 @@ class NeverEarlyTest {
   }
 
   @Test
-  void aRenewalOfUnknownOutcomePromisesNothing() {
+  void renewalOfUnknownOutcomeDoesNotExtendTheDeadline() {
     leaseOf(4).renewalUnknown(1, 2000, 3000).gone(1, 4000, 4001).isFine(checker);
   }
 
   @Test
-  void aRenewalThatWasRefusedPromisesNothing() {
+  void rejectedRenewalDoesNotExtendTheDeadline() {
     leaseOf(4).notFound(new Request.Renew(1), 4001, 4002).isFine(checker);
   }
 
@@ -80,7 +80,7 @@ class NeverEarlyTest {
   }
 
   @Test
-  void aRevokeThatWasCertainlyNotExecutedIsNoExcuse() {
+  void failedRevokeDoesNotExcuseAnEarlyEnd() {
     leaseOf(4)
         .failed(new Request.Revoke(1), "UNAVAILABLE: no leader", 20, 25)
         .gone(1, 30, 40)
@@ -88,7 +88,7 @@ class NeverEarlyTest {
   }
 
   @Test
-  void eachKindOfAbsenceProvesTheEnd() {
+  void everyKindOfNotFoundResponseProvesTheLeaseEnded() {
     granted().renewed(1, 0, 50, 60).isRefused(checker, "lease 1");
     granted().notFound(new Request.Renew(1), 50, 60).isRefused(checker, "lease 1");
     granted().notFound(new Request.Revoke(1), 50, 60).isRefused(checker, "lease 1");
@@ -130,12 +130,12 @@ class NeverEarlyTest {
   }
 
   @Test
-  void absenceBeforeTheGrantWasAcknowledgedIsNoEnd() {
+  void absenceBeforeTheGrantIsAcknowledgedIsNotALeaseEnd() {
     new HistoryBuilder().gone(1, 0, 8).granted(1, 4, 5, 10).gone(1, 9, 20).isFine(checker);
   }
 
   @Test
-  void theClocksRateIsAllowedFor() {
+  void clockDriftIsTolerated() {
     RunParameters fast = RunParameters.defaults().withRho(0.25);
     HistoryBuilder history = leaseOf(4).gone(1, 3199, 3200);
     assertThat(history.rulingOf(checker, fast)).isEqualTo(Ruling.OK);
@@ -143,7 +143,7 @@ class NeverEarlyTest {
   }
 
   @Test
-  void withoutLeasesThereIsNothingToJudge() {
+  void notApplicableWithoutLeases() {
     new HistoryBuilder()
         .read("k", 1, 0, 1, new RecordedKeyValue("k", "v", 1, 1, 1, 0))
         .doesNotApply(checker);

@@ -17,7 +17,7 @@ class OneLifeTest {
   private final Checker checker = new OneLife();
 
   @Test
-  void aLifeIsOneInterval() {
+  void leaseAliveForOneIntervalPasses() {
     leaseOf(4).renewed(1, 4, 100, 110).revoked(1, 200, 210).gone(1, 220, 230).isFine(checker);
   }
 
@@ -27,17 +27,17 @@ class OneLifeTest {
   }
 
   @Test
-  void aTieOfTheClockProvesNothing() {
+  void equalTimestampsCountAsOverlap() {
     leaseOf(4).gone(1, 100, 120).renewed(1, 4, 120, 140).isFine(checker);
   }
 
   @Test
-  void aRenewalOfUnknownOutcomeAfterTheEndIsNoLife() {
+  void renewalOfUnknownOutcomeDoesNotProveALeaseAlive() {
     ended().renewalUnknown(1, 130, 140).isFine(checker);
   }
 
   @Test
-  void nothingOfALeaseIsSeenAfterItsEnd() {
+  void observingALeaseAfterItsEndIsAViolation() {
     String words = "lease 1 was gone, and alive afterwards";
     ended().renewed(1, 4, 121, 140).isRefused(checker, words);
     ended().left(1, 3, 4, 121, 140).isRefused(checker, words);
@@ -74,7 +74,7 @@ class OneLifeTest {
   }
 
   @Test
-  void staleReadsAreNoLife() {
+  void staleReadsDoNotProveALeaseAlive() {
     ended()
         .ok(
             new Request.Range(RecordedKeyRange.one("k"), 0, true, 0, false, Request.Order.KEY),
@@ -97,7 +97,7 @@ class OneLifeTest {
   }
 
   @Test
-  void aBranchThatWasNotTakenIsNoLife() {
+  void untakenTxnBranchDoesNotProveALeaseAlive() {
     ended()
         .ok(
             Request.Txn.of(List.of(new Request.Put("k", "v", 1, false))),
@@ -109,7 +109,7 @@ class OneLifeTest {
   }
 
   @Test
-  void aLeaseIsNotSeenBeforeItWasAskedFor() {
+  void observingALeaseBeforeItsGrantWasSentIsAViolation() {
     new HistoryBuilder()
         .listed(0, 10, 1L)
         .granted(1, 4, 11, 20)
@@ -122,7 +122,7 @@ class OneLifeTest {
   }
 
   @Test
-  void oneSightingAmongManyIsEnough() {
+  void oneNotFoundAmongManyRenewalsIsAViolation() {
     HistoryBuilder history = leaseOf(4);
     for (long i = 1; i <= 50; i++) {
       history.renewed(1, 4, 100 * i, 100 * i + 10);
@@ -131,7 +131,7 @@ class OneLifeTest {
   }
 
   @Test
-  void aLeaseIsMissedByTheListThatFirstLacksIt() {
+  void leaseMissingFromOneListAndPresentInTheNextIsAViolation() {
     leaseOf(4)
         .granted(2, 4, 0, 10)
         .listed(20, 30, 1L, 2L)
@@ -141,7 +141,7 @@ class OneLifeTest {
   }
 
   @Test
-  void withoutLeasesThereIsNothingToJudge() {
+  void notApplicableWithoutLeases() {
     new HistoryBuilder().doesNotApply(checker);
   }
 

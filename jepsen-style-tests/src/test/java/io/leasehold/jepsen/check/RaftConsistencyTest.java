@@ -9,7 +9,7 @@ class RaftConsistencyTest {
   private final Checker checker = new RaftConsistency();
 
   @Test
-  void oneLeaderATermAndOneStateAnIndex() {
+  void oneLeaderPerTermAndOneStatePerIndexPass() {
     new HistoryBuilder()
         .with(state("n1", 1, 1, true, 5, "a"))
         .with(state("n2", 1, 1, false, 5, "a"))
@@ -20,7 +20,7 @@ class RaftConsistencyTest {
   }
 
   @Test
-  void aDeposedLeaderMayStillTakeItselfForOneInItsOwnTerm() {
+  void deposedLeaderMayStillClaimItsOldTerm() {
     new HistoryBuilder()
         .with(state("n1", 1, 1, true, 5, ""))
         .with(state("n2", 2, 2, true, 6, ""))
@@ -29,7 +29,7 @@ class RaftConsistencyTest {
   }
 
   @Test
-  void twoLeadersOfOneTermAreRefused() {
+  void twoLeadersOfOneTermAreAViolation() {
     new HistoryBuilder()
         .with(state("n1", 1, 1, true, 5, ""))
         .with(state("n2", 9, 1, true, 6, ""))
@@ -37,7 +37,7 @@ class RaftConsistencyTest {
   }
 
   @Test
-  void aTermThatGoesBackIsRefused() {
+  void aTermThatGoesBackIsAViolation() {
     new HistoryBuilder()
         .with(state("n1", 2, 1, false, 5, ""))
         .with(state("n1", 1, 2, false, 5, ""))
@@ -45,7 +45,7 @@ class RaftConsistencyTest {
   }
 
   @Test
-  void differentStatesOfTheSameEntriesAreRefused() {
+  void differentStatesOfTheSameEntriesAreAViolation() {
     new HistoryBuilder()
         .with(state("n1", 1, 1, true, 5, "a"))
         .with(state("n2", 2, 1, false, 6, "b"))
@@ -54,7 +54,7 @@ class RaftConsistencyTest {
   }
 
   @Test
-  void aMemberThatForgotItsStateInARestartIsRefused() {
+  void aMemberThatForgotItsStateInARestartIsAViolation() {
     new HistoryBuilder()
         .with(state("n1", 1, 1, true, 5, "a"))
         .with(state("n1", 2, 1, true, 5, "b"))
@@ -62,7 +62,7 @@ class RaftConsistencyTest {
   }
 
   @Test
-  void withoutStatesThereIsNothingToJudge() {
+  void notApplicableWithoutMemberStates() {
     new HistoryBuilder().doesNotApply(checker);
   }
 

@@ -23,7 +23,7 @@ class RecoveryTest {
   }
 
   @Test
-  void aMemberThatServesNoWriteIsRefused() {
+  void aMemberThatServesNoWriteIsAViolation() {
     broken()
         .on("n2")
         .put("a", "2", 0, 3, 2000, 2100)
@@ -33,7 +33,7 @@ class RecoveryTest {
   }
 
   @Test
-  void readsSayNothing() {
+  void readsDoNotProveRecovery() {
     broken().read("a", 1, 11_000, 20_000).doesNotApply(checker);
     broken()
         .read("a", 1, 2000, 2010)
@@ -42,7 +42,7 @@ class RecoveryTest {
   }
 
   @Test
-  void aRunThatEndsTooSoonTellsNothing() {
+  void runThatEndsTooSoonIsInconclusive() {
     broken()
         .unknown(new Request.Put("a", "3", 0, false), 2000, 9000)
         .isInconclusive(checker, "n1 was not asked long enough");
@@ -75,7 +75,7 @@ class RecoveryTest {
   }
 
   @Test
-  void theLastFaultCounts() {
+  void recoveryTimeCountsFromTheLastFault() {
     broken()
         .fault("kill", "n2", 5000, 30_000)
         .put("a", "1", 0, 2, 20_000, 20_001)
@@ -103,7 +103,7 @@ class RecoveryTest {
   }
 
   @Test
-  void withoutFaultsThereIsNothingToJudge() {
+  void notApplicableWithoutFaults() {
     new HistoryBuilder().put("a", "1", 0, 2, 20, 30).doesNotApply(checker);
     broken().doesNotApply(checker);
   }

@@ -20,13 +20,13 @@ class RegistersTest {
   private final Checker checker = new Registers();
 
   @Test
-  void revisionsAreNotLookedAt() {
+  void revisionsAreIgnored() {
     // The revisions are invalid, but other checkers cover that.
     new HistoryBuilder().put("a", "1", 0, 9, 20, 30).read("a", 1, 40, 50, A).isFine(checker);
   }
 
   @Test
-  void aStaleReadIsRefused() {
+  void aStaleReadIsAViolation() {
     new HistoryBuilder()
         .put("a", "1", 0, 2, 20, 30)
         .put("a", "2", 0, 3, 40, 50)
@@ -35,7 +35,7 @@ class RegistersTest {
   }
 
   @Test
-  void aDeleteIsAWriteOfNothing() {
+  void deleteResetsTheRegister() {
     HistoryBuilder deleted =
         new HistoryBuilder().put("a", "1", 0, 2, 20, 30).deleted("a", 3, 40, 50);
     deleted.read("a", 3, 60, 70).isFine(checker);
@@ -61,7 +61,7 @@ class RegistersTest {
   }
 
   @Test
-  void aRefusedWriteMayNotShow() {
+  void rejectedWriteMustNotBeVisible() {
     new HistoryBuilder()
         .failed(new Request.Put("a", "1", 0, false), "no leader", 20, 30)
         .read("a", 2, 60, 70, A)
@@ -69,7 +69,7 @@ class RegistersTest {
   }
 
   @Test
-  void keysThatAreNoRegistersAreLeftAlone() {
+  void leasedRangeDeletedAndLockKeysAreSkipped() {
     new HistoryBuilder().put("a", "1", 7, 2, 20, 30).read("a", 3, 5000, 5010).doesNotApply(checker);
     new HistoryBuilder()
         .put("a", "1", 0, 2, 20, 30)
@@ -83,7 +83,7 @@ class RegistersTest {
   }
 
   @Test
-  void bothWitnessesAgreeOnWhatACorrectClusterDoes() {
+  void correctHistoriesPass() {
     for (int seed = 0; seed < 50; seed++) {
       Evidence evidence = Evidence.of(new History(LegalRun.of(seed, 100)));
       assertThat(checker.check(evidence, RunParameters.defaults()).ruling())

@@ -17,14 +17,14 @@ class RenewalAvailabilityTest {
   }
 
   @Test
-  void aLeaseThatIsLostAllTheSameIsRefused() {
+  void losingALeaseDespiteRenewalsIsAViolation() {
     renewing(30_000).gone(1, 30_500, 30_510).isRefused(checker, "lease 1 of 6 s was lost");
     renewing(30_000).renewed(1, 0, 31_000, 31_010).isRefused(checker, "lease 1");
     renewing(30_000).notFound(new Request.Renew(1), 31_000, 31_010).isRefused(checker, "lease 1");
   }
 
   @Test
-  void attemptsThatFailAreAttempts() {
+  void failedRenewalsCountAsAttempts() {
     HistoryBuilder history = leaseOf(6);
     for (int at = 2000; at <= 8000; at += 2000) {
       history.renewalUnknown(1, at, at + 500);
@@ -40,13 +40,13 @@ class RenewalAvailabilityTest {
   }
 
   @Test
-  void aPauseOfTheClientIsNoFaultOfTheCluster() {
+  void lossAfterAClientPauseIsNotAViolation() {
     renewing(10_000).renewed(1, 6, 15_000, 15_010).gone(1, 15_500, 15_510).doesNotApply(checker);
     renewing(10_000).stalled(8000, 9800).gone(1, 10_500, 10_510).doesNotApply(checker);
   }
 
   @Test
-  void aShortTtlIsNotPromised() {
+  void leasesWithAShortTtlAreSkipped() {
     HistoryBuilder history = leaseOf(4);
     for (int at = 1000; at <= 9000; at += 1000) {
       history.renewed(1, 4, at, at + 10);
@@ -60,7 +60,7 @@ class RenewalAvailabilityTest {
   }
 
   @Test
-  void moreThanOneBrokenMemberIsNotPromised() {
+  void notApplicableUnlessFaultsHitOnlyAMinority() {
     Verdict verdict =
         renewing(30_000)
             .gone(1, 30_500, 30_510)
@@ -69,7 +69,7 @@ class RenewalAvailabilityTest {
   }
 
   @Test
-  void withoutRenewalsThereIsNothingToJudge() {
+  void notApplicableWithoutRenewals() {
     leaseOf(6).gone(1, 7000, 7010).doesNotApply(checker);
   }
 

@@ -40,7 +40,7 @@ class SilentMembersTest {
   }
 
   @Test
-  void eachOfThoseThatWereHitStops() {
+  void everyMemberWithAFailingDiskMustStop() {
     Verdict verdict = judge(List.of(end("n1", 2000)), fault("FAILING_DISK_ONE", "n1,n3"));
 
     assertThat(verdict.reason()).contains("n3 went on");
@@ -54,7 +54,7 @@ class SilentMembersTest {
   }
 
   @Test
-  void aMemberThatIsAskedHasWhatOthersHadLongAgo() {
+  void memberThatLagsTenSecondsIsAViolation() {
     assertThat(judge(List.of(), state("n1", 7, 0), state("n2", 7, 10_000)).ruling())
         .isEqualTo(Ruling.OK);
     assertThat(judge(List.of(), state("n1", 7, 0), state("n2", 6, 10_000)).reason())

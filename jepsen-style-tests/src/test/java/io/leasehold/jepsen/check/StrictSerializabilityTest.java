@@ -34,7 +34,7 @@ class StrictSerializabilityTest {
   private final Checker checker = new StrictSerializability();
 
   @Test
-  void aWriteIsReadByAllThatComeAfterIt() {
+  void writeIsVisibleToAllLaterReads() {
     twoWrites().read("a", 3, 60, 70, A2).read("b", 3, 60, 70).isFine(checker);
   }
 
@@ -70,12 +70,12 @@ class StrictSerializabilityTest {
   }
 
   @Test
-  void aTieOfTheClockProvesNothing() {
+  void equalTimestampsCountAsOverlap() {
     twoWrites().read("a", 2, 50, 60, A1).isFine(checker);
   }
 
   @Test
-  void aStaleReadIsRefused() {
+  void aStaleReadIsAViolation() {
     twoWrites()
         .read("a", 2, 51, 60, A1)
         .isRefused(checker, "a read was answered at revision 2, though 3 had been seen");
@@ -102,7 +102,7 @@ class StrictSerializabilityTest {
   }
 
   @Test
-  void aWriteBehindARevisionThatWasSeenIsRefused() {
+  void writeBelowAnObservedRevisionIsAViolation() {
     new HistoryBuilder()
         .put("a", "1", 0, 3, 20, 30)
         .put("a", "2", 0, 2, 40, 50)
@@ -151,7 +151,7 @@ class StrictSerializabilityTest {
   }
 
   @Test
-  void aWriteTakesARevisionOfItsOwn() {
+  void writeMustCreateANewRevision() {
     new HistoryBuilder()
         .put("a", "1", 0, 1, 20, 30)
         .canonical(1)
@@ -192,7 +192,7 @@ class StrictSerializabilityTest {
   }
 
   @Test
-  void aReleaseThatFoundItsKeyGoneTakesNoRevisionFromOthers() {
+  void releaseOfAMissingKeyCreatesNoRevision() {
     new HistoryBuilder()
         .put("a", "1", 0, 2, 5, 8)
         .with(FencingTest.acquired("l", 1, "l/1", 3, 3, 20))
@@ -204,7 +204,7 @@ class StrictSerializabilityTest {
   }
 
   @Test
-  void locksThatTheServerGrantsAndTakesBackAreRequestsToo() {
+  void lockServiceCallsExplainTheirWatchEvents() {
     new HistoryBuilder()
         .with(FencingTest.acquired("l", 1, "l/1", 2, 2, 10))
         .ok(new Request.Release("l", "l/1", 2), new Answer.Released(), 3, 20, 25)
@@ -234,7 +234,7 @@ class StrictSerializabilityTest {
   }
 
   @Test
-  void aMemberThatLeavesARevisionOutIsRefused() {
+  void aMemberThatLeavesARevisionOutIsAViolation() {
     twoWrites()
         .on("n2")
         .canonical(2)
@@ -243,7 +243,7 @@ class StrictSerializabilityTest {
   }
 
   @Test
-  void aTransactionTakesTheBranchThatItsGuardsSay() {
+  void transactionBranchMustMatchItsComparisons() {
     Request txn =
         new Request.Txn(
             List.of(Request.Guard.value("a", Request.Relation.EQUAL, "2")),
@@ -275,7 +275,7 @@ class StrictSerializabilityTest {
   }
 
   @Test
-  void anIncompleteLogTellsNothing() {
+  void incompleteLogIsInconclusive() {
     new HistoryBuilder().put("a", "1", 0, 2, 20, 30).isInconclusive(checker, "no canonical watch");
     new HistoryBuilder()
         .put("a", "1", 0, 2, 20, 30)
@@ -286,7 +286,7 @@ class StrictSerializabilityTest {
   }
 
   @Test
-  void withoutRequestsOnKeysThereIsNothingToJudge() {
+  void notApplicableWithoutKeyRequests() {
     leaseOf(4).doesNotApply(checker);
   }
 

@@ -14,7 +14,7 @@ class TtlReportsTest {
   }
 
   @Test
-  void aSecondMoreThanRoundingIsMissing() {
+  void remainingTtlTooLowBeyondRoundingIsAViolation() {
     leaseOf(10).left(1, 6, 10, 1990, 1999).isRefused(checker, "6 s left where 8.0 s are owed");
   }
 
@@ -30,7 +30,7 @@ class TtlReportsTest {
   }
 
   @Test
-  void neverIsMoreLeftThanTheTtl() {
+  void remainingTtlAboveTheGrantedTtlIsAViolation() {
     leaseOf(10).left(1, 11, 10, 20, 30).isRefused(checker, "11 s left of a TTL of 10 s");
   }
 
@@ -42,12 +42,12 @@ class TtlReportsTest {
   }
 
   @Test
-  void aLeaseThatIsBeingRevokedOwesNothing() {
+  void leaseBeingRevokedMayReportTtlZero() {
     leaseOf(10).unknown(new Request.Revoke(1), 20, 9000).left(1, 0, 10, 25, 30).isFine(checker);
   }
 
   @Test
-  void aLeaseThatIsDueHasNothingLeft() {
+  void expiredLeaseMayReportTtlZero() {
     leaseOf(10).left(1, 0, 10, 10_100, 10_200).isFine(checker);
   }
 
@@ -66,7 +66,7 @@ class TtlReportsTest {
   }
 
   @Test
-  void withoutReportsThereIsNothingToJudge() {
+  void notApplicableWithoutTtlReports() {
     leaseOf(10).gone(1, 20_000, 20_001).doesNotApply(checker);
   }
 }

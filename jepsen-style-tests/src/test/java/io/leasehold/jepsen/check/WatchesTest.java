@@ -31,14 +31,14 @@ class WatchesTest {
   private final Checker checker = new Watches();
 
   @Test
-  void aWatchTellsAllFromItsStart() {
+  void watchDeliversAllEventsFromItsStartRevision() {
     log().with(watch(2)).watched(5, 60, A2, B2).watched(5, 61, A3, A4).isFine(checker);
     log().with(watch(3)).watched(5, 60, A3).watched(5, 61, A4).isFine(checker);
     log().with(watch(90)).isFine(checker);
   }
 
   @Test
-  void aWatchWithoutStartTellsWhatFollowsItsCreation() {
+  void watchWithoutStartRevisionDeliversOnlyLaterEvents() {
     WatchOpened opened =
         new WatchOpened(5, "n2", RecordedKeyRange.all(), 0, 2, false, false, false, false, 0);
     log().with(opened).watched(5, 61, A3, A4).isFine(checker);
@@ -49,7 +49,7 @@ class WatchesTest {
   }
 
   @Test
-  void nothingIsLeftOut() {
+  void missingEventIsAViolation() {
     log().with(watch(2)).watched(5, 60, A2, B2).watched(5, 61, A4).isRefused(checker, "leaves out");
   }
 
@@ -79,7 +79,7 @@ class WatchesTest {
   }
 
   @Test
-  void valuesAreTrue() {
+  void eventThatDiffersFromTheLogIsAViolation() {
     log().with(watch(3)).watched(5, 60, puts("a", "wrong", 2, 3, 2)).isRefused(checker, "where");
     log().with(watch(3)).watched(5, 60, puts("a", "2", 3, 3, 1)).isRefused(checker, "where");
     log().with(watch(3)).watched(5, 60, deletes("a", 3)).isRefused(checker, "where");
@@ -155,7 +155,7 @@ class WatchesTest {
   }
 
   @Test
-  void aHealthyWatchTellsInTime() {
+  void healthyWatchMustDeliverInTime() {
     HistoryBuilder history = log().with(watch(2)).watched(5, 60, A2, B2);
     history.isFine(checker);
     log()
@@ -172,7 +172,7 @@ class WatchesTest {
   }
 
   @Test
-  void afterAFaultMembersMayFirstFindOutWhatHappened() {
+  void watchMayBeLateDuringRecoveryFromAFault() {
     FaultWindow fault = new FaultWindow("kill all", "n2", nanos(1000), nanos(2000));
 
     assertThat(lastingUntil(3000, 11_999).with(fault).judgedBy(checker).ruling())
@@ -200,7 +200,7 @@ class WatchesTest {
   }
 
   @Test
-  void aWatchIsCancelledForACompactionOfItsStart() {
+  void watchMayBeCancelledOnlyIfItsStartIsCompacted() {
     HistoryBuilder compacted =
         log()
             .ok(new Request.Compact(4), new Answer.Compacted(), 4, 55, 56)
@@ -219,7 +219,7 @@ class WatchesTest {
   }
 
   @Test
-  void anIncompleteLogTellsNothing() {
+  void incompleteLogIsInconclusive() {
     new HistoryBuilder()
         .with(watch(2))
         .watched(5, 60, A2, B2)
@@ -227,7 +227,7 @@ class WatchesTest {
   }
 
   @Test
-  void withoutWatchesThereIsNothingToJudge() {
+  void notApplicableWithoutWatches() {
     new HistoryBuilder().doesNotApply(checker);
   }
 

@@ -113,7 +113,7 @@ final class ClientTest {
   }
 
   @Test
-  void aRefusalIsAFailureOfTheSameProcess() {
+  void rejectionIsAFailureAndKeepsTheProcessId() {
     long process = client.process();
 
     Op op = client.call(put("refused"));
@@ -124,7 +124,7 @@ final class ClientTest {
   }
 
   @Test
-  void aServerThatIsUnavailableAfterItWasAskedLeavesTheOutcomeOpenAndIsAskedOnce() {
+  void unavailableAfterSendingIsUnknownAndNotRetried() {
     long process = client.process();
 
     Op op = client.call(put("unavailable"));
@@ -136,7 +136,7 @@ final class ClientTest {
   }
 
   @Test
-  void silenceUntilTheDeadlineLeavesTheOutcomeOpen() {
+  void timeoutLeavesTheOutcomeUnknown() {
     assertThat(client.call(PUT).isOk()).isTrue();
 
     assertThat(client.call(put("silence"), SHORT).result()).isEqualTo(Result.INFO);

@@ -123,7 +123,7 @@ final class LeaseKeeperTest {
   }
 
   @Test
-  void aLeaseIsRenewedAgainAndAgainUnderOneNumber() throws InterruptedException {
+  void repeatedRenewalsKeepTheProcessId() throws InterruptedException {
     try (LeaseKeeper keeper = keeper(LONG)) {
       keeper.keep(1, 5, OFTEN, Duration.ZERO);
 
@@ -148,7 +148,7 @@ final class LeaseKeeperTest {
   }
 
   @Test
-  void aRenewalWithoutAnAnswerIsUnknownAndAllGoOnOverANewStream() throws InterruptedException {
+  void unansweredRenewalIsUnknownAndRenewalsResumeOnANewStream() throws InterruptedException {
     try (LeaseKeeper keeper = keeper(SHORT)) {
       keeper.keep(1, 5, OFTEN, Duration.ZERO);
       assertThat(next().isOk()).isTrue();
@@ -169,8 +169,7 @@ final class LeaseKeeperTest {
   }
 
   @Test
-  void aStreamThatBreaksLeavesWhatWasUnderWayUnknownAndChangesTheNumber()
-      throws InterruptedException {
+  void brokenStreamMakesRenewalsUnknownAndChangesTheProcessId() throws InterruptedException {
     try (LeaseKeeper keeper = keeper(LONG)) {
       keeper.keep(ENDS_THE_STREAM, 5, OFTEN, Duration.ZERO);
 
@@ -214,7 +213,7 @@ final class LeaseKeeperTest {
   }
 
   @Test
-  void aMemberThatIsAwayLeavesNothingUnknown() throws InterruptedException {
+  void renewalToAStoppedMemberFailsDefinitely() throws InterruptedException {
     try (LeaseKeeper keeper = keeper(LONG)) {
       member.end();
       keeper.keep(1, 5, OFTEN, Duration.ZERO);

@@ -63,12 +63,12 @@ final class OutcomeMapperTest {
 
   @ParameterizedTest
   @MethodSource("codes")
-  void whatMayHaveBeenSentIsJudgedByCodeAndText(Code code, String text, Result expected) {
+  void outcomeOfASentRequestDependsOnCodeAndDescription(Code code, String text, Result expected) {
     assertThat(OutcomeMapper.of(code.toStatus().withDescription(text), true)).isEqualTo(expected);
   }
 
   @Test
-  void everyCodeHasItsCase() {
+  void everyStatusCodeIsCovered() {
     Set<Code> covered =
         codes().map(arguments -> (Code) arguments.get()[0]).collect(Collectors.toSet());
 
@@ -77,7 +77,7 @@ final class OutcomeMapperTest {
 
   @ParameterizedTest
   @EnumSource(value = Code.class, mode = EnumSource.Mode.EXCLUDE, names = "OK")
-  void whatWasNeverSentWasNeverExecuted(Code code) {
+  void unsentRequestFailsDefinitely(Code code) {
     assertThat(OutcomeMapper.of(code.toStatus(), false)).isEqualTo(FAIL);
   }
 

@@ -50,7 +50,7 @@ final class ComposeFilesTest {
 
   /** The files themselves say at which ports clients are served. */
   @Test
-  void clientsAreServedWhereTheRepositorysFilesPublishThem() throws Exception {
+  void clientPortsMatchTheRepositorysComposeFiles() throws Exception {
     ClusterPlan five = ClusterPlan.of(home, ServerProgram.LEASEHOLD).withSize(5);
     String published =
         Files.readString(Repository.root().resolve("docker-compose.yml"))

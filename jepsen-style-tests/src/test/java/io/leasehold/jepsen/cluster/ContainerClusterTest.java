@@ -55,7 +55,7 @@ final class ContainerClusterTest {
   }
 
   @Test
-  void aMemberThatEndsAtOnceEndsTheStartWithWhatItWrote() {
+  void memberThatExitsAtOnceFailsTheStartWithItsOutput() {
     FakeContainerEngine other = new FakeContainerEngine(MEMBERS);
     other.endingAtOnce.add("n2");
     try (FaultCluster begun = open(other)) {
@@ -125,7 +125,7 @@ final class ContainerClusterTest {
   }
 
   @Test
-  void aMemberThatLostItsVolumeTakesItsOldPlaceOnce() throws Exception {
+  void wipedMemberStartsAsAReplacementOnlyOnce() throws Exception {
     assertThatThrownBy(() -> cluster.wipe("n1")).hasMessageContaining("n1 runs");
     cluster.kill("n1");
     cluster.wipe("n1");

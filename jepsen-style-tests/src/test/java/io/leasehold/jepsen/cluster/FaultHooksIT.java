@@ -264,7 +264,7 @@ final class FaultHooksIT {
   }
 
   @Test
-  void aMemberThatIsKilledDidNotEndByItself() {
+  void killedOrStoppedMemberIsNotAnUnexpectedExit() {
     try (FaultCluster cluster = open(FaultBackend.PROCESS, 1, FaultHooks.NONE)) {
       ConcurrentLinkedQueue<String> ended = new ConcurrentLinkedQueue<>();
       cluster.onUnexpectedEnd((member, exitCode) -> ended.add(member));

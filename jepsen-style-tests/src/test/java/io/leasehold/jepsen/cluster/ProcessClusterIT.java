@@ -69,7 +69,7 @@ final class ProcessClusterIT {
   }
 
   @Test
-  void restoringBringsBackWhatFaultsLeft() {
+  void restoreRevivesPausedAndKilledMembers() {
     try (FaultCluster cluster = open()) {
       cluster.start();
       cluster.pause("n1");
@@ -83,7 +83,7 @@ final class ProcessClusterIT {
   }
 
   @Test
-  void etcdIsATargetToo() {
+  void harnessAlsoRunsEtcd() {
     ClusterPlan plan = ClusterPlan.of(home.resolve("c"), ServerProgram.ETCD);
     Skips.unless(FaultBackend.PROCESS, plan);
     try (FaultCluster cluster = FaultBackend.PROCESS.open(plan)) {

@@ -42,7 +42,7 @@ class HistoryFileTest {
   }
 
   @Test
-  void everyKindOfLineComesBackAsItWas() throws IOException {
+  void everyKindOfEntryRoundTrips() throws IOException {
     List<Entry> entries = oneOfEach();
     write(entries);
     assertThat(HistoryReader.read(file).entries()).isEqualTo(entries);
@@ -156,7 +156,7 @@ class HistoryFileTest {
   }
 
   @Test
-  void stallsAreCountedWhereTheyOverlap() {
+  void stallTimeIsClippedToTheInterval() {
     History history = History.of(new Stall(30, 40), new Stall(10, 20), new Stall(50, 51));
     assertThat(history.stalledNanos(0, 100)).isEqualTo(21);
     assertThat(history.stalledNanos(12, 15)).isEqualTo(3);

@@ -23,7 +23,7 @@ final class LifeCycleIT {
   private Path home;
 
   @Test
-  void shortRunsInOneJvmKeepEveryPromise() {
+  void shortRunsInOneJvmPassAllCheckers() {
     assertAllOk(LifeCyclePlan.fast(4, BOUND, Set.of(), List.of()), 3, 2);
   }
 
@@ -34,7 +34,7 @@ final class LifeCycleIT {
 
   @Test
   @Tag("long")
-  void runsOfProcessesKeepEveryPromise() {
+  void runsWithProcessesPassAllCheckers() {
     boolean hasFormerRelease = Files.isDirectory(Distribution.FORMER);
     assertAllOk(new LifeCyclePlan(8, BOUND, true, hasFormerRelease, Set.of(), List.of()), 1, 2);
   }

@@ -42,7 +42,7 @@ class RelayNetworkTest {
   }
 
   @Test
-  void aSilentCutHoldsOneCallerUntilItIsHealed() throws IOException {
+  void silentPartitionBlocksOneCallerUntilItIsHealed() throws IOException {
     network.cut(Set.of(new DirectedPair("m2", "m1"), new DirectedPair("m1", "m3")), false);
     Socket held = call(machines.get(1));
     assertThat(call(machines.get(2)).getInputStream().read()).isEqualTo('h');
@@ -55,7 +55,7 @@ class RelayNetworkTest {
   }
 
   @Test
-  void aRefusingCutEndsTheCall() throws IOException {
+  void refusingPartitionEndsTheCall() throws IOException {
     network.cut(Set.of(new DirectedPair("m2", "m1")), true);
     assertThat(call(machines.get(1)).getInputStream().read()).isEqualTo(-1);
   }

@@ -186,7 +186,7 @@ final class NemesisIT {
   }
 
   @Test
-  void linksLoseHoldUpAndDelayWhatPasses() throws InterruptedException {
+  void linksDropStallAndDelayPackets() throws InterruptedException {
     breakWhileALeaseIsKept(
         FaultBackend.NETNS,
         plan().withHooks(new FaultHooks(false, true, false, List.of())),

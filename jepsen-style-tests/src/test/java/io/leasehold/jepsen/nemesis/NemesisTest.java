@@ -127,7 +127,7 @@ final class NemesisTest {
   }
 
   @Test
-  void clocksJumpToTheTrueTimeAgain() {
+  void clockJumpIsUndone() {
     FaultReport report = run(FaultKind.CLOCK_JUMP_LEADER).get(0);
 
     assertThat(report.description()).containsPattern("wall clock of n2 an hour (ahead|back)");
@@ -135,7 +135,7 @@ final class NemesisTest {
   }
 
   @Test
-  void aSuspendedMembersClockIsHeldBackBeforeItGoesOn() {
+  void suspendedMembersClockIsSetBackBeforeItResumes() {
     FaultReport report = run(FaultKind.SUSPEND_LEADER).get(0);
 
     assertThat(report.description()).isEqualTo("n2 suspended");
@@ -153,7 +153,7 @@ final class NemesisTest {
   }
 
   @Test
-  void linksOfAllOrOfTheLeaderAreBadAndWholeAgain() {
+  void linksOfAllMembersOrTheLeaderAreDegradedAndHealed() {
     assertThat(run(FaultKind.LOSSY_LINKS_ALL).get(0).description())
         .containsPattern("links of n1, n2, n3: [123][0-9] % lost");
     assertThat(callsBeforeRestore()).containsExactly("degrade n1 n2 n3", "heal");
@@ -234,7 +234,7 @@ final class NemesisTest {
   }
 
   @Test
-  void anInterruptBeforeTheFirstStepBeginsNothing() {
+  void interruptBeforeTheFirstStepInjectsNoFault() {
     Thread.currentThread().interrupt();
 
     List<FaultReport> reports = run(FaultKind.KILL_LEADER);

@@ -40,7 +40,7 @@ final class ScheduleTest {
   }
 
   @Test
-  void chanceKeepsWithinItsBoundsAndLeavesNothingOut() {
+  void randomScheduleStaysWithinBoundsAndCoversMostFaultKinds() {
     Schedule schedule = random(1);
 
     assertThat(schedule.steps())
@@ -83,12 +83,12 @@ final class ScheduleTest {
   }
 
   @Test
-  void aScheduleComesBackFromItsText() throws IOException {
+  void scheduleRoundTripsThroughText() throws IOException {
     assertThat(Json.read(Json.write(random(3)), Schedule.class)).isEqualTo(random(3));
   }
 
   @Test
-  void nothingPossibleIsAnEmptySchedule() {
+  void scheduleIsEmptyWithoutFaultKinds() {
     assertThat(Schedule.random(1, List.of(), Duration.ofMinutes(1), QUIET, LENGTH))
         .isEqualTo(Schedule.none());
   }

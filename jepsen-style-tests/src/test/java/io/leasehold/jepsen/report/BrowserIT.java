@@ -25,7 +25,7 @@ class BrowserIT {
   @TempDir Path directory;
 
   @Test
-  void everyPlotIsDrawnAndAnAddressNamesAPartOfTheRun() throws Exception {
+  void everyPlotIsDrawnAndTheUrlFragmentSelectsATimeRange() throws Exception {
     new FakeRun(1, 60, 30_000).withEarlyEnd(77, 6_000).store(directory);
     Report.write(directory);
     for (String page : List.of(Report.REPORT, Report.TIMELINE + "#6-9")) {

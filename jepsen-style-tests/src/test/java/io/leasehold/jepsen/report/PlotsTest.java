@@ -69,7 +69,7 @@ class PlotsTest {
   }
 
   @Test
-  void ofTooManyOperationsNoneIsLeftOutThatFailedOrProvesSomething() {
+  void samplingKeepsFailedOperationsAndViolationEvidence() {
     FakeRun run = new FakeRun(5, 60, 20_000).withEarlyEnd(77, 16_000);
     Proofs proofs = Proofs.of(run.verdicts());
     List<Op> ops = run.history().ops();
@@ -112,7 +112,7 @@ class PlotsTest {
   }
 
   @Test
-  void requestAndAnswerAreSaidInWords() {
+  void requestsAndResponsesAreDescribedAsText() {
     assertThat(Phrases.request(new Request.Grant(0, 5))).isEqualTo("grant ttl 5 s");
     assertThat(Phrases.outcome(renewal(0, 1))).isEqualTo("ok: ttl 4 s");
     assertThat(

@@ -48,8 +48,7 @@ class ReportTest {
   }
 
   @Test
-  void aViolationIsShownWithTheLinesThatProveItAndWhatWasAskedAboutTheSameLease()
-      throws IOException {
+  void violationIsShownWithItsEvidenceAndRelatedOperations() throws IOException {
     Document page = write(new FakeRun(1, 3, 20_000).withEarlyEnd(77, 6_000), Report.REPORT);
     assertThat(page.select(".banner").text()).startsWith("VIOLATED");
     assertThat(page.select("#violation-1").text())
@@ -63,7 +62,7 @@ class ReportTest {
   }
 
   @Test
-  void theTimelineHasEveryOperationAndAllThatProvesSomething() throws IOException {
+  void timelineShowsEveryOperationAndAllEvidence() throws IOException {
     FakeRun run = new FakeRun(5, 6, 20_000).withEarlyEnd(77, 6_000).withTwoLeaders(9_000);
     List<JsonNode> bars = bars(write(run, Report.TIMELINE).selectFirst("#timeline"));
     for (Result result : Result.values()) {
@@ -76,7 +75,7 @@ class ReportTest {
   }
 
   @Test
-  void behindThePlotsLiesWhatWasBroken() throws IOException {
+  void plotBackgroundShowsFaultWindows() throws IOException {
     FakeRun run = new FakeRun(8, 3, 45_000).with(new Phase(Phase.FINAL, 40_000_000_000L));
     JsonNode bands = json(write(run, Report.REPORT).selectFirst("#background")).get("bands");
     List<FaultWindow> faults = run.history().faults();

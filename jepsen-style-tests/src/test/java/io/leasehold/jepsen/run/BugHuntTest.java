@@ -76,7 +76,7 @@ class BugHuntTest {
   }
 
   @Test
-  void nothingHuntedIsNothingCaught() {
+  void huntWithoutBugsIsNotOk() {
     assertThat(hunt.isOk()).isFalse();
   }
 

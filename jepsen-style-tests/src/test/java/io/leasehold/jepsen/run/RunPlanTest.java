@@ -45,13 +45,13 @@ class RunPlanTest {
   }
 
   @Test
-  void faultsFillTheTimeThatIsAskedFor() {
+  void scheduleCoversTheRequestedDuration() {
     assertThat(RunPlan.of(SPEC).schedule().length()).isGreaterThan(Duration.ofSeconds(60));
     assertThat(RunPlan.of(SPEC.withFaults("none")).schedule().steps()).isEmpty();
   }
 
   @Test
-  void cutsAreLeftOutWhereNothingCanBeCut() {
+  void partitionsAreOmittedWhereTheBackendLacksThem() {
     RunSpec mixed = SPEC.with().faults("mixed").seconds(600).build();
 
     assertThat(RunPlan.of(mixed).schedule().steps())
@@ -123,7 +123,7 @@ class RunPlanTest {
   }
 
   @Test
-  void renewalsAreOnlyPromisedWhileAMajorityIsWhole() {
+  void renewalAvailabilityIsCheckedOnlyUnderMinorityFaults() {
     assertThat(RunPlan.of(SPEC).parameters().minorityFaultsOnly()).isTrue();
     assertThat(RunPlan.of(SPEC.withFaults("restart-all")).parameters().minorityFaultsOnly())
         .isFalse();
@@ -132,7 +132,7 @@ class RunPlanTest {
   }
 
   @Test
-  void aRingOfThreeHasNoMajorityAndOneOfFiveHas() {
+  void ringPartitionLosesQuorumWithThreeMembersButNotFive() {
     assertThat(partitions(3).parameters().quorumLossFaults()).containsExactly("PARTITION_RING");
     assertThat(partitions(5).parameters().quorumLossFaults()).isEmpty();
   }
@@ -142,7 +142,7 @@ class RunPlanTest {
   }
 
   @Test
-  void membersThatNeverGoDownHaveLessTimeToServeAgain() {
+  void recoveryBudgetIsShorterWithoutRestarts() {
     assertThat(recoverySeconds("kill")).isEqualTo(15);
     assertThat(recoverySeconds("mixed")).isEqualTo(15);
     assertThat(recoverySeconds("partition")).isEqualTo(10);
@@ -156,7 +156,7 @@ class RunPlanTest {
   }
 
   @Test
-  void clocksOfOtherRatesAreAllowedForAndTrueOnesAreNot() {
+  void clockDriftIsToleratedOnlyUnderClockRateFaults() {
     RunPlan rates = RunPlan.of(SPEC.withFaults("clock-rate"));
 
     assertThat(rates.hooks().clockRates()).containsExactly(1.05, 0.95, 1.0);
@@ -166,7 +166,7 @@ class RunPlanTest {
   }
 
   @Test
-  void aWallClockThatJumpsIsNoExcuseForLateness() {
+  void wallClockJumpsGetNoLatenessAllowance() {
     assertThat(RunPlan.of(SPEC.withFaults("clock")).parameters().latenessNanosMaxByFault().values())
         .containsOnly(0L);
   }
@@ -180,7 +180,7 @@ class RunPlanTest {
   }
 
   @Test
-  void lockNaiveIsJudgedByWhatItsClientsBelieve() {
+  void naiveLockWorkloadAssumesHoldsLastUntilRelease() {
     assertThat(RunPlan.of(SPEC.withWorkload("lock-naive")).parameters().belief())
         .isEqualTo(Belief.UNTIL_RELEASE);
     assertThat(RunPlan.of(SPEC.withWorkload("lock-fenced")).parameters().belief())
@@ -193,7 +193,7 @@ class RunPlanTest {
 
   @ParameterizedTest
   @MethodSource("workloads")
-  void everyWorkloadCanBePlannedAndWantsSomethingToHappen(String workload) {
+  void everyWorkloadCanBePlannedAndRequiresSuccessfulOperations(String workload) {
     assertThat(RunPlan.of(SPEC.withWorkload(workload)).parameters().minimums())
         .containsKey("ops ok");
   }
@@ -218,7 +218,7 @@ class RunPlanTest {
   }
 
   @Test
-  void theCommandSaysTheWholeOrderAgain() {
+  void specRoundTripsThroughItsCommandLine() {
     List<String> words = List.of(SPEC.command().split(" ", -1));
 
     assertThat(words.subList(0, 2)).containsExactly("./jepsen-style-tests/jepsen", "run");

@@ -74,7 +74,7 @@ class RunResultTest {
   }
 
   @Test
-  void oneLeaderATermIsOnlyJudgedWhereBothAreReadAtOnce() {
+  void oneLeaderPerTermIsNotCheckedOnEtcd() {
     Verdicts found =
         new Verdicts(
             List.of(
@@ -128,7 +128,7 @@ class RunResultTest {
   }
 
   @Test
-  void aSeriesIsReadAgainFromWhatItWroteDown(@TempDir Path home) throws IOException {
+  void seriesRoundTripsThroughItsLog(@TempDir Path home) throws IOException {
     Path log = home.resolve("runs/series.jsonl");
     FaultRunSeries series = new FaultRunSeries(log);
     series.add(result(verdicts(Ruling.OK)));
@@ -140,7 +140,7 @@ class RunResultTest {
   }
 
   @Test
-  void aSeriesThatGoesOnKnowsWhatItLacks(@TempDir Path home) throws IOException {
+  void resumedSeriesKnowsWhichRunsPassed(@TempDir Path home) throws IOException {
     Path log = home.resolve("series.jsonl");
     FaultRunSeries brokenOff = new FaultRunSeries(log);
     brokenOff.add(result(verdicts(Ruling.OK), "set", "kill", ServerProgram.LEASEHOLD));
@@ -171,7 +171,7 @@ class RunResultTest {
   }
 
   @Test
-  void tablesShowWhatBecameOfLeases() throws IOException {
+  void tablesShowLeaseLossesAndLateness() throws IOException {
     Verdicts judged =
         new Verdicts(
             List.of(

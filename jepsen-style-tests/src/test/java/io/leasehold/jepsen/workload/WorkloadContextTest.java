@@ -48,7 +48,7 @@ class WorkloadContextTest {
 
   @ParameterizedTest
   @MethodSource("workloads")
-  void clientsThatReachNobodyRecordItAndEndWhenTheStageDoes(String name) {
+  void clientsOfAnUnreachableClusterRecordFailuresAndStopOnClose(String name) {
     try (Connections connections = new Connections(nobody())) {
       WorkloadContext context =
           new WorkloadContext(connections, new RunClock(), 1, true, entries::add);
@@ -88,7 +88,7 @@ class WorkloadContextTest {
   }
 
   @Test
-  void aFencedStoreRefusesWhoComesWithAnOldToken() {
+  void fencedStoreRejectsStaleTokens() {
     FencedStore store = new FencedStore(() -> 7);
 
     assertThat(store.offer("a", 5)).isEqualTo(new FencedWrite("a", 1, 5, true, 7));

@@ -68,7 +68,7 @@ final class AccessRulesTest {
   }
 
   @Test
-  void aRangeHasToBeCoveredWhole() {
+  void permissionsMustCoverTheWholeRange() {
     AuthState auth =
         with(
             permission(Permission.Kind.READ, "a", "c"),
@@ -84,7 +84,7 @@ final class AccessRulesTest {
   }
 
   @Test
-  void anOpenEndIsNotASmallOne() {
+  void openEndedRangeNeedsAnOpenEndedPermission() {
     AuthState one = with(permission(Permission.Kind.READ, "a", NO_END));
     assertThat(may(one, keys(Verb.READ, "a", OPEN_END))).isFalse();
     AuthState open = with(permission(Permission.Kind.READ, "b", OPEN_END));
@@ -105,7 +105,7 @@ final class AccessRulesTest {
   }
 
   @Test
-  void administrationIsForAdministrators() {
+  void nonAdminMayReadOnlyItsOwnUserAndRoles() {
     AuthState auth = with(permission(Permission.Kind.READ_WRITE, OPEN_END, OPEN_END));
     assertThat(may(auth, RequiredPermission.Level.USER)).isTrue();
     assertThat(may(auth, RequiredPermission.Level.ADMIN)).isFalse();
@@ -116,7 +116,7 @@ final class AccessRulesTest {
   }
 
   @Test
-  void aLeaseIsHeldByItsOwnerOrByWhoMayWriteItsKeys() {
+  void renewalNeedsOwnershipOrWritePermissionOnAllKeys() {
     AuthState auth = with(permission(Permission.Kind.WRITE, "a", "b"));
     owners.putAll(Map.of(1L, APP, 2L, OTHER, 3L, User.NO_ID, 4L, OTHER, 5L, OTHER));
     attached.put(1L, new TreeSet<>(List.of(ByteArray.utf8("z"))));
@@ -131,7 +131,7 @@ final class AccessRulesTest {
   }
 
   @Test
-  void aLeaseIsEndedByWhoMayWriteItsKeysAndWithoutKeysByItsOwner() {
+  void revokeNeedsWritePermissionOnAllKeysOrOwnershipIfNone() {
     AuthState auth = with(permission(Permission.Kind.WRITE, "a", "b"));
     owners.putAll(Map.of(1L, APP, 2L, APP, 3L, OTHER, 4L, OTHER));
     attached.put(1L, new TreeSet<>(List.of(ByteArray.utf8("z"))));
@@ -145,7 +145,7 @@ final class AccessRulesTest {
   }
 
   @Test
-  void manyKeysOfALeaseCostNoMoreThanTheRangesThatMayBeWritten() {
+  void leaseCheckCostsOneLookupPerPermittedRangeNotPerKey() {
     AuthState auth =
         with(
             permission(Permission.Kind.WRITE, "a", "b"),
@@ -170,7 +170,7 @@ final class AccessRulesTest {
   }
 
   @Test
-  void aTransactionNeedsWhatAnyOfItsPartsNeeds() {
+  void transactionNeedsThePermissionsOfAllItsOperations() {
     ByteArray key = ByteArray.utf8("k");
     KeyBounds single = KeyBounds.single(key);
     Comparison comparison =

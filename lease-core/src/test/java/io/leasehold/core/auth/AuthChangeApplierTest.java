@@ -51,7 +51,7 @@ final class AuthChangeApplierTest {
   }
 
   @Test
-  void theAdministratorStaysWhileRightsAreChecked() {
+  void rootCannotBeRemovedWhileAuthIsEnabled() {
     addRoot();
     apply(new AuthChange.AddRole("root"));
     enable(AuthMode.ON);
@@ -64,7 +64,7 @@ final class AuthChangeApplierTest {
   }
 
   @Test
-  void theSecretOfTokensStaysWhenReportingBecomesRefusing() {
+  void tokenKeySurvivesTheSwitchFromReportOnlyToEnforcing() {
     addRoot();
     enable(AuthMode.REPORT_ONLY);
     apply(new AuthChange.Enable(AuthMode.ON, ByteArray.utf8("another")));
@@ -76,7 +76,7 @@ final class AuthChangeApplierTest {
   }
 
   @Test
-  void aPasswordVoidsTheTokensOfItsUserAlone() {
+  void passwordChangeInvalidatesOnlyThatUsersTokens() {
     apply(new AuthChange.AddUser("a", "1"));
     apply(new AuthChange.AddUser("b", "1"));
     long issued = state.revision();
@@ -89,7 +89,7 @@ final class AuthChangeApplierTest {
   }
 
   @Test
-  void rolesComeAndGo() {
+  void rolesAreAddedGrantedRevokedAndDeleted() {
     assertThat(apply(new AuthChange.AddRole(""))).isEqualTo(AuthResult.NO_ROLE_NAME);
     assertThat(apply(new AuthChange.AddUser("", "x"))).isEqualTo(AuthResult.NO_USER_NAME);
     apply(new AuthChange.AddUser("a", ""));
@@ -106,7 +106,7 @@ final class AuthChangeApplierTest {
   }
 
   @Test
-  void aPermissionTakesThePlaceOfOneForTheSameRange() {
+  void grantReplacesThePermissionForTheSameRange() {
     apply(new AuthChange.AddRole("r"));
     apply(new AuthChange.GrantPermission("r", read("b", "")));
     apply(new AuthChange.GrantPermission("r", read("a", "c")));

@@ -48,14 +48,14 @@ class KeySpaceTest {
   }
 
   @Test
-  void c52_putWithAnUnknownLeaseWritesNothing() {
+  void putWithAnUnknownLeaseWritesNothing() {
     assertRefused(KeyRefusal.LEASE_NOT_FOUND, put("k", "v", 9));
     assertThat(keys.revision()).isEqualTo(1);
     assertThat(get("k")).isNull();
   }
 
   @Test
-  void c53_keyBelongsToTheLeaseOfItsLastPut() {
+  void keyBelongsToTheLeaseOfItsLastPut() {
     run(put("k", "v", 1));
     run(put("k", "v", 2));
     end(1);
@@ -65,7 +65,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void c54_putWithoutLeaseDetaches() {
+  void putWithoutLeaseDetaches() {
     run(put("k", "v", 1));
     put("k", "v");
     assertThat(attached(1)).isEmpty();
@@ -74,7 +74,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void c55_deletedKeyIsDetached() {
+  void deletedKeyIsDetached() {
     run(put("k", "v", 1));
     run(put("l", "v", 1));
     run(delete("k"));
@@ -82,14 +82,14 @@ class KeySpaceTest {
   }
 
   @Test
-  void c56_puttingAgainWithTheSameLeaseAttachesOnce() {
+  void puttingAgainWithTheSameLeaseAttachesOnce() {
     run(put("k", "v", 1));
     run(put("k", "w", 1));
     assertThat(attached(1)).containsExactly(b("k"));
   }
 
   @Test
-  void c57_keptLeaseStaysAndNeedsAKey() {
+  void ignoreLeaseKeepsTheLeaseAndNeedsAnExistingKey() {
     run(put("k", "v", 1));
     run(new TxnOp.Put(b("k"), b("w"), 0, false, true, false));
     assertThat(get("k")).isEqualTo(new VersionedKeyValue(b("k"), b("w"), 2, 3, 2, 1));
@@ -99,7 +99,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void c59_keptValueMovesToAnotherLease() {
+  void ignoreValueKeepsTheValueAndChangesTheLease() {
     run(put("k", "v", 1));
     run(new TxnOp.Put(b("k"), ByteArray.EMPTY, 2, true, false, false));
     assertThat(get("k")).isEqualTo(new VersionedKeyValue(b("k"), b("v"), 2, 3, 2, 2));
@@ -110,7 +110,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void c62_putAnswersThePreviousKeyWhenAsked() {
+  void putReturnsThePreviousKeyValueIfRequested() {
     TxnOp.Put put = new TxnOp.Put(b("k"), b("v"), 1, false, false, true);
     assertThat(run(put).results()).containsExactly(new TxnOpResult.Put(null));
     assertThat(run(put).results())
@@ -119,7 +119,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void c63_comparingAMissingKeyCountsItsNumbersAsZero() {
+  void comparingAMissingKeyCountsItsNumbersAsZero() {
     for (Target target : List.of(Target.CREATE, Target.MOD, Target.VERSION, Target.LEASE)) {
       assertThat(holds("none", target, Relation.EQUAL, 0)).as("%s", target).isTrue();
       assertThat(holds("none", target, Relation.GREATER, -1)).as("%s", target).isTrue();
@@ -129,7 +129,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void c63_comparingTheValueOfAMissingKeyNeverHolds() {
+  void comparingTheValueOfAMissingKeyNeverHolds() {
     for (Relation relation : Relation.values()) {
       assertThat(holds(KeyBounds.single(b("none")), Target.VALUE, relation, 0, "")).isFalse();
       assertThat(holds(KeyBounds.single(b("none")), Target.VALUE, relation, 0, "v")).isFalse();
@@ -137,7 +137,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void c64_everyKeyOfARangeMustSatisfyAComparison() {
+  void everyKeyOfARangeMustSatisfyAComparison() {
     put("a1", "v");
     put("a2", "v");
     put("a2", "v");
@@ -149,7 +149,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void c64_rangeWithoutKeysIsComparedToZeros() {
+  void rangeWithoutKeysIsComparedToZeros() {
     put("b", "v");
     KeyBounds range = KeyBounds.prefix(b("a"));
     assertThat(holds(range, Target.CREATE, Relation.EQUAL, 0, "")).isTrue();
@@ -159,7 +159,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void c65_branchThatDoesNotRunIsNotChecked() {
+  void branchThatDoesNotRunIsNotChecked() {
     Transaction txn =
         new Transaction(
             List.of(compare("none", Target.CREATE, Relation.GREATER, 0)),
@@ -170,7 +170,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void c65_refusedOperationUndoesTheWholeTransaction() {
+  void refusedOperationUndoesTheWholeTransaction() {
     run(put("old", "v", 1));
     long hash = keys.hash();
     heard.clear();
@@ -187,7 +187,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void c66_rangeAfterAPutSeesItAndAllWritesShareARevision() {
+  void rangeAfterAPutSeesItAndAllWritesShareARevision() {
     put("a", "v");
     put("c", "v");
     BranchResult result =
@@ -206,7 +206,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void c66_readingAnOldRevisionDoesNotSeeTheTransaction() {
+  void readingAnOldRevisionDoesNotSeeTheTransaction() {
     put("a", "v");
     BranchResult result =
         run(
@@ -216,7 +216,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void c66_transactionThatOnlyReadsLeavesTheRevision() {
+  void transactionThatOnlyReadsLeavesTheRevision() {
     put("a", "v");
     heard.clear();
     run(range(ALL));
@@ -225,7 +225,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void c67_acquiringAFreeLockAnswersItsOwnCreation() {
+  void lockTransactionReturnsTheKeyThatItCreated() {
     ByteArray lock = b("lock/1");
     RangeQuery owner =
         new RangeQuery(
@@ -256,7 +256,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void c69_comparingTheLeaseHoldsOnlyForItsKeys() {
+  void leaseComparisonHoldsOnlyForAttachedKeys() {
     run(put("k", "v", 1));
     put("l", "v");
     assertThat(holds("k", Target.LEASE, Relation.EQUAL, 1)).isTrue();
@@ -264,7 +264,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void c70_everyRelationHoldsWhenItShould() {
+  void everyComparisonOperatorIsEvaluatedCorrectly() {
     put("k", "m");
     put("k", "m");
     int[] orders = {1, 2, 3};
@@ -283,7 +283,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void c73_nestedTransactionSharesTheRevision() {
+  void nestedTransactionSharesTheRevision() {
     Transaction inner =
         new Transaction(
             List.of(compare("a", Target.CREATE, Relation.GREATER, 0)),
@@ -298,7 +298,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void c74_readOnlyTransactionIsAnsweredFromAView() {
+  void readOnlyTransactionIsAnsweredFromAView() {
     put("k", "v");
     Transaction txn =
         new Transaction(
@@ -315,7 +315,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void transactionThatReadsMoreThanAnEntryMayIsRefused() {
+  void readBeyondTheEntryBudgetIsRejected() {
     fill();
     assertRefused(KeyRefusal.TOO_LARGE, put("k", "v", 0), range(ALL), range(ALL));
     assertThat(get("k")).isNull();
@@ -324,7 +324,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void transactionThatDeletesMoreThanAnEntryMayIsRefused() {
+  void deleteWithPrevKvBeyondTheEntryBudgetIsRejected() {
     fill();
     run(new TxnOp.DeleteRange(ALL, false));
     fill();
@@ -335,7 +335,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void putsThatKeepLargeValuesCountAsLarge() {
+  void ignoreValuePutsChargeTheKeptValueToTheBudget() {
     fill();
     TxnOp[] puts = new TxnOp[2 * BIG_KEYS];
     Arrays.setAll(
@@ -345,7 +345,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void transactionsOfOneEntryShareItsMemory() {
+  void transactionsOfOneEntryShareItsBudget() {
     fill();
     run(put("k", "v", 0), range(ALL));
     assertThat(keys.bytesTaken()).isGreaterThan(EntryBudget.BYTES / 2);
@@ -357,7 +357,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void endOfALeaseIsNeverTooLarge() {
+  void revokeIsNeverRejectedByTheEntryBudget() {
     for (int i = 0; i < BIG_KEYS; i++) {
       keys.entryBegins();
       run(new TxnOp.Put(b("big" + i), BIG_VALUE, 1, false, false, false));
@@ -379,7 +379,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void c75_deletingNothingLeavesTheRevision() {
+  void deleteOfAMissingKeyKeepsTheRevision() {
     assertThat(run(delete("none")).results())
         .containsExactly(new TxnOpResult.DeleteRange(0, List.of()));
     assertThat(keys.revision()).isEqualTo(1);
@@ -387,7 +387,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void c75_deleteAnswersWhatItRemovedWhenAsked() {
+  void deleteReturnsPreviousKeyValuesIfRequested() {
     run(put("a", "v", 1));
     put("b", "w");
     VersionedKeyValue a = get("a");
@@ -399,14 +399,14 @@ class KeySpaceTest {
   }
 
   @Test
-  void c76_putWithARevokedLeaseIsRefused() {
+  void putWithARevokedLeaseIsRefused() {
     end(1);
     assertRefused(KeyRefusal.LEASE_NOT_FOUND, put("j", "v", 0), put("k", "v", 1));
     assertThat(all()).isEmpty();
   }
 
   @Test
-  void c82_transactionIsRefusedWhenItReadsARevisionThatIsNotThere() {
+  void transactionThatReadsACompactedOrFutureRevisionIsRejected() {
     put("k", "v");
     put("k", "w");
     put("k", "x");
@@ -417,7 +417,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void c16_endOfALeaseDeletesItsKeysAtOneRevisionInOrder() {
+  void endOfALeaseDeletesItsKeysAtOneRevisionInOrder() {
     run(put("b", "v", 1), put("a", "v", 1), put("c", "v", 2));
     heard.clear();
     end(1);
@@ -428,14 +428,14 @@ class KeySpaceTest {
   }
 
   @Test
-  void c15_endOfALeaseWithoutKeysUsesNoRevision() {
+  void endOfALeaseWithoutKeysUsesNoRevision() {
     end(1);
     assertThat(keys.revision()).isEqualTo(1);
     assertThat(heard).isEmpty();
   }
 
   @Test
-  void c18_endedKeysAreStillReadAtTheRevisionBefore() {
+  void keysOfAnEndedLeaseAreReadableAtTheRevisionBefore() {
     run(put("k", "v", 1));
     end(1);
     assertThat(store.get(b("k"), 2)).isEqualTo(new VersionedKeyValue(b("k"), b("v"), 2, 2, 1, 1));
@@ -471,7 +471,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void compactionIsRefusedBehindTheLastAndBeyondTheNewest() {
+  void compactionOfACompactedOrFutureRevisionIsRejected() {
     put("k", "v");
     put("k", "w");
     assertThat(keys.compact(4)).isEqualTo(KeyRefusal.FUTURE_REVISION);
@@ -483,7 +483,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void hashTellsHistoriesApart() {
+  void differentHistoriesHaveDifferentHashes() {
     List<Long> hashes = new ArrayList<>();
     hashes.add(hashAfter(put("k", "12345678x", 1)));
     hashes.add(hashAfter(put("k", "12345678y", 1)));
@@ -497,7 +497,7 @@ class KeySpaceTest {
   }
 
   @Test
-  void hashTellsACompactedHistoryFromAWholeOne() {
+  void compactionChangesTheHash() {
     put("k", "v");
     put("k", "v");
     long hash = keys.hash();

@@ -27,7 +27,7 @@ class RangeQueriesTest {
   }
 
   @Test
-  void c77_limitCutsAfterSortingByCreation() {
+  void limitAppliesAfterSortingByCreateRevision() {
     fill();
     TxnOpResult.Range found =
         answer(query(prefix()).sort(SortTarget.CREATE, SortOrder.ASCEND).limit(1));
@@ -37,7 +37,7 @@ class RangeQueriesTest {
   }
 
   @Test
-  void c77_limitThatIsJustEnoughCutsNothing() {
+  void limitEqualToTheCountDoesNotSetMore() {
     fill();
     for (SortTarget target : SortTarget.values()) {
       TxnOpResult.Range found = answer(query(prefix()).sort(target, SortOrder.DESCEND).limit(4));
@@ -50,7 +50,7 @@ class RangeQueriesTest {
   }
 
   @Test
-  void c78_newestCreatedUpToARevisionIsTheOneToWaitFor() {
+  void descendingSortWithMaxCreateRevisionFindsThePredecessor() {
     fill();
     TxnOpResult.Range found =
         answer(query(prefix()).sort(SortTarget.CREATE, SortOrder.DESCEND).limit(1).created(0, 4));
@@ -59,7 +59,7 @@ class RangeQueriesTest {
   }
 
   @Test
-  void c79_filtersCutBothEndsAndLeaveTheCount() {
+  void revisionFiltersApplyBothBoundsAndKeepTheCount() {
     fill();
     TxnOpResult.Range modified = answer(query(prefix()).modified(4, 5));
     assertThat(names(modified)).containsExactly("p/b", "p/d");
@@ -74,7 +74,7 @@ class RangeQueriesTest {
   }
 
   @Test
-  void c80_targetWithoutOrderAscends() {
+  void sortTargetWithoutOrderSortsAscending() {
     fill();
     assertThat(sorted(SortTarget.CREATE, SortOrder.NONE))
         .containsExactly("p/c", "p/a", "p/d", "p/b");
@@ -82,7 +82,7 @@ class RangeQueriesTest {
   }
 
   @Test
-  void c80_everyTargetSortsBothWaysAndTiesKeepTheOrderOfKeys() {
+  void everyTargetSortsBothWaysAndTiesKeepTheOrderOfKeys() {
     fill();
     assertThat(sorted(SortTarget.KEY, SortOrder.ASCEND))
         .containsExactly("p/a", "p/b", "p/c", "p/d");
@@ -99,7 +99,7 @@ class RangeQueriesTest {
   }
 
   @Test
-  void c80_sortingByValueWorksWithoutReturningValues() {
+  void sortingByValueWorksWithoutReturningValues() {
     fill();
     TxnOpResult.Range found =
         answer(query(prefix()).sort(SortTarget.VALUE, SortOrder.DESCEND).keysOnly().limit(1));
@@ -108,7 +108,7 @@ class RangeQueriesTest {
   }
 
   @Test
-  void c81_zeroByteMeansFromTheKeyOnOrAll() {
+  void rangeEndOfZeroByteHasNoUpperBound() {
     fill();
     assertThat(names(answer(query(KeyBounds.of(b("p/d"), ByteArray.wrap(new byte[1]))))))
         .containsExactly("p/d", "q");
@@ -118,7 +118,7 @@ class RangeQueriesTest {
   }
 
   @Test
-  void c82_revisionMustHaveComeAndNotBeCompacted() {
+  void futureAndCompactedRevisionsAreRejected() {
     fill();
     keys.compact(4);
     assertThat(refusal(8)).isEqualTo(KeyRefusal.FUTURE_REVISION);
@@ -130,7 +130,7 @@ class RangeQueriesTest {
   }
 
   @Test
-  void c82_oldRevisionIsReadAsItWas() {
+  void oldRevisionIsReadAsItWas() {
     fill();
     TxnOpResult.Range found = answer(query(prefix()).at(3));
     assertThat(names(found)).containsExactly("p/a", "p/c");
@@ -139,21 +139,21 @@ class RangeQueriesTest {
   }
 
   @Test
-  void c84_countOnlyReturnsNoKeys() {
+  void countOnlyReturnsNoKeys() {
     fill();
     assertThat(answer(query(prefix()).countOnly().limit(1)))
         .isEqualTo(new TxnOpResult.Range(List.of(), 4, false));
   }
 
   @Test
-  void c60_keysOnlyKeepsTheLease() {
+  void keysOnlyKeepsTheLease() {
     keys.transact(Transaction.of(new TxnOp.Put(b("k"), b("v"), 7, false, false, false)));
     assertThat(answer(query(KeyBounds.single(b("k"))).keysOnly()).keyValues())
         .containsExactly(new VersionedKeyValue(b("k"), ByteArray.EMPTY, 2, 2, 1, 7));
   }
 
   @Test
-  void orderOfKeysWithALimitLooksNoFurtherThanItMust() {
+  void limitedRangeInKeyOrderStopsScanningEarly() {
     for (int i = 0; i < 100; i++) {
       put("k" + i, "v");
     }

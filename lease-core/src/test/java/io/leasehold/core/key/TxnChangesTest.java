@@ -37,7 +37,7 @@ class TxnChangesTest {
   }
 
   @Test
-  void itIsWrittenAsAnyOther() {
+  void rangeDeletionIsTheSameAfterExpansionToSingleKeys() {
     checkDeleted();
     assertThat(changes.onlyDeleted()).isEqualTo(DELETED);
     assertThat(changes.get(ByteArray.utf8("d/1"), OWN)).isNull(); // looks at each key
@@ -108,7 +108,7 @@ class TxnChangesTest {
   }
 
   @Test
-  void anAnnouncementIsKnownByWhatItAnnounces() {
+  void announcementIsRecognizedAndChangesNothing() {
     TxnOp.DeleteRange deletion = new TxnOp.DeleteRange(DELETED, true);
     assertThat(Transaction.announcing(deletion).announced()).isEqualTo(deletion);
     assertThat(Transaction.of(deletion).announced()).isNull();

@@ -29,7 +29,7 @@ class TxnEvaluatorTest {
   }
 
   @Test
-  void aPutReadsTheValueThatItKeepsOrAnswers() {
+  void putReadsTheOldValueForPrevKvAndIgnoreValue() {
     store.write(PUT, List.of(new KeyEvent.Put(before)));
     assertThat(run(new TxnOp.Put(KEY, VALUE, 0, false, false, true)))
         .containsExactly(new TxnOpResult.Put(before));

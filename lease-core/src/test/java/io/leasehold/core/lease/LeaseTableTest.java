@@ -38,7 +38,7 @@ class LeaseTableTest {
   }
 
   @Test
-  void segmentsGrowOneAfterTheOtherSoThatThereIsNeverMuchRoomToSpare() {
+  void capacityStaysBelowTwiceTheSizeAndShrinksAfterRemovals() {
     for (long id = 1; id <= 300_000; id++) {
       table.put(new Lease(id, 1000, 0));
       if (id > 30_000 && id % 1000 == 0) {

@@ -10,7 +10,7 @@ class LeaseTest {
   private final Lease lease = new Lease(1, 5000, 0);
 
   @Test
-  void timesAreKeptToTheMillisecondWhateverIsChangedBesideThem() {
+  void ttlEndAndKeysFlagDoNotOverwriteEachOther() {
     long max = Command.TTL_MAX_MILLIS;
     for (long ttl : new long[] {1, 0xffff_ffffL, 0x1_0000_0000L, max - 1, max}) {
       for (long end : new long[] {0, 1, Lease.END_MAX_MILLIS}) {
@@ -59,7 +59,7 @@ class LeaseTest {
   }
 
   @Test
-  void marksDoNotTouchTheDeadline() {
+  void stateFlagsDoNotChangeTheDeadline() {
     long word = Lease.wordOf(1 << 20, true);
     assertThat(Lease.isCheckpointed(word)).isTrue();
     assertThat(Lease.deadlineNanos(Lease.ending(word))).isEqualTo(1 << 20);

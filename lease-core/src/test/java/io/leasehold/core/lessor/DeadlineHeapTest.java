@@ -60,7 +60,7 @@ class DeadlineHeapTest {
   }
 
   @Test
-  void sweepDropsTheLeasesThatAreGoneAndKeepsTheOrder() {
+  void dropGoneRemovesEndedLeasesAndKeepsTheOrder() {
     List<Lease> leases = new ArrayList<>();
     Random random = new Random(13);
     for (int i = 0; i < 20_000; i++) {

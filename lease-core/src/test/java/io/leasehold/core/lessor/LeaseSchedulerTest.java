@@ -67,7 +67,7 @@ class LeaseSchedulerTest {
   }
 
   @Test
-  void aTickLooksAtSoManyAndTheRestIsStillDue() {
+  void tickProcessesABoundedNumberOfLeases() {
     allAreDueForACheckpoint();
     for (int judged = 0; judged < LEASES; judged += LeaseScheduler.JUDGED_PER_TICK_MAX) {
       assertThat(isBehind()).as("after %d leases", judged).isTrue();
@@ -77,7 +77,7 @@ class LeaseSchedulerTest {
   }
 
   @Test
-  void leasesThatWaitForRoomAreNotLookedAtAllTheTime() {
+  void leasesWaitingForACheckpointSlotAreNotPolledEveryTick() {
     allAreDueForACheckpoint();
     int ticksBehind = 0;
     for (int i = 0; i < 100; i++) {
@@ -90,7 +90,7 @@ class LeaseSchedulerTest {
   }
 
   @Test
-  void leasesThatWaitedForRoomAreCheckpointed() {
+  void leasesThatWaitedForACheckpointSlotAreCheckpointed() {
     allAreDueForACheckpoint();
     Set<Long> checkpointed = new TreeSet<>();
     for (int i = 0; i < 100; i++) {

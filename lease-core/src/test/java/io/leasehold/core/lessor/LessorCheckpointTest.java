@@ -50,7 +50,7 @@ class LessorCheckpointTest {
   }
 
   @Test
-  void renewalOfCheckpointedLeaseIsAcknowledgedOnlyWhenTheClearingIsCommitted() {
+  void renewalOfCheckpointedLeaseWaitsForTheClearToCommit() {
     bench.grant(1, LONG_TTL);
     bench.pass(LessorFixture.CHECKPOINT_INTERVAL.plus(TICK));
     bench.commitNext();
@@ -79,7 +79,7 @@ class LessorCheckpointTest {
   }
 
   @Test
-  void checkpointUnderWayIsClearedAfterItNotBefore() {
+  void inFlightCheckpointIsCommittedBeforeItsClear() {
     bench.grant(1, LONG_TTL);
     bench.pass(LessorFixture.CHECKPOINT_INTERVAL.plus(TICK));
     assertThat(bench.renew(1)).isEqualTo(Lessor.WAITS_FOR_LOG);
@@ -93,7 +93,7 @@ class LessorCheckpointTest {
   }
 
   @Test
-  void leaseThatComesUpWhileItsCheckpointIsBeingClearedIsCheckpointedInTimeAgain() {
+  void leaseThatFallsDueDuringAClearIsCheckpointedAgainInTime() {
     bench.grant(1, LONG_TTL);
     while (bench.replicatedRemainingNanos(1) > LONG_TTL.toNanos() / 3) {
       bench.pass(TICK);
@@ -126,7 +126,7 @@ class LessorCheckpointTest {
   }
 
   @Test
-  void renewalThatComesWhileAClearingIsUnderWayWaitsForOneOfItsOwn() {
+  void renewalDuringAClearWaitsForItsOwnClear() {
     bench.grant(1, LONG_TTL);
     bench.pass(LessorFixture.CHECKPOINT_INTERVAL.plus(TICK));
     bench.commitNext();
@@ -152,7 +152,7 @@ class LessorCheckpointTest {
   }
 
   @Test
-  void newLessorGoesByTheCheckpointAndRenewalClearsIt() {
+  void newLessorUsesTheCheckpointAndRenewalClearsIt() {
     bench.grant(1, LONG_TTL);
     for (int i = 0; i < 4; i++) {
       bench.pass(LessorFixture.CHECKPOINT_INTERVAL.plus(TICK));
@@ -170,7 +170,7 @@ class LessorCheckpointTest {
   }
 
   @Test
-  void leaseTimeIsNotRecordedBeforeItHasComeAnyFurther() {
+  void leaseTimeIsNotProposedUntilItHasAdvanced() {
     LessorFixture hasty =
         new LessorFixture(
             LessorConfig.of(
@@ -190,7 +190,7 @@ class LessorCheckpointTest {
   }
 
   @Test
-  void leaseTimeIsUnderWayOnceHoweverLongTheLogTakes() {
+  void atMostOneLeaseTimeProposalIsInFlight() {
     bench.grant(1, LONG_TTL);
     bench.pass(LessorFixture.CHECKPOINT_INTERVAL.plus(TICK));
     bench.commitAll();
@@ -202,7 +202,7 @@ class LessorCheckpointTest {
   }
 
   @Test
-  void idleLeaseOutlivesEachLeaderChangeByNoMoreThanIntervalAndElection() {
+  void leaderChangeExtendsIdleLeaseByAtMostIntervalPlusElection() {
     bench.grant(1, LONG_TTL);
     long start = bench.clock.nanoTime();
     int changes = 5;

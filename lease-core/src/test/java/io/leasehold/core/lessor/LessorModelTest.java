@@ -36,7 +36,7 @@ class LessorModelTest {
 
   @Test
   @Timeout(value = 2, unit = TimeUnit.MINUTES)
-  void lessorDoesWhatTheNaiveOneSays() {
+  void lessorMatchesTheReferenceModel() {
     long only = Long.getLong("model.seed", -1);
     long first = only >= 0 ? only : 1;
     long last = only >= 0 ? only : COMMANDS / COMMANDS_PER_RUN;

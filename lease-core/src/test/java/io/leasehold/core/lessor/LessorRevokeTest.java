@@ -22,7 +22,7 @@ class LessorRevokeTest {
   private final LessorFixture bench = new LessorFixture();
 
   @Test
-  void revokeOfUnknownFateIsNotRepeatedForAnotherLeaseOfThatId() {
+  void revokeOfUnknownOutcomeIsNotRetriedOnAReusedId() {
     bench.grant(1, TTL);
     bench.pass(TTL.plus(TICK));
     LessorFixture.Proposal expiry = bench.proposals.element();
@@ -90,7 +90,7 @@ class LessorRevokeTest {
   }
 
   @Test
-  void revokeOfALeaseThatIsOnlyAboutToBeAppliedHoldsItsRenewalsToo() {
+  void revokeBeforeTheGrantIsAppliedAlsoBlocksRenewals() {
     bench.lessor.revoke(1, result -> {});
     bench.tick();
     bench.grant(1, LONG_TTL);
@@ -101,7 +101,7 @@ class LessorRevokeTest {
   }
 
   @Test
-  void refusedRevokeOfALeaseThatWasAboutToBeAppliedSparesIt() {
+  void rejectedRevokeBeforeTheGrantIsAppliedKeepsTheLease() {
     bench.lessor.revoke(1, result -> {});
     bench.tick();
     bench.grant(1, LONG_TTL);
@@ -137,7 +137,7 @@ class LessorRevokeTest {
   }
 
   @Test
-  void refusedRevokeSparesTheLease() {
+  void rejectedRevokeKeepsTheLease() {
     bench.grant(1, TTL);
     bench.lessor.revoke(1, result -> {});
     bench.tick();
@@ -151,7 +151,7 @@ class LessorRevokeTest {
   }
 
   @Test
-  void revokeThatAnAlarmForbidsSparesTheLease() {
+  void revokeRejectedByAnAlarmKeepsTheLease() {
     bench.grant(1, TTL);
     bench.apply(new Command.SetAlarm(1, Alarm.CORRUPT, true));
     List<ProposalResult> results = new ArrayList<>();
@@ -186,7 +186,7 @@ class LessorRevokeTest {
   }
 
   @Test
-  void revokeOfUnknownFateIsSeenThrough() {
+  void revokeOfUnknownOutcomeIsRetried() {
     bench.grant(1, LONG_TTL);
     List<ProposalResult> results = new ArrayList<>();
     bench.lessor.revoke(1, results::add);
@@ -200,7 +200,7 @@ class LessorRevokeTest {
   }
 
   @Test
-  void refusalOfOneRevokeDoesNotSpareALeaseThatAnotherStillEnds() {
+  void rejectedRevokeDoesNotUnblockRenewalsWhileAnotherIsPending() {
     bench.grant(1, TTL);
     bench.lessor.revoke(1, result -> {});
     bench.lessor.revoke(1, result -> {});

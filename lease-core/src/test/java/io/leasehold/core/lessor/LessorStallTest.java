@@ -33,7 +33,7 @@ class LessorStallTest {
   }
 
   @Test
-  void machineSuspendedForHoursKeepsDeadHoldersNoLongerThanClientsTakeToReconnect() {
+  void longSuspensionPostponesExpiryOnlyByTheReconnectTime() {
     bench.grant(1, TTL);
     bench.clock.advance(Duration.ofHours(8));
     bench.tick();
@@ -67,7 +67,7 @@ class LessorStallTest {
   }
 
   @Test
-  void leaseRenewedSinceALongStallIsHeldByALaterShortOneOnlyForThat() {
+  void leaseRenewedAfterALongStallGetsOnlyTheNextStallsGrace() {
     bench.grant(1, TTL);
     bench.pass(Duration.ofSeconds(1));
     bench.clock.advance(Duration.ofSeconds(10));

@@ -35,7 +35,7 @@ class LessorTest {
   }
 
   @Test
-  void renewalPutsTheEndOff() {
+  void renewalPostponesExpiry() {
     bench.grant(1, TTL);
     for (int i = 0; i < 10; i++) {
       bench.pass(Duration.ofSeconds(3));
@@ -48,7 +48,7 @@ class LessorTest {
   }
 
   @Test
-  void ownerIsAskedToComeBackAtTheNextDeadline() {
+  void tickReturnsTheNextDeadline() {
     bench.grant(1, TTL);
     bench.pass(TTL.minusMillis(30));
     long next = bench.lessor.tick(bench.clock.nanoTime());

@@ -135,7 +135,7 @@ class EventLogTest {
   }
 
   @Test
-  void thoseWhoOnlyWaitedDoNotDisplaceHolders() {
+  void eventsOfWaitersDoNotEvictThoseOfHolders() {
     // The holder has the least token and ends last.
     long holder = ++leases;
     Lease first = new LeaseWithHolder(holder, 10_000, 0, Holder.UNKNOWN);
@@ -156,7 +156,7 @@ class EventLogTest {
   }
 
   @Test
-  void theOldestGoWhenThereAreTooManyNames() {
+  void oldestEventsAreEvictedWhenThereAreTooManyNames() {
     for (long written = 0; written < 2 * EventLog.BYTES_MAX; ) {
       written += end(0, 100, lease -> lock(LONG_NAME + lease, lease)).length();
     }

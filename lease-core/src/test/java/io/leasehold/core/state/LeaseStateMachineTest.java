@@ -91,7 +91,7 @@ class LeaseStateMachineTest {
   }
 
   @Test
-  void checkpointIsOfTheMomentThatItNamesHoweverLateItComes() {
+  void lateCheckpointCountsFromItsOwnLeaseTime() {
     machine.apply(1, new Command.Grant(1, 5000));
     machine.apply(1, time(9000));
     machine.apply(1, new Command.Checkpoint(LeaseIds.of(1), RemainingTimes.of(3000), 8000, 1));
@@ -100,7 +100,7 @@ class LeaseStateMachineTest {
   }
 
   @Test
-  void checkpointThatNamesNoMomentIsOfTheOneOnRecord() {
+  void checkpointWithoutLeaseTimeUsesTheRecordedOne() {
     machine.apply(1, new Command.Grant(1, 5000));
     machine.apply(1, time(9000));
     machine.apply(1, new Command.Checkpoint(LeaseIds.of(1), RemainingTimes.of(3000), 0, 1));
@@ -152,7 +152,7 @@ class LeaseStateMachineTest {
   }
 
   @Test
-  void c16_everyEndedLeaseWithKeysUsesOneRevisionInTheOrderOfTheCommand() {
+  void everyEndedLeaseWithKeysUsesOneRevisionInTheOrderOfTheCommand() {
     machine.apply(1, new Command.Grant(1, 5000));
     machine.apply(1, new Command.Grant(2, 5000));
     machine.apply(1, new Command.Grant(3, 5000));
@@ -167,14 +167,14 @@ class LeaseStateMachineTest {
   }
 
   @Test
-  void c15_revokeOfALeaseWithoutKeysLeavesTheRevision() {
+  void revokeOfALeaseWithoutKeysLeavesTheRevision() {
     machine.apply(1, new Command.Grant(1, 5000));
     machine.apply(1, put("k", 0));
     assertThat(machine.apply(1, requested(1))).isEqualTo(new Outcome.Revoked(1, 2));
   }
 
   @Test
-  void c76_transactionAfterTheRevokeOfItsLeaseIsRefused() {
+  void transactionAfterTheRevokeOfItsLeaseIsRefused() {
     machine.apply(1, new Command.Grant(1, 5000));
     machine.apply(1, requested(1));
     assertThat(machine.apply(1, put("k", 1))).isEqualTo(refused(KeyRefusal.LEASE_NOT_FOUND, 1));
@@ -192,7 +192,7 @@ class LeaseStateMachineTest {
   }
 
   @Test
-  void compactionAnswersWhatIsGone() {
+  void compactionReturnsItsRevisionOrIsRejected() {
     machine.apply(1, put("k", 0));
     machine.apply(1, put("k", 0));
     assertThat(machine.apply(1, new Command.Compact(4)))
@@ -203,7 +203,7 @@ class LeaseStateMachineTest {
   }
 
   @Test
-  void c12_grantUnderNoSpaceLeavesNothingBehind() {
+  void grantUnderNoSpaceAlarmChangesNoState() {
     machine.apply(1, raise(5, Alarm.NO_SPACE));
     long hash = machine.stateHash();
     assertThat(machine.apply(1, new Command.Grant(7, 5000)))
@@ -214,7 +214,7 @@ class LeaseStateMachineTest {
   }
 
   @Test
-  void c21_underNoSpaceWhatAddsNothingGoesOn() {
+  void noSpaceAlarmRejectsPutsButAllowsDeletesAndCompaction() {
     machine.apply(1, new Command.Grant(1, 5000));
     machine.apply(1, put("a", 1));
     machine.apply(1, put("b", 0));
@@ -231,7 +231,7 @@ class LeaseStateMachineTest {
   }
 
   @Test
-  void underCorruptOnlyExpiryGoesOn() {
+  void corruptAlarmAllowsOnlyExpiry() {
     machine.apply(1, new Command.Grant(1, 5000));
     machine.apply(1, put("k", 1));
     machine.apply(1, raise(5, Alarm.CORRUPT));
@@ -306,7 +306,7 @@ class LeaseStateMachineTest {
   }
 
   @Test
-  void restoredStateGoesOnAboveAllThatTheSavedOneCanHaveReached() {
+  void completingARestoreBumpsTheRevisionOnce() {
     machine.apply(1, new Command.Grant(1, 5000));
     machine.apply(1, put("a", 1));
     long saved = machine.stateHash();
@@ -360,7 +360,7 @@ class LeaseStateMachineTest {
   }
 
   @Test
-  void snapshotAndSuffixEqualTheWhole() {
+  void snapshotPlusLogSuffixEqualsFullReplay() {
     List<Command> commands = new ArrayList<>();
     Random random = new Random(6);
     for (int i = 0; i < 5000; i++) {

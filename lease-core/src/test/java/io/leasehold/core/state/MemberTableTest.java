@@ -116,7 +116,7 @@ class MemberTableTest {
   }
 
   @Test
-  void removedMemberLeavesNothingButItsId() {
+  void removedMemberFreesItsNameAndAddressButNotItsId() {
     machine.apply(1, new Command.SetAlarm(B, Alarm.NO_SPACE, true));
     change(new MemberChange.Remove(B));
     assertThat(role(B)).isEqualTo(Role.LEAVING);
@@ -134,13 +134,13 @@ class MemberTableTest {
   }
 
   @Test
-  void lastVoterStays() {
+  void lastVoterCannotBeRemoved() {
     change(new MemberChange.Remove(B));
     assertThat(change(new MemberChange.Remove(A))).isEqualTo(refused(MemberRefusal.LAST_VOTER, A));
   }
 
   @Test
-  void replacementTakesTheVoteInOneStepAndCanBeAskedForAgain() {
+  void replacementTakesOverTheVoteAtomicallyAndIsIdempotent() {
     assertThat(add(NEW, "c", B)).isEqualTo(new Outcome.MemberChanged(NEW));
     assertThat(add(10, "c", B)).isEqualTo(new Outcome.MemberChanged(NEW));
     assertThat(add(10, "d", B)).isEqualTo(refused(MemberRefusal.BEING_REPLACED, B));

@@ -99,7 +99,7 @@ class RecordedEventsTest {
   }
 
   @Test
-  void anExpiredLeaseIsOnRecordWithItsHolderAndItsKeys() {
+  void expiryIsRecordedWithHolderAndKeys() {
     apply(1, WEB, new Command.Grant(0xabc, 10_000, WEB_3));
     assertThat(passing())
         .containsExactly(
@@ -130,7 +130,7 @@ class RecordedEventsTest {
   }
 
   @Test
-  void aRevokeIsOnRecordWithWhoAskedForIt() {
+  void revokeIsRecordedWithItsCaller() {
     apply(1, WEB, new Command.Grant(5, 10_000));
     apply(2, WEB, new Command.Grant(6, 10_000));
     apply(
@@ -147,7 +147,7 @@ class RecordedEventsTest {
   }
 
   @Test
-  void aKeyThatIsTakenFromItsLeaseIsOnRecord() {
+  void detachingAKeyIsRecorded() {
     apply(1, WEB, new Command.Grant(5, 10_000));
     apply(2, WEB, put("a", "1", 5));
     apply(3, WEB, put("b", "2", 5));
@@ -173,7 +173,7 @@ class RecordedEventsTest {
   }
 
   @Test
-  void leadersAndMembersAreOnRecord() {
+  void leaderChangesAndRegistrationsAreRecorded() {
     apply(1, ClientIdentity.NONE, new Command.SetClusterVersion(ClusterVersion.REQUEST_IDS, "n2"));
     apply(
         2,
@@ -191,7 +191,7 @@ class RecordedEventsTest {
   }
 
   @Test
-  void aMemberThatLeavesIsOnRecord() {
+  void memberRemovalIsRecorded() {
     changeMembers(
         new MemberChange.Found(
             List.of(
@@ -215,7 +215,7 @@ class RecordedEventsTest {
   }
 
   @Test
-  void aRestoreIsOnRecordOnceAndEndsNoLease() {
+  void restoreIsRecordedOnceAndEndsNoLease() {
     apply(1, WEB, new Command.Grant(5, 10_000, WEB_3));
     store.restored(new RestoreMarker(NOON - 1000, 0));
     machine.reload();
@@ -230,7 +230,7 @@ class RecordedEventsTest {
 
   /** The name is for people, the ID for rights. */
   @Test
-  void aLeaseBelongsToTheUserThatWasGrantedItAndNotToALaterOneOfTheName() {
+  void recreatedUserDoesNotBecomeTheOwnerOfOldLeases() {
     ClientIdentity ann = new ClientIdentity("ann", "10.0.0.3:4711");
     apply(1, ADMIN, new Command.ChangeAuth(new AuthChange.AddUser("ann", "")));
     apply(2, ann, new Command.Grant(5, 10_000, WEB_3));

@@ -16,13 +16,13 @@ class RestoreMarkerTest {
   }
 
   @Test
-  void clockThatIsBehindDoesNotTakeRevisionsAway() {
+  void revisionIsBumpedEvenIfTheClockIsBehind() {
     assertThat(new RestoreMarker(SAVED_MILLIS, 0).revisionAfter(500, 0))
         .isGreaterThan(1_000_000_500);
   }
 
   @Test
-  void operatorMayChooseTheDistance() {
+  void explicitRevisionBumpOverridesTheDefault() {
     assertThat(new RestoreMarker(SAVED_MILLIS, 7).revisionAfter(500, SAVED_MILLIS * 2))
         .isEqualTo(507);
   }

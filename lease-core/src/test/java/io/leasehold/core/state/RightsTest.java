@@ -88,7 +88,7 @@ final class RightsTest {
   }
 
   @Test
-  void keysOfOthersAreNeitherWrittenNorRead() {
+  void keysOutsideTheUsersPermissionsAreDenied() {
     assertThat(by("a", put("a/1", 0))).isInstanceOf(Outcome.Transacted.class);
     assertRefused("a", put("b/1", 0));
     TxnOp read = new TxnOp.Range(RangeQuery.all(KeyBounds.single(ByteArray.utf8("b/1"))));
@@ -100,7 +100,7 @@ final class RightsTest {
 
   /** Clients may send what looks like an announcement, with operations that run all the same. */
   @Test
-  void aTransactionLikeAnAnnouncementNeedsAllItsRights() {
+  void transactionDisguisedAsAnAnnouncementNeedsAllPermissions() {
     TxnOp.DeleteRange own = new TxnOp.DeleteRange(KeyBounds.single(ByteArray.utf8("a/1")), false);
     TxnOp put = new TxnOp.Put(ByteArray.utf8("b/1"), ByteArray.EMPTY, 0, false, false, false);
     Transaction disguised =
@@ -154,7 +154,7 @@ final class RightsTest {
   }
 
   @Test
-  void expiryNeedsNobodysRights() {
+  void expiryNeedsNoPermissions() {
     by("a", new Command.Grant(1, 5000));
     by("a", put("a/1", 1));
     assertThat(machine.apply(1, new Command.Revoke(LeaseIds.of(1), RevokeCause.EXPIRED, 1)))
@@ -162,7 +162,7 @@ final class RightsTest {
   }
 
   @Test
-  void leasesFromBeforeFollowTheirKeys() {
+  void leasesGrantedBeforeAuthAreGuardedByTheirKeys() {
     change(new AuthChange.Disable());
     machine.apply(1, new Command.Grant(1, 5000));
     machine.apply(1, new Command.Grant(2, 5000));
@@ -181,7 +181,7 @@ final class RightsTest {
   }
 
   @Test
-  void aRightThatIsTakenCountsForTheNextCommand() {
+  void revokedRoleTakesEffectForTheNextCommand() {
     change(new AuthChange.RevokeRole("a", "a"));
     assertRefused("a", put("a/1", 0));
   }
@@ -202,7 +202,7 @@ final class RightsTest {
   }
 
   @Test
-  void allOfItIsThereAgainAfterAReload() {
+  void ownersAndLimitsSurviveAReload() {
     by("a", new Command.Grant(1, 5000));
     change(new AuthChange.SetLimit(new Limit(Limit.Kind.USER_LEASES, ByteArray.EMPTY, 1)));
     LeaseStateMachine again = machine(store.copy());

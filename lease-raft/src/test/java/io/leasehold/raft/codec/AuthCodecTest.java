@@ -59,7 +59,7 @@ final class AuthCodecTest {
   }
 
   @Test
-  void aChangeOfALaterVersionIsNotPassedOver() {
+  void changeOfANewerVersionFailsDecoding() {
     assertThatThrownBy(() -> AuthCodec.change(ChangeAuthRecord.getDefaultInstance()))
         .isInstanceOf(CorruptEntryException.class)
         .hasMessageContaining("newer version");

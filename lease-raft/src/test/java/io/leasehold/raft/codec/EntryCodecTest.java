@@ -239,7 +239,7 @@ class EntryCodecTest {
    * releases.
    */
   @Test
-  void anEntryTellsWhenItWasAppended() throws Exception {
+  void entryCarriesItsAppendTime() throws Exception {
     List<LoggedCommand> commands = LoggedCommand.of(List.of(new Command.Grant(3, 2_000)));
     ByteBuffer entry = EntryCodec.encode(1_800_000_000_000L, commands);
     assertThat(EntryCodec.read(entry))
@@ -284,7 +284,7 @@ class EntryCodecTest {
   }
 
   @Test
-  void damagedAndCutEntriesAreCorruptAndNothingElse() {
+  void damagedAndTruncatedEntriesThrowOnlyCorruptEntryException() {
     Random random = new Random(SEED);
     int corrupt = 0;
     for (int round = 0; round < ROUNDS; round++) {
@@ -303,7 +303,7 @@ class EntryCodecTest {
   }
 
   @Test
-  void garbageIsCorruptAndNothingElse() {
+  void garbageThrowsOnlyCorruptEntryException() {
     Random random = new Random(SEED);
     for (int round = 0; round < ROUNDS; round++) {
       byte[] bytes = new byte[random.nextInt(200)];

@@ -94,7 +94,7 @@ class ClusterFileTest {
   }
 
   @Test
-  void withoutTheFileOrWithADamagedOneOnlyTheFirstAddressesAreGood() throws Exception {
+  void missingOrDamagedFileFallsBackToTheConfiguredAddresses() throws Exception {
     memberOf(FORMED);
     assertThat(read(FORMED)).isEqualTo(FORMED);
     assertThat(read(MOVED)).isEqualTo(MOVED);

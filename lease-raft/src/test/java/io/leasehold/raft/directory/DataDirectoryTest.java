@@ -126,7 +126,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void aMemberThatRanIsTakenBack() throws Exception {
+  void restartedMemberKeepsItsIdentity() throws Exception {
     String identity = memberThatRan();
     try (DataDirectory directory = open()) {
       assertThat(directory.isFresh()).isFalse();
@@ -145,7 +145,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void aRefusedMemberOfThisProcessLeavesTheLockAgainstOthers() throws Exception {
+  void rejectedSecondOpenDoesNotReleaseTheDirectoryLock() throws Exception {
     try (DataDirectory first = open()) {
       assertThatThrownBy(this::open).hasMessageContaining("another member runs on this data");
       assertThat(openInAnotherProcess()).contains("another member runs on this data directory");
@@ -198,7 +198,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void untilRaftHasRunTheClusterMayBeAnother() throws Exception {
+  void clusterIdMayChangeUntilRaftHasStarted() throws Exception {
     String identity;
     try (DataDirectory directory = DataDirectory.open(dir(), "n1", 5, RANDOM)) {
       directory.establish();
@@ -218,7 +218,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void aReplacementOnRecordOrAVoteBindsToTheCluster() throws Exception {
+  void recordedReplacementOrVoteFixesTheClusterId() throws Exception {
     try (DataDirectory directory = open()) {
       directory.markJoining();
       directory.establish();

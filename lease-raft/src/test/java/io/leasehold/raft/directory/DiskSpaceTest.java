@@ -61,7 +61,7 @@ class DiskSpaceTest {
   }
 
   @Test
-  void largeDisksAreJudgedBySizeAndNotByPart() {
+  void largeDisksUseAnAbsoluteThresholdNotAPercentage() {
     disk.total = 1000L << 30;
     other.total = 1000L << 30;
     other.free = 1000L << 30;

@@ -57,7 +57,7 @@ class RestoredFolderTest {
   }
 
   @Test
-  void restoredDataTakeThePlaceOfTheFormer() throws IOException {
+  void restoredDataReplacesTheFormerData() throws IOException {
     assertThat(RestoredFolder.isBeingMoved(root)).isFalse();
     RestoredFolder.move(root);
     assertThat(RestoredFolder.isBeingMoved(root)).isFalse();

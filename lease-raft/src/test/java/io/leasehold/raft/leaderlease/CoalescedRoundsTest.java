@@ -26,7 +26,7 @@ class CoalescedRoundsTest {
   }
 
   @Test
-  void anIdleSharerBeginsAtOnceAgain() {
+  void callAfterARoundStartsANewOneAtOnce() {
     join("first");
     begun.get(0).accept(true);
     join("second");
@@ -34,7 +34,7 @@ class CoalescedRoundsTest {
   }
 
   @Test
-  void aRoundThatEndsWithinItsBeginningIsFine() {
+  void roundMayCompleteSynchronously() {
     CoalescedRounds<Boolean> instant = new CoalescedRounds<>(done -> done.accept(true), false);
     List<Boolean> results = new ArrayList<>();
     instant.join(results::add);

@@ -19,7 +19,7 @@ class LeaderLeaseTest {
   private final LeaderLease lease = new LeaderLease(now::get, currentTerm::get, true, window);
 
   @Test
-  void itBeginsWithARoundAndCountsFromTheSending() {
+  void leaseStartsWithARoundAndCountsFromItsSendTime() {
     lease.lead(3);
     assertThat(lease.isCertain(3)).isFalse();
     long sent = now.get();
@@ -32,7 +32,7 @@ class LeaderLeaseTest {
   }
 
   @Test
-  void whereClocksMayStandStillNoRoundMakesItCertain() {
+  void leaseIsNeverValidIfClocksMayStop() {
     LeaderLease unused = new LeaderLease(now::get, currentTerm::get, false, window);
     unused.lead(3);
     unused.confirm(new Round(3, now.get(), LENGTH));
@@ -40,7 +40,7 @@ class LeaderLeaseTest {
   }
 
   @Test
-  void aLateAnswerDoesNotShortenIt() {
+  void lateResponseDoesNotShortenTheLease() {
     lease.lead(3);
     lease.confirm(new Round(3, 1_200, LENGTH));
     lease.confirm(new Round(3, 1_100, LENGTH));
@@ -49,7 +49,7 @@ class LeaderLeaseTest {
   }
 
   @Test
-  void itHoldsForItsTermOnly() {
+  void leaseIsValidOnlyForItsTerm() {
     lease.lead(3);
     lease.confirm(new Round(2, now.get(), LENGTH));
     assertThat(lease.isCertain(3)).isFalse();
@@ -59,7 +59,7 @@ class LeaderLeaseTest {
   }
 
   @Test
-  void itEndsWithLeadership() {
+  void leaseEndsWithLeadership() {
     lease.lead(3);
     lease.confirm(new Round(3, now.get(), LENGTH));
     lease.drop();
@@ -69,7 +69,7 @@ class LeaderLeaseTest {
   }
 
   @Test
-  void aMemberThatMovedToALaterTermIsCertainOfNothing() {
+  void leaseIsInvalidOnceTheMemberMovesToALaterTerm() {
     lease.lead(3);
     lease.confirm(new Round(3, now.get(), LENGTH));
     currentTerm.set(4); // it voted, and its lessor has not been notified yet
@@ -77,7 +77,7 @@ class LeaderLeaseTest {
   }
 
   @Test
-  void onceGivenUpForATransferItDoesNotComeBackInThatTerm() {
+  void leaseReleasedForATransferStaysInvalidInThatTerm() {
     lease.lead(3);
     lease.confirm(new Round(3, now.get(), LENGTH));
     lease.giveUp();
@@ -125,7 +125,7 @@ class LeaderLeaseTest {
   }
 
   @Test
-  void roundLeadsToALeaseShorterThanTheWindowThatItNames() {
+  void leaseIsShorterThanTheAnnouncedVoteWindow() {
     lease.lead(3);
     assertThat(lease.begin(3)).isEqualTo(new Round(3, now.get(), SHORT_LEASE));
     assertThat(window.nanos()).isEqualTo(SHORT_WINDOW);

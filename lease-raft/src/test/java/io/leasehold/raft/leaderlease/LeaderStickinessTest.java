@@ -23,7 +23,7 @@ class LeaderStickinessTest {
       new LeaderStickiness(now::get, WINDOW, TRANSFER_WINDOW);
 
   @Test
-  void aMemberThatJustStartedNeitherGrantsNorAsks() {
+  void justStartedMemberNeitherGrantsNorRequestsVotes() {
     now.addAndGet(WINDOW - 1);
     assertThat(consider(false)).isFalse();
     assertThat(stickiness.mayAskForVotes(8, false)).isFalse();
@@ -79,7 +79,7 @@ class LeaderStickinessTest {
 
   /** One follower that has lost its connections must not depose it. */
   @Test
-  void aLeaderRefusesVotesWhileItIsProven() {
+  void leaderRejectsVotesWhileItsLeadershipIsConfirmed() {
     now.addAndGet(WINDOW);
     stickiness.leadershipProven(WINDOW / 4);
     now.addAndGet(WINDOW / 4 - 1);
@@ -90,7 +90,7 @@ class LeaderStickinessTest {
   }
 
   @Test
-  void aTransferPassesTheGate() {
+  void voteForALeadershipTransferBypassesStickiness() {
     stickiness.leaderContacted(3, WINDOW);
     assertThat(consider(true)).isTrue();
   }
@@ -111,7 +111,7 @@ class LeaderStickinessTest {
   }
 
   @Test
-  void hearingFromTheLeaderWaitsForAVoteUnderWay() throws Exception {
+  void leaderMessageWaitsForAVoteInProgress() throws Exception {
     now.addAndGet(WINDOW);
     CountDownLatch voting = new CountDownLatch(1);
     CountDownLatch mayGrant = new CountDownLatch(1);

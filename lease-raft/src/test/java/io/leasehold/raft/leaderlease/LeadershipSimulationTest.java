@@ -16,7 +16,7 @@ class LeadershipSimulationTest {
   private static final long SEEDS = Long.getLong("sim.seeds", 1000);
 
   @Test
-  void noMemberIsCertainOnceAnotherWasElected() {
+  void noLeaderLeaseIsValidOnceAnotherLeaderIsElected() {
     Map<Event, Long> coverage = LeadershipSimulation.coverage();
     for (long seed = 1; seed <= SEEDS; seed++) {
       assertThat(new LeadershipSimulation(seed, Variant.CORRECT, coverage).run())
@@ -30,7 +30,7 @@ class LeadershipSimulationTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "CORRECT")
-  void mistakeIsCaught(Variant variant) {
+  void brokenVariantIsCaught(Variant variant) {
     long seed = 1;
     while (new LeadershipSimulation(seed, variant, LeadershipSimulation.coverage()).run() == null) {
       assertThat(++seed).as("%s survives", variant).isLessThanOrEqualTo(SEEDS);

@@ -35,7 +35,7 @@ class PeerAddressBookTest {
   }
 
   @Test
-  void aMemberIsWhereTheSettingsSayAndNeverWhereRaftSays() {
+  void addressComesFromTheSettingsNotFromRaft() {
     assertThat(book.toward(RAFT)).isEqualTo(CONFIGURED);
     records = List.of(new MemberRecord("n1", "id", List.of()));
     book.notReached(RAFT, CONFIGURED);
@@ -55,7 +55,7 @@ class PeerAddressBookTest {
   }
 
   @Test
-  void theNewestAddressComesFirstAndTheOthersWhenItFails() {
+  void newestAddressIsTriedFirstAndOthersOnFailure() {
     record(RECORDED);
     assertThat(book.toward(RAFT)).isEqualTo(RECORDED);
     book.announced(RAFT, ANNOUNCED.url());
@@ -106,7 +106,7 @@ class PeerAddressBookTest {
   }
 
   @Test
-  void onlyWhatMembersAndRecordsNamedIsReportedToOthers() {
+  void onlyAnnouncedAndRecordedAddressesAreReportedToPeers() {
     assertThat(book.peerUrls()).isEmpty();
     book.reported("n1", "http://hearsay:5");
     assertThat(book.peerUrls()).isEmpty();
@@ -118,7 +118,7 @@ class PeerAddressBookTest {
   }
 
   @Test
-  void aMemberThatWasAddedIsWhereItWasSaidToBeUntilItHasRegistered() {
+  void addedMemberUsesItsGivenAddressUntilItRegisters() {
     PeerAddress added = ClusterIdentity.raftAddressOf(9);
     assertThat(book.toward(added)).isEqualTo(added);
     members = List.of(added("", ANNOUNCED.url()));

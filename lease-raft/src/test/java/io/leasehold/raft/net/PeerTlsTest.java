@@ -104,7 +104,7 @@ final class PeerTlsTest {
   }
 
   @Test
-  void aMemberThatLeftAStepOutIsReachedAllTheSame() throws Exception {
+  void memberThatSkippedAMigrationStepIsStillReachable() throws Exception {
     try (LocalCluster cluster = LocalCluster.started(home.resolve("data"), 3)) {
       cluster.names().forEach(cluster::awaitMembersOnRecord);
       for (String name : cluster.names()) {

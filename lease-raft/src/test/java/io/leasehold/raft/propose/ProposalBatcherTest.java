@@ -58,7 +58,7 @@ class ProposalBatcherTest {
   }
 
   @Test
-  void whileEntriesAreUnderWayCommandsGatherForTheNext() {
+  void commandsAreBatchedWhileEntriesAreInFlight() {
     grants(40, 1);
     assertThat(sizes()).containsExactly(1, 1);
     assertThat(batcher.queued()).isEqualTo(38);
@@ -126,7 +126,7 @@ class ProposalBatcherTest {
   }
 
   @Test
-  void theLongestRequestPassesAloneAndFewAreUnderWay() {
+  void largestRequestsGetTheirOwnEntryAndAreBoundedInFlight() {
     int longest = 3 << 19;
     grants(2, 1);
     puts(20, longest);
@@ -230,7 +230,7 @@ class ProposalBatcherTest {
   }
 
   @Test
-  void aLogThatThrowsLeavesTheOutcomeUnknownAndTheBatcherAtWork() {
+  void throwingLogLeavesTheOutcomeUnknownAndTheBatcherRunning() {
     log.throwNext();
     grant(1, 1);
     assertThat(results).singleElement().isInstanceOf(Unknown.class);
@@ -275,7 +275,7 @@ class ProposalBatcherTest {
   }
 
   @Test
-  void closingRefusesWhatWasNotAppendedAndLeavesTheRestToTheLog() {
+  void closeRejectsQueuedCommandsAndCompletesAppendedOnes() {
     grants(5, 1);
     batcher.close();
     assertThat(results).hasSize(3).containsOnly(new Rejected(Rejection.STOPPING));

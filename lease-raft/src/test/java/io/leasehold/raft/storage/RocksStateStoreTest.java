@@ -149,7 +149,7 @@ class RocksStateStoreTest {
   }
 
   @Test
-  void theStateIsNotRewrittenWhereItDoesNotFitOnceMore() {
+  void defragmentFailsWithoutSpaceForASecondCopy() {
     try (RocksStateStore store = RocksStateStore.open(dir())) {
       store.putLease(1, 2_000, 0);
       store.commit(1, 1);
@@ -203,7 +203,7 @@ class RocksStateStoreTest {
 
   /** The copy is what the disk holds if the process dies now. */
   @Test
-  void aCrashLeavesSomeEarlierCommitAndNeverAMixture() throws IOException {
+  void crashRecoversToOneEarlierCommit() throws IOException {
     try (RocksStateStore store = RocksStateStore.open(dir())) {
       // Commit i leaves exactly the leases 10 i and 10 i + 1. Enough of them for flushes on the
       // way.
@@ -228,7 +228,7 @@ class RocksStateStoreTest {
   }
 
   @Test
-  void aCheckpointTakenWhileWritingIsSomeCommitNotOlderThanTheCall() throws Exception {
+  void concurrentCheckpointIsACommitNotOlderThanTheCall() throws Exception {
     try (RocksStateStore store = RocksStateStore.open(dir())) {
       AtomicReference<Throwable> failure = new AtomicReference<>();
       for (int round = 0; round < 5; round++) {
@@ -308,7 +308,7 @@ class RocksStateStoreTest {
 
   /** Permissions must be loaded before any reader sees the keys that they protect. */
   @Test
-  void aSnapshotCanBeReadBeforeOthersSeeIt() {
+  void replaceCallbackSeesTheNewState() {
     Path snapshot = temp.resolve("snapshot");
     try (RocksStateStore other = RocksStateStore.open(temp.resolve("other"))) {
       other.putClusterVersion(1);
@@ -467,7 +467,7 @@ class RocksStateStoreTest {
   }
 
   @Test
-  void aSecondWriterIsABug() throws InterruptedException {
+  void commitFromASecondThreadThrows() throws InterruptedException {
     try (RocksStateStore store = RocksStateStore.open(dir())) {
       store.putLease(1, 2_000, 0);
       AtomicReference<Throwable> thrown = new AtomicReference<>();
@@ -509,7 +509,7 @@ class RocksStateStoreTest {
   }
 
   @Test
-  void figuresNameWhatIsWorthWatching() {
+  void figuresIncludeKeyRocksDbMetrics() {
     try (RocksStateStore store = RocksStateStore.open(dir())) {
       for (EngineMetric metric :
           EnumSet.range(EngineMetric.ROCKSDB_MEMTABLE_BYTES, EngineMetric.ROCKSDB_UNSWEPT_LEASES)) {

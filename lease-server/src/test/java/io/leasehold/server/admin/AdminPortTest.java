@@ -123,7 +123,7 @@ final class AdminPortTest {
   }
 
   @Test
-  void anAlarmShowsInHealthInEtcdsWordsAndSendsNoClientAway() throws Exception {
+  void noSpaceAlarmFailsHealthButNotReadiness() throws Exception {
     try (TestCluster cluster = TestCluster.start("n1")) {
       long memberId = cluster.engine("n1").memberId("n1");
       MaintenanceGrpc.MaintenanceBlockingStub maintenance = cluster.maintenance("n1");

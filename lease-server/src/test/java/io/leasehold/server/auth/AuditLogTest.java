@@ -18,7 +18,7 @@ final class AuditLogTest {
   }
 
   @Test
-  void aLineSaysWhoDidWhatAndWhatCameOfIt() throws Exception {
+  void lineRecordsUserRequestAndOutcome() throws Exception {
     Path file = directory.resolve("audit.log");
     try (AuditLog log = open(file)) {
       log.add(ANN, "Put", "a \"key\"\n", 17, "OK");
@@ -46,7 +46,7 @@ final class AuditLogTest {
   }
 
   @Test
-  void theLogTakesNoMoreRoomThanItMay() throws Exception {
+  void auditLogFilesStayWithinTheSizeLimit() throws Exception {
     Path file = directory.resolve("audit.log");
     int lines = 1000;
     try (AuditLog log = open(file)) {

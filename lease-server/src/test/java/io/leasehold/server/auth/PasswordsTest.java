@@ -55,7 +55,7 @@ final class PasswordsTest {
   }
 
   @Test
-  void aPasswordThatWasRightIsHashedNoMoreForSomeMinutes() {
+  void correctPasswordIsCachedForALimitedTime() {
     User ann = user("right");
     assertThat(check(ann, "right")).isEqualTo(Verdict.RIGHT);
     int before = hashed;
@@ -107,7 +107,7 @@ final class PasswordsTest {
   }
 
   @Test
-  void toGuessAtOnceIsNoWayAroundTheLimit() {
+  void concurrentGuessesDoNotBypassTheThrottle() {
     User ann = user("right");
     List<Verdict> verdicts = new ArrayList<>();
     isHeld = true;

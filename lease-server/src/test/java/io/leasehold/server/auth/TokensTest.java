@@ -63,7 +63,7 @@ final class TokensTest {
   }
 
   @Test
-  void aTokenIsGoodWhereverTheSecretIsKnown() {
+  void tokenIsValidOnlyWithTheSameSecret() {
     AuthState auth = enabled("secret");
     Tokens tokens = new SimpleTokens(TTL_MILLIS);
     assertUnderstood(tokens, new SimpleTokens(5), auth);
@@ -123,7 +123,7 @@ final class TokensTest {
 
   /** An identity provider issues tokens for other services, too, which must not use them here. */
   @Test
-  void aTokenOfAnIssuerIsGoodWhereItIsMeantFor() throws Exception {
+  void externalTokenNeedsTheIssuersKeyAndTheRightAudience() throws Exception {
     RSAKey issuer = new RSAKeyGenerator(2048).keyID("1").generate();
     Path keys =
         Files.writeString(directory.resolve("keys.json"), new JWKSet(issuer).toString(true));
@@ -156,7 +156,7 @@ final class TokensTest {
   }
 
   @Test
-  void anUnsignedTokenIsNone() throws Exception {
+  void unsignedTokenIsRejected() throws Exception {
     Path secret = Files.writeString(directory.resolve("secret"), "0123456789abcdef".repeat(4));
     Tokens tokens = Tokens.of(jwt("HS256", null, secret), () -> NOW_MILLIS);
     Base64.Encoder encoder = Base64.getUrlEncoder().withoutPadding();

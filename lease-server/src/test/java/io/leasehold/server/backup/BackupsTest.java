@@ -87,7 +87,7 @@ final class BackupsTest {
   }
 
   @Test
-  void memberWithoutALeaderSendsWhatItHas() throws Exception {
+  void memberWithoutALeaderServesABackupOfItsLocalState() throws Exception {
     cluster.put("n1", "a", "");
     cluster.elect(null);
     assertThat(keys(backup("n2"))).containsExactly("a");

@@ -37,7 +37,7 @@ final class EventLoopWriterTest {
   }
 
   @Test
-  void messagesWaitWhileGrpcTakesNoMore() {
+  void messagesWaitWhileGrpcIsNotReady() {
     call.isReady = false;
     sender.send(message(1));
     sender.send(message(2));
@@ -91,7 +91,7 @@ final class EventLoopWriterTest {
   }
 
   @Test
-  void streamEndsAfterWhatWasSentThoughGrpcTakesNoMore() {
+  void failureFlushesQueuedMessagesEvenIfGrpcIsNotReady() {
     call.isReady = false;
     sender.send(message(1));
     sender.fail(Status.UNAVAILABLE);
@@ -106,7 +106,7 @@ final class EventLoopWriterTest {
   }
 
   @Test
-  void messageThatGrpcRefusesIsTheLast() {
+  void failedWriteDropsAllLaterMessages() {
     call.refusal = new IllegalStateException("too large");
     sender.send(message(1));
     sender.send(message(2));

@@ -13,7 +13,7 @@ final class ServerEventLoopsTest {
 
   /** The thread that gave the last answer may still have something for its loop. */
   @Test
-  void loopsTakeWhatComesJustAfterTheyWereClosed() throws Exception {
+  void loopsAcceptTasksDuringTheShutdownQuietPeriod() throws Exception {
     ServerEventLoops loops = new ServerEventLoops();
     EventLoop loop = loops.workers().next();
     loop.submit(() -> {}).get(GRACE_MILLIS, TimeUnit.MILLISECONDS);

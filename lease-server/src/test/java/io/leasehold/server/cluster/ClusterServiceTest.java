@@ -90,7 +90,7 @@ class ClusterServiceTest {
   }
 
   @Test
-  void refusalsHaveEtcdsTextAndSayWhoIsMissing() {
+  void errorsUseEtcdsTextAndNameUnresponsiveMembers() {
     members.refuse(Answer.UNHEALTHY, "without n2, 2 of 2 voters must answer, and n3 does not");
     assertThatThrownBy(
             () -> service.memberRemove(MemberRemoveRequest.newBuilder().setID(id("n2")).build()))
@@ -113,7 +113,7 @@ class ClusterServiceTest {
   }
 
   @Test
-  void replacementSaysHowFarItHasCome() {
+  void replaceReportsThatItIsIncomplete() {
     ReplaceResponse begun =
         own.replace(
             ReplaceRequest.newBuilder().setMemberId(id("n2")).setPeerUrl("http://n3:2380").build());

@@ -36,13 +36,13 @@ final class LeadershipServiceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n2", "n3"})
-  void anyMemberMayBeAsked(String asked) {
+  void anyMemberAcceptsATransferRequest(String asked) {
     assertThat(transfer(cluster.channel(asked), "n3", term()).hasHeader()).isTrue();
     assertThat(cluster.replica(asked).leadership().leader()).isEqualTo("n3");
   }
 
   @Test
-  void aLeaderOfALaterTermKeepsTheLeadership() {
+  void transferForAStaleTermIsRejected() {
     long before = term();
     cluster.elect("n2");
     for (String asked : new String[] {"n1", "n2"}) {
@@ -59,7 +59,7 @@ final class LeadershipServiceTest {
   }
 
   @Test
-  void onlyAnAdministratorMayOnceRightsAreChecked() {
+  void transferNeedsAnAdministratorWhenAuthIsEnabled() {
     Users users = new Users(cluster);
     users.add("ann", Permission.Type.READWRITE, "a/");
     users.enable();

@@ -42,12 +42,12 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Tests the Maintenance service: behaviour 106 of the wire contract. */
+/** Tests the Maintenance service. */
 final class MaintenanceServiceTest {
   @AutoClose private static final TestCluster cluster = TestCluster.start("n1", "n2", "n3");
 
   @Test
-  void b106StatusNamesTheLeaderAndTheIndexes() {
+  void statusNamesTheLeaderAndTheIndexes() {
     LeaseCalls.grant(cluster.leases("n1"), 0, 60);
     StatusResponse status = cluster.maintenance("n2").status(StatusRequest.getDefaultInstance());
     assertThat(status.getVersion()).matches("3\\.\\d+\\.\\d+");
@@ -58,7 +58,7 @@ final class MaintenanceServiceTest {
   }
 
   @Test
-  void c106_hashKvIsEqualOnAllMembersAndTellsOfEveryKey() {
+  void hashKvIsEqualOnAllMembersAndChangesWithKeys() {
     long before = cluster.put("n2", "hashed", "1");
     Set<Integer> hashes = new HashSet<>();
     for (String member : new String[] {"n1", "n2", "n3"}) {
@@ -89,7 +89,7 @@ final class MaintenanceServiceTest {
   }
 
   @Test
-  void c106_hashOfTheStateIsEqualOnAllMembers() {
+  void hashOfTheStateIsEqualOnAllMembers() {
     cluster.put("n1", "hashed", "3");
     Set<Integer> hashes = new HashSet<>();
     for (String member : new String[] {"n1", "n2", "n3"}) {
@@ -112,7 +112,7 @@ final class MaintenanceServiceTest {
   }
 
   @Test
-  void c106_alarmsAreRaisedListedAndEndedThroughEveryMember() {
+  void alarmsAreRaisedListedAndEndedThroughEveryMember() {
     assertThat(alarm("n1", GET, 0, AlarmType.NONE).getAlarmsList()).isEmpty();
     assertThat(alarm("n2", ACTIVATE, 5, AlarmType.CORRUPT).getAlarmsList()).hasSize(1);
     assertThat(alarm("n3", ACTIVATE, 6, AlarmType.CORRUPT).getAlarmsList()).hasSize(1);
@@ -140,14 +140,14 @@ final class MaintenanceServiceTest {
   }
 
   @Test
-  void c106_defragmentConcernsTheMemberThatIsAsked() {
+  void defragmentAffectsOnlyTheCalledMember() {
     cluster.maintenance("n2").defragment(DefragmentRequest.getDefaultInstance());
     assertThat(cluster.replica("n2").defragmentations()).isEqualTo(1);
     assertThat(cluster.replica("n1").defragmentations()).isZero();
   }
 
   @Test
-  void c106_defragmentWaitsUntilWhatWasCompactedIsDeleted() {
+  void defragmentWaitsForPendingCompaction() {
     cluster.replica("n3").holdScrubbing(true);
     CompletableFuture<?> defragmented =
         CompletableFuture.supplyAsync(
@@ -160,7 +160,7 @@ final class MaintenanceServiceTest {
   }
 
   @Test
-  void c106_leadershipMovesWhereTheLeaderIsAskedTo() {
+  void moveLeaderWorksOnlyOnTheLeaderWithAValidTarget() {
     long target = cluster.engine("n1").memberId("n3");
     assertRefused(
         () ->
@@ -184,7 +184,7 @@ final class MaintenanceServiceTest {
   }
 
   @Test
-  void b106MemberListHasNamesAndUrlsAndNoRevision() {
+  void memberListHasNamesAndUrlsAndNoRevision() {
     MemberListResponse members =
         ClusterGrpc.newBlockingStub(cluster.channel("n3"))
             .memberList(MemberListRequest.newBuilder().setLinearizable(true).build());
@@ -198,7 +198,7 @@ final class MaintenanceServiceTest {
   }
 
   @Test
-  void everyMemberTellsHowMuchOfTheLogItHolds() {
+  void everyMemberReportsItsLogPosition() {
     cluster.put("n1", "logged", "1");
     for (String member : new String[] {"n1", "n2", "n3"}) {
       LogResponse log =

@@ -33,7 +33,7 @@ final class AdvertisedHostTest {
   }
 
   @Test
-  void aMachineWithoutANetworkIsReachedFromItself() throws Exception {
+  void localhostIsAdvertisedWithoutAnExternalAddress() throws Exception {
     assertThat(AdvertisedHost.choose(addresses("127.0.0.1", "::1"), false)).isEqualTo("localhost");
     assertThat(AdvertisedHost.choose(List.of(), true)).isEqualTo("localhost");
   }

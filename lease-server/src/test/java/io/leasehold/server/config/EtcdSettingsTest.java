@@ -140,7 +140,7 @@ final class EtcdSettingsTest {
   }
 
   @Test
-  void namesThatAreNoSettingsNeverStopAStart() {
+  void unrecognizedEtcdVariablesOnlyWarn() {
     var unused =
         valid(
             """
@@ -154,7 +154,7 @@ final class EtcdSettingsTest {
   }
 
   @Test
-  void dataOfTheReleaseThatIgnoredTheVariablesGoesOnWithoutThem() throws IOException {
+  void dataDirectoryOfAnOldReleaseStillIgnoresEtcdVariables() throws IOException {
     write("old/started", "");
     String line = "--data-dir DIR/old ETCD_NAME=x ETCD_PROXY=on ETCD_CONFIG_FILE=missing";
     ServerConfig config = valid(line);
@@ -177,7 +177,7 @@ final class EtcdSettingsTest {
   }
 
   @Test
-  void aRestrictionThatIsNotEnforcedStopsAllButAMemberThatRanWithIt() throws IOException {
+  void unenforcedSecurityFlagIsAnErrorUnlessTheMemberRanWithIt() throws IOException {
     write("d/started", "");
     write("d/reads-etcd-variables", "");
     var unused = valid("--data-dir DIR/d --client-cert-auth");
@@ -253,7 +253,7 @@ final class EtcdSettingsTest {
   }
 
   @Test
-  void allComplaintsComeAtOnce() throws IOException {
+  void allErrorsAreReportedAtOnce() throws IOException {
     write("f.yaml", "peer-transport-security: {certfile: x}\nnmae: x\nsnapshot-count: many\n");
     var unused =
         read(
@@ -311,7 +311,7 @@ final class EtcdSettingsTest {
   }
 
   @Test
-  void anEmptyFileIsDoubted() throws IOException {
+  void emptyConfigFileCausesAWarning() throws IOException {
     write("empty.yaml", "\n");
     write("comments.yaml", "# name: x\n");
     for (String line : List.of("empty.yaml", "empty.yaml --name x", "comments.yaml")) {
@@ -335,7 +335,7 @@ final class EtcdSettingsTest {
   }
 
   @Test
-  void noInputCausesAnythingButLinesOfComplaint() throws IOException {
+  void randomInputCausesOnlyOneLineErrors() throws IOException {
     List<String> names =
         Stream.concat(
                 Arrays.stream(Option.values()).map(Option::flag),

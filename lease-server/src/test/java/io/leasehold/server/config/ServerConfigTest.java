@@ -132,7 +132,7 @@ final class ServerConfigTest {
   }
 
   @Test
-  void aMemberThatHasRunMayNameAnotherAddressThanTheListDoes() throws Exception {
+  void restartedMemberMayAdvertiseAUrlNotInInitialCluster() throws Exception {
     String[] settings = {
       "--data-dir",
       directory.toString(),
@@ -156,7 +156,7 @@ final class ServerConfigTest {
   }
 
   @Test
-  void aMemberThatHasRunNeedNotBeInTheList() throws Exception {
+  void restartedMemberNeedNotBeInInitialCluster() throws Exception {
     String[] settings = {
       "--data-dir",
       directory.toString(),
@@ -190,7 +190,7 @@ final class ServerConfigTest {
   }
 
   @Test
-  void browsersKnowThePortByItsUrlsAndByWhatIsListed() throws Exception {
+  void allowedHostsAndOriginsComeFromUrlsWhitelistAndCors() throws Exception {
     BrowserAccess browsers =
         config(
                 "--listen-client-urls=http://[::1]:1",
@@ -205,7 +205,7 @@ final class ServerConfigTest {
   }
 
   @Test
-  void listsMayBeListsInTheFile() throws Exception {
+  void listOptionsMayBeYamlLists() throws Exception {
     Path file =
         write(
             """
@@ -317,7 +317,7 @@ final class ServerConfigTest {
   }
 
   @Test
-  void wordsAreReadAsPeopleWriteThem() throws Exception {
+  void logLevelIgnoresCaseWhitespaceAndQuotes() throws Exception {
     Map<String, String> levels =
         Map.of(
             "INFO", "info",
@@ -388,7 +388,7 @@ final class ServerConfigTest {
   }
 
   @Test
-  void variablesForOthersAreIgnored() throws Exception {
+  void buildAndKubernetesServiceVariablesAreIgnored() throws Exception {
     ServerConfig config =
         ServerConfig.of(
             List.of(),

@@ -63,7 +63,7 @@ final class TlsReaderTest {
   }
 
   @Test
-  void membersMayShowAnotherCertificateWhereTheyConnect() throws Exception {
+  void peerClientCertificateMayDifferFromThePeerServerCertificate() throws Exception {
     TlsSettings peer =
         read(PEERS
                 + PEER_PAIR
@@ -79,7 +79,7 @@ final class TlsReaderTest {
   }
 
   @Test
-  void certificatesOfItsOwnAreInTheDataDirectory() throws Exception {
+  void autoTlsCertificatesAreInTheDataDirectory() throws Exception {
     PortSecurity security =
         read("--data-dir d " + CLIENT + PEERS + "--auto-tls --peer-auto-tls=true");
     assertThat(security.client().files().certificate())
@@ -106,7 +106,7 @@ final class TlsReaderTest {
   }
 
   @Test
-  void whileAClusterChangesPortsTakeBothAndUrlsMayDiffer() throws Exception {
+  void tlsMigrationAcceptsPlaintextAndMixedPeerUrls() throws Exception {
     PortSecurity first = read("--tls-migration " + PAIR + PEER_PAIR);
     assertThat(first.takesPlainText()).isTrue();
     assertThat(first.client()).isNotNull();
@@ -152,14 +152,14 @@ final class TlsReaderTest {
         "--tls-migration | --tls-migration: no certificate is configured; set --cert-file"
             + " and --key-file, --peer-cert-file and --peer-key-file, or both pairs"
       })
-  void whatWouldLeaveAPortOpenIsRefused(String line, String message) {
+  void settingsThatWouldLeaveAPortUnprotectedAreRejected(String line, String message) {
     assertThatThrownBy(() -> read(line))
         .isInstanceOf(ConfigurationException.class)
         .hasMessage(message);
   }
 
   @Test
-  void membersSpeakOneWayUnlessTheyChange() {
+  void mixedPeerUrlSchemesAreRejectedWithoutTlsMigration() {
     assertThatThrownBy(
             () ->
                 read("--name a --initial-cluster a=https://a:2,b=http://b:2 " + PEERS + PEER_PAIR))

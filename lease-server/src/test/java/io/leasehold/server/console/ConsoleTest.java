@@ -86,7 +86,7 @@ final class ConsoleTest {
   }
 
   @Test
-  void pagesLoadAndRunNothingFromElsewhere() {
+  void pagesHaveAStrictContentSecurityPolicy() {
     assertThat(answer(LOOPBACK, false, "GET /ui/"))
         .contains("content-type: text/html; charset=utf-8\r\n")
         .contains("content-security-policy: default-src 'none'; script-src 'self'; ")
@@ -100,7 +100,7 @@ final class ConsoleTest {
   }
 
   @Test
-  void theNetworkSeesItOnlyOnceRightsAreChecked() {
+  void remoteAccessIsForbiddenUntilAuthIsEnabled() {
     for (String path : List.of("/ui", "/ui/", "/ui/app.js")) {
       assertThat(answer(NETWORK, false, "GET " + path))
           .startsWith("HTTP/1.1 403 ")
@@ -110,7 +110,7 @@ final class ConsoleTest {
   }
 
   @Test
-  void aBrowserThatAsksForThePortItselfIsSentThere() {
+  void browserRequestForTheRootIsRedirectedToTheConsole() {
     assertThat(answer(LOOPBACK, false, "GET /", "Accept: text/html,*/*;q=0.8"))
         .startsWith("HTTP/1.1 307 ")
         .contains("location: /ui/\r\n");
@@ -120,7 +120,7 @@ final class ConsoleTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"GET /ui/../pom.xml", "GET /ui/%2e%2e/Console.class", "GET /ui/none.js"})
-  void nothingElseIsServed(String line) {
+  void unknownPathsAndMethodsAreRejected(String line) {
     assertThat(answer(LOOPBACK, false, line)).startsWith("HTTP/1.1 404 ");
     assertThat(answer(LOOPBACK, false, "POST /ui/app.js")).startsWith("HTTP/1.1 405 ");
     assertThat(answer(LOOPBACK, false, "GET /uix")).endsWith("other");

@@ -109,7 +109,8 @@ public final class RoutedReplicas implements AutoCloseable {
 
   /** Returns a member's quota, which measures only when it is asked to. */
   public SpaceQuota quota(String name, long memberId, long quotaBytes, boolean endsAlarm) {
-    return new SpaceQuota(memberId, quotaBytes, endsAlarm, replica(name), router(name), scheduler);
+    return new SpaceQuota(
+        memberId, quotaBytes, endsAlarm, replica(name), replica(name), router(name), scheduler);
   }
 
   public ScheduledExecutorService scheduler() {

@@ -48,27 +48,27 @@ final class CommandDeduplicatorTest {
   }
 
   @Test
-  void commandThatComesAgainIsPassedOver() {
+  void duplicateCommandIsSkipped() {
     assertThat(send(first, 1, 5, 5, 6)).containsExactly(5L, 6L);
     assertThat(send(second, 1, 5, 5, 6, 7)).containsExactly(7L);
     assertThat(send(first, 1, 5, 7)).isEmpty();
   }
 
   @Test
-  void commandOfADecidedRequestThatWasHeldUpOnItsWayIsPassedOver() {
+  void delayedCommandOfADecidedRequestIsSkipped() {
     assertThat(send(second, 1, 9, 9)).containsExactly(9L);
     assertThat(send(first, 1, 5, 8)).isEmpty();
   }
 
   @Test
-  void refusedCommandMayComeAgain() {
+  void rejectedCommandMayBeResent() {
     assertThat(send(first, 1, 5, 5, 6)).containsExactly(5L, 6L);
     commands.refused(command(1, 5).request(), Rejection.OVERLOADED);
     assertThat(send(first, 1, 5, 5, 6)).containsExactly(5L);
   }
 
   @Test
-  void refusalsGoWhereTheMemberSendsNow() {
+  void rejectionsAreSentOnTheMembersLatestStream() {
     send(first, 1, 5, 5, 6);
     send(second, 1, 5, 5, 6);
     commands.refused(command(1, 5).request(), Rejection.NOT_LEADER);
@@ -81,7 +81,7 @@ final class CommandDeduplicatorTest {
   }
 
   @Test
-  void processesOfOneMemberCountForThemselves() {
+  void eachProcessOfAMemberHasItsOwnSequence() {
     assertThat(send(first, 1, 1, 1, 2)).containsExactly(1L, 2L);
     assertThat(send(second, 2, 1, 1, 2)).containsExactly(1L, 2L);
     assertThat(send(first, 1, 1, 1, 3)).containsExactly(3L);

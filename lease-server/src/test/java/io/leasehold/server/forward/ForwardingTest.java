@@ -140,7 +140,7 @@ final class ForwardingTest {
   }
 
   @Test
-  void writesTakeEffectOnceWhateverTheLeaderLearnsOfThem() {
+  void writesApplyOnceWhenTheLeaderDoesNotLearnTheirOutcome() {
     for (String member : List.of("n1", "n3")) {
       for (Commits fate : List.of(Commits.UNKNOWN_APPLIED, Commits.UNKNOWN_LOST)) {
         long leases = cluster.replica("n1").leases().size();

@@ -52,7 +52,7 @@ final class GatewayTest {
     "/v3/lease/leases, 4e-0, 503",
     "/v3/lease/keepalive, none, 503"
   })
-  void theHistoryIsCheckedAndNamedOnRequest(String path, String expected, int status)
+  void historyHeaderIsCheckedAndReturned(String path, String expected, int status)
       throws Exception {
     try (RawHttp http = open("n1")) {
       http.send(
@@ -96,7 +96,7 @@ final class GatewayTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n2"})
-  void renewingIsOneAnswerThatEnds(String member) throws Exception {
+  void keepAliveReturnsOneResultPerRequestAndEnds(String member) throws Exception {
     long lease = member.equals("n1") ? 501 : 502;
     assertThat(post(member, "/v3/lease/grant", "{\"TTL\":30,\"ID\":" + lease + "}"))
         .isEqualTo("200 {\"header\":H,\"ID\":N,\"TTL\":\"30\"}");
@@ -130,7 +130,7 @@ final class GatewayTest {
           /v3/election/leader   | {"name":"bm9uZQ=="}    | 500 | 2  | election: no leader
           /v3/none              | {}                     | 404 | 5  | Not Found
           """)
-  void refusalsAreEtcds(String path, String json, int status, int code, String text)
+  void errorResponsesMatchEtcd(String path, String json, int status, int code, String text)
       throws Exception {
     assertThat(post("n1", path, json == null ? "" : json))
         .isEqualTo(
@@ -154,7 +154,7 @@ final class GatewayTest {
   }
 
   @Test
-  void requestsSentAheadAreAnsweredInTheirOrder() throws Exception {
+  void pipelinedRequestsAreAnsweredInOrder() throws Exception {
     try (RawHttp http = open("n2")) {
       StringBuilder all = new StringBuilder();
       for (int i = 0; i < 20; i++) {
@@ -297,7 +297,7 @@ final class GatewayTest {
   }
 
   @Test
-  void memberThatStopsHangsUpOnThoseWhoWait() throws Exception {
+  void stoppingMemberClosesConnectionsWithPendingRequests() throws Exception {
     try (TestCluster stopping = TestCluster.start("n1");
         RawHttp http = RawHttp.open(stopping.server("n1").clientPort())) {
       stopping.replica("n1").holdApply(true);

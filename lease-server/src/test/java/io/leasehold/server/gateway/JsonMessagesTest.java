@@ -92,7 +92,7 @@ final class JsonMessagesTest {
   }
 
   @Test
-  void eventsAreAsWatchersReadThem() {
+  void watchEventsUseEtcdsJsonFormat() {
     Event put =
         Event.newBuilder()
             .setKv(
@@ -182,7 +182,7 @@ final class JsonMessagesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", " \n"})
-  void noTextIsARequestOfDefaults(String json) throws Exception {
+  void emptyBodyIsADefaultRequest(String json) throws Exception {
     assertThat(read(LeaseGrantRequest.getDefaultInstance(), json))
         .isEqualTo(LeaseGrantRequest.getDefaultInstance());
   }
@@ -204,7 +204,7 @@ final class JsonMessagesTest {
         "{\"compare\":[",
         "{'compare':[]}",
       })
-  void whatIsNoRequestIsRefusedInOneLine(String json) {
+  void malformedJsonIsRejectedInOneLine(String json) {
     assertThatThrownBy(() -> read(TxnRequest.getDefaultInstance(), json))
         .isInstanceOfSatisfying(
             JsonProcessingException.class,

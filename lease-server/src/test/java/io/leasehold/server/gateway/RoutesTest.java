@@ -52,7 +52,7 @@ final class RoutesTest {
   }
 
   @Test
-  void pathsAreEtcds() {
+  void pathsMatchEtcd() {
     Map<String, String> routes = Routes.read();
     assertThat(routes)
         .containsEntry("/v3/kv/deleterange", "etcdserverpb.KV/DeleteRange")

@@ -144,7 +144,7 @@ final class CallPermissionsTest {
   }
 
   @Test
-  void everyUserHasItsOwnKeysAlone() {
+  void userCanAccessOnlyPermittedKeys() {
     put(ann, "a/x", 0);
     assertThat(keys(ann).range(rangeRequest("a/x").build()).getKvsCount()).isEqualTo(1);
     assertDenied(() -> keys(ann).range(rangeRequest("b/secret").build()));
@@ -154,7 +154,7 @@ final class CallPermissionsTest {
   }
 
   @Test
-  void anEndThatStandsForAllKeysIsNoWayAround() {
+  void rangeEndOfZeroByteDoesNotBypassPermissions() {
     assertDenied(() -> keys(ann).range(rangeRequest("a/").setRangeEnd(ZERO_BYTE).build()));
     assertDenied(
         () ->
@@ -165,7 +165,7 @@ final class CallPermissionsTest {
   }
 
   @Test
-  void transactionsNeedTheRightsOfAllTheyMayDo() {
+  void transactionNeedsPermissionsForAllBranchesAndComparisons() {
     RequestOp read = op(rangeRequest("b/secret"));
     RequestOp write = op(putRequest("b/x"));
     for (RequestOp operation : new RequestOp[] {read, write}) {
@@ -232,7 +232,7 @@ final class CallPermissionsTest {
   }
 
   @Test
-  void aWatchShowsNoNeighbours() throws Exception {
+  void watchDeliversOnlyPermittedKeys() throws Exception {
     WatchClient watch = WatchClient.open(ann);
     WatchResponse refused = watch.created(WatchClient.folder("b/", 0));
     assertThat(refused.getCreated()).isTrue();
@@ -251,7 +251,7 @@ final class CallPermissionsTest {
   }
 
   @Test
-  void aWatchEndsWithItsRight() throws Exception {
+  void watchIsCancelledWhenItsPermissionIsRevoked() throws Exception {
     users.permit("ann", Permission.Type.READ, "lent/");
     WatchClient watch = WatchClient.open(ann);
     assertThat(watch.created(WatchClient.folder("lent/", 0)).getCanceled()).isFalse();
@@ -264,7 +264,7 @@ final class CallPermissionsTest {
   }
 
   @Test
-  void onlyAdministratorsLookAfterTheCluster() {
+  void hashKvSnapshotAndUserListNeedAnAdministrator() {
     assertThat(
             MaintenanceGrpc.newBlockingStub(ann)
                 .status(StatusRequest.getDefaultInstance())
@@ -285,7 +285,7 @@ final class CallPermissionsTest {
   }
 
   @Test
-  void aTokenIsGoodAtAllMembersUntilThePasswordChanges() {
+  void tokenIsValidOnAllMembersUntilThePasswordChanges() {
     users.add("carl", Permission.Type.READWRITE, "c/");
     String token = users.token("carl", "n1");
     long before = passwordRevisionAtN2();

@@ -54,7 +54,7 @@ final class LateRequestsTest {
   }
 
   @Test
-  void aCallFromBeforeRightsWereCheckedIsNoWayAroundThem() throws Exception {
+  void callOpenedBeforeAuthWasEnabledIsRejected() throws Exception {
     try (RawCall early = open("/etcdserverpb.Auth/UserList");
         RawCall served = open("/etcdserverpb.Auth/UserList")) {
       assertEnd(served, Code.OK);
@@ -65,7 +65,7 @@ final class LateRequestsTest {
   }
 
   @Test
-  void aRightThatWasTakenMeanwhileDoesNotCount() throws Exception {
+  void roleRevokedAfterTheCallOpenedIsNotHonored() throws Exception {
     users.addUser("eve");
     users.grant("eve", Users.ROOT);
     users.enable();
@@ -82,7 +82,7 @@ final class LateRequestsTest {
   }
 
   @Test
-  void aTokenThatANewPasswordEndedMeanwhileDoesNotCount() throws Exception {
+  void tokenInvalidatedAfterTheCallOpenedIsRejected() throws Exception {
     users.addUser("eve");
     users.grant("eve", Users.ROOT);
     users.enable();
@@ -117,7 +117,7 @@ final class LateRequestsTest {
   }
 
   @Test
-  void toAskForALeaseBeforeItExistsGivesNoRightToIt() throws Exception {
+  void renewingALeaseBeforeItExistsGrantsNoLaterAccess() throws Exception {
     users.enable();
     KeepAliveClient renewals = renewals(users.as("ann", "n2"));
     assertThat(renewals.renew(4711)).isZero();
@@ -126,7 +126,7 @@ final class LateRequestsTest {
   }
 
   @Test
-  void theRightToALeaseDoesNotPassToTheNextOneOfItsId() throws Exception {
+  void renewPermissionDoesNotCarryOverToAReusedLeaseId() throws Exception {
     users.enable();
     users.permit("ann", Permission.Type.WRITE, "b/");
     Channel bob = users.as("bob", "n1");

@@ -32,7 +32,7 @@ final class RenewalsByTokenTest {
 
   /** Tokens are good for a second here, which is the least that the setting takes. */
   @Test
-  void aTokenThatHasRunOutStillOpensThem() throws Exception {
+  void expiredTokenStillOpensRenewalStreams() throws Exception {
     try (TestCluster cluster = TestCluster.startWith(List.of("--auth-token-ttl", "1"), "n1")) {
       Users users = new Users(cluster);
       users.add("ann", Permission.Type.READWRITE, "a/");

@@ -57,7 +57,7 @@ final class UserLimitsTest {
   }
 
   @Test
-  void aLimitNeedsItsUser() {
+  void limitForAnUnknownUserIsRejected() {
     assertRefused(
         () -> limit(Limit.Kind.USER_LEASES, "anne", 2),
         Code.FAILED_PRECONDITION,
@@ -65,7 +65,7 @@ final class UserLimitsTest {
   }
 
   @Test
-  void leasesOfAUser() {
+  void leaseLimitIsEnforcedPerUser() {
     limit(Limit.Kind.USER_LEASES, "ann", 2);
     long first = grant(ann, 0, 60).getID();
     grant(ann, 0, 60);
@@ -81,7 +81,7 @@ final class UserLimitsTest {
   }
 
   @Test
-  void keysWithAPrefix() {
+  void keyLimitIsEnforcedPerPrefix() {
     limit(Limit.Kind.PREFIX_KEYS, "a/", 2);
     put(ann, "a/1");
     put(ann, "a/2");
@@ -96,7 +96,7 @@ final class UserLimitsTest {
   }
 
   @Test
-  void watchersOfAUser() throws Exception {
+  void watcherLimitIsEnforcedPerUser() throws Exception {
     limit(Limit.Kind.USER_WATCHERS, "", 2);
     WatchClient watch = WatchClient.open(ann);
     WatchClient another = WatchClient.open(ann);
@@ -135,7 +135,7 @@ final class UserLimitsTest {
   }
 
   @Test
-  void requestsOfAUserInASecond() throws Exception {
+  void requestRateLimitIsPerUserAndExemptsRenewals() throws Exception {
     long leaseId = grant(ann, 0, 60).getID();
     limit(Limit.Kind.USER_REQUESTS, "ann", 3);
     KeepAliveClient renewals = KeepAliveClient.open(ann);

@@ -68,7 +68,7 @@ final class AutoCompactorTest {
   }
 
   @Test
-  void soManyRevisionsStay() {
+  void configuredNumberOfRevisionsIsKept() {
     AutoCompactor compactor = compactor("n1", new HistoryRetention(0, 3, 5000));
     long newest = 0;
     for (int i = 0; i < 10; i++) {
@@ -80,7 +80,7 @@ final class AutoCompactorTest {
   }
 
   @Test
-  void oldRevisionsStayWhenThereAreFewOthers() {
+  void minimumRevisionsAreKeptBeyondTheTimeRetention() {
     AutoCompactor compactor = compactor("n1", new HistoryRetention(1000, 3, 1000));
     long newest = 0;
     for (int i = 0; i < 10; i++) {
@@ -92,7 +92,7 @@ final class AutoCompactorTest {
   }
 
   @Test
-  void nextLeaderGoesOnWithWhatItKnows() {
+  void newLeaderCompactsFromRevisionsItSampledAsFollower() {
     AutoCompactor compactor = compactor("n2", TEN_SECONDS);
     long old = members.put("n2", "a", 1);
     compactor.check();

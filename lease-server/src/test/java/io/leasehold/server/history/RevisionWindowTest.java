@@ -12,7 +12,7 @@ final class RevisionWindowTest {
   private static final long LENGTH = 1000;
 
   @Test
-  void nothingHasPassedBeforeAWholeWindow() {
+  void noRevisionIsReturnedBeforeAFullWindow() {
     RevisionWindow window = new RevisionWindow(LENGTH);
     assertThat(window.moveTo(-500, 7)).isZero();
     assertThat(window.moveTo(499, 8)).isZero();
@@ -20,7 +20,7 @@ final class RevisionWindowTest {
   }
 
   @Test
-  void longSilenceEndsTheWindow() {
+  void longGapReturnsTheLastSampledRevision() {
     RevisionWindow window = new RevisionWindow(LENGTH);
     long unused = window.moveTo(0, 7);
     assertThat(window.moveTo(100 * LENGTH, 8)).isEqualTo(7);

@@ -87,7 +87,7 @@ final class SpaceReclaimerTest {
   }
 
   @Test
-  void aboveHalfOfTheQuotaAllButTheNewestChangesGo() {
+  void aboveHalfOfTheQuotaAllButRecentHistoryIsCompacted() {
     Member member = member("n1", 1);
     long newest = write("n1", member);
     members.replica("n1").defragmentedBytes(QUOTA_BYTES / 4);
@@ -150,7 +150,7 @@ final class SpaceReclaimerTest {
 
   /** It is then unknown whether discarding more history would help. */
   @Test
-  void aMemberThatCannotRewriteItsStateDoesNotGiveUpAllHistory() {
+  void memberThatCannotDefragmentKeepsSomeHistory() {
     Member member = member("n1", 1);
     long first = members.compactedRevision("n1");
     long newest = write("n1", member);
@@ -203,7 +203,7 @@ final class SpaceReclaimerTest {
 
   /** How much was written before the start is not known, but writes are refused. */
   @Test
-  void underTheAlarmSoonAfterAStartTheOlderHalfOfTheHistoryGoes() {
+  void alarmSoonAfterAStartCompactsTheOlderHalfOfHistory() {
     long first = members.compactedRevision("n1");
     long atStart = write("n1", member("n1", 1));
     Member restarted = member("n1", 1);
@@ -218,7 +218,7 @@ final class SpaceReclaimerTest {
 
   /** Or the next write would be refused again as soon as the alarm has ended. */
   @Test
-  void underTheAlarmOfAnotherMemberAMemberWithoutRoomFreesSpaceToo() {
+  void nearlyFullMemberDefragmentsUnderAnotherMembersAlarm() {
     write("n1", member("n1", 1));
     Member member = member("n1", 1);
     takes("n1", member, QUOTA_BYTES / 16 * 15);
@@ -232,7 +232,7 @@ final class SpaceReclaimerTest {
   }
 
   @Test
-  void aFullMemberWhoseKeysDoNotChangeRewritesItsStateLessAndLessOften() {
+  void fullMemberWithUnchangedKeysDefragmentsWithBackoff() {
     Member member = member("n1", 1);
     write("n1", member);
     members.replica("n1").defragmentedBytes(QUOTA_BYTES + 1);
@@ -263,7 +263,7 @@ final class SpaceReclaimerTest {
   }
 
   @Test
-  void underItsAlarmAMemberGivesUpAllHistoryAndEndsTheAlarmOnceThereIsRoom() {
+  void alarmedMemberCompactsAllHistoryAndDisarmsOnceThereIsSpace() {
     Member member = member("n1", 1);
     long newest = write("n1", member);
     members.replica("n1").defragmentedBytes(QUOTA_BYTES + 1);

@@ -69,7 +69,7 @@ final class BrowserGuardTest {
   }
 
   @Test
-  void aForeignNameThatLeadsToLoopbackIsMisdirected() throws Exception {
+  void unknownHostHeaderGets421() throws Exception {
     assertThat(put("evil.example:PORT", "Origin: http://evil.example:PORT"))
         .startsWith("HTTP/1.1 421 ")
         .contains("--host-whitelist=evil.example");
@@ -81,7 +81,7 @@ final class BrowserGuardTest {
   }
 
   @Test
-  void hostsAreFoundInAuthorities() {
+  void hostIsParsedFromTheAuthority() {
     assertThat(BrowserGuard.hostOf("localhost:2379")).isEqualTo("localhost");
     assertThat(BrowserGuard.hostOf("[::1]:2379")).isEqualTo("::1");
     assertThat(BrowserGuard.hostOf("n1")).isEqualTo("n1");

@@ -73,7 +73,7 @@ final class HttpConnectionTest {
   }
 
   @Test
-  void requestsSentAheadAreServedOneAfterTheOther() {
+  void pipelinedRequestsAreServedInOrder() {
     send("GET /1" + GET + "GET /2" + GET);
     assertThat(begun).extracting(HttpExchange::path).containsExactly("/1");
     answer(begun.get(0), "one");
@@ -111,7 +111,7 @@ final class HttpConnectionTest {
   }
 
   @Test
-  void answersInPartsAreChunksUnlessTheClientIsTooOldForThem() {
+  void streamedResponsesAreChunkedExceptForHttp10() {
     send("GET /1" + GET);
     begun.get(0).start(HttpResponseStatus.OK, "text/plain");
     begun.get(0).write(Unpooled.copiedBuffer("ab", StandardCharsets.US_ASCII));
@@ -185,7 +185,7 @@ final class HttpConnectionTest {
   }
 
   @Test
-  void aPortThatClosesLetsTheAnswerOut() {
+  void closeWaitsForTheResponseInProgress() {
     send("GET /1" + GET);
     ChannelFuture closed = channel.close();
     assertThat(channel.isOpen()).isTrue();

@@ -94,7 +94,7 @@ final class InsightCertaintyTest {
   }
 
   @Test
-  void aUserIsToldWhatItMayNotRead() {
+  void listsFilteredByPermissionsAreFlagged() {
     heldAndAwaited("secret/payroll");
     put("app/jobs/a", "", 0xa);
     Users users = new Users(cluster);
@@ -143,7 +143,7 @@ final class InsightCertaintyTest {
   }
 
   @Test
-  void moreThanAThousandLeasesAreListedAndACutListSaysSo() {
+  void overAThousandLeasesAreListedAndTruncationIsFlagged() {
     LeaseGrpc.LeaseBlockingStub leases = cluster.leases("n1");
     for (long leaseId = 1; leaseId <= 1001; leaseId++) {
       LeaseCalls.grant(leases, leaseId, 600);
@@ -178,7 +178,7 @@ final class InsightCertaintyTest {
   }
 
   @Test
-  void aServiceShowsItsCurrentAddressAndMarksACutOne() {
+  void serviceShowsItsCurrentAddressAndFlagsTruncatedValues() {
     grant(0xa, "");
     put("services/web/1", "10.0.0.1:80", 0xa);
     put("services/web/1", "10.0.0.2:80", 0xa);

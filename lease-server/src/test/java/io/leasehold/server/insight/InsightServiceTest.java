@@ -266,7 +266,7 @@ final class InsightServiceTest {
   }
 
   @Test
-  void fewReadAllKeysAtOnceAndOthersWaitOrAreRefused() throws Exception {
+  void concurrentKeyScansAreLimitedAndExcessIsRejected() throws Exception {
     grant("n1", 0xa, "web-1");
     take("n1", "nightly/a", 0xa);
     cluster.replica("n1").holdReads(true);
@@ -338,7 +338,7 @@ final class InsightServiceTest {
   }
 
   @Test
-  void aStreamIsLimitedToTypesAndBeginsWithTheLatest() {
+  void eventStreamFiltersByTypeAndStartsWithTheLastEvents() {
     for (long leaseId = 1; leaseId <= 4; leaseId++) {
       grant("n1", leaseId, "web-" + leaseId);
     }
@@ -368,7 +368,7 @@ final class InsightServiceTest {
   }
 
   @Test
-  void eventsGoOnAtAnotherMember() {
+  void eventStreamResumesOnAnotherMember() {
     grant("n1", 0xa, "web-1");
     take("n1", "nightly/a", 0xa);
     grant("n1", 0xb, "web-2");

@@ -32,7 +32,7 @@ final class KeyMessagesTest {
       new VersionedKeyValue(ByteArray.utf8("k"), ByteArray.utf8("v"), 2, 5, 3, -7);
 
   @Test
-  void everyFieldOfARangeRequestArrives() {
+  void everyFieldOfARangeRequestIsConverted() {
     RangeQuery query =
         KeyMessages.query(
             rangeRequest("a")
@@ -65,7 +65,7 @@ final class KeyMessagesTest {
   }
 
   @Test
-  void everyFieldOfATransactionArrives() {
+  void everyFieldOfATransactionIsConverted() {
     TxnRequest request =
         TxnRequest.newBuilder()
             .addCompare(
@@ -111,7 +111,7 @@ final class KeyMessagesTest {
   }
 
   @Test
-  void aNumberGivenForAnotherTargetCountsAsNone() {
+  void compareOperandForAnotherTargetIsZero() {
     TxnRequest request =
         TxnRequest.newBuilder()
             .addCompare(
@@ -132,7 +132,7 @@ final class KeyMessagesTest {
   }
 
   @Test
-  void everyFieldOfAKeyArrives() {
+  void everyFieldOfAKeyValueIsConverted() {
     assertThat(KeyValueMessage.of(KEY_VALUE))
         .isEqualTo(
             io.leasehold.api.mvccpb.KeyValue.newBuilder()
@@ -146,7 +146,7 @@ final class KeyMessagesTest {
   }
 
   @Test
-  void c66_answersWithinATransactionTellTheRevisionTheyWereGivenAt() {
+  void responsesInATransactionCarryTheRevisionAtTheirStep() {
     TxnOpResult.Range range = new TxnOpResult.Range(List.of(KEY_VALUE), 1, false);
     TxnResponse response =
         KeyMessages.txnResponse(
@@ -177,7 +177,7 @@ final class KeyMessagesTest {
   }
 
   @Test
-  void c66_answersWithinATransactionThatChangedNothingTellItsRevision() {
+  void responsesInAnUnchangingTransactionCarryItsRevision() {
     TxnResponse response =
         KeyMessages.txnResponse(
             new BranchResult(false, List.of(new TxnOpResult.Range(List.of(), 0, false))),
@@ -186,7 +186,7 @@ final class KeyMessagesTest {
   }
 
   @Test
-  void c74_aTransactionIsSerializableWhenAllItsRangesAre() {
+  void aTransactionIsSerializableWhenAllItsRangesAre() {
     RequestOp stale = op(rangeRequest("a").setSerializable(true));
     RequestOp fresh = op(rangeRequest("a"));
     TxnRequest.Builder txn = txnRequest(stale);

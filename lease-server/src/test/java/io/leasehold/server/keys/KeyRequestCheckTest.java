@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests validation that needs only the request; the numbers are those of the wire contract. */
+/** Tests validation that needs only the request. */
 final class KeyRequestCheckTest {
   private static final int BYTES_MAX = 4096;
 
@@ -55,7 +55,7 @@ final class KeyRequestCheckTest {
   }
 
   @Test
-  void aKeyIsNeededEverywhere() {
+  void emptyKeyIsRejectedInEveryOperation() {
     assertThat(check.range(RangeRequest.getDefaultInstance())).isEqualTo(EtcdError.EMPTY_KEY);
     assertThat(check.put(PutRequest.getDefaultInstance())).isEqualTo(EtcdError.EMPTY_KEY);
     assertThat(check.deleteRange(DeleteRangeRequest.newBuilder().setRangeEnd(bytes("x")).build()))
@@ -93,7 +93,7 @@ final class KeyRequestCheckTest {
   }
 
   @Test
-  void c58_whatIsToBeKeptMustNotBeGiven() {
+  void ignoreValueOrIgnoreLeaseRejectsAGivenValueOrLease() {
     PutRequest.Builder put = putRequest("a");
     assertThat(check.put(put.clone().setIgnoreLease(true).setLease(1).build()))
         .isEqualTo(EtcdError.LEASE_PROVIDED);
@@ -103,7 +103,7 @@ final class KeyRequestCheckTest {
   }
 
   @Test
-  void c71_aHundredAndTwentyEightOperationsAreAllowedAndOneMoreIsNot() {
+  void transactionAllowsAtMost128Operations() {
     assertThat(check.txn(then(puts("k", 128)))).isNull();
     assertThat(check.txn(then(puts("k", 129)))).isEqualTo(EtcdError.TOO_MANY_OPERATIONS);
     assertThat(check.txn(orElse(puts("k", 129)))).isEqualTo(EtcdError.TOO_MANY_OPERATIONS);
@@ -115,7 +115,7 @@ final class KeyRequestCheckTest {
   }
 
   @Test
-  void c71_aNestedTransactionMayUseWhatTheLongestListOfTheOuterOneLeft() {
+  void nestedTransactionSharesTheOperationLimitWithItsParent() {
     TxnRequest.Builder outer = TxnRequest.newBuilder().addAllFailure(List.of(puts("outer", 100)));
     assertThat(check.txn(outer.clone().addSuccess(nested(then(puts("k", 28)))).build())).isNull();
     assertThat(check.txn(outer.clone().addSuccess(nested(then(puts("k", 29)))).build()))
@@ -133,7 +133,7 @@ final class KeyRequestCheckTest {
   }
 
   @Test
-  void c72_aKeyIsPutAtMostOnceInABranch() {
+  void aKeyIsPutAtMostOnceInABranch() {
     assertThat(check.txn(then(put("a"), put("a")))).isEqualTo(EtcdError.DUPLICATE_KEY);
     assertThat(check.txn(orElse(put("a"), put("a")))).isEqualTo(EtcdError.DUPLICATE_KEY);
     assertThat(check.txn(then(put("a"), put("b")))).isNull();
@@ -141,7 +141,7 @@ final class KeyRequestCheckTest {
   }
 
   @Test
-  void c72_aPutAndADeleteDoNotOverlapWhicheverComesFirst() {
+  void aPutAndADeleteDoNotOverlapWhicheverComesFirst() {
     for (RequestOp delete :
         List.of(
             delete("b", ""),
@@ -164,7 +164,7 @@ final class KeyRequestCheckTest {
   }
 
   @Test
-  void c72_deletesMayOverlapEachOther() {
+  void deletesMayOverlapEachOther() {
     assertThat(check.txn(then(delete("a", "m"), delete("c", "z"), delete("c", "z")))).isNull();
     RequestOp[] overlapping = {delete("a", "c"), delete("g", "i"), delete("b", "h"), put("e")};
     assertThat(check.txn(then(overlapping))).isEqualTo(EtcdError.DUPLICATE_KEY);
@@ -173,7 +173,7 @@ final class KeyRequestCheckTest {
   }
 
   @Test
-  void c72_nestedWritesCountForTheTransactionAroundThem() {
+  void nestedWritesCountAsDuplicatesInTheOuterTransaction() {
     assertThat(check.txn(then(put("a"), nested(then(put("a"))))))
         .isEqualTo(EtcdError.DUPLICATE_KEY);
     assertThat(check.txn(then(nested(orElse(put("a"))), nested(then(put("a"))))))
@@ -188,7 +188,7 @@ final class KeyRequestCheckTest {
   }
 
   @Test
-  void c74_anEmptyOperationIsKeyNotFound() {
+  void anEmptyOperationIsKeyNotFound() {
     assertThat(check.txn(then(RequestOp.getDefaultInstance()))).isEqualTo(EtcdError.KEY_NOT_FOUND);
     assertThat(check.txn(orElse(nested(then(RequestOp.getDefaultInstance())))))
         .isEqualTo(EtcdError.KEY_NOT_FOUND);
@@ -215,7 +215,7 @@ final class KeyRequestCheckTest {
   /** A request within the size limit must not occupy a thread for long. */
   @Test
   @Timeout(20)
-  void manyPutsAndDeletesAreCheckedInNoTime() {
+  void manyPutsAndDeletesAreCheckedQuickly() {
     KeyRequestCheck wide = new KeyRequestCheck(1 << 20, 64 << 20);
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     for (int i = 0; i < 50_000; i++) {

@@ -41,7 +41,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the KV service's routing, headers and status codes, through the leader (n1) and a follower.
- * The numbers refer to the wire contract.
  */
 final class KvServiceTest {
   private static final AtomicInteger used = new AtomicInteger();
@@ -89,7 +88,7 @@ final class KvServiceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n2"})
-  void c52_putWithAnUnknownLeaseIsRefusedAndChangesNothing(String member) {
+  void putWithAnUnknownLeaseIsRefusedAndChangesNothing(String member) {
     KVBlockingStub keys = cluster.keys(member);
     long before = revision();
     assertRefused(
@@ -103,7 +102,7 @@ final class KvServiceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n2"})
-  void c57_keepingTheLeaseOfAMissingKeyIsRefused(String member) {
+  void ignoreLeaseOnAMissingKeyIsRejected(String member) {
     assertRefused(
         () -> cluster.keys(member).put(putOf("a", "1").setIgnoreLease(true).build()),
         Code.INVALID_ARGUMENT,
@@ -112,7 +111,7 @@ final class KvServiceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n2"})
-  void c58_requestsThatContradictThemselvesAreRefused(String member) {
+  void invalidRequestsGetEtcdsErrors(String member) {
     KVBlockingStub keys = cluster.keys(member);
     assertRefused(
         () -> keys.put(putOf("a", "1").setIgnoreLease(true).setLease(4).build()),
@@ -138,7 +137,7 @@ final class KvServiceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n2"})
-  void c62_previousKeyIsAnsweredWhenAskedFor(String member) {
+  void putReturnsThePreviousKeyValueIfRequested(String member) {
     KVBlockingStub keys = cluster.keys(member);
     assertThat(keys.put(putOf("a", "1").setPrevKv(true).build()).hasPrevKv()).isFalse();
     PutResponse second = keys.put(putOf("a", "2").setPrevKv(true).build());
@@ -148,7 +147,7 @@ final class KvServiceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n2"})
-  void c67_acquiringAFreeLockCreatesItsKeyAtTheRevisionOfTheHeader(String member) {
+  void acquiringAFreeLockCreatesItsKeyAtTheRevisionOfTheHeader(String member) {
     KVBlockingStub keys = cluster.keys(member);
     TxnResponse response =
         keys.txn(
@@ -172,7 +171,7 @@ final class KvServiceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n2"})
-  void c71_tooManyOperationsAreRefused(String member) {
+  void tooManyOperationsAreRefused(String member) {
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     for (int i = 0; i < 128; i++) {
       txn.addSuccess(op(putOf("k" + i, "")));
@@ -187,7 +186,7 @@ final class KvServiceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n2"})
-  void c72_aKeyPutTwiceIsRefused(String member) {
+  void aKeyPutTwiceIsRefused(String member) {
     RequestOp put = op(putOf("a", ""));
     assertRefused(
         () -> cluster.keys(member).txn(txnRequest(put, put).build()),
@@ -197,7 +196,7 @@ final class KvServiceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n2"})
-  void c74_transactionsThatOnlyReadMakeNoEntry(String member) {
+  void readOnlyTransactionsAppendNoLogEntry(String member) {
     KVBlockingStub keys = cluster.keys(member);
     put(keys, "a", "1");
     long committed = cluster.replica("n1").status().committedIndex();
@@ -227,7 +226,7 @@ final class KvServiceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n2"})
-  void c75_deletingNothingKeepsTheRevision(String member) {
+  void deleteOfAMissingKeyKeepsTheRevision(String member) {
     KVBlockingStub keys = cluster.keys(member);
     long before = revision();
     DeleteRangeResponse none =
@@ -269,7 +268,7 @@ final class KvServiceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n2"})
-  void c82To84_historicReadsTellTheCurrentRevision(String member) {
+  void readsOfPastRevisionsReturnTheCurrentRevisionInTheHeader(String member) {
     KVBlockingStub keys = cluster.keys(member);
     long first = put(keys, "a", "1").getHeader().getRevision();
     long second = put(keys, "a", "2").getHeader().getRevision();
@@ -328,8 +327,7 @@ final class KvServiceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"n2", "n3"})
-  void c85_linearizableReadWaitsForWhatWasAcknowledgedElsewhereAndASerializableOneDoesNot(
-      String member) {
+  void onlyLinearizableReadsWaitForAcknowledgedWrites(String member) {
     KVBlockingStub keys = cluster.keys(member);
     put(keys, "a", "1");
     cluster.replica(member).holdApply(true);
@@ -349,7 +347,7 @@ final class KvServiceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n2"})
-  void c45_timeToLiveListsTheAttachedKeysInOrder(String member) {
+  void timeToLiveListsTheAttachedKeysInOrder(String member) {
     KVBlockingStub keys = cluster.keys(member);
     long leaseId = LeaseCalls.grant(cluster.leases(member), 0, 60).getID();
     for (String name : List.of("c", "a", "b")) {
@@ -428,7 +426,7 @@ final class KvServiceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"n2", "n3"})
-  void withoutLeaderACallThatAsksForOneIsRefusedAtOnceAndASerializableReadIsServed(String member) {
+  void withoutLeaderRequireLeaderCallsFailAndSerializableReadsWork(String member) {
     KVBlockingStub keys = cluster.keys(member);
     put(keys, "a", "1");
     cluster.replica(member).loseLeader();

@@ -9,7 +9,7 @@ class ReadMemoryTest {
   private final ReadMemory memory = new ReadMemory(10_000);
 
   @Test
-  void readsShareWhatThereIs() {
+  void readsShareOneMemoryBudget() {
     try (ReadMemory.Share first = memory.share();
         ReadMemory.Share second = memory.share()) {
       assertThat(first.take(6_000)).isTrue();
@@ -40,7 +40,7 @@ class ReadMemoryTest {
   }
 
   @Test
-  void readThatFindsTheRoomTakenByOthersMayComeAgain() {
+  void readGetsTooManyRequestsWhileOtherReadsUseTheBudget() {
     try (ReadMemory.Share large = memory.share();
         ReadMemory.Share small = memory.share()) {
       assertThat(large.take(9_999)).isTrue();

@@ -70,7 +70,7 @@ final class TransactionProposerTest {
   }
 
   @Test
-  void withoutALeaderItFailsAtTheDeadlineOfTheAnnouncement() throws Exception {
+  void deletionWithoutALeaderFailsAtTheAnnouncementsDeadline() throws Exception {
     replica.loseLeader();
     CompletableFuture<Object> deletion = propose(Transaction.of(DELETION));
     nanos.addAndGet(RequestRouter.DEADLINE_NANOS);
@@ -79,7 +79,7 @@ final class TransactionProposerTest {
   }
 
   @Test
-  void theDeletionHasTheTimeThatTheAnnouncementLeaves() throws Exception {
+  void announcementAndDeletionShareOneDeadline() throws Exception {
     replicas.cluster().commits(Commits.HELD);
     CompletableFuture<Object> deletion = propose(Transaction.of(DELETION));
     nanos.addAndGet(RequestRouter.DEADLINE_NANOS / 2);
@@ -94,7 +94,7 @@ final class TransactionProposerTest {
   }
 
   @Test
-  void anAnnouncementThatIsLostDoesNotKeepTheDeletionFromBeingProposed() throws Exception {
+  void deletionIsProposedEvenIfItsAnnouncementIsLost() throws Exception {
     replicas.cluster().commits(Commits.HELD);
     CompletableFuture<Object> deletion = propose(Transaction.of(DELETION));
     replicas.elect(MEMBER); // the announcement's outcome is unknown

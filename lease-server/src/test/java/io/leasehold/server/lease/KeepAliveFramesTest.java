@@ -82,7 +82,7 @@ final class KeepAliveFramesTest {
   }
 
   @Test
-  void requestWithoutAnIdAndOneWithFieldsOfTheFutureAreUnderstood() throws Exception {
+  void requestsWithoutAnIdOrWithUnknownFieldsAreAccepted() throws Exception {
     byte[] future =
         LeaseKeepAliveRequest.newBuilder()
             .setID(1)
@@ -169,7 +169,7 @@ final class KeepAliveFramesTest {
   }
 
   @Test
-  void takenBackStreamIsForgotten() throws Exception {
+  void resetStreamGetsNoResponse() throws Exception {
     cluster.replica("n1").certain(false);
     cluster.replica("n1").barriersPass(false);
     try (RawCall call = open("n1")) {
@@ -232,7 +232,7 @@ final class KeepAliveFramesTest {
   }
 
   @Test
-  void requestsThatMustWaitAreTakenUpToTheWindowAndTheRestLater() throws Exception {
+  void waitingRequestsAreReadOnlyUpToTheWindow() throws Exception {
     cluster.elect(null);
     int count = 3 * KeepAliveStream.WINDOW;
     try (RawCall call = open("n2")) {
@@ -270,7 +270,7 @@ final class KeepAliveFramesTest {
   }
 
   @Test
-  void garbageBehindRequestsThatWaitForRoomEndsTheStreamAfterThem() throws Exception {
+  void garbageAfterQueuedRequestsEndsTheStreamAfterTheirResponses() throws Exception {
     int count = 2 * KeepAliveStream.WINDOW;
     try (RawCall call = open("n1")) {
       call.openWindows(10_000_000);
@@ -284,7 +284,7 @@ final class KeepAliveFramesTest {
   }
 
   @Test
-  void headersEndTheClientsSideAsDataDo() throws Exception {
+  void trailersHalfCloseTheStream() throws Exception {
     try (RawCall call = open("n1")) {
       call.data(request(1));
       assertAnswer(call, 1, 30);

@@ -29,10 +29,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Tests renewals; the numbers refer to the wire contract. A stream with a deadline goes through
- * grpc-java; any other bypasses it.
- */
+/** Tests renewals. A stream with a deadline goes through grpc-java; any other bypasses it. */
 @ParameterizedClass
 @EnumSource
 @Execution(ExecutionMode.CONCURRENT)
@@ -55,7 +52,7 @@ final class KeepAliveTest {
   }
 
   @Test
-  void streamIsCarriedByWhatThisRunIsAbout() throws Exception {
+  void streamUsesTheTransportUnderTest() throws Exception {
     grant(cluster.leases("n1"), 1, 30);
     AtomicReference<Metadata> headers = new AtomicReference<>();
     KeepAliveClient client =
@@ -68,7 +65,7 @@ final class KeepAliveTest {
   }
 
   @Test
-  void b22And30RenewalAnswersTheFullTtlOnEveryMember() throws Exception {
+  void renewalReturnsTheFullTtlOnEveryMember() throws Exception {
     grant(cluster.leases("n1"), 1, 30);
     for (String member : List.of("n1", "n2")) {
       KeepAliveClient client = KeepAliveClient.open(stub(member));
@@ -83,7 +80,7 @@ final class KeepAliveTest {
   }
 
   @Test
-  void b11LeaseGrantedOnOneMemberIsRenewedOnTheOtherAtOnce() throws Exception {
+  void leaseGrantedOnOneMemberIsRenewedOnTheOtherAtOnce() throws Exception {
     KeepAliveClient onLeader = KeepAliveClient.open(stub("n1"));
     KeepAliveClient onFollower = KeepAliveClient.open(stub("n2"));
     for (int id = 1; id <= 20; id++) {
@@ -95,7 +92,7 @@ final class KeepAliveTest {
   }
 
   @Test
-  void b23UnknownLeaseIsTtlZeroAndTheStreamGoesOn() throws Exception {
+  void unknownLeaseIsTtlZeroAndTheStreamGoesOn() throws Exception {
     grant(cluster.leases("n1"), 1, 30);
     for (String member : List.of("n1", "n2")) {
       KeepAliveClient client = KeepAliveClient.open(stub(member));
@@ -108,7 +105,7 @@ final class KeepAliveTest {
   }
 
   @Test
-  void b24ManyLeasesOnOneStreamGetOneAnswerEach() throws Exception {
+  void manyLeasesOnOneStreamGetOneAnswerEach() throws Exception {
     LeaseGrpc.LeaseBlockingStub leader = cluster.leases("n1");
     for (int id = 1; id <= 50; id++) {
       grant(leader, id, 30);
@@ -128,7 +125,7 @@ final class KeepAliveTest {
   }
 
   @Test
-  void b25SameRequestTwiceThenHalfCloseIsTwoAnswersAndOk() throws Exception {
+  void sameRequestTwiceThenHalfCloseIsTwoAnswersAndOk() throws Exception {
     grant(cluster.leases("n1"), 1, 30);
     for (String member : List.of("n1", "n2")) {
       KeepAliveClient client = KeepAliveClient.open(stub(member));
@@ -141,21 +138,21 @@ final class KeepAliveTest {
   }
 
   @Test
-  void b26HalfCloseWithoutARequestIsOk() throws Exception {
+  void halfCloseWithoutARequestIsOk() throws Exception {
     KeepAliveClient client = KeepAliveClient.open(stub("n1"));
     client.halfClose();
     assertThat(client.end().isOk()).isTrue();
   }
 
   @Test
-  void b27CancelIsCancelled() throws Exception {
+  void clientCancelEndsTheStreamWithCancelled() throws Exception {
     KeepAliveClient client = KeepAliveClient.open(stub("n1"));
     client.abandon();
     assertThat(client.end().getCode()).isEqualTo(Code.CANCELLED);
   }
 
   @Test
-  void b20RenewalDuringARevokeWaitsAndFindsNothing() throws Exception {
+  void renewalDuringARevokeWaitsAndReturnsTtlZero() throws Exception {
     grant(cluster.leases("n1"), 1, 30);
     grant(cluster.leases("n1"), 2, 30);
     cluster.replicas().commits(Commits.HELD);
@@ -186,7 +183,7 @@ final class KeepAliveTest {
   }
 
   @Test
-  void b31WithoutLeaderTheStreamFailsAtTheDeadline() throws Exception {
+  void withoutLeaderTheStreamFailsAtTheDeadline() throws Exception {
     cluster.elect(null);
     KeepAliveClient client = KeepAliveClient.open(stub("n2"));
     client.send(1);
@@ -194,7 +191,7 @@ final class KeepAliveTest {
   }
 
   @Test
-  void b32MemberWithoutLeaderRefusesWhoRequiresOne() throws Exception {
+  void memberWithoutLeaderRejectsRequireLeaderCalls() throws Exception {
     cluster.elect(null);
     KeepAliveClient client = KeepAliveClient.open(requiringLeader(stub("n2")));
     assertThat(client.end().getDescription()).isEqualTo("etcdserver: no leader");
@@ -203,7 +200,7 @@ final class KeepAliveTest {
   }
 
   @Test
-  void b32StreamThatRequiresALeaderIsCutSomeTimeAfterItIsLost() throws Exception {
+  void requireLeaderStreamEndsAfterTheLeaderIsLost() throws Exception {
     grant(cluster.leases("n1"), 1, 30);
     KeepAliveClient requiring = KeepAliveClient.open(requiringLeader(stub("n2")));
     KeepAliveClient patient = KeepAliveClient.open(stub("n2"));
@@ -218,7 +215,7 @@ final class KeepAliveTest {
   }
 
   @Test
-  void b35RevokedLeaseIsNotRenewed() throws Exception {
+  void revokedLeaseIsNotRenewed() throws Exception {
     grant(cluster.leases("n1"), 1, 30);
     revoke(cluster.leases("n2"), 1);
     for (String member : List.of("n1", "n2")) {
@@ -228,7 +225,7 @@ final class KeepAliveTest {
   }
 
   @Test
-  void b37And42LeaseEndsByItselfAndDisappears() {
+  void unrenewedLeaseExpires() {
     grant(cluster.leases("n2"), 1, 1);
     assertThat(timeToLive(cluster.leases("n2"), 1).getTTL()).isBetween(0L, 1L);
     await().until(() -> timeToLive(cluster.leases("n2"), 1).getTTL() == -1);
@@ -283,7 +280,7 @@ final class KeepAliveTest {
   }
 
   @Test
-  void stoppingMemberTellsItsStreamsSo() throws Exception {
+  void stoppingMemberEndsStreamsWithServerStopped() throws Exception {
     grant(cluster.leases("n1"), 1, 30);
     KeepAliveClient client = KeepAliveClient.open(stub("n1"));
     assertThat(client.renew(1)).isEqualTo(30);

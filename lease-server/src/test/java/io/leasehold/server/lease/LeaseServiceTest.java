@@ -23,14 +23,14 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Tests unary lease calls against three members; the numbers are those of the wire contract. */
+/** Tests unary lease calls against three members. */
 final class LeaseServiceTest {
   @AutoClose private static final TestCluster cluster = TestCluster.start("n1", "n2", "n3");
   private final LeaseGrpc.LeaseBlockingStub leader = cluster.leases("n1");
   private final LeaseGrpc.LeaseBlockingStub follower = cluster.leases("n2");
 
   @Test
-  void b01GrantChoosesPositiveIdAndAnswersTheTtl() {
+  void grantChoosesAPositiveIdAndReturnsTheTtl() {
     LeaseGrantResponse granted = grant(leader, 0, 10);
     assertThat(granted.getID()).isPositive();
     assertThat(granted.getTTL()).isEqualTo(10);
@@ -42,7 +42,7 @@ final class LeaseServiceTest {
   }
 
   @Test
-  void b02To04ShortTtlsAreRaisedToTheMinimum() {
+  void shortTtlsAreRaisedToTheMinimum() {
     // Three quarters of a second, rounded up.
     assertThat(grant(leader, 0, 0).getTTL()).isEqualTo(1);
     assertThat(grant(leader, 0, -5).getTTL()).isEqualTo(1);
@@ -51,7 +51,7 @@ final class LeaseServiceTest {
   }
 
   @Test
-  void b05And06TheLongestTtlIsGrantedAndOneSecondMoreIsNot() {
+  void theLongestTtlIsGrantedAndOneSecondMoreIsNot() {
     assertThat(grant(leader, 0, 9_000_000_000L).getTTL()).isEqualTo(9_000_000_000L);
     assertRefused(
         () -> grant(leader, 0, 9_000_000_001L),
@@ -64,7 +64,7 @@ final class LeaseServiceTest {
   }
 
   @Test
-  void b07DuplicateIdIsRefusedAndTheFirstLeaseStays() {
+  void duplicateIdIsRefusedAndTheFirstLeaseStays() {
     grant(leader, 4711, 100);
     for (LeaseGrpc.LeaseBlockingStub stub : List.of(leader, follower)) {
       assertRefused(
@@ -74,7 +74,7 @@ final class LeaseServiceTest {
   }
 
   @Test
-  void b08NegativeAndExtremeIdsAreIdsLikeOthers() {
+  void negativeAndExtremeIdsAreValid() {
     for (long leaseId : new long[] {-1, Long.MAX_VALUE, Long.MIN_VALUE}) {
       assertThat(grant(follower, leaseId, 60).getID()).isEqualTo(leaseId);
       assertThat(timeToLive(leader, leaseId).getGrantedTTL()).isEqualTo(60);
@@ -84,7 +84,7 @@ final class LeaseServiceTest {
   }
 
   @Test
-  void b09RevokedIdMayBeGrantedAgain() {
+  void revokedIdMayBeGrantedAgain() {
     grant(leader, 7, 60);
     revoke(leader, 7);
     grant(leader, 7, 90);
@@ -92,7 +92,7 @@ final class LeaseServiceTest {
   }
 
   @Test
-  void b13And14RevokingAnUnknownLeaseIsNotFoundOnEveryMember() {
+  void revokingAnUnknownLeaseIsNotFoundOnEveryMember() {
     grant(leader, 14, 60);
     revoke(follower, 14);
     for (LeaseGrpc.LeaseBlockingStub stub : List.of(leader, follower)) {
@@ -102,7 +102,7 @@ final class LeaseServiceTest {
   }
 
   @Test
-  void b15RevokeWithoutKeysKeepsTheRevision() {
+  void revokeWithoutKeysKeepsTheRevision() {
     grant(leader, 15, 60);
     assertThat(
             leader
@@ -113,7 +113,7 @@ final class LeaseServiceTest {
   }
 
   @Test
-  void b44TimeToLiveOfKnownLeaseIsAtMostWhatWasGranted() {
+  void timeToLiveOfKnownLeaseIsAtMostWhatWasGranted() {
     grant(leader, 44, 60);
     LeaseTimeToLiveResponse answer = timeToLive(leader, 44);
     assertThat(answer.getID()).isEqualTo(44);
@@ -123,7 +123,7 @@ final class LeaseServiceTest {
   }
 
   @Test
-  void b46TimeToLiveOfUnknownLeaseIsMinusOne() {
+  void timeToLiveOfUnknownLeaseIsMinusOne() {
     for (LeaseGrpc.LeaseBlockingStub stub : List.of(leader, follower)) {
       LeaseTimeToLiveResponse answer = timeToLive(stub, 999_046);
       assertThat(answer.getID()).isEqualTo(999_046);
@@ -133,7 +133,7 @@ final class LeaseServiceTest {
   }
 
   @Test
-  void b48TimeToLiveOnFollowerIsThatOfTheLeader() {
+  void timeToLiveOnFollowerIsThatOfTheLeader() {
     grant(follower, 48, 60);
     assertThat(timeToLive(follower, 48).getTTL()).isBetween(50L, 60L);
     assertThat(timeToLive(follower, 48).getGrantedTTL()).isEqualTo(60);
@@ -142,7 +142,7 @@ final class LeaseServiceTest {
   }
 
   @Test
-  void b50LeasesOnEveryMemberHasWhatWasJustGrantedThatWhichEndsFirstBeforeOthers() {
+  void listOnEveryMemberHasNewLeasesInOrderOfExpiry() {
     grant(follower, 5_002, 600);
     grant(leader, 5_004, 500);
     grant(follower, -5_001, 500);
@@ -161,7 +161,7 @@ final class LeaseServiceTest {
   }
 
   @Test
-  void b51WithoutLeasesTheListIsEmpty() throws Exception {
+  void withoutLeasesTheListIsEmpty() throws Exception {
     try (TestCluster empty = TestCluster.start("n1")) {
       assertThat(
               empty

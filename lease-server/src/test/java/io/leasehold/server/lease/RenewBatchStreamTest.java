@@ -82,7 +82,7 @@ final class RenewBatchStreamTest {
   }
 
   @Test
-  void afterAFullBatchTheOthersHaveTheirTurn() {
+  void streamYieldsTheEventLoopAfterAFullBatch() {
     replica.certain(false);
     replica.barriersPass(false);
     send(RequestRouter.BATCH_LEASES_MAX);
@@ -101,7 +101,7 @@ final class RenewBatchStreamTest {
   }
 
   @Test
-  void clientIsAskedForNoMoreThanTheWindowWithoutAnAnswer() {
+  void unansweredBatchesAreBoundedByTheWindow() {
     replica.certain(false);
     replica.barriersPass(false);
     for (int i = 0; i < RenewBatchStream.WINDOW; i++) {
@@ -115,7 +115,7 @@ final class RenewBatchStreamTest {
   }
 
   @Test
-  void clientThatDoesNotReadIsAskedForNothing() {
+  void noBatchIsRequestedWhileTheClientDoesNotRead() {
     call.isReady = false;
     sendEmpty();
     assertThat(call.asked).isEqualTo(1);
@@ -137,7 +137,7 @@ final class RenewBatchStreamTest {
   }
 
   @Test
-  void leaseThatWaitsForTheLogIsUndecidedSomeTimeAfterTheOthersAreKnown() {
+  void leaseWaitingForTheLogIsReportedUndecidedAfterATimeout() {
     long term = replica.lessor().term();
     for (long id = 1; id <= 3; id++) {
       replica.propose(new Command.Grant(id, 30_000), term, result -> {});

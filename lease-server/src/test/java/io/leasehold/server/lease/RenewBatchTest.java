@@ -284,7 +284,7 @@ final class RenewBatchTest {
   }
 
   @Test
-  void stoppingMemberTellsItsStreamsSo() throws Exception {
+  void stoppingMemberEndsStreamsWithServerStopped() throws Exception {
     grantAll(1, 1, 30);
     RenewBatchClient client = open("n1");
     assertRenewed(client.renew(1), 30_000);

@@ -53,7 +53,7 @@ class CancelledQueueEntryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"lock", "campaign"})
-  void clientThatGivesUpBeforeItsEntryIsTakenKeepsNone(String what) {
+  void cancelBeforeEnqueueingLeavesNoEntry(String what) {
     Call<Object> call = new Call<>();
     begin(what, LEASE, call);
     call.giveUp();
@@ -64,7 +64,7 @@ class CancelledQueueEntryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"lock", "campaign"})
-  void clientThatGivesUpWhileItsAnswerIsMadeKeepsNone(String what) {
+  void cancelDuringTheResponseLeavesNoEntry(String what) {
     Call<Object> call = new Call<>();
     call.givesUpAtTheAnswer = true;
     begin(what, LEASE, call);
@@ -75,7 +75,7 @@ class CancelledQueueEntryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"lock", "campaign"})
-  void clientThatGivesUpWhileALeaseIsGrantedForItKeepsNone(String what) {
+  void cancelDuringTheLeaseGrantLeavesNoEntry(String what) {
     Call<Object> call = new Call<>();
     begin(what, 0, call);
     call.giveUp();
@@ -85,7 +85,7 @@ class CancelledQueueEntryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"lock", "campaign"})
-  void nextWaiterIsNotKeptWaitingByOneWhoGaveUp(String what) {
+  void cancelledCallDoesNotBlockTheNextWaiter(String what) {
     Call<Object> first = new Call<>();
     Call<Object> second = new Call<>();
     first.givesUpAtTheAnswer = true;

@@ -36,7 +36,7 @@ class ElectionObserverTest {
   }
 
   @Test
-  void c104_tellsTheLeaderEachOfItsValuesAndEachNext() {
+  void observerReceivesEachLeaderAndEachProclaimedValue() {
     keys.put("post/1", "a", 1);
     observation.begin();
     keys.run();

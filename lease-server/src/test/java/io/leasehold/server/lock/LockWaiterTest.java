@@ -16,7 +16,7 @@ class LockWaiterTest {
   private final FakeKeys keys = new FakeKeys();
 
   @Test
-  void c67_freeLockIsTakenAtOnceAndItsTokenIsTheRevision() {
+  void freeLockIsTakenAtOnceAndItsTokenIsTheRevision() {
     QueueHead entry = settled(enter(0xabc)).join();
     assertThat(entry.key()).isEqualTo(ByteArray.utf8("lock/abc"));
     assertThat(entry.createRevision()).isEqualTo(entry.revision()).isEqualTo(2);
@@ -24,7 +24,7 @@ class LockWaiterTest {
   }
 
   @Test
-  void c101_secondWaitsAndIsNextWhenTheFirstIsGone() {
+  void secondWaiterAcquiresWhenTheFirstKeyIsDeleted() {
     QueueHead first = settled(enter(1)).join();
     CompletableFuture<QueueHead> second = settled(enter(2));
     assertThat(second).isNotDone();
@@ -35,14 +35,14 @@ class LockWaiterTest {
   }
 
   @Test
-  void c101_sameLeaseIsTheSameHolder() {
+  void sameLeaseIsTheSameHolder() {
     QueueHead first = settled(enter(1)).join();
     QueueHead again = settled(enter(1)).join();
     assertThat(again.createRevision()).isEqualTo(first.createRevision());
   }
 
   @Test
-  void c101_endOfOneWakesOnlyTheNext() {
+  void releaseWakesOnlyTheNextWaiter() {
     join(1);
     CompletableFuture<QueueHead> second = settled(enter(2));
     CompletableFuture<QueueHead> third = settled(enter(3));
@@ -67,7 +67,7 @@ class LockWaiterTest {
   }
 
   @Test
-  void c102_waiterWhoseLeaseEndsIsNotifiedAtOnce() {
+  void waiterWhoseLeaseEndsIsNotifiedAtOnce() {
     join(1);
     CompletableFuture<QueueHead> second = settled(enter(2));
     keys.end(2);
@@ -76,7 +76,7 @@ class LockWaiterTest {
   }
 
   @Test
-  void c105_ownKeyThatIsGoneWhenItsTurnComesIsNoSuccess() {
+  void waiterWhoseKeyWasDeletedFailsWithSessionExpired() {
     join(1);
     CompletableFuture<QueueHead> second = settled(enter(2));
     // Both happen before any waiter is notified.
@@ -86,7 +86,7 @@ class LockWaiterTest {
   }
 
   @Test
-  void ownKeyOfALaterLifeDoesNotCount() {
+  void waiterWhoseKeyWasRecreatedFailsWithSessionExpired() {
     join(1);
     CompletableFuture<QueueHead> second = settled(enter(2));
     keys.delete("lock/2");
@@ -96,7 +96,7 @@ class LockWaiterTest {
   }
 
   @Test
-  void c98_deletionBetweenTheEntryAndTheWatchIsNotMissed() {
+  void deletionBetweenTheEntryAndTheWatchIsNotMissed() {
     join(1);
     CompletableFuture<QueueHead> second = enter(2);
     keys.runOne(); // creates its queue entry
@@ -105,7 +105,7 @@ class LockWaiterTest {
   }
 
   @Test
-  void c98_deletionBetweenTheLookAndTheWatchIsNotMissed() {
+  void deletionBetweenTheReadAndTheWatchIsNotMissed() {
     join(1);
     join(2);
     CompletableFuture<QueueHead> again = enter(2);
@@ -128,7 +128,7 @@ class LockWaiterTest {
   }
 
   @Test
-  void c103_endOfTheHoldersLeaseLetsTheNextIn() {
+  void nextWaiterAcquiresWhenTheHoldersLeaseEnds() {
     join(1);
     CompletableFuture<QueueHead> second = settled(enter(2));
     keys.end(1);

@@ -28,7 +28,7 @@ class SharedQueueEntryTest {
   private final FakeKeys keys = new FakeKeys();
 
   @Test
-  void deleteOfAWaitThatIsOverSparesTheEntryThatALaterCallTookOver() {
+  void delayedDeleteOfACancelledWaitKeepsALaterCallsEntry() {
     assertThat(enter(OTHER)).isCompleted();
     LockWaiter leaver = waiter(LEASE);
     tryComplete(leaver.enter());
@@ -46,7 +46,7 @@ class SharedQueueEntryTest {
   }
 
   @Test
-  void deleteOfAMissedAnswerSparesTheEntryThatALaterCallTookOver() {
+  void delayedDeleteAfterAMissedResponseKeepsALaterCallsEntry() {
     LockWaiter missed = waiter(LEASE);
     tryComplete(missed.enter());
     keys.parks(true);
@@ -59,7 +59,7 @@ class SharedQueueEntryTest {
   }
 
   @Test
-  void callThatFindsTheFirstEntryTakenAndMissesItsAnswerLeavesItToTheHolder() {
+  void secondCallThatMissesItsResponseKeepsTheHoldersEntry() {
     assertThat(enter(LEASE)).isCompleted();
     LockWaiter missed = waiter(LEASE);
     tryComplete(missed.enter());
@@ -69,7 +69,7 @@ class SharedQueueEntryTest {
   }
 
   @Test
-  void callThatCameLaterAndLeavesWhenTheTurnComesLeavesTheEntryToTheHolder() {
+  void laterCallCancelledAtAcquisitionKeepsTheHoldersEntry() {
     assertThat(enter(OTHER)).isCompleted();
     CompletableFuture<QueueHead> holder = enter(LEASE);
     LockWaiter later = waiter(LEASE);
@@ -85,7 +85,7 @@ class SharedQueueEntryTest {
   }
 
   @Test
-  void entryIsGivenUpByTheCallThatWroteItLast() {
+  void entryIsDeletedOnlyByTheCallThatWroteItLast() {
     assertThat(enter(OTHER)).isCompleted();
     LockWaiter earlier = waiter(LEASE);
     tryComplete(earlier.enter());
@@ -138,7 +138,7 @@ class SharedQueueEntryTest {
    */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void holderKeepsItsEntryWhateverOthersGiveUp(boolean areLeasesShared) {
+  void holderKeepsItsEntryUnderRandomCancellations(boolean areLeasesShared) {
     int held = 0;
     for (long seed = 1; seed <= RUNS; seed++) {
       held += new Run(seed, areLeasesShared).all();

@@ -56,7 +56,7 @@ final class FirstBytesTest {
   }
 
   @Test
-  void aMemberWithoutALeaderSaysSoInEtcdsWords() throws Exception {
+  void healthWithoutALeaderReturnsEtcdsError() throws Exception {
     cluster.elect(null);
     assertThat(page("/health"))
         .startsWith("HTTP/1.1 503 ")
@@ -76,7 +76,7 @@ final class FirstBytesTest {
   }
 
   @Test
-  void requestsOnOneConnectionAreAnsweredInOrderAndTheirBodiesReadOff() throws Exception {
+  void pipelinedRequestsAreAnsweredInOrderAndTheirBodiesDrained() throws Exception {
     String answers =
         answers(
             "GET /health HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n{}"

@@ -118,7 +118,7 @@ final class SecuredPortsTest {
   }
 
   @Test
-  void leasesAreRenewedOverTlsByWhoHasACertificate() throws Exception {
+  void leaseCallsOverTlsNeedAClientCertificate() throws Exception {
     try (TestCluster cluster = start()) {
       ManagedChannel web = connect(cluster, "web");
       assertThat(KeepAliveClient.open(web).renew(grant(web))).isEqualTo(30);
@@ -148,7 +148,7 @@ final class SecuredPortsTest {
   }
 
   @Test
-  void aPageOfThePortItselfMayUseItUnderAnyNameOfItsCertificate() throws Exception {
+  void sameOriginRequestsAreAllowedUnderAnyCertificateName() throws Exception {
     SSLContext known =
         ClientTls.context(file("ca.pem"), file("web.pem"), file("web.key"), why -> {});
     try (TestCluster cluster = start()) {
@@ -162,7 +162,7 @@ final class SecuredPortsTest {
   }
 
   @Test
-  void aCertificateNamesTheUserUnlessAPageOfAnotherSiteAsks() throws Exception {
+  void certificateAuthenticatesTheUserExceptForCrossOriginRequests() throws Exception {
     SSLContext known =
         ClientTls.context(file("ca.pem"), file("web.pem"), file("web.key"), why -> {});
     String friend = "https://console.example";
@@ -213,7 +213,7 @@ final class SecuredPortsTest {
   }
 
   @Test
-  void aMemberMayVouchForItself() throws Exception {
+  void autoTlsServesWithASelfSignedCertificate() throws Exception {
     List<String> settings =
         List.of(
             "--data-dir",

@@ -72,7 +72,7 @@ final class StaleCallFilterTest {
   }
 
   @Test
-  void aPauseWhileTheClientAnswersIsOneMore() throws Exception {
+  void secondPauseDuringAPingNeedsAnotherPing() throws Exception {
     try (RawCall call = open()) {
       call.awaitRead();
       aheadNanos.addAndGet(PAUSE_NANOS);
@@ -88,7 +88,7 @@ final class StaleCallFilterTest {
   }
 
   @Test
-  void withoutAPauseNothingIsAsked() throws Exception {
+  void requestNeedsNoPingWithoutAPause() throws Exception {
     try (RawCall call = open()) {
       put(call, "new");
       assertThat(PutResponse.parseFrom(call.nextMessage()).hasHeader()).isTrue();

@@ -53,7 +53,7 @@ final class AbsentMemberAlarmsTest {
   }
 
   @Test
-  void aMemberThatAnswersDecidesForItself() {
+  void alarmOfAResponsiveMemberIsKept() {
     raise(3, Alarm.NO_SPACE);
     AbsentMemberAlarms alarms = alarms("n1");
     checkTwice(alarms, 2 * AbsentMemberAlarms.ABSENT_NANOS);
@@ -70,7 +70,7 @@ final class AbsentMemberAlarmsTest {
   }
 
   @Test
-  void aFollowerDoesNotKnowWhoIsAway() {
+  void followerDisarmsNoAlarm() {
     raise(3, Alarm.NO_SPACE);
     members.replica("n2").answering("n1", "n2");
     checkTwice(alarms("n2"), 2 * AbsentMemberAlarms.ABSENT_NANOS);

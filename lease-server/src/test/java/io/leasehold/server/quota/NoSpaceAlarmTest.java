@@ -42,7 +42,7 @@ final class NoSpaceAlarmTest {
   }
 
   @Test
-  void endsWhenThereIsRoomAgain() {
+  void alarmEndsWhenThereIsSpaceAgain() {
     SpaceQuota quota = quota(true);
     takes(quota, QUOTA_BYTES + 1);
     await().until(this::isRaised);
@@ -58,7 +58,7 @@ final class NoSpaceAlarmTest {
   }
 
   @Test
-  void staysWhenAClientRaisedIt() {
+  void alarmRaisedByAClientStays() {
     SpaceQuota quota = quota(true);
     quota.caughtUp();
     set(true);
@@ -68,7 +68,7 @@ final class NoSpaceAlarmTest {
   }
 
   @Test
-  void staysWhenAClientRaisedItAfterOneOfTheMembersOwn() {
+  void alarmRaisedByAClientAfterAQuotaAlarmStays() {
     SpaceQuota quota = quota(true);
     takes(quota, QUOTA_BYTES + 1);
     await().until(this::isRaised);
@@ -82,7 +82,7 @@ final class NoSpaceAlarmTest {
   }
 
   @Test
-  void staysWhenAClientRaisedItAfterThisMemberFailedTo() {
+  void alarmRaisedByAClientAfterAFailedQuotaAlarmStays() {
     SpaceQuota quota = quota(true);
     members.replica("n1").loseLeader();
     takes(quota, QUOTA_BYTES + 1);
@@ -98,7 +98,7 @@ final class NoSpaceAlarmTest {
   }
 
   @Test
-  void endsAfterARestartOfTheMemberThatRaisedIt() {
+  void alarmEndsAfterARestartOfTheMemberThatRaisedIt() {
     set(true);
     SpaceQuota restarted = quota(true);
     takes(restarted, 1000);
@@ -110,7 +110,7 @@ final class NoSpaceAlarmTest {
   }
 
   @Test
-  void staysWhereHistoryIsCompactedByRequestOnly() {
+  void alarmStaysWithoutAutoCompaction() {
     SpaceQuota quota = quota(false);
     takes(quota, QUOTA_BYTES + 1);
     await().until(this::isRaised);

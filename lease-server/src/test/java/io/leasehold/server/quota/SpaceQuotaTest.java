@@ -63,7 +63,7 @@ final class SpaceQuotaTest {
   }
 
   @Test
-  void c12_underTheAlarmALeaseIsNotGrantedAndLeavesNothingBehind() {
+  void grantUnderTheAlarmIsRejectedAndCreatesNoLease() {
     fill("n1");
     for (String member : new String[] {"n1", "n2"}) {
       assertNoSpace(() -> LeaseCalls.grant(cluster.leases(member), 0, 60));
@@ -77,7 +77,7 @@ final class SpaceQuotaTest {
   }
 
   @Test
-  void c21_underTheAlarmLeasesAreRenewedAndRevoked() throws Exception {
+  void underTheAlarmLeasesAreRenewedAndRevoked() throws Exception {
     long leaseId = LeaseCalls.grant(cluster.leases("n2"), 0, 60).getID();
     fill("n2");
     KeepAliveClient client = KeepAliveClient.open(cluster.channel("n2"));
@@ -130,7 +130,7 @@ final class SpaceQuotaTest {
 
   /** Several times: the size may happen to be looked up in time by itself. */
   @Test
-  void afterADefragmentationPutsAreJudgedByWhatIsLeft() {
+  void quotaCheckUsesTheSizeAfterDefragmentation() {
     for (int i = 0; i < 5; i++) {
       fill("n3");
       cluster.replica("n3").stateBytes(1000);
@@ -141,7 +141,7 @@ final class SpaceQuotaTest {
   }
 
   @Test
-  void statusTellsTheQuota() {
+  void statusReportsTheQuota() {
     assertThat(
             cluster.maintenance("n1").status(StatusRequest.getDefaultInstance()).getDbSizeQuota())
         .isEqualTo(QUOTA_BYTES);

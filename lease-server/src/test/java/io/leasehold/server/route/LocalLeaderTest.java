@@ -27,7 +27,7 @@ final class LocalLeaderTest {
   }
 
   @Test
-  void answersAreTtlsOfThoseThatMayBeAcknowledged() {
+  void renewReturnsTtlsAndANegativeCodeForUnknownLeases() {
     long[] answers = new long[3];
     assertThat(leader.renew(new long[] {1, 404, 2}, 3, answers)).isEqualTo(2);
     assertThat(answers[0]).isEqualTo(30_000);
@@ -36,7 +36,7 @@ final class LocalLeaderTest {
   }
 
   @Test
-  void answersMayTakeThePlaceOfTheIds() {
+  void renewMayWriteResultsOverTheIdArray() {
     long[] leases = {2, 404, 1, 1};
     assertThat(leader.renew(leases, 3, leases)).isEqualTo(2);
     assertThat(leases[0]).isEqualTo(20_000);

@@ -223,7 +223,7 @@ final class PendingCommandsTest {
 
   /** Its client may have given up, and written something else through another member. */
   @Test
-  void afterThisMemberStoodStillItReadsResetsBeforeItTriesAgain() throws Exception {
+  void retryAfterAPauseWaitsForPendingCancellations() throws Exception {
     AtomicBoolean isGivenUp = new AtomicBoolean();
     CompletableFuture<Object> withReset = new CompletableFuture<>();
     router.propose(
@@ -243,7 +243,7 @@ final class PendingCommandsTest {
   }
 
   @Test
-  void lackOfDiskSpaceIsAnAnswer() throws Exception {
+  void noSpaceRejectionIsReturnedToTheCaller() throws Exception {
     CompletableFuture<Object> answer = propose();
     pending.refused(next().number(), Rejection.NO_SPACE);
     assertThat(result(answer)).isInstanceOf(Outcome.KeysRefused.class);
@@ -251,7 +251,7 @@ final class PendingCommandsTest {
   }
 
   @Test
-  void onlySoManyCommandsAreUnderWayAtOnce() throws Exception {
+  void commandsInFlightAreBounded() throws Exception {
     for (int i = 0; i < PendingCommands.ATTEMPTS_MAX; i++) {
       var unused = propose();
     }
@@ -303,7 +303,7 @@ final class PendingCommandsTest {
   }
 
   @Test
-  void numbersBelowTheOldestAreDecided() throws Exception {
+  void oldestAdvancesOnlyPastDecidedCommands() throws Exception {
     assertThat(pending.oldest()).isEqualTo(1);
     Sent first = send();
     Sent second = send();

@@ -103,7 +103,7 @@ final class RenewalRequestTest {
   }
 
   @Test
-  void leaseThatWaitsHoldsUpNoOtherThatIsAskedForAgain() throws Exception {
+  void waitingLeaseDoesNotDelayTheRetryOfAnother() throws Exception {
     Results results = renew(10, 11, 12);
     Asked first = nextAttempt();
     first.tryAgain(2);
@@ -145,7 +145,7 @@ final class RenewalRequestTest {
   }
 
   @Test
-  void manyLeasesTakeMoreOfTheRoomForWaitingRequests() throws Exception {
+  void largeBatchesCountMoreTowardTheRequestLimit() throws Exception {
     Refusals refusals = new Refusals();
     long[] full = new long[RequestRouter.BATCH_LEASES_MAX];
     int room = RequestRouter.REQUESTS_MAX / (1 + RequestRouter.BATCH_LEASES_MAX / 16);

@@ -29,7 +29,7 @@ final class StartupCatchUpTest {
   private final ManagedChannel channel = cluster.channel("n1");
 
   @Test
-  void itSaysHowItIsAndShowsNoKeysThatMayBeLongOutdated() throws Exception {
+  void statusIsServedButSerializableReadsWaitForCatchUp() throws Exception {
     ListenableFuture<RangeResponse> read =
         KVGrpc.newFutureStub(channel)
             .range(RangeRequest.newBuilder().setKey(KEY).setSerializable(true).build());
@@ -47,7 +47,7 @@ final class StartupCatchUpTest {
   }
 
   @Test
-  void aWatchFromNowOnBeginsWhenItKnowsWhatIsNow() throws Exception {
+  void watchWithoutStartRevisionWaitsForCatchUp() throws Exception {
     WatchClient watch = WatchClient.open(channel);
     watch.create(WatchClient.key("a", 0));
     // Later than the request above, and answered on the same connection.

@@ -42,7 +42,7 @@ final class LaggingMemberTest {
   }
 
   @Test
-  void withoutALeaderAWatchOfThePastIsServedFromWhatThereIs() throws Exception {
+  void watchOfAPastRevisionIsServedLocallyWithoutALeader() throws Exception {
     long first = cluster.put("n1", "a", "a");
     cluster.replica("n2").holdApply(false);
     cluster.keys("n2").put(putRequest("b").build());

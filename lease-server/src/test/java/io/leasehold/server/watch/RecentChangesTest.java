@@ -51,7 +51,7 @@ final class RecentChangesTest {
   }
 
   @Test
-  void changeLargerThanAllThatFitsIsKeptAlone() {
+  void changeLargerThanTheCapacityIsKeptAlone() {
     RecentChanges recent = new RecentChanges(ONE * 3, 1);
     append(recent, 2, 1);
     append(recent, 3, 10);
@@ -61,7 +61,7 @@ final class RecentChangesTest {
   }
 
   @Test
-  void gapForgetsWhatWasBefore() {
+  void revisionGapDiscardsEarlierChanges() {
     RecentChanges recent = new RecentChanges(1 << 20, 1);
     append(recent, 2, 1);
     append(recent, 5, 1);

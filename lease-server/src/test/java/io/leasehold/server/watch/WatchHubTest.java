@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests watchers without threads and network; the numbers are those of the wire contract. */
+/** Tests watchers without threads and network. */
 final class WatchHubTest {
   private final WatchBench bench = new WatchBench();
   private final RecordingSink sink = new RecordingSink();
@@ -27,7 +27,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c86_creationIsAnsweredFirstWithIdsFromZeroAndTheCurrentRevision() {
+  void createResponsesComeFirstWithIdsFromZeroAndCurrentRevision() {
     bench.put("a", "1");
     stream.create(0, WatchSpec.of(key("a"), 1));
     stream.create(0, WatchSpec.of(key("a"), 0));
@@ -40,7 +40,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c86_idsThatTheClientTookAreNotGivenAgain() {
+  void generatedIdsSkipThoseChosenByTheClient() {
     stream.create(1, WatchSpec.of(key("a"), 0));
     stream.create(0, WatchSpec.of(key("a"), 0));
     stream.create(0, WatchSpec.of(key("a"), 0));
@@ -49,7 +49,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c87_startZeroReceivesOnlyChangesAfterItsCreation() {
+  void startZeroReceivesOnlyChangesAfterItsCreation() {
     bench.put("a", "1");
     create(WatchSpec.of(key("a"), 0));
     bench.put("a", "2");
@@ -59,7 +59,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c87_startZeroSkipsCommittedButUndispatchedChanges() {
+  void startZeroSkipsCommittedButUndispatchedChanges() {
     bench.put("a", "1");
     bench.hub.open(sink);
     stream.create(0, WatchSpec.of(key("a"), 0));
@@ -70,7 +70,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c87_pastStartReplaysFromThatRevisionOn() {
+  void pastStartReplaysFromThatRevisionOn() {
     for (int i = 2; i <= 6; i++) {
       bench.put("a", String.valueOf(i));
     }
@@ -82,7 +82,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c87_recentPastIsServedAtOnceWithoutReadingDisk() {
+  void recentPastIsServedAtOnceWithoutReadingDisk() {
     bench.put("a", "1");
     bench.delete("a");
     bench.run();
@@ -93,7 +93,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c87_pastThatMemoryHasForgottenIsReadFromDisk() {
+  void revisionsEvictedFromMemoryAreReadFromDisk() {
     WatchBench small = new WatchBench(1000);
     WatchSubscriber late = small.hub.open(sink);
     for (int i = 2; i <= 100; i++) {
@@ -113,7 +113,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c87_futureStartReceivesNoEarlierRevisions() {
+  void futureStartReceivesNoEarlierRevisions() {
     create(WatchSpec.of(key("a"), 4));
     for (int i = 2; i <= 5; i++) {
       bench.put("a", String.valueOf(i));
@@ -123,7 +123,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c88_startBelowTheCompactionIsCreatedAndCanceledWithItsRevision() {
+  void compactedStartIsCreatedThenCanceledWithTheCompactRevision() {
     for (int i = 2; i <= 6; i++) {
       bench.put("a", String.valueOf(i));
     }
@@ -143,7 +143,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c89And90_whatCannotBeWatchedIsRefusedWithoutAWatcher() {
+  void invalidCreateRequestsAreRejectedWithoutAWatcher() {
     stream.create(5, WatchSpec.of(key("a"), -1));
     stream.create(5, WatchSpec.of(key("a"), 0));
     stream.create(5, WatchSpec.of(key("b"), 0));
@@ -161,7 +161,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c91_cancelIsAnsweredOnceAndNothingFollows() {
+  void cancelIsAnsweredOnceAndNothingFollows() {
     create(WatchSpec.of(key("a"), 0));
     stream.cancel(0);
     stream.cancel(0);
@@ -174,7 +174,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c91_cancelOfAWatcherThatIsBeingReadForEndsIt() {
+  void cancelDuringADiskReadEndsTheWatcher() {
     bench.put("a", "1");
     bench.run();
     stream.create(0, withPrevious(key("a"), 2));
@@ -187,7 +187,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void watchersThatWaitForTheirTurnAreServedWhenThoseBeforeThemAreCanceled() {
+  void queuedWatchersAreServedWhenEarlierOnesAreCanceled() {
     bench.put("a", "1");
     bench.run();
     for (int i = 0; i <= WatchHub.SERVED_PER_STREAM_MAX; i++) {
@@ -225,7 +225,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c92_eventsOfARevisionComeTogetherAndInOrder() {
+  void eventsOfARevisionComeTogetherAndInOrder() {
     create(WatchSpec.of(prefix("k"), 0));
     bench.changed(bench.keys.put(9, "v", "k1", "k2", "other", "k3"));
     bench.delete("k1", "k2", "k3");
@@ -235,7 +235,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c92_largeBacklogIsCutBetweenRevisionsOnly() {
+  void largeBacklogIsCutBetweenRevisionsOnly() {
     String value = "x".repeat(50_000);
     for (int i = 0; i < 20; i++) {
       bench.changed(bench.keys.put(0, value, "k1", "k2"));
@@ -254,7 +254,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c93_filteredEventsSendNothing() {
+  void filteredEventsSendNothing() {
     stream.create(0, new WatchSpec(key("a"), 0, false, true, false, false, false));
     stream.create(0, new WatchSpec(key("a"), 0, true, false, false, false, false));
     stream.create(0, new WatchSpec(key("a"), 0, false, false, false, false, false));
@@ -269,7 +269,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c94_previousIsSentUnlessTheKeyIsNewOrItsHistoryCompacted() {
+  void prevKvIsSentUnlessTheKeyIsNewOrItsHistoryCompacted() {
     create(withPrevious(key("a"), 0));
     bench.put("a", "1");
     bench.put("a", "2");
@@ -285,7 +285,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c94_deletedKeyHasNameAndRevisionOnly() {
+  void deletedKeyHasNameAndRevisionOnly() {
     create(WatchSpec.of(key("a"), 0));
     bench.changed(bench.keys.put(77, "v", "a"));
     bench.delete("a");
@@ -300,7 +300,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c18_previousOfAnEndedLeasesKeyTellsItsLease() {
+  void prevKvOfADeleteEventCarriesTheLease() {
     bench.changed(bench.keys.put(77, "v", "a"));
     create(withPrevious(key("a"), 0));
     bench.delete("a");
@@ -311,7 +311,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c95_progressIsSentOnceAllWatchersAreSynced() {
+  void progressIsSentOnceAllWatchersAreSynced() {
     stream.requestProgress();
     bench.run();
     assertThat(sink.take()).isEmpty();
@@ -327,7 +327,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c95_progressIsNeverOlderThanTheQuestion() {
+  void progressIsNeverOlderThanTheRequest() {
     create(WatchSpec.of(key("a"), 0));
     sink.take();
     var applied = bench.keys.put(0, "1", "a");
@@ -340,7 +340,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c95_progressWaitsForAWatcherOfTheFutureUntilItEnds() {
+  void progressWaitsUntilAFutureRevisionWatcherIsCanceled() {
     create(WatchSpec.of(key("a"), 100));
     create(WatchSpec.of(key("a"), 0));
     sink.take();
@@ -353,7 +353,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c96_idleWatchersReceiveProgressIfRequested() {
+  void idleWatchersReceiveProgressIfRequested() {
     stream.create(0, new WatchSpec(key("a"), 0, true, true, false, true, false));
     stream.create(0, WatchSpec.of(key("b"), 0));
     bench.put("b", "1");
@@ -374,7 +374,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c98_deletionBetweenReadAndWatchIsDelivered() {
+  void deletionBetweenReadAndWatchIsDelivered() {
     bench.put("lock/1", "");
     bench.run();
     long headerRevision = bench.keys.revision();
@@ -384,7 +384,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void c100_nextWatcherGoesOnWhereTheLastOneWasCut() {
+  void newWatcherResumesWhereAClosedOneStopped() {
     create(WatchSpec.of(key("a"), 0));
     bench.put("a", "1");
     bench.run();
@@ -501,7 +501,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void endOfALeaseThatIsTooLargeForMemoryIsReadByThoseWhoWatchIt() {
+  void revokeTooLargeForMemoryIsReadFromDisk() {
     WatchBench small = new WatchBench(500);
     WatchSubscriber subscriber = small.hub.open(sink);
     subscriber.create(0, WatchSpec.of(key("k9"), 0));
@@ -638,7 +638,7 @@ final class WatchHubTest {
   }
 
   @Test
-  void hubTellsNothingTwiceToWatchersOfOneKeyInSeveralWays() {
+  void overlappingWatchersEachReceiveAnEventOnce() {
     for (KeyBounds range :
         List.of(
             key("k1"),

@@ -28,10 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests watches over the network, on the leader and on a follower; the numbers refer to the wire
- * contract.
- */
+/** Tests watches over the network, on the leader and on a follower. */
 final class WatchServiceTest {
   @AutoClose private static final TestCluster cluster = TestCluster.start("n1", "n2");
 
@@ -53,46 +50,46 @@ final class WatchServiceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n2"})
-  void c86And87_watcherIsCreatedThenHearsOfWhatComes(String member) throws Exception {
-    long before = cluster.put("n1", "c86", "0");
+  void watcherIsCreatedThenReceivesLaterEvents(String member) throws Exception {
+    long before = cluster.put("n1", "live", "0");
     await().until(() -> cluster.replica(member).revision() >= before);
     WatchClient client = WatchClient.open(cluster.channel(member));
-    WatchResponse created = client.created(key("c86", 0));
+    WatchResponse created = client.created(key("live", 0));
     assertThat(created.getCreated()).isTrue();
     assertThat(created.getCanceled()).isFalse();
     assertThat(created.getWatchId()).isZero();
     assertThat(created.getHeader().getRevision()).isGreaterThanOrEqualTo(before);
     assertThat(created.getHeader().getMemberId())
         .isEqualTo(cluster.engine(member).memberId(member));
-    long revision = cluster.put("n1", "c86", "1");
+    long revision = cluster.put("n1", "live", "1");
     WatchResponse event = client.next();
-    assertThat(texts(event)).containsExactly("PUT c86 1");
+    assertThat(texts(event)).containsExactly("PUT live 1");
     assertThat(event.getHeader().getRevision()).isEqualTo(revision);
     assertThat(event.getEvents(0).getKv().getModRevision()).isEqualTo(revision);
     client.abandon();
   }
 
   @Test
-  void c87And98And100_pastIsReplayedFromTheStartRevisionOn() throws Exception {
-    long first = cluster.put("n1", "c87/a", "1");
-    long second = delete("c87/a");
+  void pastIsReplayedFromTheStartRevisionOn() throws Exception {
+    long first = cluster.put("n1", "past/a", "1");
+    long second = delete("past/a");
     WatchClient client = WatchClient.open(cluster.channel("n2"));
     await().until(() -> cluster.replica("n2").revision() >= second);
-    client.created(folder("c87/", first));
-    assertThat(texts(client.next())).containsExactly("PUT c87/a 1", "DELETE c87/a ");
-    client.created(folder("c87/", first + 1));
-    assertThat(texts(client.next())).containsExactly("DELETE c87/a ");
+    client.created(folder("past/", first));
+    assertThat(texts(client.next())).containsExactly("PUT past/a 1", "DELETE past/a ");
+    client.created(folder("past/", first + 1));
+    assertThat(texts(client.next())).containsExactly("DELETE past/a ");
     client.abandon();
   }
 
   @Test
-  void c88_compactedStartIsCreatedThenCanceled() throws Exception {
-    long first = cluster.put("n1", "c88", "1");
-    cluster.put("n1", "c88", "2");
-    long last = cluster.put("n1", "c88", "3");
+  void compactedStartIsCreatedThenCanceled() throws Exception {
+    long first = cluster.put("n1", "old", "1");
+    cluster.put("n1", "old", "2");
+    long last = cluster.put("n1", "old", "3");
     cluster.keys("n1").compact(CompactionRequest.newBuilder().setRevision(last).build());
     WatchClient client = WatchClient.open(cluster.channel("n1"));
-    WatchResponse created = client.created(key("c88", first));
+    WatchResponse created = client.created(key("old", first));
     assertThat(created.getCreated()).isTrue();
     assertThat(created.getCanceled()).isFalse();
     WatchResponse canceled = client.next();
@@ -104,13 +101,13 @@ final class WatchServiceTest {
   }
 
   @Test
-  void c89And90_refusalsAreCreatedAndCanceledWithEtcdsTexts() throws Exception {
+  void invalidCreateRequestsAreCanceledWithEtcdsErrors() throws Exception {
     WatchClient client = WatchClient.open(cluster.channel("n1"));
-    client.created(key("c90", 0).setWatchId(7));
+    client.created(key("bad", 0).setWatchId(7));
     assertRefused(
-        client.created(key("c90", -1)), "etcdserver: mvcc: required revision has been compacted");
+        client.created(key("bad", -1)), "etcdserver: mvcc: required revision has been compacted");
     assertRefused(
-        client.created(key("c90", 0).setWatchId(7)),
+        client.created(key("bad", 0).setWatchId(7)),
         "mvcc: duplicate watch ID provided on the WatchStream");
     assertRefused(
         client.created(key("b", 0).setRangeEnd(bytes("a"))), "mvcc: watcher range is empty");
@@ -125,9 +122,9 @@ final class WatchServiceTest {
   }
 
   @Test
-  void c91_cancelIsAnsweredOnceAndRequestsForNothingAreNot() throws Exception {
+  void cancelIsAnsweredOnceAndEmptyOrUnknownRequestsAreIgnored() throws Exception {
     WatchClient client = WatchClient.open(cluster.channel("n1"));
-    client.created(key("c91", 0));
+    client.created(key("cancel", 0));
     client.sendNothing();
     client.cancel(404);
     client.cancel(0);
@@ -135,26 +132,26 @@ final class WatchServiceTest {
     WatchResponse canceled = client.next();
     assertThat(canceled.getCanceled()).isTrue();
     assertThat(canceled.getCompactRevision()).isZero();
-    cluster.put("n1", "c91", "1");
+    cluster.put("n1", "cancel", "1");
     // An answer to a later request shows that nothing else came before.
-    assertThat(client.created(key("c91", 0)).getCreated()).isTrue();
+    assertThat(client.created(key("cancel", 0)).getCreated()).isTrue();
     client.abandon();
   }
 
   @Test
-  void c17And92_endOfALeaseIsOneMessageUnlessFragmentsAreAskedFor() throws Exception {
+  void revokeIsOneResponseUnlessFragmentsAreRequested() throws Exception {
     long lease = 92;
     LeaseCalls.grant(cluster.leases("n1"), lease, 60);
     for (int i = 3; i >= 0; i--) {
-      cluster.keys("n1").put(putRequest("c92/" + i, "x".repeat(600_000)).setLease(lease).build());
+      cluster.keys("n1").put(putRequest("big/" + i, "x".repeat(600_000)).setLease(lease).build());
     }
     WatchClient whole = WatchClient.open(cluster.channel("n1"));
-    whole.created(folder("c92/", 0).setPrevKv(true));
+    whole.created(folder("big/", 0).setPrevKv(true));
     WatchClient parts = WatchClient.open(cluster.channel("n1"));
-    parts.created(folder("c92/", 0).setPrevKv(true).setFragment(true));
+    parts.created(folder("big/", 0).setPrevKv(true).setFragment(true));
     cluster.leases("n1").leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
     List<String> deletes =
-        List.of("DELETE c92/0 ", "DELETE c92/1 ", "DELETE c92/2 ", "DELETE c92/3 ");
+        List.of("DELETE big/0 ", "DELETE big/1 ", "DELETE big/2 ", "DELETE big/3 ");
     WatchResponse all = whole.next();
     assertThat(texts(all)).isEqualTo(deletes);
     assertThat(all.getFragment()).isFalse();
@@ -170,17 +167,17 @@ final class WatchServiceTest {
   }
 
   @Test
-  void c93And94_filtersAndPreviousValues() throws Exception {
+  void filtersAndPrevKvAreApplied() throws Exception {
     WatchClient client = WatchClient.open(cluster.channel("n1"));
-    client.created(key("c93", 0).addFilters(FilterType.NOPUT).setPrevKv(true));
-    client.created(key("c93", 0).addFilters(FilterType.NODELETE).setPrevKv(true));
-    cluster.put("n1", "c93", "1");
+    client.created(key("filter", 0).addFilters(FilterType.NOPUT).setPrevKv(true));
+    client.created(key("filter", 0).addFilters(FilterType.NODELETE).setPrevKv(true));
+    cluster.put("n1", "filter", "1");
     WatchResponse created = client.next();
     assertThat(created.getWatchId()).isEqualTo(1);
     assertThat(created.getEvents(0).hasPrevKv()).isFalse();
-    cluster.put("n1", "c93", "2");
+    cluster.put("n1", "filter", "2");
     assertThat(client.next().getEvents(0).getPrevKv().getValue().toStringUtf8()).isEqualTo("1");
-    delete("c93");
+    delete("filter");
     Event deleted = client.next().getEvents(0);
     assertThat(deleted.getType()).isEqualTo(EventType.DELETE);
     assertThat(deleted.getPrevKv().getValue().toStringUtf8()).isEqualTo("2");
@@ -189,10 +186,10 @@ final class WatchServiceTest {
   }
 
   @Test
-  void c95_progressIsSentForAllWatchersTogether() throws Exception {
+  void progressIsSentForAllWatchersTogether() throws Exception {
     WatchClient client = WatchClient.open(cluster.channel("n1"));
     client.requestProgress(); // none without a watcher
-    client.created(key("c95", 0));
+    client.created(key("sync", 0));
     long revision = cluster.put("n1", "other", "1");
     client.requestProgress();
     WatchResponse progress = client.next();
@@ -203,9 +200,9 @@ final class WatchServiceTest {
   }
 
   @Test
-  void c96_idleWatcherReceivesPeriodicProgress() throws Exception {
+  void idleWatcherReceivesPeriodicProgress() throws Exception {
     WatchClient client = WatchClient.open(cluster.channel("n1"));
-    client.created(key("c96", 0).setProgressNotify(true));
+    client.created(key("idle", 0).setProgressNotify(true));
     for (int i = 0; i < 2; i++) {
       WatchResponse progress = client.next();
       assertThat(progress.getWatchId()).isZero();
@@ -230,22 +227,22 @@ final class WatchServiceTest {
   }
 
   @Test
-  void c99_memberWithoutLeaderRefusesOrCutsWhoRequiresOne() throws Exception {
+  void memberWithoutLeaderRejectsAndEndsRequireLeaderStreams() throws Exception {
     try (TestCluster lonely = TestCluster.start("n1", "n2")) {
       WatchClient requiring = WatchClient.openRequiringLeader(lonely.channel("n2"));
-      requiring.created(key("c99", 0));
+      requiring.created(key("lone", 0));
       WatchClient patient = WatchClient.open(lonely.channel("n2"));
-      patient.created(key("c99", 0));
+      patient.created(key("lone", 0));
       lonely.elect(null);
       requiring.assertEnds(Code.UNAVAILABLE, "etcdserver: no leader");
       assertThat(WatchClient.openRequiringLeader(lonely.channel("n2")).end().getDescription())
           .isEqualTo("etcdserver: no leader");
-      assertThat(patient.created(key("c99", 0)).getCreated()).isTrue();
+      assertThat(patient.created(key("lone", 0)).getCreated()).isTrue();
     }
   }
 
   @Test
-  void memberThatStopsSaysSo() throws Exception {
+  void stoppingMemberEndsStreamsWithServerStopped() throws Exception {
     WatchClient client;
     try (TestCluster stopping = TestCluster.start("n1")) {
       client = WatchClient.open(stopping.channel("n1"));
@@ -266,7 +263,7 @@ final class WatchServiceTest {
   }
 
   @Test
-  void emptyKeyWithEndOfOneZeroByteIsEverything() throws Exception {
+  void emptyKeyWithRangeEndOfZeroByteWatchesAllKeys() throws Exception {
     WatchClient client = WatchClient.open(cluster.channel("n1"));
     client.created(WatchCreateRequest.newBuilder().setRangeEnd(ByteString.copyFrom(new byte[1])));
     cluster.put("n1", "everything", "1");
@@ -309,7 +306,7 @@ final class WatchServiceTest {
   }
 
   @Test
-  void clientThatAsksAndDoesNotReadIsNotReadFrom() throws Exception {
+  void clientThatDoesNotReadGetsBackpressure() throws Exception {
     WatchClient client = WatchClient.openUnread(cluster.channel("n1"));
     // All but the first are refused, with an answer each.
     int sent = client.sendUntilBlocked(() -> client.create(key("k", 0).setWatchId(1)));

@@ -39,7 +39,7 @@ class BackupFileTest {
   }
 
   @Test
-  void halfABackupIsNeverThere() throws IOException {
+  void failedWriteKeepsThePreviousBackup() throws IOException {
     Files.writeString(file(), "the former one");
     byte[] whole = Files.readAllBytes(OF_ETCD);
     assertThatThrownBy(

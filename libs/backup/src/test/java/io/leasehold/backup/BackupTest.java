@@ -81,7 +81,7 @@ class BackupTest {
 
   /** etcdutl adds {@code --bump-revision} to the revision of the last entry. */
   @Test
-  void lastEntryOfTheKeysHasTheRevisionThatARestoreHasRaised() throws IOException {
+  void backupKeepsARevisionBumpedByARestore() throws IOException {
     RandomState state = new RandomState(1, 1_000_000_000);
     Path file = saved(state);
     assertThat(FileStatus.of(file).revision()).isEqualTo(state.summary().revision());
@@ -92,7 +92,7 @@ class BackupTest {
   }
 
   @Test
-  void originIsKnownByContentAndBump() throws IOException {
+  void originDependsOnContentAndRevisionBump() throws IOException {
     Path file = saved(new RandomState(1));
     byte[] bytes = Files.readAllBytes(file);
     String first = origin(file, true, 0);
@@ -216,7 +216,7 @@ class BackupTest {
 
   /** An etcd that was restored from a backup keeps our bucket, and never changes it. */
   @Test
-  void backupThatAnEtcdHasRunOnIsTheEtcds() throws IOException {
+  void backupModifiedByEtcdIsReadAsAnEtcdSnapshot() throws IOException {
     Path changed = temp.resolve("changed.db");
     try (BoltReader file = BoltReader.open(saved(new RandomState(1)))) {
       List<Bucket> buckets = new ArrayList<>();

@@ -61,7 +61,7 @@ class EtcdDatabaseTest {
   }
 
   @Test
-  void theLogCompletesTheDatabaseAsEtcdDoes() throws IOException {
+  void walIsReplayedOntoTheDatabaseAsEtcdDoes() throws IOException {
     List<Object> complete = content(COMPLETE, null);
     assertThat(content(DATABASE, EtcdDatabase.logOf(DATABASE))).isEqualTo(complete);
     assertThat(content(COMPLETE, EtcdDatabase.logOf(DATABASE))).isEqualTo(complete);
@@ -136,7 +136,7 @@ class EtcdDatabaseTest {
   }
 
   @Test
-  void aRequestThatEtcdMayHaveRefusedIsNotGuessedAt() throws IOException {
+  void walRequestWithUncertainOutcomeFailsTheImport() throws IOException {
     assertThat(steps(request(4, "root"), false)).isOne();
     assertThat(steps(request(1012, "app"), true)).as("a login").isZero();
     assertThatThrownBy(() -> steps(request(4, "app"), false)).hasMessageContaining("user \"app\"");

@@ -21,7 +21,7 @@ class FileStatusTest {
   }
 
   @Test
-  void damagedBackupHasNone() throws IOException {
+  void statusOfADamagedBackupFails() throws IOException {
     byte[] bytes = Files.readAllBytes(OF_ETCD);
     bytes[30_000]++;
     Path file = Files.write(temp.resolve("damaged.db"), bytes);

@@ -31,7 +31,7 @@ final class BoltFileTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-  void whatIsWrittenIsRead(long seed) throws IOException {
+  void writtenBucketsRoundTrip(long seed) throws IOException {
     var buckets = RandomBuckets.of(new Random(seed));
     BoltWriter writer = new BoltWriter(RandomBuckets.toWrite(buckets));
     byte[] file = written(writer);
@@ -110,7 +110,7 @@ final class BoltFileTest {
   }
 
   @Test
-  void entriesThatChangeBetweenTheReadingsAreNoticed() throws IOException {
+  void entriesThatChangeBetweenWritePassesAreDetected() throws IOException {
     int[] readings = {0};
     Bucket growing =
         new Bucket(

@@ -16,7 +16,7 @@ final class DamagedFilesTest {
   private static final int VERSIONS_OF_EACH = 150;
 
   @Test
-  void damageIsAnExceptionOfItsOwnKind() throws IOException {
+  void damagedFilesThrowOnlyTheDedicatedException() throws IOException {
     int refused = 0;
     for (int file = 0; file < FILES; file++) {
       Random random = new Random(file);

@@ -30,7 +30,7 @@ final class FileDescriptorBudgetTest {
   }
 
   @Test
-  void ofASmallLimitClientsGetHalf() {
+  void clientsGetHalfOfASmallLimit() {
     assertThat(accepted(files(400))).isEqualTo(200 - 100);
   }
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PeerAddressTest {
   @ParameterizedTest
   @ValueSource(strings = {"127.0.0.1:2380", "n1.example:1", "[::1]:2380", "[fe80::1%eth0]:65535"})
-  void whatIsWrittenIsReadAgain(String text) {
+  void addressRoundTripsThroughTextAndUrl(String text) {
     PeerAddress address = PeerAddress.parse(text);
     assertThat(address).hasToString(text);
     assertThat(address.host()).doesNotContain("[", "]");
@@ -24,7 +24,7 @@ class PeerAddressTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "host", "host:", "host:port", ":1", "host:0", "host:65536"})
-  void whatIsNoAddressIsRefused(String text) {
+  void invalidAddressIsRejected(String text) {
     assertThatThrownBy(() -> PeerAddress.parse(text)).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> PeerAddress.ofUrl("http://" + text))
         .isInstanceOf(IllegalArgumentException.class);

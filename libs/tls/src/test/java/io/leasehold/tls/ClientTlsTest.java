@@ -115,7 +115,7 @@ final class ClientTlsTest {
   }
 
   @Test
-  void filesThatWereReplacedCountFromTheNextConnectionOn() throws Exception {
+  void replacedFilesApplyFromTheNextConnection() throws Exception {
     PemText.write(file("ca.pem"), PemText.of(authority.own().chain()));
     write(issue(authority, "first"));
     SSLContext context = context();

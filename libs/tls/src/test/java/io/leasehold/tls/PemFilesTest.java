@@ -82,7 +82,7 @@ final class PemFilesTest {
   }
 
   @Test
-  void filesMayHaveAMarkOtherLineEndsAndTextAroundTheBlocks() throws Exception {
+  void filesMayHaveABomCrlfAndTextAroundTheBlocks() throws Exception {
     String prose = "subject=CN = n1\nMade: yesterday\n\n";
     for (String mark : List.of("", "\ufeff")) {
       for (Charset encoding : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
@@ -116,7 +116,7 @@ final class PemFilesTest {
   }
 
   @Test
-  void keysOfEllipticCurvesMayBeInTheirOwnForm() throws Exception {
+  void ecKeysMayBeInSec1Format() throws Exception {
     // PKCS #8 holds it behind a version and the name of the algorithm with that of the curve.
     byte[] encoded = member.key().getEncoded();
     byte[] number = Der.part(Der.content(Der.part(encoded, Der.OCTET_STRING)), Der.OCTET_STRING);
@@ -137,7 +137,7 @@ final class PemFilesTest {
   }
 
   @Test
-  void keysOfRsaMayBeInTheirOwnForm() throws Exception {
+  void rsaKeysMayBeInPkcs1Format() throws Exception {
     KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
     generator.initialize(2048);
     KeyPair keys = generator.generateKeyPair();

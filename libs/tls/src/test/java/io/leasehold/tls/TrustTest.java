@@ -39,7 +39,7 @@ final class TrustTest {
   }
 
   @Test
-  void aMemberConnectsAndIsConnectedToAndAClientOnlyConnects() throws Exception {
+  void clientCertificateCannotActAsAServerButAMembersCan() throws Exception {
     X509TrustManager trust = trust(CertificateRules.NONE);
     trust.checkServerTrusted(chain(issue("n1", Usage.MEMBER, "n1")), KIND);
     trust.checkClientTrusted(chain(issue("n1", Usage.MEMBER, "n1")), KIND);
@@ -49,7 +49,7 @@ final class TrustTest {
   }
 
   @Test
-  void certificatesOfASubordinateLeadToTheAuthority() throws Exception {
+  void certificateOfAnIntermediateCaIsTrusted() throws Exception {
     CertificateAuthority subordinate = new CertificateAuthority(issue("sub CA", Usage.AUTHORITY));
     Credentials leaf =
         subordinate.issue(
@@ -113,7 +113,7 @@ final class TrustTest {
   }
 
   @Test
-  void aNameMayHoldWhatNamesAreWrittenWith() {
+  void commonNameMayContainSpecialCharacters() {
     for (String name : List.of("a,b=c", "J\u00fcrgen \"x\"", " edge ", "#1;<>\\")) {
       assertThat(Certificates.commonName(issue(name, Usage.CLIENT).certificate())).isEqualTo(name);
     }

@@ -33,7 +33,7 @@ final class BenchLayersTest {
   }
 
   @Test
-  void wireKnowsNothingOfEtcd() {
+  void wirePackageDoesNotDependOnApiOrProtobuf() {
     noClasses()
         .that()
         .resideInAPackage("..bench.wire..")

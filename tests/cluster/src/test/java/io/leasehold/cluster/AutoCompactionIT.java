@@ -47,7 +47,7 @@ final class AutoCompactionIT {
   }
 
   @Test
-  void severalTimesTheQuotaIsWrittenAndNothingIsRefused() throws Exception {
+  void writingThreeTimesTheQuotaSucceedsWithAutoCompaction() throws Exception {
     long quotaBytes = 256 << 20;
     long puts = 3 * quotaBytes / PUT_BYTES;
     try (LoopbackCluster cluster =
@@ -75,7 +75,7 @@ final class AutoCompactionIT {
   }
 
   @Test
-  void clusterThatIsFullOfKeysTakesWritesAgainOnceTheyAreDeleted() {
+  void fullClusterAcceptsWritesAgainAfterKeysAreDeleted() {
     long quotaBytes = 32 << 20;
     try (LoopbackCluster cluster =
         LoopbackCluster.start(home, "--quota-backend-bytes", String.valueOf(quotaBytes))) {

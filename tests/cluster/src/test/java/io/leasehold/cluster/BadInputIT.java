@@ -100,7 +100,7 @@ final class BadInputIT extends OnSharedCluster {
   }
 
   @Test
-  void garbageOnTheClientPortEndsThatConnectionAndNothingElse() throws Exception {
+  void garbageOnTheClientPortClosesOnlyThatConnection() throws Exception {
     member = cluster.leader();
     long lease = member.grant(0, 600).getID();
     Random random = new Random(1);
@@ -120,7 +120,7 @@ final class BadInputIT extends OnSharedCluster {
   }
 
   @Test
-  void oversizedMessageIsRefusedAndNothingElseHappens() {
+  void oversizedMessageIsRejectedAndTheMemberKeepsServing() {
     member = cluster.leader();
     long lease = member.grant(0, 600).getID();
     byte[] eightMegabytes = new byte[8 << 20];
@@ -134,7 +134,7 @@ final class BadInputIT extends OnSharedCluster {
   }
 
   @Test
-  void wrongSettingsEndAMemberWithOneLineThatNamesThem() throws Exception {
+  void invalidSettingsFailStartupWithAOneLineError() throws Exception {
     assertStartRefused("unknown option", "--electon-timeout", "1000");
     assertStartRefused("127.0.0.1:x", "--listen-client-urls", "http://127.0.0.1:x");
     assertStartRefused("ftp://127.0.0.1:1", "--listen-peer-urls", "ftp://127.0.0.1:1");

@@ -40,7 +40,7 @@ final class CatchUpIT {
   }
 
   @Test
-  void wipedMemberRefusesToStartUntilItIsToldToReplaceItself() {
+  void wipedMemberStartsOnlyWithTheReplaceMemberFlag() {
     try (LoopbackCluster cluster = LoopbackCluster.start(home, "--snapshot-count", "100")) {
       List<Long> leases = grantPastTruncation(cluster, 500);
       MemberProcess wiped = cluster.follower();

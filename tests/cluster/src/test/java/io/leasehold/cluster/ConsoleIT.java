@@ -154,7 +154,7 @@ final class ConsoleIT {
   }
 
   @Test
-  void theFirstPageSaysWhetherAnythingIsWrong() throws Exception {
+  void overviewPageReportsProblems() throws Exception {
     try (Browser browser = Browser.start(home.resolve("browser"));
         LoopbackCluster cluster = LoopbackCluster.start(home.resolve("cluster"), "384m", 1)) {
       MemberProcess member = cluster.member(0);

@@ -188,7 +188,7 @@ final class EtcdctlIT extends OnSharedCluster {
   }
 
   @Test
-  void refusalsAreEtcdsOwn() {
+  void errorMessagesMatchEtcd() {
     String endpoint = cluster.follower().endpoint();
 
     assertThat(Etcdctl.run(endpoint, "lease", "revoke", "1234").output())

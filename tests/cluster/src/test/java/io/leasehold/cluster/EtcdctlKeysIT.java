@@ -53,7 +53,7 @@ final class EtcdctlKeysIT extends OnEachServer {
   }
 
   @Test
-  void getOfManyKeysSortsLimitsAndLooksBack() {
+  void rangeGetSupportsSortLimitAndPastRevisions() {
     for (MemberProcess member : cluster.leaderAndFollower()) {
       String at = member.endpoint();
       String prefix = "many/" + member.name() + "/";
@@ -271,7 +271,7 @@ final class EtcdctlKeysIT extends OnEachServer {
   }
 
   @Test
-  void compactionForgetsWhatIsOlder() {
+  void compactionMakesOlderRevisionsUnreadable() {
     for (MemberProcess member : cluster.leaderAndFollower()) {
       String at = member.endpoint();
       String key = "compacted/" + member.name();
@@ -323,7 +323,7 @@ final class EtcdctlKeysIT extends OnEachServer {
   }
 
   @Test
-  void endpointStatusHealthAndHashkvSpeakForEveryMember() {
+  void endpointStatusHealthAndHashkvWorkOnEveryMember() {
     for (MemberProcess member : cluster.members()) {
       String at = member.endpoint();
       assertThat(Etcdctl.output(at, "endpoint", "status"))

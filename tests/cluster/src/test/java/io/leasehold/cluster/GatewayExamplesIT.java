@@ -34,7 +34,7 @@ final class GatewayExamplesIT {
   @TempDir Path home;
 
   @Test
-  void commandsOfThePagePrintWhatItShows() throws Exception {
+  void documentedCommandsPrintTheDocumentedOutput() throws Exception {
     OptionalPrograms.assume(
         OptionalPrograms.isInstalled("curl", "--version"),
         "curl is not installed (Debian package curl)");
@@ -45,7 +45,7 @@ final class GatewayExamplesIT {
 
   /** With users, too: a certificate names its holder over HTTP as well. */
   @Test
-  void theyDoSoInAClosedClusterWithTheFilesThatThePageNames() throws Exception {
+  void documentedCommandsWorkWithTlsAndAuth() throws Exception {
     OptionalPrograms.assume(
         OptionalPrograms.isInstalled("curl", "--version"),
         "curl is not installed (Debian package curl)");

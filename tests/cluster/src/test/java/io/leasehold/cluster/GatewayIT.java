@@ -19,7 +19,7 @@ final class GatewayIT {
   @TempDir Path home;
 
   @Test
-  void requestsThatWereGivenUpDuringAPauseDoNotRun() throws Exception {
+  void requestsAbandonedDuringAPauseAreNotExecuted() throws Exception {
     try (LoopbackCluster cluster = LoopbackCluster.start(home, "384m", 1)) {
       MemberProcess member = cluster.member(0);
       // In base64: kept, lost.

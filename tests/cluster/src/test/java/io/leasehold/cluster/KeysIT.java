@@ -28,7 +28,7 @@ import io.leasehold.api.mvccpb.KeyValue;
 import io.leasehold.harness.MemberProcess;
 import java.util.List;
 
-/** Tests keys (behaviours 52 to 85 of the wire contract) through the leader and a follower. */
+/** Tests keys through the leader and a follower. */
 final class KeysIT extends OnSharedCluster {
 
   private PutRequest.Builder putOf(String name, String value) {

@@ -39,7 +39,7 @@ final class KeysSurviveIT {
 
   @ParameterizedTest
   @MethodSource(SERVERS)
-  void everythingIsThereAfterAllMembersWereKilled(Server server) {
+  void keysAndHistorySurviveKillingAllMembers(Server server) {
     try (LoopbackCluster cluster = LoopbackCluster.start(server, home)) {
       Written written = write(cluster);
       List<Event> seen;
@@ -60,7 +60,7 @@ final class KeysSurviveIT {
   @ParameterizedTest
   @MethodSource(SERVERS)
   @Tag("long")
-  void everythingIsOnMemberThatMissedTruncatedLog(Server server) {
+  void keysAndHistoryReachAMemberThatMissedTruncatedLog(Server server) {
     try (LoopbackCluster cluster = LoopbackCluster.start(server, home, "--snapshot-count", "100")) {
       MemberProcess behind = cluster.follower();
       behind.stop();

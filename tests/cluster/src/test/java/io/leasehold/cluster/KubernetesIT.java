@@ -61,7 +61,7 @@ final class KubernetesIT {
   private final int port = FreePorts.run(1);
 
   @Test
-  void controllersKeepTheirLeaderAndWorkOnWhenTheLeaderOfTheStoreIsKilled() throws Exception {
+  void controllersKeepTheirLeaderWhenTheRaftLeaderIsKilled() throws Exception {
     OptionalPrograms.assume(
         OptionalPrograms.isInstalled("kube-apiserver", "--version")
             && OptionalPrograms.isInstalled("kube-controller-manager", "--version"),

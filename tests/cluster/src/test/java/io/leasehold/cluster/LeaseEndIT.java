@@ -28,7 +28,7 @@ final class LeaseEndIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void allKeysGoAtOneRevisionAndTheLeaderStays(boolean isRevoked) throws Exception {
+  void allKeysAreDeletedAtOneRevisionWithoutALeaderChange(boolean isRevoked) throws Exception {
     try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
       MemberProcess member = cluster.follower();
       long term = member.status().getRaftTerm();

@@ -42,7 +42,7 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests leases (behaviours 1 to 51 of the wire contract) through the leader and a follower. */
+/** Tests leases through the leader and a follower. */
 final class LeasesIT extends OnSharedCluster {
 
   /** How long after its TTL a lease may expire, including the notification delay. */
@@ -113,7 +113,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @Test
-  void c8_negativeAndExtremeIdsSurviveARestartAndTheirKeysEndWithThem() {
+  void negativeAndExtremeIdsSurviveARestartAndRevokeDeletesTheirKeys() {
     long[] ids = {-1, Long.MAX_VALUE, Long.MIN_VALUE};
     for (int i = 0; i < ids.length; i++) {
       member = cluster.member(i);
@@ -151,7 +151,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @Test
-  void c10_idsChosenByDifferentMembersAtTheSameTimeAreDistinct() throws Exception {
+  void idsChosenByDifferentMembersAtTheSameTimeAreDistinct() throws Exception {
     LeaseGrantRequest chooseForMe = LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build();
     List<Future<LeaseGrantResponse>> answers = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
@@ -323,7 +323,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @Test
-  void c20_aRenewalThatWaitsForARevokeFindsNothing() {
+  void renewalDuringARevokeWaitsAndReturnsTtlZero() {
     underOneLeader(
         leader -> {
           long lease = LoopbackCluster.grant(leader, TTL_SECONDS);
@@ -454,7 +454,7 @@ final class LeasesIT extends OnSharedCluster {
 
   /** All members at once, for the sake of time. */
   @Test
-  void c28_renewalsMoveTheEndThroughEveryMember() {
+  void renewalsThroughEveryMemberExtendTheLease() {
     long ttlSeconds = 2;
     Map<MemberProcess, Long> leases = new HashMap<>();
     for (MemberProcess each : cluster.members()) {
@@ -503,7 +503,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @Test
-  void c34_aRenewalOfAnExpiredLeaseDoesNotBringItBackBeforeItsRevokeIsCommitted() {
+  void renewalDoesNotReviveAnExpiredLeaseWhoseRevokeIsUncommitted() {
     Duration ttl = Duration.ofSeconds(2);
     underOneLeader(
         leader -> {
@@ -569,7 +569,7 @@ final class LeasesIT extends OnSharedCluster {
 
   /** All members at once, for the sake of time. */
   @Test
-  void c37To39And42_leasesEndInTimeAndNotBeforeAndTheirKeysAreDeletedWithThem() {
+  void leasesExpireOnTimeNeverEarlyAndDeleteTheirKeys() {
     // Outlasts the preparations below on a busy machine.
     Duration ttl = Duration.ofSeconds(5);
     Map<MemberProcess, Renewed> withKeys = new HashMap<>();
@@ -652,7 +652,7 @@ final class LeasesIT extends OnSharedCluster {
    * fails is asked, not how long it takes.
    */
   @Test
-  void c43_tenThousandLeasesThatEndTogetherFailNoPut() {
+  void putsSucceedWhileTenThousandLeasesExpireTogether() {
     int count = 10_000;
     long endNanos = System.nanoTime() + Duration.ofSeconds(4).toNanos();
     // Leases granted late still get the minimum TTL, and expire with the others.
@@ -707,7 +707,7 @@ final class LeasesIT extends OnSharedCluster {
 
   /** All members at once, for the sake of time. */
   @Test
-  void c47_lessThanASecondLeftIsZero() {
+  void timeToLiveIsZeroInTheLastSecond() {
     Map<MemberProcess, Long> leases = new HashMap<>();
     for (MemberProcess each : cluster.members()) {
       leases.put(each, LoopbackCluster.grant(each, 2));

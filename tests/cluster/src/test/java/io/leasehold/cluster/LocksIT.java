@@ -29,7 +29,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Tests etcd's lock and election services (behaviours 101 to 105 of the wire contract). */
+/** Tests etcd's lock and election services. */
 final class LocksIT extends OnSharedCluster {
   private static final Duration SHORT_TTL = Duration.ofSeconds(2);
 
@@ -104,7 +104,7 @@ final class LocksIT extends OnSharedCluster {
    * time.
    */
   @Test
-  void c102And103_waiterIsNotifiedWhenItsLeaseEndsAndAcquiresWhenTheHoldersLeaseEnds() {
+  void waiterFailsWhenItsLeaseEndsAndAcquiresWhenTheHoldersEnds() {
     Map<MemberProcess, Future<LockResponse>> ending = new HashMap<>();
     Map<MemberProcess, ByteString> holders = new HashMap<>();
     Map<MemberProcess, Future<LockResponse>> waiters = new HashMap<>();

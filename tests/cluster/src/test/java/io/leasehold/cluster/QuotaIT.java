@@ -178,7 +178,7 @@ final class QuotaIT {
   }
 
   @Test
-  void c12And21_aFullClusterRefusesWhatGrowsAndGoesOnWithTheRestUntilItIsMadeSmaller() {
+  void fullClusterRejectsOnlyGrowingWritesUntilSpaceIsFreed() {
     MemberProcess follower = cluster.follower();
     long revoked = LoopbackCluster.grant(follower, TTL_SECONDS);
     long kept = LoopbackCluster.grant(follower, TTL_SECONDS);
@@ -253,7 +253,7 @@ final class QuotaIT {
   }
 
   @Test
-  void etcdctlsRecipeBringsWritesBack() {
+  void etcdctlsNoSpaceRecoveryStepsRestoreWrites() {
     Etcdctl.assumeInstalled();
     String all = cluster.endpoints();
     fill(() -> {});

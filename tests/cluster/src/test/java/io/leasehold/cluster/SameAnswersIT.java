@@ -46,13 +46,13 @@ final class SameAnswersIT {
   @TempDir Path home;
 
   @Test
-  void weAnswerAsEtcdDoes() {
+  void leaseholdGivesTheExpectedEtcdResponses() {
     compare(Server.LEASEHOLD);
   }
 
   /** Shows that the comparison asks for nothing in which etcd differs from itself. */
   @Test
-  void etcdAnswersAsEtcdDoes() {
+  void etcdGivesTheExpectedResponses() {
     compare(Server.ETCD);
   }
 

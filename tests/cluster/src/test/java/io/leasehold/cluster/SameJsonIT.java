@@ -100,7 +100,7 @@ final class SameJsonIT {
   @TempDir Path home;
 
   @Test
-  void weAnswerAsEtcdDoes() throws Exception {
+  void jsonResponsesMatchEtcd() throws Exception {
     OptionalPrograms.assume(
         Server.present().containsAll(List.of(Server.ETCD, Server.LEASEHOLD)),
         "etcd or Leasehold is not there to be compared with");

@@ -30,7 +30,7 @@ final class StoppingIT {
   @TempDir Path home;
 
   @Test
-  void memberWhoseRequestsWaitForALeaderStopsAndSaysSo() throws InterruptedException {
+  void memberStopsAndFailsRequestsThatWaitForALeader() throws InterruptedException {
     try (LoopbackCluster cluster = LoopbackCluster.start(home)) {
       MemberProcess last = cluster.follower();
       List<MemberProcess> others = cluster.othersThan(last);

@@ -83,7 +83,7 @@ final class UpgradeIT {
   }
 
   @Test
-  void aClusterGoesToThisReleaseAndBackUntilAllMembersHaveIt() throws Exception {
+  void upgradeCanBeRolledBackUntilAllMembersAreUpgraded() throws Exception {
     OptionalPrograms.assume(
         Files.isDirectory(Distribution.FORMER),
         "the last release is not built (tools/former-release)");

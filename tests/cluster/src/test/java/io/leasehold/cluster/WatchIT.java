@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests watches (behaviours 86 to 100 of the wire contract) on the leader and on a follower. */
+/** Tests watches on the leader and on a follower. */
 final class WatchIT extends OnSharedCluster {
 
   private WatchCreateRequest.Builder watcherOf(String name, long startRevision) {
@@ -351,7 +351,7 @@ final class WatchIT extends OnSharedCluster {
 
   /** All members at once, for the sake of time. */
   @Test
-  void c96_anIdleWatcherGetsProgressNotifications() {
+  void anIdleWatcherGetsProgressNotifications() {
     member = cluster.member(0);
     List<GrpcStream<WatchRequest, WatchResponse>> all = new ArrayList<>();
     try {

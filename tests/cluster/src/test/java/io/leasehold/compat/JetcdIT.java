@@ -164,7 +164,7 @@ final class JetcdIT extends OnEachServer {
   }
 
   @Test
-  void transactionsTakeOneBranchAsAWhole() throws Exception {
+  void transactionAppliesOneBranchAtomically() throws Exception {
     KV keys = client.getKVClient();
     Cmp isNew = new Cmp(bytes("txn"), Cmp.Op.EQUAL, CmpTarget.createRevision(0));
     Op putOne = Op.put(bytes("txn"), bytes("1"), PutOption.DEFAULT);
@@ -197,7 +197,7 @@ final class JetcdIT extends OnEachServer {
   }
 
   @Test
-  void watchTellsOfChangesSinceRevisionWithWhatWasBefore() throws Exception {
+  void watchFromARevisionDeliversEventsWithPreviousValues() throws Exception {
     long first = put("watch/a", "1", 0);
     try (RecordingWatch seen = new RecordingWatch(client, "watch/", first)) {
       put("watch/a", "2", 0);
@@ -218,7 +218,7 @@ final class JetcdIT extends OnEachServer {
   }
 
   @Test
-  void watchOfCompactedHistorySaysFromWhereItGoesOn() throws Exception {
+  void watchOfACompactedRevisionFailsWithTheCompactRevision() throws Exception {
     long old = put("compacted", "1", 0);
     long newest = put("compacted", "2", 0);
     get(client.getKVClient().compact(newest));

@@ -31,7 +31,7 @@ final class LocksOfBothIT extends OnEachServer {
   @AutoClose private final LeaseClient client = LeaseClient.connect(cluster.endpoints());
 
   @Test
-  void jetcdWaitsForOurs() throws Exception {
+  void jetcdWaitsForALockOfTheLeaseholdClient() throws Exception {
     String name = "both/ours-first";
     Lock theirs = jetcd.getLockClient();
     long leaseId = jetcd.getLeaseClient().grant(TTL.toSeconds()).get().getID();
@@ -53,7 +53,7 @@ final class LocksOfBothIT extends OnEachServer {
   }
 
   @Test
-  void oursWaitsForJetcd() throws Exception {
+  void leaseholdClientWaitsForALockOfJetcd() throws Exception {
     String name = "both/theirs-first";
     Lock theirs = jetcd.getLockClient();
     long leaseId = jetcd.getLeaseClient().grant(TTL.toSeconds()).get().getID();

@@ -22,7 +22,7 @@ final class ModuleLayersTest {
           .importPackages("io.leasehold");
 
   @Test
-  void coreKnowsTheJdkAlone() {
+  void coreDependsOnlyOnTheJdk() {
     classes()
         .that()
         .resideInAPackage("io.leasehold.core..")
@@ -39,7 +39,7 @@ final class ModuleLayersTest {
   }
 
   @Test
-  void coreMeetsNoFileNoSocketAndNoThread() {
+  void coreUsesNoFilesSocketsOrThreads() {
     noClasses()
         .that()
         .resideInAPackage("io.leasehold.core..")
@@ -54,7 +54,7 @@ final class ModuleLayersTest {
   }
 
   @Test
-  void certificatesAreReadWithTheJdkAlone() {
+  void certificateCodeDependsOnlyOnTheJdk() {
     classes()
         .that()
         .resideInAPackage("io.leasehold.tls..")
@@ -68,7 +68,7 @@ final class ModuleLayersTest {
   }
 
   @Test
-  void jraftStaysBehindThePort() {
+  void onlyTheJraftPackageUsesJraft() {
     noClasses()
         .that()
         .resideOutsideOfPackage("io.leasehold.raft.jraft..")
@@ -80,7 +80,7 @@ final class ModuleLayersTest {
   }
 
   @Test
-  void rocksdbStaysWithTheStorage() {
+  void onlyStorageAndJraftPackagesUseRocksDb() {
     noClasses()
         .that()
         .resideOutsideOfPackages("io.leasehold.raft.storage..", "io.leasehold.raft.jraft..")
@@ -107,7 +107,7 @@ final class ModuleLayersTest {
   }
 
   @Test
-  void serverSeesTheEngineThroughItsPort() {
+  void serverDoesNotDependOnRaftInternals() {
     noClasses()
         .that()
         .resideInAPackage("io.leasehold.server..")
@@ -123,7 +123,7 @@ final class ModuleLayersTest {
   }
 
   @Test
-  void engineKnowsNeitherServerNorClients() {
+  void raftDoesNotDependOnServerApiOrLauncher() {
     noClasses()
         .that()
         .resideInAPackage("io.leasehold.raft..")
@@ -147,7 +147,7 @@ final class ModuleLayersTest {
   }
 
   @Test
-  void launcherKnowsOnlyTheClientContract() {
+  void launcherDoesNotDependOnCoreRaftOrServer() {
     noClasses()
         .that()
         .resideInAPackage("io.leasehold.launch..")
@@ -159,7 +159,7 @@ final class ModuleLayersTest {
   }
 
   @Test
-  void everyPackageSaysWhatItIsFor() {
+  void everyPackageHasPackageInfo() {
     Set<String> undocumented = new TreeSet<>();
     PRODUCT.stream()
         .map(type -> type.getPackage())

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the effect of the Helm chart's values; {@link ManifestsTest} covers the defaults. */
 final class ChartTest {
   @Test
-  void helmFindsNothingWrong() {
+  void chartPassesHelmLint() {
     LintResult result = Chart.lint();
     assertThat(result.isFailed()).as(result.getMessages().toString()).isFalse();
     assertThat(result.getMessages()).noneMatch(message -> message.contains("[WARNING]"));
@@ -51,7 +51,7 @@ final class ChartTest {
   }
 
   @Test
-  void valuesThatCannotBeAreRefused() {
+  void invalidValuesAreRejected() {
     assertThatThrownBy(() -> Chart.rendered("replicas", 4)).hasMessageContaining("replicas");
     assertThatThrownBy(() -> Chart.rendered("replica", 3)).hasMessageContaining("replica");
     assertThatThrownBy(() -> Chart.rendered("tls.enabled", true))
@@ -61,7 +61,7 @@ final class ChartTest {
   }
 
   @Test
-  void membersKeepAwayFromEachOther() {
+  void membersHavePodAntiAffinity() {
     PodAntiAffinity required = antiAffinity(Chart.rendered());
     assertThat(required.getRequiredDuringSchedulingIgnoredDuringExecution())
         .extracting(PodAffinityTerm::getTopologyKey)
@@ -80,7 +80,7 @@ final class ChartTest {
   }
 
   @Test
-  void memberThatStopsHasTimeForWhatItDoesThen() {
+  void terminationGracePeriodCoversPreStopAndShutdown() {
     Manifests manifests = Chart.rendered("preStopSeconds", 7);
     assertThat(manifests.member().getLifecycle().getPreStop().getExec().getCommand())
         .containsExactly("sleep", "7");
@@ -89,7 +89,7 @@ final class ChartTest {
   }
 
   @Test
-  void tlsIsSpokenOnBothPortsWithTheFlagsOfEtcd() {
+  void tlsIsEnabledOnBothPortsWithEtcdsFlags() {
     Manifests manifests =
         Chart.rendered(
             "tls.enabled", true, "tls.secretName", "ours", "tls.peer.secretName", "members");
@@ -108,7 +108,7 @@ final class ChartTest {
   }
 
   @Test
-  void clientsAreAskedForCertificatesAndLeasectlHasOne() {
+  void clientCertAuthRequiresCertificatesAndGivesLeasectlOne() {
     assertThatThrownBy(
             () ->
                 Chart.rendered(
@@ -142,7 +142,7 @@ final class ChartTest {
   }
 
   @Test
-  void aJobSwitchesAuthenticationOn() {
+  void aJobEnablesAuthentication() {
     Manifests manifests =
         Chart.rendered("auth.enabled", true, "auth.rootPasswordSecret", "pw", "auth.token", "jwt");
     assertThat(manifests.variable("LEASEHOLD_AUTH_TOKEN")).isEqualTo("jwt");

@@ -26,7 +26,7 @@ final class ClosedClusterFilesTest {
   }
 
   @Test
-  void clientsOfComposeWaitUntilRightsAreChecked() throws IOException {
+  void composeClientsWaitUntilAuthIsEnabled() throws IOException {
     assertThat(services("docker-compose.yml").at("/secured/depends_on/users/condition").asText())
         .isEqualTo("service_completed_successfully");
     JsonNode shared = services("deploy/secured.yml");
@@ -44,7 +44,7 @@ final class ClosedClusterFilesTest {
 
   /** Or clients would be sent to it. */
   @Test
-  void thePodThatAddsThemIsNoMember() {
+  void userSetupPodLacksTheMemberLabel() {
     Map<String, String> labels = job().getSpec().getTemplate().getMetadata().getLabels();
     assertThat(labels).isNotEmpty().doesNotContainKey("app.kubernetes.io/name");
   }

@@ -157,7 +157,7 @@ final class ContainersIT {
   }
 
   @Test
-  void memberThatLostItsVolumeTakesItsOldPlace() {
+  void memberThatLostItsVolumeIsReplacedWithoutLosingLeases() {
     try (RenewalLoad load = load()) {
       ComposeMember lost = cluster.leader();
       removeWithVolume(lost);
@@ -300,7 +300,7 @@ final class ContainersIT {
   }
 
   @Test
-  void leasectlOfAMembersContainerAsksThatMemberAndPrintsNothingElse() {
+  void leasectlInAMembersContainerNeedsNoFlagsAndPrintsOnlyItsResult() {
     for (ComposeMember member : cluster.members()) {
       String printed =
           cluster.run(Map.of(), "exec", "-T", member.name(), "leasectl", "lease", "grant", "10");

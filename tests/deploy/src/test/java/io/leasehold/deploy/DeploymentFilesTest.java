@@ -45,7 +45,7 @@ final class DeploymentFilesTest {
   }
 
   @Test
-  void operationsSayWhatToDoAboutEveryAlert() throws IOException {
+  void operationsGuideCoversEveryAlert() throws IOException {
     String operations = SourceTree.text("docs/run/operations.md");
     assertThat(alerts())
         .hasSizeGreaterThan(10)
@@ -70,7 +70,7 @@ final class DeploymentFilesTest {
   }
 
   @Test
-  void composesSecuredMembersSpeakTlsAloneEachWithACertificateOfItsOwn() throws Exception {
+  void securedComposeMembersUseOnlyTlsAndSeparateCertificates() throws Exception {
     OptionalPrograms.assume(
         Compose.isInstalled(), "neither docker compose nor docker-compose to read the file with");
     JsonNode services = services("docker-compose.yml", "tls");
@@ -128,7 +128,7 @@ final class DeploymentFilesTest {
   }
 
   @Test
-  void systemdFindsNothingWrongWithTheUnit(@TempDir Path directory) throws Exception {
+  void unitFilePassesSystemdVerification(@TempDir Path directory) throws Exception {
     OptionalPrograms.assume(
         OptionalPrograms.isInstalled("systemd-analyze", "--version"), "no systemd-analyze to ask");
     // It looks for the program that the unit starts, which is here as well.
@@ -141,7 +141,7 @@ final class DeploymentFilesTest {
   }
 
   @Test
-  void packagesHaveAComposeFileOfTheirOwn() throws Exception {
+  void packagedComposeFileDefinesThreeMembers() throws Exception {
     OptionalPrograms.assume(
         Compose.isInstalled(), "neither docker compose nor docker-compose to read the file with");
     List<String> command = new ArrayList<>(Compose.command());

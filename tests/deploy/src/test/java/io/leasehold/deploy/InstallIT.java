@@ -114,7 +114,7 @@ final class InstallIT {
 
   @Test
   @Order(1)
-  void threeMachinesServeAfterTheStepsOfThePage() throws Exception {
+  void documentedInstallStepsStartAThreeMachineCluster() throws Exception {
     for (Machine machine : machines.all()) {
       machine.put(Packages.debian());
     }
@@ -128,7 +128,7 @@ final class InstallIT {
 
   @Test
   @Order(2)
-  void upgradedAtOnceTheyRestartOneAfterTheOtherAndKeepTheirData() throws Exception {
+  void simultaneousUpgradeRestartsMembersInTurnAndKeepsData() throws Exception {
     machine(1).run("leasectl " + ENDPOINTS + " put kept value");
     // Valid for systemd, but not for a shell.
     machine(1).run("echo 'LEASEHOLD_JAVA_OPTS=-Xms64m -Xmx1g' >>/etc/default/leasehold");
@@ -179,7 +179,7 @@ final class InstallIT {
 
   @Test
   @Order(4)
-  void whileAMemberIsDownTheFormerProcessRunsOn() throws Exception {
+  void upgradePostponesTheRestartWhileAnotherMemberIsDown() throws Exception {
     Path newer = Packages.newer(directory, "1000.0.2");
     Machine upgraded = machine(1);
     upgraded.put(newer);

@@ -90,7 +90,7 @@ final class ManifestsTest {
 
   /** What {@code kustomization.yaml} lays over the members has to replace each URL of theirs. */
   @Test
-  void membersWithTlsHaveEveryUrlThatOthersHave() {
+  void tlsManifestOverridesEveryHttpUrlWithHttps() {
     Manifests others = new Manifests(SourceTree.text(FILE));
     Manifests secured = new Manifests(SourceTree.text("deploy/kubernetes/tls.yaml"));
     assertThat(secured.members().getMetadata().getName())
@@ -141,7 +141,7 @@ final class ManifestsTest {
 
   @ParameterizedTest
   @MethodSource("manifests")
-  void membersStartTogetherAndGoOneAtATime(Manifests manifests) {
+  void podsStartInParallelAndAreDisruptedOneAtATime(Manifests manifests) {
     assertThat(manifests.members().getSpec().getPodManagementPolicy()).isEqualTo("Parallel");
     assertThat(manifests.members().getSpec().getUpdateStrategy().getType())
         .isEqualTo("RollingUpdate");
@@ -166,14 +166,14 @@ final class ManifestsTest {
 
   @ParameterizedTest
   @MethodSource("manifests")
-  void servicesDoNotBecomeSettings(Manifests manifests) {
+  void serviceLinksAreDisabled(Manifests manifests) {
     assertThat(manifests.members().getSpec().getTemplate().getSpec().getEnableServiceLinks())
         .isFalse();
   }
 
   @ParameterizedTest
   @MethodSource("manifests")
-  void whatIsMountedExistsAndIsAllThatCanBeWritten(Manifests manifests) {
+  void mountsMatchVolumesAndRootFilesystemIsReadOnly(Manifests manifests) {
     Set<String> volumes = new HashSet<>();
     manifests
         .members()
@@ -203,7 +203,7 @@ final class ManifestsTest {
 
   @ParameterizedTest
   @MethodSource("manifests")
-  void onlyReadinessDependsOnTheOthers(Manifests manifests) {
+  void onlyTheReadinessProbeUsesReadyz(Manifests manifests) {
     assertThat(manifests.member().getLivenessProbe().getHttpGet().getPath()).isEqualTo("/livez");
     assertThat(manifests.member().getStartupProbe().getHttpGet().getPath()).isEqualTo("/livez");
     assertThat(manifests.member().getReadinessProbe().getHttpGet().getPath()).isEqualTo("/readyz");

@@ -30,7 +30,7 @@ final class PageInContainersIT {
   }
 
   @Test
-  void threeMembersServeAfterTheLinesOfThePage() throws Exception {
+  void documentedContainerStepsStartAThreeMemberCluster() throws Exception {
     OptionalPrograms.assume(
         DockerClientFactory.instance().isDockerAvailable(), "no container engine can be reached");
     OptionalPrograms.assume(

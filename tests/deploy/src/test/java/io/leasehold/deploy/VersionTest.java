@@ -80,7 +80,7 @@ final class VersionTest {
   }
 
   @Test
-  void pagesChartAndManifestsNameIt() throws IOException {
+  void docsChartAndManifestsUseTheProjectVersion() throws IOException {
     List<Path> files = new ArrayList<>();
     files.add(SourceTree.path("README.md"));
     files.add(SourceTree.path("deploy/package/compose.yaml"));
@@ -131,7 +131,7 @@ final class VersionTest {
   }
 
   @Test
-  void parentAndBomSayWhoseTheyAre() throws Exception {
+  void parentAndBomHavePublishingMetadata() throws Exception {
     for (String file : new String[] {"pom.xml", "libs/bom/pom.xml"}) {
       Document project = parse(SourceTree.path(file));
       for (String path :

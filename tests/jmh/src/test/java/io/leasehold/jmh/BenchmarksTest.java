@@ -35,7 +35,7 @@ final class BenchmarksTest {
   }
 
   @Test
-  void endingAllEndsAll() {
+  void endAllBenchmarkEndsLeases() {
     LeaseSchedulerBenchmark benchmark = new LeaseSchedulerBenchmark();
     benchmark.leases = LEASES;
     benchmark.grant();
@@ -43,7 +43,7 @@ final class BenchmarksTest {
   }
 
   @Test
-  void puttingOffEndsNone() {
+  void postponeBenchmarkEndsNoLease() {
     LeaseSchedulerBenchmark benchmark = new LeaseSchedulerBenchmark();
     benchmark.leases = LEASES;
     benchmark.grant();

@@ -77,7 +77,7 @@ final class ApplicationIT {
   }
 
   @Test
-  void theClientIsThereUnderTheApplicationsName() {
+  void clientBeanUsesTheApplicationName() {
     assertThat(client().name()).isEqualTo("shop");
     assertThat(client().cluster().leader()).isPresent();
   }
@@ -106,7 +106,7 @@ final class ApplicationIT {
   }
 
   @Test
-  void workUnderALockReturnsAndThrowsWhatItDoes() throws Exception {
+  void guardedWorkPropagatesResultsAndExceptions() throws Exception {
     LeaseLocks locks = application.getBean(LeaseLocks.class);
     long token = locks.run("work", Hold::requireHeld);
     assertThat(token).isPositive();
@@ -140,7 +140,7 @@ final class ApplicationIT {
   }
 
   @Test
-  void healthAndMetricsTellOfTheCluster() throws Exception {
+  void actuatorReportsClusterHealthAndClientMetrics() throws Exception {
     jobs().runIfFree();
     assertThat(get("/actuator/metrics/lease.client.leases").body()).contains("shop");
     assertThat(get("/actuator/metrics/lease.lock").statusCode()).isEqualTo(200);

@@ -46,7 +46,7 @@ final class ConfigurationIT {
                   LeaseholdFrameworksAutoConfiguration.class));
 
   @Test
-  void nothingIsMadeWithoutEndpoints() {
+  void noBeansAreCreatedWithoutEndpoints() {
     application.run(
         context ->
             assertThat(context)
@@ -115,14 +115,14 @@ final class ConfigurationIT {
   }
 
   @Test
-  void endpointsMayStandInLinesOfTheirOwn() {
+  void endpointsMayBeAnIndexedList() {
     application
         .withPropertyValues("leasehold.endpoints[0]=" + cluster.connectString())
         .run(context -> assertThat(context).hasSingleBean(LeaseClient.class));
   }
 
   @Test
-  void theApplicationHasTheLastWord() {
+  void customizerOverridesProperties() {
     LeaseClientCustomizer customizer = builder -> builder.name("customized");
     application
         .withPropertyValues(
@@ -134,7 +134,7 @@ final class ConfigurationIT {
   }
 
   @Test
-  void aConnectionOfATestStandsInForEndpoints() {
+  void connectionDetailsBeanReplacesEndpoints() {
     LeaseholdConnectionDetails connection = cluster::endpoints;
     application
         .withBean(LeaseholdConnectionDetails.class, () -> connection)
@@ -151,7 +151,7 @@ final class ConfigurationIT {
   }
 
   @Test
-  void aBundleOfKeysThatIsNotThereIsNamed() {
+  void missingSslBundleFailsStartupWithItsName() {
     application
         .withPropertyValues(
             "leasehold.endpoints=" + cluster.connectString(), "leasehold.ssl.bundle=missing")
@@ -198,7 +198,7 @@ final class ConfigurationIT {
   }
 
   @Test
-  void editorsKnowTheProperties() throws IOException {
+  void configurationMetadataListsTheProperties() throws IOException {
     List<String> all = new ArrayList<>();
     for (URL file :
         Collections.list(

@@ -116,7 +116,7 @@ final class LiquibaseIT {
   }
 
   @Test
-  void oneMigratesAtATime() throws Exception {
+  void onlyOneMigrationHoldsTheLockAtATime() throws Exception {
     try (Connection one = open();
         Connection another = open()) {
       LockService locks = locksOf(database(one));
@@ -138,7 +138,7 @@ final class LiquibaseIT {
   }
 
   @Test
-  void aWaitingMigrationIsNext() throws Exception {
+  void waitingMigrationAcquiresTheLockAfterRelease() throws Exception {
     // Child threads inherit Liquibase's thread-local state, although it is not thread-safe.
     ExecutorService threads =
         Executors.newSingleThreadExecutor(task -> new Thread(null, task, "waiting", 0, false));
@@ -163,7 +163,7 @@ final class LiquibaseIT {
   }
 
   @Test
-  void aServiceWithoutLeasesIsWaitedForAndWaits() throws Exception {
+  void leaseLockAndStandardLockServiceExcludeEachOther() throws Exception {
     try (Connection one = open();
         Connection another = open()) {
       LockService locks = locksOf(database(one));
@@ -198,7 +198,7 @@ final class LiquibaseIT {
 
   @Test
   @SuppressWarnings("try") // the session ends in the middle
-  void aRowIsNotFreedWhileTheSessionBehindItLives() throws Exception {
+  void lockRowIsNotFreedWhileItsDatabaseSessionLives() throws Exception {
     try (Connection living = open();
         Connection next = open()) {
       // As of a process that stands still, whose statements the database still executes.

@@ -97,7 +97,7 @@ final class LockRegistryIT {
   }
 
   @Test
-  void theLockOfAKeyIsOneAndReentrant() throws Exception {
+  void sameKeyReturnsTheSameReentrantLock() throws Exception {
     LeaseLock lock = registry.obtain(key);
     assertThat(registry.obtain(key)).isSameAs(lock);
     assertThat(registry.obtain("another")).isNotSameAs(lock);
@@ -134,7 +134,7 @@ final class LockRegistryIT {
   }
 
   @Test
-  void aWaitingProcessHasTheLockNext() throws Exception {
+  void waitingProcessAcquiresTheLockAfterUnlock() throws Exception {
     LeaseLock lock = registry.obtain(key);
     lock.lock();
     AtomicBoolean isTaken = new AtomicBoolean();
@@ -216,7 +216,7 @@ final class LockRegistryIT {
   }
 
   @Test
-  void onlyLocksThatAreNotHeldAreForgotten() {
+  void expireUnusedEvictsOnlyLocksThatAreNotHeld() {
     LeaseLock held = registry.obtain(key);
     held.lock();
     LeaseLock unused = registry.obtain("unused");
@@ -251,7 +251,7 @@ final class LockRegistryIT {
   }
 
   @Test
-  void workThrowsWhatItThrowsAndReturnsWhatItReturns() throws Exception {
+  void executeLockedPropagatesResultsAndExceptions() throws Exception {
     assertThatThrownBy(
             () ->
                 registry.executeLocked(
@@ -271,7 +271,7 @@ final class LockRegistryIT {
   }
 
   @Test
-  void aLockIsWaitedForThroughTheLossOfTheLease() throws Exception {
+  void lockBlocksThroughALeaseLossUntilTheClusterRecovers() throws Exception {
     LeaseLock lock = registry.obtain(key);
     lock.lock();
     cluster.members().forEach(cluster::pause);

@@ -101,7 +101,7 @@ final class ShedLockIT {
   }
 
   @Test
-  void locksOfOtherNamesAreOthers() {
+  void locksWithDifferentNamesAreIndependent() {
     SimpleLock lock = take(LONG, NONE);
     LockConfiguration another = new LockConfiguration(ClockProvider.now(), job + "-2", LONG, NONE);
     provider.lock(another).orElseThrow().unlock();
@@ -109,7 +109,7 @@ final class ShedLockIT {
   }
 
   @Test
-  void aLockEndsAtItsTimeAndIsThenAnothers() {
+  void lockExpiresAfterLockAtMostForAndPassesToAnotherHolder() {
     SimpleLock lock = take(Duration.ofMillis(50), NONE);
     awaitFree();
     SimpleLock ofOther = other.lock(configuration(LONG, NONE)).orElseThrow();
@@ -120,7 +120,7 @@ final class ShedLockIT {
   }
 
   @Test
-  void aLockStaysForItsLeastTimeAlsoWithoutItsProcess() {
+  void lockAtLeastForOutlivesTheClient() {
     long begin = System.nanoTime();
     take(LONG, Duration.ofSeconds(2)).unlock();
     client.close();
@@ -130,7 +130,7 @@ final class ShedLockIT {
   }
 
   @Test
-  void aLivingProcessEndsTheLeastTimeOnTheInstant() {
+  void liveClientReleasesPromptlyAfterLockAtLeastFor() {
     long begin = System.nanoTime();
     take(LONG, Duration.ofMillis(2100)).unlock();
     assertThat(isFree()).isFalse();
@@ -152,13 +152,13 @@ final class ShedLockIT {
   }
 
   @Test
-  void anExtensionMayKeepTheLockForALeastTime() {
+  void extensionMaySetLockAtLeastFor() {
     take(LONG, NONE).extend(LONG, LONG).orElseThrow().unlock();
     assertThat(isFree()).isFalse();
   }
 
   @Test
-  void noRenewalCarriesALockPastItsLongestTimeAndTheJobRunsOn() {
+  void lockIsNotRenewedPastLockAtMostForAndTheJobIsNotInterrupted() {
     Duration time = Duration.ofSeconds(3);
     long renewals = client.statistics().renewalsSent();
     SimpleLock lock = take(time, time);
@@ -170,14 +170,14 @@ final class ShedLockIT {
   }
 
   @Test
-  void anExtendedLeastTimeOutlastsTheLease() {
+  void extendedLockAtLeastForOutlivesTheClient() {
     SimpleLock unused = take(LONG, NONE).extend(LONG, LONG).orElseThrow();
     client.close();
     assertThat(isFree()).isFalse();
   }
 
   @Test
-  void aLockThatIsOverIsNotExtended() {
+  void expiredOrReleasedLockCannotBeExtended() {
     SimpleLock lock = take(Duration.ofMillis(2), NONE);
     awaitFree();
     assertThat(lock.extend(LONG, NONE)).isEmpty();
@@ -236,7 +236,7 @@ final class ShedLockIT {
   }
 
   @Test
-  void anOverdueJobIsInterruptedIfThatIsWished() throws Exception {
+  void overdueJobIsInterruptedIfConfigured() throws Exception {
     LeaseLockProvider strict = LeaseLockProvider.builder(client).interruptOverdueJobs().build();
     SimpleLock lock = strict.lock(configuration(Duration.ofMillis(100), NONE)).orElseThrow();
     assertThatThrownBy(() -> new CountDownLatch(1).await())

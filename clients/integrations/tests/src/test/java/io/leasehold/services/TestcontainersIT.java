@@ -43,7 +43,7 @@ final class TestcontainersIT {
   }
 
   @Test
-  void oneMemberServesWhereItSaysThatItIs() throws Exception {
+  void singleMemberServesAtItsAdvertisedUrl() throws Exception {
     try (LeaseholdContainer member = new LeaseholdContainer()) {
       member.start();
       try (LeaseClient client = LeaseClient.connect(member.endpoint())) {
@@ -68,7 +68,7 @@ final class TestcontainersIT {
   }
 
   @Test
-  void aMissingImageSaysWhatBuildsIt() {
+  void missingImageErrorNamesTheBuildCommand() {
     try (LeaseholdContainer member = new LeaseholdContainer("leasehold:missing")) {
       assertThatThrownBy(member::start).hasMessageContaining("make image");
     }

@@ -14,7 +14,7 @@ final class CallbackThreadsTest {
   private static final long SECONDS_MAX = 20;
 
   @Test
-  void withoutABoundAllMayWaitForTheLast() throws Exception {
+  void unboundedPoolRunsMoreBlockedCallbacksThanTheThreadLimit() throws Exception {
     int count = CallbackThreads.THREADS_MAX + 1;
     CompletableFuture<Boolean> last = new CompletableFuture<>();
     CountDownLatch ended = new CountDownLatch(count);

@@ -55,7 +55,7 @@ final class KeyClustersTest {
   }
 
   @Test
-  void theLongestPrefixHasAKey() {
+  void keyIsRoutedByItsLongestPrefix() {
     assertThat(clusters.of(key("orders/7"))).isSameAs(cores.get("orders/"));
     assertThat(clusters.of(key("orders/archive/7"))).isSameAs(cores.get("orders/archive/"));
     assertThat(clusters.of(key("orders"))).isSameAs(clusters.main());
@@ -65,7 +65,7 @@ final class KeyClustersTest {
   }
 
   @Test
-  void aRangeIsWhereAllItsKeysAre() {
+  void rangeMustLieWithinOneCluster() {
     assertThat(clusters.of(KeyRange.prefix(key("billing/1")))).isSameAs(cores.get("billing/"));
     assertThat(clusters.of(KeyRange.prefix(key("orders/archive/"))))
         .isSameAs(cores.get("orders/archive/"));
@@ -85,7 +85,7 @@ final class KeyClustersTest {
   }
 
   @Test
-  void aTransactionIsInOneCluster() {
+  void transactionMustLieWithinOneCluster() {
     Put order = new Put(key("orders/7"), key("v"), 0);
     assertThat(clusters.of(Txn.when(Condition.missing(key("orders/7"))).then(order)))
         .isSameAs(cores.get("orders/"));
@@ -95,7 +95,7 @@ final class KeyClustersTest {
   }
 
   @Test
-  void aNamespaceIsAPartOfEachKey() {
+  void routingIncludesTheNamespace() {
     clusters.close();
     clusters = start("team/", Set.of("team/orders/", "orders/"));
     assertThat(clusters.of(key("orders/7"))).isSameAs(cores.get("team/orders/"));

@@ -45,7 +45,7 @@ final class LeaseAlarmTest {
   }
 
   @Test
-  void itWakesWhenItIsTimeAndSleepsNoLongerAtATime() {
+  void alarmFiresOnTimeAndSleepsInBoundedSteps() {
     alarm.setAt(nowNanos + Duration.ofSeconds(1).toNanos());
     for (int i = 0; i < 4; i++) {
       assertThat(woken).isZero();
@@ -56,7 +56,7 @@ final class LeaseAlarmTest {
   }
 
   @Test
-  void afterASuspensionItWakesAtTheNextLook() {
+  void alarmFiresAtTheNextCheckAfterASuspension() {
     alarm.setAt(nowNanos + Duration.ofHours(1).toNanos());
     nowNanos += Duration.ofHours(8).toNanos();
     long unused = sleepOut();
@@ -64,7 +64,7 @@ final class LeaseAlarmTest {
   }
 
   @Test
-  void onlyTheLastInstantCounts() {
+  void reschedulingCancelsTheEarlierAlarm() {
     alarm.setAt(nowNanos + 5);
     alarm.setAt(nowNanos + 10);
     assertThat(owner.sleeps.remove().task.isCancelled()).isTrue();

@@ -124,7 +124,7 @@ final class ClusterResizerTest {
   }
 
   @Test
-  void aVoteIsWaitedFor() throws Exception {
+  void awaitVoteReturnsOnPromotionAndFailsIfTheMemberExits() throws Exception {
     MemberClient added = joiner("n3", 12_000, RUNS);
     cluster.add(known(3, "n3", 12_001).setIsLearner(true).build());
     ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -125,7 +125,7 @@ final class CertCommandsTest {
   }
 
   @Test
-  void aCertificateThatIsNotOnRecordIsKeptBeforeItIsReplaced() throws Exception {
+  void unrecordedCertificateCanBeRevokedAfterItsRenewal() throws Exception {
     run(0, "cert init");
     CertificateDirectory directory = new CertificateDirectory(file(""));
     Credentials earlier =

@@ -46,7 +46,7 @@ final class FlagsTest {
   }
 
   @Test
-  void theCommandLineWinsOverTheEnvironmentAndThatOverTheStandard() {
+  void flagsOverrideEnvironmentWhichOverridesDefaults() {
     assertThat(parse().number("limit")).isEqualTo(7);
     assertThat(parse("--limit=2").number("limit")).isEqualTo(2);
     assertThat(parse().text("write-out")).isEqualTo("simple");

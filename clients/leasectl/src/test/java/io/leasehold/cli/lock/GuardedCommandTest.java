@@ -130,7 +130,7 @@ final class GuardedCommandTest {
   }
 
   @Test
-  void termComesWithAThirdLeftAndKillALittleBeforeTheEnd() {
+  void sigtermIsSentWithAThirdOfTheTtlLeftAndSigkillBeforeExpiry() {
     GraceRule rule = GraceRule.of(Duration.ofSeconds(9));
     assertThat(rule.untilTerm(Duration.ofSeconds(9))).isEqualTo(Duration.ofSeconds(6));
     assertThat(rule.fromTermToKill(Duration.ofSeconds(9))).isEqualTo(Duration.ofMillis(2550));

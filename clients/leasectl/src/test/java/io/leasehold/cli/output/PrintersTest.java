@@ -127,7 +127,7 @@ final class PrintersTest {
   }
 
   @Test
-  void valuesComeOutByteByByte() {
+  void binaryValuesArePrintedUnchanged() {
     ByteString value = ByteString.copyFrom(new byte[] {0, (byte) 0xff, '\n', (byte) 0xc3});
     RangeResponse found =
         RangeResponse.newBuilder().addKvs(KeyValue.newBuilder().setValue(value)).build();

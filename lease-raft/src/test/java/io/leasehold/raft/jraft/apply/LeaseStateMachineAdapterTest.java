@@ -71,7 +71,7 @@ class LeaseStateMachineAdapterTest {
   }
 
   @Test
-  void anUndecodableEntryStopsTheMemberAndIsNotPassedOver() {
+  void undecodableEntryStopsTheMember() {
     Entries entries =
         new Entries(7, grant(1), ByteBuffer.wrap(new byte[] {(byte) 0xff, 1, 2}), grant(2));
     log.onApply(entries);
@@ -83,7 +83,7 @@ class LeaseStateMachineAdapterTest {
   }
 
   @Test
-  void entriesThatAreInTheStateAlreadyArePassedOver() {
+  void alreadyAppliedEntriesAreSkipped() {
     log.onApply(new Entries(7, grant(1), revoke(1), grant(2)));
     assertThat(store.appliedIndex()).isEqualTo(9);
     long hash = machine.stateHash();

@@ -32,7 +32,7 @@ class DiskSpaceGuardTest {
   private boolean leads = true;
 
   @Test
-  void oneFullMemberOfThreeStopsNothing() throws Exception {
+  void oneFullMemberOfThreeDoesNotBlockWrites() throws Exception {
     assertThat(guard(LACKING, ENOUGH).refuses(GRANT)).isFalse();
   }
 
@@ -42,7 +42,7 @@ class DiskSpaceGuardTest {
   }
 
   @Test
-  void memberThatIsDownIsNoneWithRoom() throws Exception {
+  void memberThatIsDownDoesNotCountAsHavingSpace() throws Exception {
     assertThat(guard(LACKING, UNKNOWN).refuses(GRANT)).isTrue();
   }
 

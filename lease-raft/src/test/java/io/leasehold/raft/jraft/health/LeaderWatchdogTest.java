@@ -34,7 +34,7 @@ class LeaderWatchdogTest implements LeaderWatchdog.Engine {
   }
 
   @Test
-  void leaderWhoseCommitIndexStandsStillStepsDownAndWaitsLongerTheNextTime() {
+  void leaderWithAStuckCommitIndexStepsDownWithBackoff() {
     isWaiting = true;
     elections(3);
     assertThat(done).containsExactly("step down");
@@ -45,7 +45,7 @@ class LeaderWatchdogTest implements LeaderWatchdog.Engine {
   }
 
   @Test
-  void unreachableLeaderHandsOverToTheMajorityThatItHasNotHeardForLong() {
+  void leaderTransfersToFollowersThatStaySilentForLong() {
     silent = List.of(OTHER);
     elections(1);
     silent = List.of();

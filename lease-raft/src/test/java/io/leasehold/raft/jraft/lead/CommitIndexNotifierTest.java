@@ -55,7 +55,7 @@ class CommitIndexNotifierTest {
   }
 
   @Test
-  void noticeIsAHeartbeatOfTheTermThatIsLed() {
+  void noticeIsAHeartbeatOfTheLeadersTerm() {
     begin(ONE);
     stored(ONE, 9);
     applied(7);
@@ -125,7 +125,7 @@ class CommitIndexNotifierTest {
   }
 
   @Test
-  void nextTimeAsLeaderKnowsNothingOfTheLast() {
+  void newTermResetsFollowerProgress() {
     begin(ONE);
     stored(ONE, 9);
     term = TERM + 1;
@@ -138,7 +138,7 @@ class CommitIndexNotifierTest {
   }
 
   @Test
-  void nothingIsSentBeforeThereIsAWay() {
+  void nothingIsSentBeforeReplicatorsAreSet() {
     notices.followersAre(List.of(ONE));
     notices.startOver(TERM);
     applied(FIRST);
@@ -184,7 +184,7 @@ class CommitIndexNotifierTest {
   }
 
   @Test
-  void nothingIsSentWhereWaitingCommandsAreAboutToMakeTheNextEntry() {
+  void noNoticeIsSentIfQueuedCommandsWillCarryTheCommitIndex() {
     begin(ONE);
     stored(ONE, 9);
     proposeUntilOneWaits();

@@ -53,7 +53,7 @@ class ElectionTimeoutTunerTest {
   }
 
   @Test
-  void leaderThatNamedALongWindowHasIt() {
+  void leadersLongWindowIsRespectedAfterADisconnect() {
     ElectionTimeoutTuner haste = haste("n2");
     hear(LONG_MILLIS);
     haste.leaderDisconnected();
@@ -62,7 +62,7 @@ class ElectionTimeoutTunerTest {
   }
 
   @Test
-  void silenceAloneIsGivenTheLongWindow() {
+  void silentLeaderGetsTheLongWindow() {
     ElectionTimeoutTuner haste = haste("n2");
     pass(LONG_MILLIS);
     hear(SHORT_MILLIS);
@@ -77,7 +77,7 @@ class ElectionTimeoutTunerTest {
   }
 
   @Test
-  void silentLeaderThatHasGoneAfterAllIsGivenTheShortWindow() {
+  void silentLeaderThatThenDisconnectsGetsTheShortWindow() {
     ElectionTimeoutTuner haste = haste("n2");
     pass(LONG_MILLIS);
     hear(SHORT_MILLIS);
@@ -89,7 +89,7 @@ class ElectionTimeoutTunerTest {
   }
 
   @Test
-  void voteEndsTheEarlyTurn() {
+  void votingEndsTheShortTimeout() {
     ElectionTimeoutTuner haste = haste("n2");
     aborted(haste);
     pass(250);
@@ -102,7 +102,7 @@ class ElectionTimeoutTunerTest {
   }
 
   @Test
-  void memberThatAloneLostTheLeaderDoesNotAskForVotesAllTheTime() {
+  void memberThatAloneLostTheLeaderBacksOff() {
     ElectionTimeoutTuner haste = haste("n2");
     aborted(haste);
     pass(ELECTION_MILLIS);
@@ -130,7 +130,7 @@ class ElectionTimeoutTunerTest {
   }
 
   @Test
-  void hasteLastsUntilThereIsALeader() {
+  void shortTimeoutLastsUntilThereIsALeader() {
     ElectionTimeoutTuner haste = haste("n2");
     aborted(haste);
     leadership.set(new Leadership(3, null, false));
@@ -155,7 +155,7 @@ class ElectionTimeoutTunerTest {
   }
 
   @Test
-  void chancePartsCandidatesFurtherTheLongerThereIsNoLeader() {
+  void electionJitterGrowsWhileThereIsNoLeader() {
     ElectionTimeoutTuner haste = haste("n2");
     leadership.set(new Leadership(3, null, false));
     haste.check();

@@ -62,7 +62,7 @@ class HeartbeatRoundsTest {
   }
 
   @Test
-  void refusalsOfAMajorityProveNothing() {
+  void roundFailsIfAMajorityRejects() {
     begin(2, true);
     rounds.join(this::note);
     answer(false, TERM);
@@ -71,7 +71,7 @@ class HeartbeatRoundsTest {
   }
 
   @Test
-  void twoOfFourFollowersMustAnswerForThemselves() {
+  void roundNeedsTwoOfFourFollowersEvenIfResponsesInterleave() {
     begin(4, true);
     rounds.join(this::note);
     // JRaft hands answers over in two steps: here the steps of a success and a refusal interleave.
@@ -87,7 +87,7 @@ class HeartbeatRoundsTest {
   }
 
   @Test
-  void answerInAnotherTermCountsForNothing() {
+  void responseFromAnotherTermIsIgnored() {
     begin(2, true);
     rounds.join(this::note);
     answer(true, TERM + 1);
@@ -97,7 +97,7 @@ class HeartbeatRoundsTest {
   }
 
   @Test
-  void memberThatVotesNoMoreDoesNotCountItself() {
+  void nonVotingLeaderDoesNotCountItself() {
     begin(2, false);
     rounds.join(this::note);
     answer(true, TERM);
@@ -130,14 +130,14 @@ class HeartbeatRoundsTest {
   }
 
   @Test
-  void onlyVoterProvesItselfAtOnce() {
+  void singleVoterConfirmsLeadershipAtOnce() {
     begin(0, true);
     rounds.join(this::note);
     assertThat(results).containsExactly(TERM);
   }
 
   @Test
-  void memberThatDoesNotLeadProvesNothing() {
+  void roundFailsOnANonLeader() {
     begin(2, true);
     ledTerm = UNPROVEN;
     rounds.join(this::note);
@@ -146,7 +146,7 @@ class HeartbeatRoundsTest {
   }
 
   @Test
-  void followerWhoseReplicatorIsHeldUpHoldsUpOneThreadOnly() {
+  void blockedReplicatorBlocksOnlyOneThread() {
     begin(1, true);
     holds = true;
     rounds.join(this::note);
@@ -161,7 +161,7 @@ class HeartbeatRoundsTest {
   }
 
   @Test
-  void followerThatCannotBeSentToIsAMissingAnswer() {
+  void failedSendCountsAsAMissingResponse() {
     begin(2, true);
     group.failNext();
     rounds.join(this::note);

@@ -54,7 +54,7 @@ class LeadershipTransferTest {
   }
 
   @Test
-  void firstWithEverythingIsChosenOnce() {
+  void firstUpToDateFollowerIsChosenOnce() {
     transfer().start(List.of(FIRST, SECOND));
     answer(true, APPLIED);
     answer(true, APPLIED + 1);

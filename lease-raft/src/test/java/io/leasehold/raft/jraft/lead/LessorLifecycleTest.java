@@ -113,7 +113,7 @@ class LessorLifecycleTest {
   }
 
   @Test
-  void termLedOnAfterAFailedTransferWaitsForWhatIsUnderWay() {
+  void termResumedAfterAFailedTransferWaitsForInFlightEntries() {
     lessors.begin(5);
     lessors.end("a test says so");
     proposed.clear();

@@ -90,7 +90,7 @@ class ReadBarrierTest {
   }
 
   @Test
-  void leaderWaitsForWhatAFollowerMayHaveShownAlready() {
+  void leaderWaitsForTheObservableCommitIndex() {
     leadWithLease();
     observableIndex.reaches(8);
     barrier.pass(passed::add);
@@ -102,7 +102,7 @@ class ReadBarrierTest {
   }
 
   @Test
-  void indexOfAChangeOfTheConfigurationIsFollowedByACommand() {
+  void leaderProposesANoOpToPassAConfigurationEntry() {
     leadWithLease();
     waiters.applied(7);
     observableIndex.reaches(8);
@@ -114,7 +114,7 @@ class ReadBarrierTest {
   }
 
   @Test
-  void leaderThatHasAppliedAllMarksNothing() {
+  void upToDateLeaderProposesNoNoOp() {
     leadWithLease();
     waiters.applied(8);
     observableIndex.reaches(8);
@@ -124,7 +124,7 @@ class ReadBarrierTest {
   }
 
   @Test
-  void leaderWithoutLeaseProvesItselfFirst() {
+  void leaderWithoutLeaseWaitsForAHeartbeatRound() {
     lead();
     barrier.pass(passed::add);
     assertThat(passed).isEmpty();
@@ -133,7 +133,7 @@ class ReadBarrierTest {
   }
 
   @Test
-  void leaderThatCannotProveItselfFails() {
+  void barrierFailsIfTheHeartbeatRoundFails() {
     lead();
     barrier.pass(passed::add);
     answerHeartbeat(false);
@@ -141,7 +141,7 @@ class ReadBarrierTest {
   }
 
   @Test
-  void followerWaitsForTheIndexThatTheLeaderNames() {
+  void followerWaitsForTheLeadersReadIndex() {
     follow();
     barrier.pass(passed::add);
     answerQuestion(9);
@@ -151,7 +151,7 @@ class ReadBarrierTest {
   }
 
   @Test
-  void questionsOfAFollowerAreShared() {
+  void followersReadIndexRequestsAreCoalesced() {
     follow();
     barrier.pass(passed::add);
     barrier.pass(passed::add);

@@ -51,7 +51,7 @@ class RaftLogStorageTest {
   }
 
   @Test
-  void memberThatLostItsLogAndHasNoSnapshotInItsPlaceIsRefused() throws Exception {
+  void memberWithoutALogOrACoveringSnapshotIsRejected() throws Exception {
     killWhileResetting(SNAPSHOT - 1);
     assertThatThrownBy(this::open)
         .isInstanceOf(DataDirectoryException.class)
@@ -59,7 +59,7 @@ class RaftLogStorageTest {
   }
 
   @Test
-  void logIsKeptAfterAResetThatWasNotCutOff() throws Exception {
+  void logIsKeptAfterACompletedReset() throws Exception {
     try (DataDirectory directory = member(SNAPSHOT)) {
       RaftLogStorage storage = opened(directory);
       assertThat(storage.reset(SNAPSHOT + 1)).isTrue();
@@ -99,7 +99,7 @@ class RaftLogStorageTest {
   }
 
   @Test
-  void reasonOfAWriteThatFailedIsTheSystemsOwn() throws Exception {
+  void failedWriteReportsTheOperatingSystemsError() throws Exception {
     Process process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -147,7 +147,7 @@ class RaftLogStorageTest {
   }
 
   @Test
-  void reasonOfALogThatDoesNotOpenIsRocksDbs() throws Exception {
+  void failedOpenReportsRocksDbsError() throws Exception {
     StorageFault fault = new StorageFault(root);
     try (DataDirectory directory = member(SNAPSHOT)) {
       opened(directory).shutdown();

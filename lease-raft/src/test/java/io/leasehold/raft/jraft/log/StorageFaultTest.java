@@ -12,7 +12,7 @@ class StorageFaultTest {
   @TempDir Path root;
 
   @Test
-  void fullDiskIsNoReasonToThrowDataAway() {
+  void fullDiskAdvisesFreeingSpaceNotReplacingTheMember() {
     StorageFault fault = new StorageFault(root);
     fault.note("While appending to file: /data/raft/log/000004.log: No space left on device");
     fault.note("what failed because of that");
@@ -31,7 +31,7 @@ class StorageFaultTest {
   }
 
   @Test
-  void callersReasonStandsWhenNothingElseIsKnown() {
+  void callersReasonIsUsedIfNoFaultWasRecorded() {
     assertThat(new StorageFault(root).describe("the log is damaged", ADVICE))
         .isEqualTo("the log is damaged" + ADVICE);
     assertThat(root).isEmptyDirectory();

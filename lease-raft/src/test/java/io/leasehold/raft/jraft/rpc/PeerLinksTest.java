@@ -169,7 +169,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void answerToEntriesIsHandledOnTheLoopThatReadsIt() throws Exception {
+  void appendResponseIsHandledOnTheEventLoop() throws Exception {
     CompletableFuture<String> thread = new CompletableFuture<>();
     links.call(
         ENTRIES, false, onAnswer(() -> thread.complete(Thread.currentThread().getName())), 1000);
@@ -177,7 +177,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void answerThatSetsOffMuchIsHandledOnTheExecutorItsCallCameWith() throws Exception {
+  void responseToAProbeOrLargeAppendIsHandledOnTheCallersExecutor() throws Exception {
     for (Message request : List.of(PROBE, MANY_ENTRIES)) {
       BlockingQueue<String> threads = new LinkedBlockingQueue<>();
       links.call(request, false, onAnswerBy(timer, threads), LONG_MILLIS);
@@ -186,7 +186,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void answersOfPeerThatHasManyOutstandingAreHandledOnTheExecutorTheyCameWith() throws Exception {
+  void responsesOfABackloggedPeerAreHandledOnTheCallersExecutor() throws Exception {
     answersEntries = false;
     BlockingQueue<String> threads = new LinkedBlockingQueue<>();
     for (int i = 0; i < 100; i++) {
@@ -199,7 +199,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void answerThatIsNotHandledLeavesTheLinkAsItIs() throws Exception {
+  void throwingCallbackDoesNotBreakTheLink() throws Exception {
     links.call(
         ENTRIES,
         false,
@@ -213,7 +213,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void failureOfEntriesIsHandledOnTheExecutorTheyCameWith() throws Exception {
+  void appendFailureIsHandledOnTheCallersExecutor() throws Exception {
     answersEntries = false;
     CompletableFuture<Throwable> failure = new CompletableFuture<>();
     AtomicReference<Runnable> handed = new AtomicReference<>();

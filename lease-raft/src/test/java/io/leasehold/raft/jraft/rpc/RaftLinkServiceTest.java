@@ -56,7 +56,7 @@ class RaftLinkServiceTest {
   }
 
   @Test
-  void leaderIsCutOffWhenItsLastStreamEnds() throws Exception {
+  void leaderCountsAsDisconnectedWhenItsLastStreamEnds() throws Exception {
     StreamObserver<RaftFrame> entries = open("n1");
     StreamObserver<RaftFrame> heartbeats = open("n1");
     StreamObserver<RaftFrame> follower = open("n2");

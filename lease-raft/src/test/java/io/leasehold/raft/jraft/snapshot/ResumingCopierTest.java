@@ -148,7 +148,7 @@ class ResumingCopierTest {
   }
 
   @Test
-  void damagedFileOfTheLeaderIsReportedToItAndTakesNothingsPlace() throws Exception {
+  void damagedLeaderFileIsReportedAndNotInstalled() throws Exception {
     Path damaged;
     try (SnapshotReader reader = leader.open()) {
       damaged = Path.of(reader.getPath(), LARGE);
@@ -169,7 +169,7 @@ class ResumingCopierTest {
   }
 
   @Test
-  void leaderWhoseSnapshotIsWholeLeadsOn() {
+  void leaderWithAnIntactSnapshotKeepsLeading() {
     List<String> transfers = new ArrayList<>();
     SnapshotAudit audit = new SnapshotAudit(leader, Runnable::run, () -> transfers.add("any"));
     audit.onError(FOLLOWER, new Status(ResumingCopier.DAMAGED, "a test says so"));
@@ -188,7 +188,7 @@ class ResumingCopierTest {
   }
 
   @Test
-  void snapshotDamagedBeforeItsChecksumsWereTakenTakesNothingsPlace() throws Exception {
+  void snapshotDamagedBeforeChecksummingIsNotInstalled() throws Exception {
     isReadable = false;
     Status status = copy();
     assertThat(status.getCode()).isEqualTo(ResumingCopier.DAMAGED);

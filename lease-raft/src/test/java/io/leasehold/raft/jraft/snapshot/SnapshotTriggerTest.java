@@ -17,7 +17,7 @@ class SnapshotTriggerTest {
       new SnapshotTrigger(() -> node, Runnable::run, ENTRIES, 100);
 
   @Test
-  void oneIsTakenAfterSoManyEntries() {
+  void snapshotIsTakenAfterTheConfiguredEntryCount() {
     turns.applied(109);
     assertThat(fake.asked).isEmpty();
     assertThat(turns.index()).isEqualTo(100);
@@ -27,7 +27,7 @@ class SnapshotTriggerTest {
   }
 
   @Test
-  void noneIsTakenWhileAFollowerCopiesOne() {
+  void snapshotIsPostponedWhileAFollowerCopiesOne() {
     turns.postponeWhile(() -> true);
     turns.applied(150);
     assertThat(fake.asked).isEmpty();
@@ -37,7 +37,7 @@ class SnapshotTriggerTest {
   }
 
   @Test
-  void nextWaitsForTheLastWhateverBecameOfIt() {
+  void nextSnapshotWaitsUntilThePreviousOneEnds() {
     turns.applied(110);
     turns.applied(130);
     assertThat(fake.asked).hasSize(1);
@@ -48,7 +48,7 @@ class SnapshotTriggerTest {
   }
 
   @Test
-  void memberThatDoesNotTakePartYetTakesItsTurnLater() {
+  void snapshotIsPostponedUntilTheNodeHasStarted() {
     node = null;
     turns.applied(110);
     node = fake.node();
@@ -57,7 +57,7 @@ class SnapshotTriggerTest {
   }
 
   @Test
-  void nextIsTakenAfterOneThatCouldNotBegin() {
+  void snapshotIsRetriedAfterOneFailedToStart() {
     node =
         Reflection.newProxy(
             Node.class,

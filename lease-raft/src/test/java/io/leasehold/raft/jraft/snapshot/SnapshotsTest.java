@@ -33,7 +33,7 @@ class SnapshotsTest {
   private final List<String> fatalLines = new ArrayList<>();
 
   @Test
-  void aSnapshotTakesThePlaceOfAnOlderState() throws IOException {
+  void snapshotReplacesAnOlderState() throws IOException {
     LocalSnapshotStorage storage = saved();
     try (RocksStateStore target = RocksStateStore.open(root.resolve("target"))) {
       assertThat(load(target, storage)).isTrue();
@@ -46,7 +46,7 @@ class SnapshotsTest {
   }
 
   @Test
-  void aStateThatIsAsNewIsKept() throws IOException {
+  void stateAsNewAsTheSnapshotIsKept() throws IOException {
     LocalSnapshotStorage storage = saved();
     try (RocksStateStore target = RocksStateStore.open(root.resolve("target"))) {
       target.putLease(8, 60_000, 0);
@@ -106,7 +106,7 @@ class SnapshotsTest {
   }
 
   @Test
-  void anExceptionWhileOneIsSavedLeavesTheTurnToTheNext() throws IOException {
+  void exceptionDuringSaveFailsOnlyThatSnapshot() throws IOException {
     Files.createDirectories(root.resolve("failing"));
     LocalSnapshotStorage storage =
         new LocalSnapshotStorage(root.resolve("snapshots").toString(), "", new RaftOptions());

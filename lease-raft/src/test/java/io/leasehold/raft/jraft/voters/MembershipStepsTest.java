@@ -36,14 +36,14 @@ class MembershipStepsTest {
   }
 
   @Test
-  void votersStayAsTheyAre() {
+  void noStepIsNeededWhenTheConfigurationMatches() {
     List<Membership> members =
         with(member(A, Role.VOTER, 0), member(B, Role.VOTER, 0), member(N, Role.REMOVED, 0));
     assertThat(next(members, List.of(A), NO_RESPONSE, NO_RESPONSE)).isNull();
   }
 
   @Test
-  void joiningMemberReceivesTheLogThenVotesThenIsOnRecord() {
+  void joiningMemberBecomesLearnerThenVoterThenIsRecorded() {
     Membership joining = member(N, Role.JOINING, 0);
     assertThat(next(with(joining), VOTERS, NO_RESPONSE, NO_RESPONSE))
         .isEqualTo(new Step.AddLearner(joining, N));
@@ -89,7 +89,7 @@ class MembershipStepsTest {
   }
 
   @Test
-  void leavingMemberIsTakenOutAndThenOffTheRecord() {
+  void leavingMemberIsRemovedFromRaftThenRecordedAsLeft() {
     Membership leaving = member(C, Role.LEAVING, 0);
     assertThat(next(with(leaving), VOTERS, NO_RESPONSE, NO_RESPONSE))
         .isEqualTo(new Step.RemoveVoter(leaving, C));

@@ -55,14 +55,14 @@ class VotersTest {
   }
 
   @Test
-  void withoutAConfigurationNobodyVotes() {
+  void noVotersWithoutAConfiguration() {
     assertThat(voters.names()).isEmpty();
     assertThat(voters.electorates()).isEmpty();
     assertThat(voters.isOwnIncluded()).isFalse();
   }
 
   @Test
-  void strangersGoByTheirAddress() {
+  void unknownVotersAreNamedByTheirAddress() {
     configuration = new ConfigurationEntry(null, of(B, D), of());
     assertThat(voters.names()).containsExactly(D.toString(), "b");
     assertThat(voters.others()).containsExactly(RaftSettings.peer(B), RaftSettings.peer(D));
@@ -70,7 +70,7 @@ class VotersTest {
   }
 
   @Test
-  void membersThatDoNotVoteHaveAnAddressAllTheSame() {
+  void nonVotersHaveAPeerAddress() {
     configuration = new ConfigurationEntry(null, of(A, B), of());
     assertThat(voters.peerOf("c")).isEqualTo(RaftSettings.peer(C));
     assertThatThrownBy(() -> voters.peerOf("d"))
@@ -102,7 +102,7 @@ class VotersTest {
   }
 
   @Test
-  void onlyTheLeaderKnowsWhoAnswers() {
+  void onlyTheLeaderReportsLiveVoters() {
     fake.alive = List.of(RaftSettings.peer(C), RaftSettings.peer(A));
     assertThat(voters.answering()).containsExactly("a", "c");
     fake.isLeader = false;

@@ -292,7 +292,7 @@ class RestoredStateWriterTest {
 
   /** A backup that is made while a restored cluster has not begun is as old as the first one. */
   @Test
-  void olderOfTwoRestorationsCounts() throws IOException {
+  void secondRestoreKeepsTheOlderBackupTime() throws IOException {
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("state"))) {
       machine(store).apply(1, new Command.Grant(7, 60_000));
       commit(store);
@@ -313,7 +313,7 @@ class RestoredStateWriterTest {
   }
 
   @Test
-  void copyTellsOfTheLastRevisionThoughItDeletedAKey() throws IOException {
+  void copyIncludesADeletionAtTheLastRevision() throws IOException {
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("state"))) {
       LeaseStateMachine machine = machine(store);
       ByteArray key = ByteArray.utf8("a");

@@ -36,7 +36,7 @@ class RowBatchTest {
   }
 
   @Test
-  void isByteForByteWhatRocksDbsBatchIs() throws RocksDBException {
+  void encodingEqualsRocksDbsWriteBatch() throws RocksDBException {
     try (WriteBatch theirs = new WriteBatch()) {
       for (int length : LENGTHS) {
         byte[] bytes = new byte[length];
@@ -56,7 +56,7 @@ class RowBatchTest {
   }
 
   @Test
-  void isEmptyOnceItIsCleared() throws RocksDBException {
+  void clearEmptiesTheBatch() throws RocksDBException {
     ours.put(new byte[] {1}, new byte[3_000_000]);
     ours.clear();
     assertStartsOver();
@@ -101,7 +101,7 @@ class RowBatchTest {
   }
 
   @Test
-  void rocksDbReadsBackWhatItWouldReadOfItsOwnBatch() throws RocksDBException {
+  void storedRowsEqualThoseOfANativeWriteBatch() throws RocksDBException {
     Random random = new Random(1);
     try (Options options = new Options().setCreateIfMissing(true);
         WriteOptions writes = new WriteOptions().setDisableWAL(true);

@@ -44,7 +44,7 @@ class CurrentRowsTest {
   @TempDir Path temp;
 
   @Test
-  void onlyLargeValuesAreLeftToTheVersionRow() {
+  void onlyLargeValuesAreOmittedFromCurrentRows() {
     int[] sizes = {0, CurrentRows.REPEATED_BYTES_MAX, CurrentRows.REPEATED_BYTES_MAX + 1, LARGE};
     for (boolean writesLayout3 : new boolean[] {false, true}) {
       Path dir = temp.resolve("state-" + writesLayout3);
@@ -66,7 +66,7 @@ class CurrentRowsTest {
 
   /** Older versions, keys with small values and keys that are gone lie between large values. */
   @Test
-  void everyValueIsFoundWhateverLiesBetween() {
+  void readsFindEveryValueAfterRandomWrites() {
     Random random = new Random(20_261_219);
     TreeMap<ByteArray, VersionedKeyValue> expected = new TreeMap<>();
     try (RocksStateStore store = openWithoutValues("state")) {
@@ -176,7 +176,7 @@ class CurrentRowsTest {
   }
 
   @Test
-  void aMissingValueIsDamageUnlessTheKeyIsGone() {
+  void missingValueIsCorruptionUnlessTheKeyIsDeleted() {
     VersionedKeyValue keyValue =
         new VersionedKeyValue(key(1), ByteArray.wrap(new byte[LARGE]), 2, 2, 1, 0);
     try (RocksStateStore store = openWithoutValues("state")) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class EndedLeasesTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 8, 9, 100})
-  void keysAreTakenByTheLeaseInTheirRow(int count) {
+  void endedLeaseHidesOnlyKeysAttachedBeforeItsEnd(int count) {
     EndedLeases leases = leases(count);
     assertThat(leases.size()).isEqualTo(count);
     assertThat(leases.isEmpty()).isEqualTo(count == 0);
@@ -30,7 +30,7 @@ final class EndedLeasesTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 8, 9, 100})
-  void thoseThatAreSweptAreNamedNoLonger(int count) {
+  void cleanedUpLeasesAreRemoved(int count) {
     EndedLeases leases = leases(count);
     assertThat(leases.without(Set.of())).isSameAs(leases);
     assertThat(leases.without(Set.of(new EndedLease(1000, 11)))).isSameAs(leases);

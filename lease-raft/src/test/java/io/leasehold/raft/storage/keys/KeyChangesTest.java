@@ -19,7 +19,7 @@ class KeyChangesTest {
   /** Each count has to do without the changes of other keys: otherwise this takes minutes. */
   @Test
   @Timeout(60)
-  void manyCountsAmongManyChangesOfOtherKeys() {
+  void countingIsNotSlowedByChangesOfOtherKeys() {
     List<KeyEvent> puts = new ArrayList<>();
     for (int i = 0; i < MANY; i++) {
       ByteArray key = ByteArray.utf8(String.format(Locale.ROOT, "changed/%06d", i));

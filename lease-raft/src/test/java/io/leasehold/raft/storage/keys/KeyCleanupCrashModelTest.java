@@ -53,7 +53,7 @@ class KeyCleanupCrashModelTest {
 
   @Test
   @Timeout(value = 9, unit = TimeUnit.MINUTES)
-  void theSameAsWhenKeysAreNamed() {
+  void deferredCleanupMatchesImmediateDeletionAcrossCrashes() {
     long only = Long.getLong("keys.seed", -1);
     int looks = 0;
     int crashes = 0;

@@ -105,7 +105,7 @@ class KeyCodecTest {
   }
 
   @Test
-  void noRecordPassesForADeletion() {
+  void emptyRecordIsNotMistakenForATombstone() {
     VersionedKeyValue empty = new VersionedKeyValue(ByteArray.EMPTY, ByteArray.EMPTY, 2, 2, 1, 0);
     assertThat(KeyCodec.isDeletion(KeyCodec.record(empty).length)).isFalse();
     assertThat(KeyCodec.isDeletion(KeyCodec.deletion().length)).isTrue();

@@ -49,7 +49,7 @@ class KeyCounterTest {
   }
 
   @Test
-  void allKeysAreCountedPieceByPiece() {
+  void allKeysAreCountedInBatches() {
     try (Database database = Database.open(dir())) {
       KeyCounter counter = new KeyCounter(database, INTERVAL_KEYS);
       assertThat(counter.latest()).isNull();
@@ -86,7 +86,7 @@ class KeyCounterTest {
   }
 
   @Test
-  void aPieceEndsWhenItsValuesAreLarge() {
+  void largeValuesEndABatchEarly() {
     putLarge();
     try (Database database = Database.open(dir())) {
       KeyCounter counter = new KeyCounter(database, KEYS + LARGE_KEYS);
@@ -153,7 +153,7 @@ class KeyCounterTest {
   }
 
   @Test
-  void aKeyThatIsPutAgainBeforeItsEndedLeaseIsSweptIsCountedOnce() {
+  void keyPutAgainBeforeLeaseCleanupIsCountedOnce() {
     long leaseId = 7;
     try (RocksStateStore store = RocksStateStore.open(dir(), 1)) {
       awaitCounted(store);
@@ -188,7 +188,7 @@ class KeyCounterTest {
   }
 
   @Test
-  void numbersThatCannotBeTrueAreForgotten() {
+  void inconsistentCountsAreRecomputed() {
     try (Database database = Database.open(dir())) {
       KeyCounter counter = counted(database);
       KeyChanges changes = new KeyChanges();
@@ -202,7 +202,7 @@ class KeyCounterTest {
   }
 
   @Test
-  void nothingIsCountedWhileALeaseWaitsToBeSwept() {
+  void countingWaitsForPendingLeaseCleanup() {
     EndedLease lease = new EndedLease(7, PUT + 1);
     try (Database database = Database.open(dir())) {
       database.batch().put(KeyCodec.numbersKey(), KeyCodec.numbers(numbers(PUT + 1).with(lease)));

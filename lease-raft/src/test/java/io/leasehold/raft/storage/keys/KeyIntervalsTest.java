@@ -20,7 +20,7 @@ class KeyIntervalsTest {
   private static final long SEEDS = 20;
 
   @Test
-  void itCountsWhatANaiveSetCounts() {
+  void countsMatchAReferenceSet() {
     for (long seed = 1; seed <= SEEDS; seed++) {
       Random random = new Random(seed);
       TreeSet<ByteArray> keys = new TreeSet<>();
@@ -82,7 +82,7 @@ class KeyIntervalsTest {
   }
 
   @Test
-  void aCopyStaysAsItWas() {
+  void copyIsUnaffectedByLaterChanges() {
     KeyIntervals intervals = new KeyIntervals(INTERVAL_KEYS);
     intervals.append(8, key(10));
     intervals.append(8, null);
@@ -96,7 +96,7 @@ class KeyIntervalsTest {
   }
 
   @Test
-  void aNameBetweenTwoKeysIsShort() {
+  void separatorBetweenTwoKeysIsShort() {
     assertThat(KeyIntervals.between(ByteArray.utf8("pods/a/17"), ByteArray.utf8("pods/b/03")))
         .isEqualTo(ByteArray.utf8("pods/b"));
     assertThat(KeyIntervals.between(ByteArray.utf8("a"), ByteArray.utf8("a/long/name")))

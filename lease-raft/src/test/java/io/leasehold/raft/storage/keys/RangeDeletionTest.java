@@ -41,7 +41,7 @@ class RangeDeletionTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, CurrentRows.REPEATED_BYTES_MAX})
-  void readersSeeTheSameWhateverIsWritten(int repeatedBytesMax) {
+  void readersSeeTheSameStateThroughoutCleanup(int repeatedBytesMax) {
     try (RocksStateStore store = open(temp.resolve("state"), repeatedBytesMax)) {
       putKeys(store);
       deleteRange(store);
@@ -72,7 +72,7 @@ class RangeDeletionTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, CurrentRows.REPEATED_BYTES_MAX})
-  void theRowsAreInTheEndThoseOfKeysDeletedOneByOne(int repeatedBytesMax) {
+  void finalRowsEqualThoseOfKeyByKeyDeletion(int repeatedBytesMax) {
     Path atOnce = temp.resolve("at-once");
     try (RocksStateStore store = open(atOnce, repeatedBytesMax)) {
       putKeys(store);
@@ -91,7 +91,7 @@ class RangeDeletionTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, CurrentRows.REPEATED_BYTES_MAX})
-  void aRestartGoesOnWithIt(int repeatedBytesMax) {
+  void cleanupResumesAfterARestart(int repeatedBytesMax) {
     Path dir = temp.resolve("state");
     try (RocksStateStore store = open(dir, repeatedBytesMax)) {
       putKeys(store);
@@ -181,7 +181,7 @@ class RangeDeletionTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, CurrentRows.REPEATED_BYTES_MAX})
-  void whatIsPutBeforeAndAfterItInOneCommitIsToldApart(int repeatedBytesMax) {
+  void deletionRemovesEarlierButNotLaterPutsOfTheSameCommit(int repeatedBytesMax) {
     try (RocksStateStore store = open(temp.resolve("state"), repeatedBytesMax)) {
       putKeys(store);
       ByteArray before = ByteArray.utf8("l/before");

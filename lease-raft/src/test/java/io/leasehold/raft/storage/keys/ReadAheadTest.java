@@ -64,7 +64,7 @@ class ReadAheadTest {
   }
 
   @Test
-  void aVisitorMayHaveEnough() throws Exception {
+  void visitorMayStopEarly() throws Exception {
     ahead.begin(RANGE, true);
     awaitRead();
     List<VersionedKeyValue> visited = new ArrayList<>();
@@ -75,7 +75,7 @@ class ReadAheadTest {
   }
 
   @Test
-  void onlyTheVeryRangeIsServedAndOnlyOnce() throws Exception {
+  void prefetchServesOnlyTheExactRangeAndOnlyOnce() throws Exception {
     assertThat(visit(RANGE, false, keyValue -> true)).isEqualTo(RANGE);
     ahead.begin(RANGE, false);
     awaitRead();

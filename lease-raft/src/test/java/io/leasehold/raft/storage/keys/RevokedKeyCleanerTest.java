@@ -41,7 +41,7 @@ class RevokedKeyCleanerTest {
   @TempDir Path temp;
 
   @Test
-  void readersSeeTheSameWhateverIsSwept() {
+  void readersSeeTheSameStateThroughoutCleanup() {
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("state"))) {
       endLease(store);
       int moments = 0;
@@ -70,7 +70,7 @@ class RevokedKeyCleanerTest {
   }
 
   @Test
-  void theRowsAreInTheEndThoseOfKeysDeletedOneByOne() {
+  void finalHistoryEqualsThatOfKeyByKeyDeletion() {
     HistoryHash cleaned;
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("swept"))) {
       endLease(store);
@@ -97,7 +97,7 @@ class RevokedKeyCleanerTest {
   }
 
   @Test
-  void sweepingGoesOnAfterARestart() {
+  void cleanupResumesAfterARestart() {
     Path dir = temp.resolve("state");
     try (RocksStateStore store = RocksStateStore.open(dir)) {
       endLease(store);
@@ -127,7 +127,7 @@ class RevokedKeyCleanerTest {
   }
 
   @Test
-  void aSnapshotThatIsHalfSweptIsSweptWhereItIsLoaded() {
+  void cleanupResumesAfterLoadingAHalfCleanedSnapshot() {
     Path snapshot = temp.resolve("snapshot");
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("one"))) {
       endLease(store);
@@ -174,7 +174,7 @@ class RevokedKeyCleanerTest {
   }
 
   @Test
-  void theIdMayBeTakenAgainAtOnce() {
+  void leaseIdMayBeReusedBeforeCleanup() {
     for (boolean isCommittedBetween : new boolean[] {true, false}) {
       Path dir = temp.resolve("state-" + isCommittedBetween);
       try (RocksStateStore store = RocksStateStore.open(dir)) {
@@ -205,7 +205,7 @@ class RevokedKeyCleanerTest {
   }
 
   @Test
-  void leasesThatFindNoRoomToWaitEndAtOnce() {
+  void leasesBeyondThePendingLimitAreCleanedUpAtOnce() {
     int leases = EndedLeases.PENDING_MAX + 2;
     long lastRevision = 1 + 2L * leases;
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("state"))) {
@@ -246,7 +246,7 @@ class RevokedKeyCleanerTest {
   }
 
   @Test
-  void aCompactionBehindTheEndGivesItsKeysUp() throws Exception {
+  void compactionPastTheRevokePurgesItsKeys() throws Exception {
     Path dir = temp.resolve("state");
     try (RocksStateStore store = RocksStateStore.open(dir)) {
       endLease(store);

@@ -31,7 +31,7 @@ class RocksKeyModelTest {
 
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
-  void theKeySpaceDoesWhatTheNaiveOneSays() {
+  void keySpaceMatchesTheReferenceModel() {
     long only = Long.getLong("keys.seed", -1);
     long first = only >= 0 ? only : 1;
     long last = only >= 0 ? only : RUNS;

@@ -203,7 +203,7 @@ class RocksKeyStoreTest {
   }
 
   @Test
-  void aVisitEndsWhenItsVisitorHasEnough() {
+  void visitorMayStopEarly() {
     try (RocksStateStore store = RocksStateStore.open(dir())) {
       for (int i = 0; i < 100; i++) {
         put(store, 2 + i, key(i));
@@ -246,7 +246,7 @@ class RocksKeyStoreTest {
   }
 
   @Test
-  void aReadingShowsItsMomentWhateverHappensLater() throws Exception {
+  void readTransactionIsIsolatedFromLaterWritesAndCompaction() throws Exception {
     try (RocksStateStore store = RocksStateStore.open(dir())) {
       for (int i = 2; i <= 10; i++) {
         put(store, i, key(1));
@@ -277,7 +277,7 @@ class RocksKeyStoreTest {
   // ---------------------------------------------------------------- scrubbing
 
   @Test
-  void scrubbingLeavesWhatIsCurrentAtTheCompactionAndWhatIsNewer() throws Exception {
+  void compactionKeepsVersionsCurrentAtItsRevisionAndNewer() throws Exception {
     try (RocksStateStore store = RocksStateStore.open(dir())) {
       put(store, 2, key(1));
       put(store, 3, key(2));
@@ -304,7 +304,7 @@ class RocksKeyStoreTest {
   }
 
   @Test
-  void aKeyThatChangedVeryOftenIsScrubbedToo() throws Exception {
+  void keyWithThousandsOfVersionsIsCompacted() throws Exception {
     try (RocksStateStore store = RocksStateStore.open(dir())) {
       for (int revision = 2; revision <= 4_000; revision++) {
         put(store, revision, key(revision % 1_000 == 0 ? revision : 1));
@@ -318,7 +318,7 @@ class RocksKeyStoreTest {
   }
 
   @Test
-  void scrubbingThatWasCutOffGoesOnAfterReopening() throws Exception {
+  void interruptedCompactionResumesAfterReopening() throws Exception {
     int revisions = 150_000;
     int keys = 40_000;
     try (RocksStateStore store = RocksStateStore.open(dir())) {
@@ -347,7 +347,7 @@ class RocksKeyStoreTest {
   }
 
   @Test
-  void c106_theHashDoesNotDependOnHowFarScrubbingHasCome() throws Exception {
+  void hashDoesNotDependOnCompactionProgress() throws Exception {
     HistoryHash purged;
     HistoryHash untouched;
     try (RocksStateStore store = RocksStateStore.open(dir())) {
@@ -389,7 +389,7 @@ class RocksKeyStoreTest {
   // ---------------------------------------------------------------- snapshots and closing
 
   @Test
-  void aSnapshotCarriesTheKeysAndEndsReadingsOfTheStateItReplaces() {
+  void snapshotCarriesTheKeysAndEndsOpenReadTransactions() {
     Path snapshot = temp.resolve("snapshot");
     try (RocksStateStore other = RocksStateStore.open(temp.resolve("other"))) {
       put(other, 2, key(8));
@@ -449,7 +449,7 @@ class RocksKeyStoreTest {
   }
 
   @Test
-  void closingTheStoreEndsItsReadings() {
+  void closingTheStoreEndsItsReadTransactions() {
     RocksStateStore store = RocksStateStore.open(dir());
     put(store, 2, key(1));
     store.commit(1, 1);
@@ -474,7 +474,7 @@ class RocksKeyStoreTest {
 
   /** Would crash the process if a reader met a closed database. */
   @Test
-  void readersOnOtherThreadsSurviveCommitsReplacementsAndTheEnd() throws Exception {
+  void concurrentReadersSurviveCommitsReplacementsAndClose() throws Exception {
     Path snapshot = temp.resolve("snapshot");
     try (RocksStateStore other = RocksStateStore.open(temp.resolve("other"))) {
       for (int i = 0; i < 2_000; i++) {
@@ -542,7 +542,7 @@ class RocksKeyStoreTest {
 
   /** What the scrubber finds stops the member at its next commit. */
   @Test
-  void damagedHistoryStopsTheStoreOnceItIsScrubbed() throws Exception {
+  void damagedHistoryStopsTheStoreDuringCompaction() throws Exception {
     damage(KeyCodec.historyKey(2, 0), new byte[] {1, 9});
     try (RocksStateStore store = RocksStateStore.open(dir())) {
       put(store, 3, key(1));

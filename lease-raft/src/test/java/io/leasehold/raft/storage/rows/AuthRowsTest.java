@@ -81,7 +81,7 @@ final class AuthRowsTest {
   }
 
   @Test
-  void theNextKeyOfALeaseIsFoundBelowAndAboveACommit() {
+  void nextAttachedKeySeesCommittedAndPendingChanges() {
     try (RocksStateStore store = RocksStateStore.open(temp.resolve("state"))) {
       store.keys().attach(7, ByteArray.utf8("b"));
       store.keys().attach(7, ByteArray.utf8("d"));

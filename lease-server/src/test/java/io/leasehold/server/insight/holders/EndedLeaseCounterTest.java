@@ -41,7 +41,7 @@ final class EndedLeaseCounterTest {
   }
 
   @Test
-  void endsAreCountedWhereTheyHappenedAndForgottenAfterAnHour() {
+  void leaseEndsAreCountedPerIntervalAndDroppedAfterAnHour() {
     end(EndCause.EXPIRED, 3, 0);
     end(EndCause.REVOKED, 2, 0);
     end(EndCause.EXPIRED, 5, 7);

@@ -67,7 +67,7 @@ final class WhyExplanationTest {
   }
 
   @Test
-  void aHolderIsBlamedOnlyForWhatIsKnown() {
+  void holderIsCalledFrozenOrOverdueOnlyWithEvidence() {
     ClusterLastRenewals frozen = seen(ConnectionRecord.CONNECTION_SILENT);
     assertThat(ofHolder(frozen, 37_000)).contains("may be frozen. The lease expires in 37.0 s");
     assertThat(ofHolder(seen(ConnectionRecord.CONNECTION_UNKNOWN), 37_000))
@@ -98,7 +98,7 @@ final class WhyExplanationTest {
   }
 
   @Test
-  void theCauseOfAnExpiryIsWhatTheConnectionSays() {
+  void expiryCauseIsDerivedFromTheConnectionState() {
     LeasedKey.End end = ended(EndCause.EXPIRED, "");
     String seenLast = "web-3's last recorded renewal was at 02:14:07 (via n2).";
     String after =
@@ -162,7 +162,7 @@ final class WhyExplanationTest {
   }
 
   @Test
-  void aRevokeFromTheHoldersHostIsNotCertainlyItsOwn() {
+  void revokeFromTheHoldersHostIsNotAttributedToTheHolderAlone() {
     assertThat(
             text(
                 List.of(),

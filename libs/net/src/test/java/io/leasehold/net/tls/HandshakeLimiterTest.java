@@ -16,7 +16,7 @@ final class HandshakeLimiterTest {
   }
 
   @Test
-  void soManyBeginAtOnceAndTheOthersInTheirOrder() {
+  void handshakesBeyondTheLimitWaitInOrder() {
     for (int i = 0; i < HandshakeLimiter.RUNNING_MAX; i++) {
       assertThat(take(i)).isEqualTo(Turn.NOW);
     }

@@ -203,7 +203,7 @@ final class TlsPortTest {
   }
 
   @Test
-  void filesThatDoNotBelongTogetherAreRefusedAndTheFormerStay() throws Exception {
+  void invalidReloadedFilesAreRejectedAndTheOldOnesKept() throws Exception {
     serve(files.settings(), false);
     Credentials client = files.issue("web", Usage.CLIENT);
     files.write("key.pem", "half a key");
@@ -257,7 +257,7 @@ final class TlsPortTest {
   }
 
   @Test
-  void aPortMayTakeBoth() throws Exception {
+  void portMayAcceptBothTlsAndPlaintext() throws Exception {
     serve(files.settings(), true);
     assertThat(callAs(files.issue("web", Usage.CLIENT), files.authority())).isEqualTo("web");
     ManagedChannel plain =

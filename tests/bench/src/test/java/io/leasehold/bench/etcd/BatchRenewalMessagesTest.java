@@ -16,7 +16,7 @@ final class BatchRenewalMessagesTest {
   private final BatchRenewalMessages renewals = new BatchRenewalMessages(leases, 8);
 
   @Test
-  void everyLeaseOfAFullMessageIsInOne() throws Exception {
+  void batchesAreFullAndContainNoLeaseTwice() throws Exception {
     List<Long> asked = new ArrayList<>();
     for (int i = 0; i < renewals.count(); i++) {
       RenewBatchRequest request = RenewBatchRequest.parseFrom(renewals.request(i));
@@ -32,7 +32,7 @@ final class BatchRenewalMessagesTest {
   }
 
   @Test
-  void answerSaysWhoseItIsAndWhetherAllWereRenewed() {
+  void responseYieldsItsSequenceAndWhetherAllWereRenewed() {
     assertThat(read(RenewBatchResponse.newBuilder().setSequence(2))).isEqualTo(2);
     assertThat(renewals.isRenewed()).isTrue();
     assertThat(read(RenewBatchResponse.newBuilder().setSequence(1).addNotFound(3))).isEqualTo(1);

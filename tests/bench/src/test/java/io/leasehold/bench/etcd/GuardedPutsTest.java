@@ -38,7 +38,7 @@ final class GuardedPutsTest {
   }
 
   @Test
-  void aRefusedWriteTellsTheRevision() throws Exception {
+  void rejectedWriteUpdatesTheGuardRevision() throws Exception {
     assertThat(puts.isWritten(0, refused(KeyValue.newBuilder().setModRevision(5)))).isFalse();
     assertThat(guardedRevision(0)).isEqualTo(5);
     assertThat(puts.isWritten(0, refused())).isFalse();

@@ -20,7 +20,7 @@ final class KeepAliveMessagesTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 127, 128, 1L << 62, Long.MAX_VALUE, -1, Long.MIN_VALUE})
-  void requestIsWhatTheCompilerOfTheSchemaReads(long id) throws InvalidProtocolBufferException {
+  void requestIsParsedByGeneratedProtobufCode(long id) throws InvalidProtocolBufferException {
     byte[] request = KeepAliveMessages.request(id);
     assertThat(LeaseKeepAliveRequest.parseFrom(request).getID()).isEqualTo(id);
     assertThat(KeepAliveMessages.idOfRequest(shifted(request), OFFSET)).isEqualTo(id);
@@ -28,7 +28,7 @@ final class KeepAliveMessagesTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 1L << 62, -1})
-  void answerIsReadAsTheSchemaHasIt(long id) {
+  void responseOfGeneratedProtobufCodeIsParsed(long id) {
     byte[] answer =
         LeaseKeepAliveResponse.newBuilder()
             .setHeader(
@@ -43,7 +43,7 @@ final class KeepAliveMessagesTest {
   }
 
   @Test
-  void answerOfTheAnswererIsOne() throws InvalidProtocolBufferException {
+  void stubResponseIsAValidKeepAliveResponse() throws InvalidProtocolBufferException {
     LeaseKeepAliveResponse answer =
         LeaseKeepAliveResponse.parseFrom(KeepAliveMessages.answer(1L << 62, 300));
     assertThat(answer.getID()).isEqualTo(1L << 62);

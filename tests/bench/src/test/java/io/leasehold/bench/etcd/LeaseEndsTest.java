@@ -31,14 +31,14 @@ final class LeaseEndsTest {
   }
 
   @Test
-  void oneInSoManyIsSeen() {
+  void onlyEveryNthLeaseIsSampled() {
     assertThat(ends.expected()).isEqualTo(3);
     assertThat(ends.isSeen(4)).isTrue();
     assertThat(ends.isSeen(3)).isFalse();
   }
 
   @Test
-  void putsAreNoEnds() {
+  void putEventsAreNotLeaseEnds() {
     ends.granted(0, 10, after(0));
     ends.event(event(0, Event.EventType.PUT), after(0));
     assertThat(ends.seen()).isZero();

@@ -30,7 +30,7 @@ final class LeaseRangeTest {
   }
 
   @Test
-  void idSaysWhichLeaseItIs() {
+  void leaseIdMapsBackToItsIndex() {
     LeaseRange range = LeaseRange.numbered(-1, 3, 1000);
     assertThat(range.firstId()).isPositive();
     assertThat(range.index(range.id(999))).isEqualTo(999);

@@ -11,7 +11,7 @@ final class LatenciesTest {
   private final Latencies latencies = new Latencies();
 
   @Test
-  void percentilesAreWhatSoManyDidNotExceed() {
+  void percentilesMaxAndMeanMatchRecordedValues() {
     for (int millis = 1; millis <= 1000; millis++) {
       latencies.record(millis * MILLI);
     }
@@ -32,14 +32,14 @@ final class LatenciesTest {
   }
 
   @Test
-  void nothingRecordedIsNoNumber() {
+  void emptyHistogramReportsNaN() {
     assertThat(latencies.millis(99)).isNaN();
     assertThat(latencies.maxMillis()).isNaN();
     assertThat(latencies.meanMillis()).isNaN();
   }
 
   @Test
-  void sumsCountBoth() {
+  void addMergesBothHistograms() {
     Latencies other = new Latencies();
     latencies.record(MILLI);
     other.record(3 * MILLI);

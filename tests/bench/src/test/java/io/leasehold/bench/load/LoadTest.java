@@ -44,7 +44,7 @@ final class LoadTest {
   }
 
   @Test
-  void cutsShareWhatWasDone() throws Exception {
+  void intervalStatsAddUpToTheTotal() throws Exception {
     AtomicInteger left = new AtomicInteger(Integer.MAX_VALUE);
     Load load = Load.closedLoop(lanes(2, left));
     assertThat(load.run(Duration.ofMillis(20), Load.Progress.NONE)).isTrue();
@@ -109,7 +109,7 @@ final class LoadTest {
   }
 
   @Test
-  void groupsTakeTurns() {
+  void laneGroupsAreInterleaved() {
     AtomicInteger none = new AtomicInteger();
     List<Lane> three = lanes(3, none);
     List<Lane> one = lanes(1, none);

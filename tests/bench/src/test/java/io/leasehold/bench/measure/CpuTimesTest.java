@@ -38,7 +38,7 @@ final class CpuTimesTest {
   }
 
   @Test
-  void kernelKnowsThisProcess() {
+  void cpuAndMemoryOfThisProcessAreRead() {
     CpuTimes now = CpuTimes.now(Map.of("gone", 0L));
     assertThat(now.generatorSeconds()).isPositive();
     assertThat(now.serverSeconds()).containsEntry("gone", 0.0);

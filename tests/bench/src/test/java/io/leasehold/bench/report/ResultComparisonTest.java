@@ -12,7 +12,7 @@ final class ResultComparisonTest {
   private final ResultComparison comparison = new ResultComparison("ours", "theirs");
 
   @Test
-  void ratioSaysHowMuchBetterTheFirstIsWhicheverWayIsBetter() {
+  void ratioIsAboveOneWhenTheFirstIsBetterInEitherDirection() {
     comparison.addFirst(measured("", 400, 2));
     comparison.addSecond(measured("", 100, 6));
     assertThat(comparison.rows())
@@ -23,7 +23,7 @@ final class ResultComparisonTest {
   }
 
   @Test
-  void pairsAreThoseOfTheSameRound() {
+  void resultsArePairedByRound() {
     comparison.addFirst(measured("", 100, 1));
     comparison.addSecond(measured("", 50, 1));
     comparison.addFirst(measured("", 10, 1));
@@ -51,7 +51,7 @@ final class ResultComparisonTest {
   }
 
   @Test
-  void isReadAsATable() {
+  void comparisonIsPrintedAsATable() {
     comparison.addFirst(measured("25", 400, 2));
     comparison.addSecond(measured("", 100, 6));
     assertThat(comparison.toString())

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 final class ScenarioResultTest {
   @Test
-  void jsonIsOneLineWithTheRunInFront() {
+  void jsonIsOneLineThatStartsWithRunMetadata() {
     ScenarioResult result =
         new ScenarioResult(
             "renew-leader",
@@ -75,7 +75,7 @@ final class ScenarioResultTest {
   }
 
   @Test
-  void furtherFiguresComeFirst() {
+  void addedFiguresComeFirst() {
     ScenarioResult more = made(Figure.fact("a", 1)).with(Figure.fact("b", 2), Figure.fact("c", 3));
     assertThat(more.figures()).extracting(Figure::name).containsExactly("b", "c", "a");
     assertThat(more.value("c")).isEqualTo(3);

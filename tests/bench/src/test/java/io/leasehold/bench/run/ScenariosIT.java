@@ -133,7 +133,7 @@ final class ScenariosIT {
   @Test
   @Tag("long")
   @Timeout(900)
-  void everyScenarioTiny() throws Exception {
+  void everyScenarioRunsAtSmallScale() throws Exception {
     String names = Scenarios.all().stream().map(Scenario::name).collect(Collectors.joining(" "));
     Map<String, JsonNode> results =
         measure("run " + names + " --members 3 --heap 384m --seconds 1 --warm-up 1 --leases 2000");

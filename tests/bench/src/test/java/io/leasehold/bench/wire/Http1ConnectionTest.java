@@ -98,7 +98,7 @@ final class Http1ConnectionTest {
   }
 
   @Test
-  void refusalIsHandedOverWithItsText() throws Exception {
+  void errorResponseCarriesStatusAndBody() throws Exception {
     assertThat(post(REFUSE)).isEqualTo(new Outcome(404, "answer to refuse"));
     assertThat(post("next")).isEqualTo(new Outcome(200, ""));
   }

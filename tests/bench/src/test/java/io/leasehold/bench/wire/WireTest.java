@@ -97,7 +97,7 @@ final class WireTest {
   }
 
   @Test
-  void refusalHasItsStatusAndItsWords() throws Exception {
+  void errorCarriesStatusCodeAndMessage() throws Exception {
     Received received =
         call(REVOKE, LeaseRevokeRequest.newBuilder().setID(9).build().toByteArray());
     assertThat(received.code).isEqualTo(Status.Code.NOT_FOUND);

@@ -282,7 +282,7 @@ final class BackupIT {
 
   @Test
   @Tag("long")
-  void aMemberThatRefusesTheQuestionIsNotLostAndLostMembersCanBeRemoved() {
+  void recoverDetectsQuorumDespiteAuthAndLostMembersCanBeRemoved() {
     try (LoopbackCluster cluster =
         LoopbackCluster.start(Server.LEASEHOLD, home.resolve("cluster"))) {
       MemberProcess survivor = cluster.member(0);

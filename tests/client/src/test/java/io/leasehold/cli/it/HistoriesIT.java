@@ -105,7 +105,7 @@ final class HistoriesIT {
   }
 
   @Test
-  void readersOfAClusterThatWasSetUpAgainReadAgain() throws Exception {
+  void cachesAndObserversReloadAfterTheClusterIsRecreated() throws Exception {
     BlockingQueue<WatchEvent> events = new LinkedBlockingQueue<>();
     try (LoopbackCluster cluster = cluster("cluster");
         LeaseClient client = LeaseClient.connect(cluster.endpoints())) {

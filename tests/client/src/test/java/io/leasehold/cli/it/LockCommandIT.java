@@ -60,7 +60,7 @@ final class LockCommandIT extends WithLeasectl {
   }
 
   @Test
-  void theCommandFindsKeyTokenAndDeadlineAndItsExitCodeIsReturned() {
+  void commandGetsLockVariablesAndItsExitCodeIsReturned() {
     ChildProcess program =
         run(
             "lock",
@@ -168,7 +168,7 @@ final class LockCommandIT extends WithLeasectl {
   }
 
   @Test
-  void aLockThatIsRevokedEndsItsCommandAtOnce() {
+  void revokingTheLeaseStopsTheCommandAtOnce() {
     ChildProcess program = runIgnoringTerm("revoked");
     client.leases().revoke(holder("revoked").leaseId());
     assertThat(program.awaitExit(Duration.ofSeconds(4))).isEqualTo(125);

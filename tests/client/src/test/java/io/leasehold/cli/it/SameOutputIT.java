@@ -90,7 +90,7 @@ final class SameOutputIT extends OnEachServer {
   }
 
   @Test
-  void leases() {
+  void leaseCommandsMatchEtcdctl() {
     assertSame(
         "",
         "lease grant 60",
@@ -117,7 +117,7 @@ final class SameOutputIT extends OnEachServer {
   }
 
   @Test
-  void keys() {
+  void keyCommandsMatchEtcdctl() {
     assertSame(
         "from standard input\n",
         "del k --prefix",
@@ -166,7 +166,7 @@ final class SameOutputIT extends OnEachServer {
   }
 
   @Test
-  void transactions() {
+  void txnCommandMatchesEtcdctl() {
     String[] lines = {"put n1 5", "txn", "txn -w json", "txn -i", "del n --prefix"};
     assertSame(TRANSACTION, lines);
     assertSame(TRANSACTION_THAT_FAILS, lines);
@@ -174,7 +174,7 @@ final class SameOutputIT extends OnEachServer {
   }
 
   @Test
-  void historyIsForgotten() {
+  void compactionCommandMatchesEtcdctl() {
     assertSame("", "put h 1", "put h 2", "get h --rev=1");
     for (Tool tool : Tool.values()) {
       tool.run(cluster.endpoints(), "", List.of("put", "h", "3"));
@@ -192,7 +192,7 @@ final class SameOutputIT extends OnEachServer {
   }
 
   @Test
-  void members() {
+  void memberEndpointAndAlarmCommandsMatchEtcdctl() {
     assertSame(
         "",
         "member list",
@@ -220,7 +220,7 @@ final class SameOutputIT extends OnEachServer {
   }
 
   @Test
-  void usersAndRoles() {
+  void userAndRoleCommandsMatchEtcdctl() {
     assertSame(
         "",
         "user add ann:secret",
@@ -255,7 +255,7 @@ final class SameOutputIT extends OnEachServer {
   }
 
   @Test
-  void rightsAreChecked() {
+  void authCommandsMatchEtcdctl() {
     assertSame(
         "",
         "auth enable",
@@ -271,7 +271,7 @@ final class SameOutputIT extends OnEachServer {
   }
 
   @Test
-  void theLeadershipIsHandedOn() {
+  void moveLeaderMatchesEtcdctl() {
     for (Tool tool : Tool.values()) {
       String target =
           tool.run(cluster.follower().endpoint(), "", List.of("endpoint", "status"))

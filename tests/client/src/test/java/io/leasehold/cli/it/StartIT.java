@@ -33,7 +33,7 @@ final class StartIT {
   }
 
   @Test
-  void whereNoArchiveCanBeWrittenItStartsAllTheSame() throws Exception {
+  void cliStartsWhenTheClassArchiveCannotBeWritten() throws Exception {
     Path script = checkout();
     // Not even root can create a directory at the path of a file.
     Path start = Files.writeString(home.resolve("clients/leasectl/target/start"), "in the way");
@@ -46,7 +46,7 @@ final class StartIT {
   }
 
   @Test
-  void anArchiveIsMadeOnceAndUsed() throws Exception {
+  void classArchiveIsCreatedOnceAndReused() throws Exception {
     Path script = checkout();
     Ended first = run(script, "version");
     assertThat(first.exitCode()).isZero();

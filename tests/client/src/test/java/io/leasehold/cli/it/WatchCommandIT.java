@@ -37,7 +37,7 @@ final class WatchCommandIT extends WithLeasectl {
   }
 
   @Test
-  void watchesAreTypedOneAfterTheOther() {
+  void interactiveModeRunsSeveralWatches() {
     long first = put("i/1", "a");
     ChildProcess typed = LeasectlProcess.startTyping(cluster.endpoints(), "watch", "-i");
     started.add(typed);
@@ -75,7 +75,7 @@ final class WatchCommandIT extends WithLeasectl {
   }
 
   @Test
-  void aWatchOfForgottenHistorySaysSo() {
+  void watchOfACompactedRevisionFailsWithEtcdsError() {
     long first = put("f/1", "a");
     put("f/1", "b");
     Result compacted =

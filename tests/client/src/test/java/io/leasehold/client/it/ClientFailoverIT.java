@@ -98,7 +98,7 @@ final class ClientFailoverIT extends WithClient {
   }
 
   @Test
-  void aLeaseIsLostBeforeTheClusterCouldEndItWhenTheClusterIsGone() {
+  void leaseIsReportedLostBeforeExpiryWhenClusterIsUnreachable() {
     List<LeaseEvent> events = new CopyOnWriteArrayList<>();
     List<Long> instants = new CopyOnWriteArrayList<>();
     Duration ttl = Duration.ofSeconds(4);

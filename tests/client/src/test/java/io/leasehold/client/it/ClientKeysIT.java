@@ -60,7 +60,7 @@ final class ClientKeysIT extends WithClient {
   }
 
   @Test
-  void aTransactionTakesOneBranchAsAWhole() {
+  void transactionAppliesOneBranchAtomically() {
     Txn txn =
         Txn.when(Condition.missing(key("t/1")))
             .then(new Put(key("t/1"), Bytes.of("a"), 0), new Put(key("t/2"), Bytes.of("b"), 0))
@@ -83,7 +83,7 @@ final class ClientKeysIT extends WithClient {
   }
 
   @Test
-  void aNamespaceIsAllThatAClientSees() throws Exception {
+  void namespacedClientSeesOnlyItsOwnKeys() throws Exception {
     long unusedOther = put("other/a", "theirs");
     List<WatchEvent> heard = new CopyOnWriteArrayList<>();
     try (LeaseClient team =
@@ -103,7 +103,7 @@ final class ClientKeysIT extends WithClient {
   }
 
   @Test
-  void aWatchFromNowOnTellsWhatIsWrittenRightAfterIt() {
+  void newWatchReceivesAWriteMadeRightAfterItsCreation() {
     for (int i = 0; i < 40; i++) {
       String name = "now/" + i;
       List<WatchEvent> heard = new CopyOnWriteArrayList<>();
@@ -156,7 +156,7 @@ final class ClientKeysIT extends WithClient {
   }
 
   @Test
-  void aWatchIntoCompactedHistorySaysSoAndGoesOn() {
+  void watchOfACompactedRevisionReportsCompactionAndResumes() {
     long first = put("c/1", "1");
     long second = put("c/1", "2");
     long third = put("c/1", "3");

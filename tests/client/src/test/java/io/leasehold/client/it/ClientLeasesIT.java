@@ -30,7 +30,7 @@ final class ClientLeasesIT extends WithClient {
   private static final Duration TTL = Duration.ofMinutes(1);
 
   @Test
-  void aLeaseIsGrantedListedAskedForAndRevoked() {
+  void leaseCanBeGrantedListedQueriedAndRevoked() {
     GrantedLease lease = client.leases().grant(TTL);
     assertThat(lease.ttl()).isEqualTo(TTL);
     long leftNanos = lease.validUntilNanos() - System.nanoTime();
@@ -47,7 +47,7 @@ final class ClientLeasesIT extends WithClient {
   }
 
   @Test
-  void theAsynchronousFormsAnswerTheSame() throws Exception {
+  void asyncLeaseCallsBehaveLikeBlockingOnes() throws Exception {
     GrantedLease lease = client.leases().grantAsync(TTL).get(20, TimeUnit.SECONDS);
     assertThat(client.leases().listAsync().get(20, TimeUnit.SECONDS)).contains(lease.id());
     assertThat(client.leases().keepAliveOnceAsync(lease.id()).get(20, TimeUnit.SECONDS).ttl())
@@ -76,7 +76,7 @@ final class ClientLeasesIT extends WithClient {
   }
 
   @Test
-  void aKeptLeaseOutlivesItsTtlAndOneThatIsKeptNoLongerEnds() {
+  void leaseOutlivesItsTtlUntilKeepAliveStops() {
     GrantedLease granted = client.leases().grant(Duration.ofSeconds(2));
     List<LeaseEvent> events = new CopyOnWriteArrayList<>();
     KeptLease kept = client.leases().keepAlive(granted, events::add);

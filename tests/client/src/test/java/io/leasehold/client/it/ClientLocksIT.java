@@ -80,7 +80,7 @@ final class ClientLocksIT extends WithClient {
   }
 
   @Test
-  void aThreadThatHoldsALockHasItAgainWithoutARequest() {
+  void reentrantLockingSendsNoRequest() {
     try (Session session = client.openSession(TTL)) {
       DistributedLock lock = session.lock("l/again");
       lock.lock();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the client's queries for cluster status. */
 final class ClusterIT extends WithClient {
   @Test
-  void membersAgreeOnWhoTheyAreAndWhoLeads() {
+  void endpointsAgreeOnMembershipAndLeader() {
     List<ClusterMember> members = client.cluster().members();
     assertThat(members).isNotEmpty();
     ClusterMember leader = client.cluster().leader().orElseThrow();

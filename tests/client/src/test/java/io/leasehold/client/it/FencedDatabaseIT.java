@@ -37,7 +37,7 @@ final class FencedDatabaseIT extends WithClient {
   }
 
   @Test
-  void aWriteThatWasOnItsWayWhenTheLockPassedOnIsRefused() throws Exception {
+  void writeWithAStaleFencingTokenIsRejected() throws Exception {
     try (LeaseClient other = LeaseClient.connect(cluster.endpoints());
         Session paused = client.openSession(TTL);
         Session next = other.openSession(TTL)) {

@@ -83,7 +83,7 @@ final class PausedClientIT {
 
   @Test
   @Tag("long")
-  void twoContendersNeverBothBelieveToHoldALockUnderPausesAndLeaderKills() {
+  void twoClientsNeverHoldALockAtOnceUnderPausesAndLeaderKills() {
     long seed = Long.getLong("seed", System.nanoTime());
     System.out.println("contention: -Dseed=" + seed);
     SplittableRandom random = new SplittableRandom(seed);

@@ -66,7 +66,7 @@ final class RecipesIT extends WithClient {
   }
 
   @Test
-  void aLeaderWhoseLeaseIsRevokedIsDeposedAndStandsAgain() {
+  void leaderWhoseLeaseIsRevokedIsDeposedAndCampaignsAgain() {
     List<ElectionEvent> heard = new CopyOnWriteArrayList<>();
     try (LeaderElection candidate = client.campaign("e/revoked", "me", TTL, heard::add)) {
       Conditions.await("it leads", SOON, candidate::isLeader);
@@ -80,7 +80,7 @@ final class RecipesIT extends WithClient {
   }
 
   @Test
-  void aRegistrationIsSeenHealsItselfAndGoesWhenItIsClosed() {
+  void registrationIsDiscoveredRecreatedAndRemovedOnClose() {
     ServiceRegistry registry = client.registry("services/");
     ServiceInstance one = new ServiceInstance("web", "1", "10.0.0.1:80");
     ServiceInstance two = new ServiceInstance("web", "2", "10.0.0.2:80");
@@ -111,7 +111,7 @@ final class RecipesIT extends WithClient {
   }
 
   @Test
-  void aSessionIsGrantedANewLeaseIfItIsToBe() {
+  void grantAnewSessionGetsANewLeaseAfterARevoke() {
     List<LeaseEvent> heard = new CopyOnWriteArrayList<>();
     try (Session session = client.openSession(TTL, OnLoss.GRANT_ANEW)) {
       session.addListener(heard::add);

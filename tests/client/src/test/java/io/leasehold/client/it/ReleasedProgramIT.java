@@ -20,7 +20,7 @@ final class ReleasedProgramIT extends WithClient {
   @TempDir Path classes;
 
   @Test
-  void itRunsUnchanged() throws Exception {
+  void programCompiledAgainstTheLastReleaseStillRuns() throws Exception {
     Path root = Path.of(System.getProperty("leasehold.root"));
     compile(
         root.resolve("tests/client/src/test/resources/released/" + PROGRAM + ".java"),

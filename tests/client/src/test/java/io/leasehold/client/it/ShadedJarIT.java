@@ -39,7 +39,7 @@ final class ShadedJarIT {
   }
 
   @Test
-  void nothingLiesOutsideTheClientsOwnPackages() throws IOException {
+  void jarContainsOnlyTheClientsPackages() throws IOException {
     List<String> foreign =
         entries().stream()
             .map(JarEntry::getName)
@@ -57,14 +57,14 @@ final class ShadedJarIT {
   }
 
   @Test
-  void theJarIsAModuleWithANameOfItsOwn() {
+  void jarDeclaresItsModuleName() {
     assertThat(ModuleFinder.of(jar).findAll())
         .extracting(module -> module.descriptor().name())
         .containsExactly("io.leasehold.client");
   }
 
   @Test
-  void servicesAreThoseOfTheMovedClasses() throws IOException {
+  void serviceFilesUseRelocatedNames() throws IOException {
     List<String> services =
         entries().stream()
             .map(JarEntry::getName)
@@ -76,7 +76,7 @@ final class ShadedJarIT {
   }
 
   @Test
-  void noSignatureThatUsersSeeNamesAnythingButTheJdkAndTheClient() throws Exception {
+  void publicSignaturesUseOnlyJdkAndClientTypes() throws Exception {
     Set<String> foreign = new TreeSet<>();
     int seen = 0;
     for (JarEntry entry : entries()) {
@@ -126,7 +126,7 @@ final class ShadedJarIT {
   }
 
   @Test
-  void theLoggingApiIsTheOneDependencyThatUsersGet() throws IOException {
+  void slf4jIsTheOnlyTransitiveDependency() throws IOException {
     Path pom =
         Path.of(System.getProperty("leasehold.root"))
             .resolve("clients/java/target/dependency-reduced-pom.xml");

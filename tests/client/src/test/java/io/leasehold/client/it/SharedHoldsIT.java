@@ -93,7 +93,7 @@ final class SharedHoldsIT extends WithClient {
   }
 
   @Test
-  void aSemaphoreHasAsManyPermitsAsItSaysAndGivesThemInOrder() throws Exception {
+  void semaphoreLimitsPermitsAndGrantsThemInOrder() throws Exception {
     try (Session one = client.openSession(TTL);
         Session two = client.openSession(TTL)) {
       DistributedSemaphore mine = one.semaphore("s/two", 2);

@@ -124,7 +124,7 @@ final class ClusterIdTest {
   }
 
   @Test
-  void aClientIgnoresAStrangerUntilAllEndpointsBelongToIt() {
+  void clientIgnoresAForeignClusterUntilAllEndpointsBelongToIt() {
     second.isDown = true;
     try (LeaseClient client = client(Duration.ofSeconds(2))) {
       Awaitility.await().ignoreExceptions().until(() -> answeringCluster(client) == 1);

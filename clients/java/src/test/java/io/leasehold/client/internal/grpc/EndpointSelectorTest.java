@@ -29,7 +29,7 @@ final class EndpointSelectorTest {
   }
 
   @Test
-  void allAreTriedInTurn() {
+  void endpointsAreTriedRoundRobin() {
     assertThat(selector.current()).isEqualTo(B);
     assertThat(left(5)).isEqualTo("cabca");
     assertThat(selector.leave(B)).as("somebody did so already").isFalse();
@@ -46,7 +46,7 @@ final class EndpointSelectorTest {
   }
 
   @Test
-  void aLearnedMemberThatIsForgottenIsLeft() {
+  void removingTheCurrentDiscoveredEndpointSelectsAnother() {
     selector.addDiscovered(X);
     assertThat(left(3)).isEqualTo("cax");
     selector.removeDiscovered(X);
@@ -55,7 +55,7 @@ final class EndpointSelectorTest {
   }
 
   @Test
-  void aLoneMemberCannotBeLeft() {
+  void singleEndpointHasNoFailover() {
     assertThat(new EndpointSelector(List.of(A), 0, () -> nowNanos).leave(A)).isFalse();
   }
 }

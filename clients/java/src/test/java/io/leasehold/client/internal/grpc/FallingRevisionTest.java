@@ -68,7 +68,7 @@ final class FallingRevisionTest {
   }
 
   @Test
-  void aMemberThatLagsIsNot() throws Exception {
+  void laggingMemberIsNotANewHistory() throws Exception {
     StreamObserver<WatchResponse> second = streams.take();
     second.onNext(at(3).setCreated(true).build());
     WatchResponse.Builder change = at(51);

@@ -72,7 +72,7 @@ final class HistoryPinTest {
   }
 
   @Test
-  void oneAnswerOfASingleEndpointMovesNoClient() {
+  void oneResponseOfASingleEndpointDoesNotSwitchHistory() {
     var unused = lasting(OWN);
     HistorySurvey balanced = new HistorySurvey(List.of("e0"), Map.of("e0", STRANGER));
     assertThat(pin.decide(balanced, 0)).isEqualTo(Verdict.PENDING);
@@ -80,7 +80,7 @@ final class HistoryPinTest {
   }
 
   @Test
-  void aFirstIdIsNoChange() {
+  void learningTheFirstHistoryIdIsNotAHistoryChange() {
     var unused = lasting(report(1, 0, true));
     assertThat(lasting(report(1, 0, true), OWN, OWN)).isEqualTo(Verdict.CONFIRMED);
     assertThat(pin.own()).contains(OWN.history());
@@ -105,7 +105,7 @@ final class HistoryPinTest {
   }
 
   @Test
-  void anElectionIsNoReasonToMove() {
+  void leaderElectionDoesNotSwitchHistory() {
     var unused = lasting(OWN);
     assertThat(pin.decide(survey(SUCCESSOR, LEADERLESS), 0)).isEqualTo(Verdict.PENDING);
     assertThat(pin.decide(survey(SUCCESSOR, OWN), 1)).isEqualTo(Verdict.CONFIRMED);

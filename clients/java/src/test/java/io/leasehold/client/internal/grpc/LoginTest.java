@@ -165,7 +165,7 @@ final class LoginTest {
   }
 
   @Test
-  void aVoidTokenIsReplacedWithoutTheCallerNoticing() {
+  void invalidTokenIsReplacedTransparently() {
     try (LeaseClient client = client("right")) {
       put(client);
       good = "another";
@@ -198,7 +198,7 @@ final class LoginTest {
   }
 
   @Test
-  void aNewWatchLogsInAsSoonAsUsersCount() {
+  void newWatchLogsInOnceAuthIsEnabled() {
     isEnabled = false;
     try (LeaseClient client = client("right")) {
       put(client);
@@ -210,7 +210,7 @@ final class LoginTest {
   }
 
   @Test
-  void aRequestThatACertificateStoodForIsMadeAgainWithAToken() {
+  void permissionDeniedWithoutATokenIsRetriedAfterLogin() {
     isEnabled = false;
     try (LeaseClient client = client("right")) {
       put(client);

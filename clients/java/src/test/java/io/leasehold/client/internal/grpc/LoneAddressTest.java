@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class LoneAddressTest {
   @Test
-  void aMemberThatHangsIsLeftForAnotherBehindTheSameAddress() throws Exception {
+  void clientFailsOverFromAHangingMemberBehindOneAddress() throws Exception {
     AtomicInteger unanswered = new AtomicInteger();
     Server hanging =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

@@ -143,7 +143,7 @@ final class RefusalTest {
 
   /** The first attempt may have written what the second one found no room for. */
   @Test
-  void aRefusalSaysNothingOfTheAttemptBefore() {
+  void rejectedRetryLeavesTheEarlierAttemptUnknown() {
     Txn repeatable = Txn.when(Condition.missing(KEY)).then(new Put(KEY, KEY, 0)).repeatable();
     statuses.add(Status.UNAVAILABLE.withDescription("lost"));
     statuses.add(

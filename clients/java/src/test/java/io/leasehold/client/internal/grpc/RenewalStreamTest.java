@@ -81,7 +81,7 @@ final class RenewalStreamTest {
   }
 
   @Test
-  void leasesOfOneTtlTravelTogether() throws Exception {
+  void leasesWithTheSameTtlShareBatches() throws Exception {
     // No member listens yet, so all renewals wait for the stream.
     List<KeptLease> leases = keepDue(1, 5000, 90);
     leases.addAll(keepDue(5001, 8000, 60));
@@ -101,7 +101,7 @@ final class RenewalStreamTest {
   }
 
   @Test
-  void aLeaseWhoseTtlHasToBeLearntTravelsAlone() throws Exception {
+  void leaseWithUnknownTtlIsSentInItsOwnBatch() throws Exception {
     member.start(true);
     List<KeptLease> leases = new ArrayList<>();
     for (long id = 1; id <= 20; id++) {

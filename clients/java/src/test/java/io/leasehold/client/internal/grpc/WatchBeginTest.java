@@ -20,7 +20,7 @@ final class WatchBeginTest {
   private final FakeWatches watches = new FakeWatches(() -> false);
 
   @Test
-  void aMemberHasBegunWhenTheCallReturns() throws Exception {
+  void watchIsCreatedOnTheMemberBeforeTheCallReturns() throws Exception {
     Server member =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(watches)

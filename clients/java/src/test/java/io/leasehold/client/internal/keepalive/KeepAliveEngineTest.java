@@ -80,7 +80,7 @@ final class KeepAliveEngineTest {
   }
 
   @Test
-  void anAnswerOfAnEarlierStreamCountsForNothing() {
+  void responseFromAnEarlierStreamIsIgnored() {
     world.isAnswering = false;
     KeptLease lease = world.keep(1, Duration.ofSeconds(3));
     world.run(Duration.ofMillis(2900));
@@ -92,7 +92,7 @@ final class KeepAliveEngineTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void anAnswerToARenewalOfThoseWhoKeptItBeforeCountsForNothing(boolean isRevoked) {
+  void responseToARenewalOfAnEarlierKeepAliveIsIgnored(boolean isRevoked) {
     world.roundTripNanos = Duration.ofSeconds(1).toNanos();
     // Holds the stream open.
     world.keep(2, TTL.multipliedBy(100));
@@ -117,7 +117,7 @@ final class KeepAliveEngineTest {
   }
 
   @Test
-  void aStreamThatEndsIsOpenedAgainAtOnceAndThenLessAndLessOften() {
+  void endedStreamIsReopenedAtOnceThenWithBackoff() {
     KeptLease lease = world.keep(1, TTL);
     world.run(Duration.ofMillis(1));
     for (int i = 0; i < 20; i++) {
@@ -160,7 +160,7 @@ final class KeepAliveEngineTest {
   }
 
   @Test
-  void aLeaseThatTheClusterDoesNotKnowBeforeItsTimeWasRevoked() {
+  void leaseNotFoundBeforeItsDeadlineIsReportedAsRevoked() {
     KeptLease lease = world.keep(1, TTL);
     world.heldUntil.remove(1L);
     world.run(TTL.dividedBy(2));
@@ -171,7 +171,7 @@ final class KeepAliveEngineTest {
   }
 
   @Test
-  void afterAPausePastTheDeadlineTheFirstQuestionFindsTheLeaseLost() {
+  void firstStateCheckAfterAPausePastTheDeadlineReportsLost() {
     KeptLease lease = world.keep(1, TTL);
     world.run(TTL);
     assertThat(lease.state()).isEqualTo(LeaseState.ALIVE);
@@ -184,7 +184,7 @@ final class KeepAliveEngineTest {
   }
 
   @Test
-  void aLeaseThatWasFoundLostStaysSoThoughTheClusterRenewedIt() {
+  void lostLeaseStaysLostAfterALateRenewalResponse() {
     world.roundTripNanos = Duration.ofSeconds(1).toNanos();
     KeptLease lease = world.keep(1, TTL);
     world.run(TTL.dividedBy(3).plusMillis(10));
@@ -210,7 +210,7 @@ final class KeepAliveEngineTest {
   }
 
   @Test
-  void anUnknownLeaseIsAtRiskWithNothingRemainingUntilItsFirstAnswer() {
+  void leaseKeptByIdIsAtRiskUntilItsFirstRenewal() {
     world.ttls.put(5L, TTL);
     world.heldUntil.put(5L, world.now() + TTL.toNanos());
     List<LeaseEvent> heard = new ArrayList<>();
@@ -223,7 +223,7 @@ final class KeepAliveEngineTest {
   }
 
   @Test
-  void anUnknownLeaseThatIsNotThereHasExpired() {
+  void missingLeaseKeptByIdIsReportedAsExpired() {
     List<LeaseEvent> heard = new ArrayList<>();
     KeptLease lease = world.kept.keep(5L, heard::add);
     world.run(Duration.ofMillis(100));
@@ -284,7 +284,7 @@ final class KeepAliveEngineTest {
   }
 
   @Test
-  void aStreamThatTakesNoMoreHoldsRenewalsBackUntilItDoes() {
+  void renewalsWaitUntilTheStreamIsWritable() {
     world.isReady = false;
     KeptLease lease = world.keep(1, Duration.ofMinutes(1));
     world.run(Duration.ofMillis(20_100));
@@ -297,7 +297,7 @@ final class KeepAliveEngineTest {
   }
 
   @Test
-  void aHundredThousandLeasesAreRenewedInPacksAndStayAlive() {
+  void hundredThousandLeasesAreRenewedInBatchesAndStayAlive() {
     Duration ttl = Duration.ofSeconds(30);
     int leases = 100_000;
     List<KeptLease> all = new ArrayList<>();
@@ -313,7 +313,7 @@ final class KeepAliveEngineTest {
   }
 
   @Test
-  void closingTellsEveryHolder() {
+  void closeReportsEveryLeaseAsLost() {
     KeptLease lease = world.keep(1, TTL);
     world.run(Duration.ofSeconds(1));
     world.engine.close();
@@ -325,7 +325,7 @@ final class KeepAliveEngineTest {
   }
 
   @Test
-  void aMemberThatTakesNoBatchesIsSentWhatWasInFlightAgainAtOnce() {
+  void inFlightRenewalsAreResentAtOnceIfBatchesAreUnsupported() {
     world.isAnswering = false;
     KeptLease one = world.keep(1, TTL);
     KeptLease other = world.keep(2, TTL);
@@ -345,7 +345,7 @@ final class KeepAliveEngineTest {
   }
 
   @Test
-  void anUndecidedRenewalIsAskedForAgainSoonAndPromisesNothing() {
+  void undecidedRenewalIsRetriedSoonAndDoesNotExtendTheDeadline() {
     world.isBatching = true;
     world.undecidedShare = 1;
     KeptLease lease = world.keep(1, TTL);
@@ -383,7 +383,7 @@ final class KeepAliveEngineTest {
   /** The rule that everything else serves, under chaos. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-  void noLeaseIsBelievedInAfterTheClusterMayHaveEndedIt(long seed) {
+  void clientDeadlineNeverExceedsTheClustersDeadline(long seed) {
     KeepAliveSimulation chaos = new KeepAliveSimulation(seed);
     chaos.isBatching = seed % 2 == 0;
     chaos.undecidedShare = 0.1;

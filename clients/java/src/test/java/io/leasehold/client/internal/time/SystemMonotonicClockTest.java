@@ -45,7 +45,7 @@ final class SystemMonotonicClockTest {
   }
 
   @Test
-  void withoutASuspensionItIsTheMonotonicClock() {
+  void clockEqualsNanoTimeWithoutASuspension() {
     SystemMonotonicClock clock = clock();
     for (int i = 0; i < 10_000; i++) {
       awakeNanos += 3_777_777L;
@@ -73,7 +73,7 @@ final class SystemMonotonicClockTest {
   }
 
   @Test
-  void aWallClockThatIsSetBackHidesASuspensionForAMomentOnly() {
+  void wallClockSetBackHidesASuspensionOnlyUntilTheNextCheck() {
     SystemMonotonicClock clock = clock();
     suspendedNanos += Duration.ofSeconds(5).toNanos();
     wallShiftNanos -= Duration.ofSeconds(5).toNanos();
@@ -82,7 +82,7 @@ final class SystemMonotonicClockTest {
   }
 
   @Test
-  void anUptimeThatTellsNoTimeAddsNone() {
+  void unknownOrConstantUptimeIsIgnored() {
     for (long text : new long[] {Uptime.UNKNOWN, 0, 5 * MILLI * 1000}) {
       SystemMonotonicClock clock =
           new SystemMonotonicClock(() -> awakeNanos, () -> wallShiftNanos / MILLI, () -> text);
@@ -95,7 +95,7 @@ final class SystemMonotonicClockTest {
 
   /** It must not run ahead again and again: no lease would be held. */
   @Test
-  void anUptimeInWholeSecondsIsGivenUp() {
+  void uptimeWithSecondResolutionIsAbandoned() {
     uptimeStepNanos = 1000 * MILLI;
     SystemMonotonicClock clock = clock();
     run(clock, Duration.ofSeconds(10));
