@@ -13,7 +13,7 @@ class HoldsTest {
   private static final List<Beginning> WIPE = List.of(new Beginning(100, 200, false));
 
   @Test
-  void holdersOfOneLockTakeTurns() {
+  void holdsOfOneLockMustNotOverlap() {
     assertThat(violated(NONE, hold(1, 0, 10), hold(2, 10, 20))).isEmpty();
     assertThat(violated(NONE, hold(1, 0, 10), new Hold("other", "b", 1, 5, 20))).isEmpty();
     assertThat(violated(NONE, hold(1, 0, 11), hold(2, 10, 20)))
@@ -21,7 +21,7 @@ class HoldsTest {
   }
 
   @Test
-  void aHolderFromBeforeARestoreMayTrustItsLeaseAndNoLonger() {
+  void holdFromBeforeARestoreMayOverlapOnlyUntilItsLeaseExpires() {
     assertThat(violated(RESTORE, hold(1, 90, 200), hold(2, 110, 300))).isEmpty();
     assertThat(violated(RESTORE, hold(1, 90, 201), hold(2, 110, 300)))
         .containsExactly(Property.ONE_HOLDER);
@@ -30,7 +30,7 @@ class HoldsTest {
   }
 
   @Test
-  void tokensBeginAgainOnlyInAClusterThatBeganEmpty() {
+  void tokensMayRestartOnlyAfterAWipe() {
     assertThat(violated(NONE, hold(2, 0, 10), hold(2, 20, 30)))
         .containsExactly(Property.GROWING_TOKENS);
     assertThat(violated(RESTORE, hold(2, 0, 10), hold(1, 110, 120)))

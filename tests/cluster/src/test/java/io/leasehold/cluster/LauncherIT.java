@@ -43,7 +43,7 @@ final class LauncherIT {
   }
 
   @Test
-  void clusterIsProvedSurvivesItsLeaderAndKeepsItsLeasesAcrossDownAndUp() throws Exception {
+  void clusterPassesSmokeTestAndSurvivesLeaderKillAndRestart() throws Exception {
     String up = succeed("up", "--base-port", "" + basePort, "--no-build");
     assertThat(up)
         .contains("leads", "granted a lease of 10 s", "renewed it through follower", "revoked it")
@@ -78,7 +78,7 @@ final class LauncherIT {
 
   @Test
   @Tag("long")
-  void aClosedClusterIsOneWordAndStaysClosed() throws Exception {
+  void tlsFlagStartsASecuredClusterThatStaysSecuredAfterRestart() throws Exception {
     String up = succeed("up", "--tls", "--base-port", "" + basePort, "--no-build");
     awaitThreeReady();
     Path tls = home.toRealPath().resolve("tls");
@@ -178,7 +178,7 @@ final class LauncherIT {
 
   @Test
   @Tag("long")
-  void membersAreHandedNothingThatIsForOthers() throws Exception {
+  void membersDoNotInheritUnrelatedEnvironmentVariables() throws Exception {
     environment.putAll(
         Map.of(
             "LEASEHOLD_MAVEN_ARGS", "-o",
@@ -192,7 +192,7 @@ final class LauncherIT {
 
   @Test
   @Tag("long")
-  void theOthersServeWhereOneMemberHasLostItsDirectory() throws Exception {
+  void clusterStartsWhenOneMemberHasLostItsDirectory() throws Exception {
     succeed("up", "--base-port", "" + basePort, "--no-build");
     assertThat(leasehold("down").exitCode()).isZero();
     Files.move(home.resolve("n3"), home.resolve("lost"));
@@ -209,7 +209,7 @@ final class LauncherIT {
 
   @Test
   @Tag("long")
-  void membersThatAreStartedBesideEachOtherFindEachOther() throws Exception {
+  void membersRestartedConcurrentlyFindEachOther() throws Exception {
     succeed("up", "--base-port", "" + basePort, "--no-build");
     assertThat(leasehold("stop", "1").exitCode()).isZero();
     assertThat(leasehold("stop", "2").exitCode()).isZero();

@@ -99,7 +99,7 @@ final class MembersTest {
 
   /** As when another restart, beside this one, has just started it. */
   @Test
-  void aLeaderCountsThoughItsProcessWasNotThereAtFirst() throws Exception {
+  void leaderIsUsedEvenIfItsProcessWasDownAtFirst() throws Exception {
     try (Members members = connect(member(1, RUNS, 2), member(2, DOWN, 2), down(3))) {
       assertThat(members.awaitCaughtUp(members.named("n1"), SECONDS_MAX))
           .map(StatusResponse::getRaftAppliedIndex)
@@ -108,7 +108,7 @@ final class MembersTest {
   }
 
   @Test
-  void whereThereCanBeNoLeaderNoneIsWaitedFor() throws Exception {
+  void doesNotWaitForALeaderWithoutAQuorum() throws Exception {
     try (Members members = connect(member(1, RUNS, 0), down(2), down(3))) {
       assertThat(members.awaitCaughtUp(members.named("n1"), SECONDS_MAX)).isEmpty();
     }
