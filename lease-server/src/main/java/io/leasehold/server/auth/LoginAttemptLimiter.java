@@ -1,5 +1,6 @@
 package io.leasehold.server.auth;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.core.time.NanoClock;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -34,7 +35,7 @@ final class LoginAttemptLimiter {
 
   private final NanoClock clock;
 
-  /** Guarded by this. */
+  @GuardedBy("this")
   private final Map<Origin, Attempts> attempts =
       new LinkedHashMap<>() {
         private static final long serialVersionUID = 1;

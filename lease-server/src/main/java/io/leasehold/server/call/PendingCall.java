@@ -1,5 +1,6 @@
 package io.leasehold.server.call;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -15,7 +16,11 @@ import org.jspecify.annotations.Nullable;
 public final class PendingCall<T> implements OpenStreams.OpenStream {
   private final ServerCallStreamObserver<T> observer;
   private final OpenStreams openCalls;
+
+  @GuardedBy("this")
   private boolean over;
+
+  @GuardedBy("this")
   private @Nullable Runnable givenUp;
 
   public PendingCall(ServerCallStreamObserver<T> observer, OpenStreams openCalls) {
@@ -108,6 +113,7 @@ public final class PendingCall<T> implements OpenStreams.OpenStream {
     action.run();
   }
 
+  @GuardedBy("this")
   private Runnable takeGivenUp() {
     Runnable action = givenUp;
     givenUp = null;

@@ -1,5 +1,6 @@
 package io.leasehold.server.contact;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.core.event.EndCause;
 import io.leasehold.core.event.EntryEvents.EndedLeases;
 import io.leasehold.core.lease.Lease;
@@ -42,16 +43,18 @@ public final class LastRenewals {
   private final WallClock wallClock;
   private final ClientProbers connections;
 
-  /**
-   * The last renewals of ended leases, in a ring buffer. Its monitor guards it and the following
-   * fields.
-   */
+  /** The last renewals of ended leases, in a ring buffer. */
+  @GuardedBy("itself")
   private final List<Ended> ended = new ArrayList<>();
 
+  @GuardedBy("ended")
   private int nextEnded;
+
+  @GuardedBy("ended")
   private final List<Ended> unshared = new ArrayList<>();
 
   /** Other members' reports, oldest first. */
+  @GuardedBy("ended")
   private final Map<Long, LastRenewal> told = new LinkedHashMap<>();
 
   /**

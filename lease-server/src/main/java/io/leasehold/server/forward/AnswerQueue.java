@@ -1,5 +1,6 @@
 package io.leasehold.server.forward;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.Message;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.concurrent.Executor;
@@ -15,7 +16,11 @@ import org.jspecify.annotations.Nullable;
 final class AnswerQueue<T extends Message> {
   private final ServerCallStreamObserver<T> stream;
   private final Executor executor;
+
+  @GuardedBy("this")
   private Message.@Nullable Builder gathered;
+
+  @GuardedBy("this")
   private boolean isClosed;
 
   AnswerQueue(ServerCallStreamObserver<T> stream, Executor executor) {

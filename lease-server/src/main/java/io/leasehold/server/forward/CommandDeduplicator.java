@@ -1,5 +1,6 @@
 package io.leasehold.server.forward;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.RequestId;
 import io.leasehold.core.log.ProposalResult.Rejection;
@@ -49,6 +50,7 @@ final class CommandDeduplicator {
     }
   }
 
+  @GuardedBy("this")
   private final Map<SenderId, Sender> senders = new LinkedHashMap<>(16, 0.75f, true);
 
   /**
@@ -91,6 +93,7 @@ final class CommandDeduplicator {
     return first;
   }
 
+  @GuardedBy("this")
   private Sender sender(RequestId request, AnswerQueue<CommandRefusals> refusals) {
     Sender sender =
         senders.computeIfAbsent(

@@ -1,5 +1,6 @@
 package io.leasehold.server.forward;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.leasehold.raft.Leadership;
@@ -21,7 +22,11 @@ public final class ForwardClient implements AutoCloseable {
   private final PendingCommands pending;
   private final Executor afterReads;
   private final ForwardObserver observer;
+
+  @GuardedBy("this")
   private final Map<String, RemoteLeader> leaders = new HashMap<>();
+
+  @GuardedBy("this")
   private boolean isClosed;
 
   /**

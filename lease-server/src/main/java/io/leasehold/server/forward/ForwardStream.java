@@ -1,5 +1,6 @@
 package io.leasehold.server.forward;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.stub.ClientCallStreamObserver;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * which is sent when the leader has accepted one. When the stream ends, unanswered requests fail
  * and are retried elsewhere.
  *
- * <p>Any thread. The lock guards all state and is never held while a response is delivered.
+ * <p>Any thread. The lock is never held while a response is delivered.
  */
 final class ForwardStream {
   /**
@@ -44,13 +45,27 @@ final class ForwardStream {
       Integer.SIZE - Integer.numberOfLeadingZeros(RequestRouter.BATCH_LEASES_MAX - 1);
 
   private final ForwardObserver observer;
+
+  @GuardedBy("this")
   private final InFlightRequests<PendingAnswers> outstanding =
       new InFlightRequests<>(OUTSTANDING_MAX);
+
+  @GuardedBy("this")
   private int outstandingSize;
+
+  @GuardedBy("this")
   private ForwardRequests.Builder batch = ForwardRequests.newBuilder();
+
+  @GuardedBy("this")
   private int batchSize;
+
+  @GuardedBy("this")
   private int batchesOnTheWay;
+
+  @GuardedBy("this")
   private @Nullable ClientCallStreamObserver<ForwardRequests> requests;
+
+  @GuardedBy("this")
   private boolean isClosed;
 
   ForwardStream(ForwardObserver observer) {
@@ -116,9 +131,8 @@ final class ForwardStream {
     }
   }
 
-  /* Under the lock. */
-
   /** Returns the correlation number of the first position, or -1 when there is no room. */
+  @GuardedBy("this")
   private long add(PendingAnswers pending) {
     boolean hasRoom = !isClosed && outstandingSize + pending.size() <= OUTSTANDING_MAX;
     int slot = hasRoom ? outstanding.add(pending) : -1;
@@ -142,6 +156,7 @@ final class ForwardStream {
     return (int) correlation & ((1 << POSITION_BITS) - 1);
   }
 
+  @GuardedBy("this")
   private void sendIfDue() {
     ClientCallStreamObserver<ForwardRequests> to = requests;
     if (to == null || batchSize == 0) {
@@ -154,6 +169,7 @@ final class ForwardStream {
   }
 
   /** Sends the current batch, if the stream is still open. */
+  @GuardedBy("this")
   private void send() {
     ClientCallStreamObserver<ForwardRequests> to = requests;
     if (to == null) {
@@ -225,10 +241,8 @@ final class ForwardStream {
       }
     }
 
-    /**
-     * Returns the request group awaiting a response, and removes it on its last response. Under the
-     * lock.
-     */
+    /** Returns the request group awaiting a response, and removes it on its last response. */
+    @GuardedBy("ForwardStream.this")
     private @Nullable PendingAnswers take(long correlation) {
       long slot = slot(correlation);
       PendingAnswers pending = outstanding.get(slot);

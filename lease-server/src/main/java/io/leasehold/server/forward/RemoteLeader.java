@@ -1,5 +1,6 @@
 package io.leasehold.server.forward;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Channel;
 import io.grpc.Context;
@@ -31,8 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>All commands that an event loop reads in one iteration go in one message. Their outcomes are
  * in the log; only refusals come back.
  *
- * <p>Any thread. The lock guards the stream of commands and is never held while a refusal is
- * reported.
+ * <p>Any thread. The lock is never held while a refusal is reported.
  */
 final class RemoteLeader implements LeaderOperations {
   /** Commands in a batch. */
@@ -49,11 +49,19 @@ final class RemoteLeader implements LeaderOperations {
   private final ForwardStream leases;
 
   /** Commands that wait for the network. {@link PendingCommands} has a limit on them. */
+  @GuardedBy("this")
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
+  @GuardedBy("this")
   private long lastTerm;
+
+  @GuardedBy("this")
   private boolean isFlushPlanned;
+
+  @GuardedBy("this")
   private @Nullable ClientCallStreamObserver<CommandBatch> requests;
+
+  @GuardedBy("this")
   private boolean isClosed;
 
   /**
@@ -129,7 +137,7 @@ final class RemoteLeader implements LeaderOperations {
     }
   }
 
-  /** Under the lock. */
+  @GuardedBy("this")
   private CommandBatch nextBatch() {
     List<LoggedCommand> commands = new ArrayList<>();
     long term = waiting.element().term();

@@ -1,5 +1,6 @@
 package io.leasehold.server.guard;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -10,7 +11,7 @@ import io.grpc.Status;
  * guard may refuse a stream while the service still writes to it from another thread.
  */
 final class RefusableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
-  /** Guarded by this. */
+  @GuardedBy("this")
   private boolean isClosed;
 
   RefusableCall(ServerCall<Q, A> call) {

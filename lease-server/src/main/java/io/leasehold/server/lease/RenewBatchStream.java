@@ -1,5 +1,6 @@
 package io.leasehold.server.lease;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
@@ -29,7 +30,8 @@ import java.util.stream.LongStream;
  * #WINDOW} batches are without an answer, or answered but unread.
  *
  * <p>No other stream on the event loop waits for more than one full batch: once that many leases
- * have been renewed, the next message is read in the loop's next iteration.
+ * have been renewed, the next message is read in the loop's next iteration. No lock is held during
+ * outside calls.
  */
 final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenStreams.OpenStream {
   /**
@@ -68,16 +70,18 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
   /** Leases renewed since this stream last yielded. */
   private int leasesThisTurn;
 
-  /* Guarded by this, which is never held during outside calls. */
-
+  @GuardedBy("this")
   private int unanswered;
 
   /** Whether a requested message has yet to arrive. */
+  @GuardedBy("this")
   private boolean isAsked;
 
   /** Whether this stream yields before requesting the next message. */
+  @GuardedBy("this")
   private boolean isYielding;
 
+  @GuardedBy("this")
   private boolean isHalfClosed;
 
   /**
@@ -304,19 +308,23 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
     /** Batch indexes of the leases passed to the router. */
     private final int[] positions;
 
-    /* Guarded by this, which is never held during outside calls. */
-
     /** Result for each lease of the batch: its TTL, 0 if it does not exist, otherwise negative. */
     private final long[] ttls;
 
     /** The leases that the router was asked for. */
     private long[] asked = NONE;
 
+    @GuardedBy("this")
     private int open;
+
+    @GuardedBy("this")
     private boolean isGraceRunning;
+
+    @GuardedBy("this")
     private boolean isAnswered;
 
     /** Gives up the leases that have no answer. */
+    @GuardedBy("this")
     private Runnable giveUp = () -> {};
 
     /**
@@ -377,7 +385,8 @@ final class RenewBatchStream implements StreamObserver<RenewBatchRequest>, OpenS
       }
     }
 
-    /** Returns true once, when some but not all results are known. Under the lock. */
+    /** Returns true once, when some but not all results are known. */
+    @GuardedBy("this")
     private boolean isGraceDue() {
       boolean isDue = !isAnswered && !isGraceRunning && open < ttls.length;
       isGraceRunning |= isDue;

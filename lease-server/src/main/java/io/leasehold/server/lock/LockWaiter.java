@@ -1,5 +1,6 @@
 package io.leasehold.server.lock;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Status;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.key.ByteArray;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * another call's write writes again, so the other cannot delete its entry. An entry that was
  * already first when a call wrote it may be held by another call, so this call must not release it.
  *
- * <p>Any thread. State is guarded by {@code this}; the future completes outside the lock.
+ * <p>Any thread. The future completes outside the lock.
  */
 public final class LockWaiter {
   private final KeyAccess keys;
@@ -37,14 +38,19 @@ public final class LockWaiter {
   private final ByteArray value;
   private final Status expired;
   private final CompletableFuture<QueueHead> first = new CompletableFuture<>();
+
+  @GuardedBy("this")
   private long createRevision;
 
   /** The revision at which this call wrote the key last, 0 for not yet. */
+  @GuardedBy("this")
   private long writtenRevision;
 
   /** Another call with this lease may have been notified that the entry is first. */
+  @GuardedBy("this")
   private boolean mayBeHeld;
 
+  @GuardedBy("this")
   private @Nullable Waiting waiting;
 
   /**

@@ -1,6 +1,7 @@
 package io.leasehold.server.metrics;
 
 import io.leasehold.raft.Leadership;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.raft.net.PeerObserver;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -26,7 +27,8 @@ public final class EtcdMetrics {
   /** Bounded by the members that the cluster has had since this one started. */
   private final Map<Long, PeerObserver> peers = new ConcurrentHashMap<>();
 
-  /** The last term in which a leader was known. Guarded by this. */
+  /** The last term in which a leader was known. */
+  @GuardedBy("this")
   private long ledTerm = -1;
 
   EtcdMetrics(MeterRegistry registry) {

@@ -1,5 +1,6 @@
 package io.leasehold.server.quota;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.core.command.Alarm;
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.Command;
@@ -26,9 +27,10 @@ final class NoSpaceAlarm {
   private final RequestRouter router;
   private final AtomicBoolean isChanging = new AtomicBoolean();
 
-  /* Guarded by this. */
-
+  @GuardedBy("this")
   private boolean isOwn;
+
+  @GuardedBy("this")
   private boolean wasRaised;
 
   /**

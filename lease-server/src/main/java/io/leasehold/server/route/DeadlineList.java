@@ -1,5 +1,6 @@
 package io.leasehold.server.route;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,9 +10,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeadlineList {
   private final int weightMax;
+
+  @GuardedBy("this")
   private @Nullable RoutedRequest first;
+
+  @GuardedBy("this")
   private @Nullable RoutedRequest last;
+
+  @GuardedBy("this")
   private int size;
+
+  @GuardedBy("this")
   private int weight;
 
   DeadlineList(int weightMax) {

@@ -1,5 +1,6 @@
 package io.leasehold.server.route;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.core.command.LoggedCommand;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.command.RequestId;
@@ -61,19 +62,26 @@ public final class PendingCommands implements EntryListener {
   private final long start;
 
   /** Requests with an open attempt, by its number, ascending. */
+  @GuardedBy("this")
   private final LinkedHashMap<Long, CommandRequest> attempts = new LinkedHashMap<>();
 
+  @GuardedBy("this")
   private int attemptsWeight;
 
   /** Requests that are QUEUED or ADMITTED, in order. The router has a limit on them. */
+  @GuardedBy("this")
   private final LinkedHashSet<CommandRequest> queue = new LinkedHashSet<>();
 
+  @GuardedBy("this")
   private long lastNumber;
 
   /** The entries of attempts up to this number may be in a snapshot that replaced the state. */
+  @GuardedBy("this")
   private long lastSkippedNumber;
 
+  @GuardedBy("this")
   private long failures;
+
   private volatile long appliedTerm;
 
   /**

@@ -1,5 +1,6 @@
 package io.leasehold.server.route;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Arrays;
 
 /**
@@ -7,7 +8,8 @@ import java.util.Arrays;
  * and retries the unanswered ones. Leases are independent: one that waits for the log does not
  * delay the others.
  *
- * <p>Any thread. At most {@link RequestRouter#BATCH_LEASES_MAX} leases.
+ * <p>Any thread; the lock is never held during outside calls. At most {@link
+ * RequestRouter#BATCH_LEASES_MAX} leases.
  */
 final class RenewalRequest extends RoutedRequest {
   /** This many IDs take about as much memory as a request does. */
@@ -21,12 +23,14 @@ final class RenewalRequest extends RoutedRequest {
   private final long[] leaseIds;
   private final RenewalReply reply;
 
-  /* Guarded by this, which is never held during outside calls. */
-
+  @GuardedBy("this")
   private final byte[] states;
+
+  @GuardedBy("this")
   private int unanswered;
 
   /** Whether the router holds this request for a retry. */
+  @GuardedBy("this")
   private boolean isParked;
 
   RenewalRequest(RequestRouter router, long deadlineNanos, long[] leaseIds, RenewalReply reply) {
@@ -135,6 +139,7 @@ final class RenewalRequest extends RoutedRequest {
    * Moves the leases at or before state {@code from} to state {@code to}, and returns their
    * positions.
    */
+  @GuardedBy("this")
   private int[] advance(byte from, byte to) {
     int[] positions = new int[states.length];
     int count = 0;

@@ -1,5 +1,6 @@
 package io.leasehold.server.route;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.core.command.ClientIdentity;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
@@ -65,7 +66,10 @@ public final class RequestRouter implements AutoCloseable {
   private final LeaseIdGenerator idGenerator;
   private final ScheduledExecutorService scheduler;
   private final DeadlineList waiting = new DeadlineList(REQUESTS_MAX);
+
+  @GuardedBy("itself")
   private final ArrayDeque<RoutedRequest> parked = new ArrayDeque<>();
+
   private final AtomicBoolean isRetryPlanned = new AtomicBoolean();
   private volatile boolean isClosed;
 

@@ -1,5 +1,6 @@
 package io.leasehold.server.route;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +22,7 @@ abstract class RoutedRequest {
   @Nullable RoutedRequest later;
   boolean isListed;
 
+  @GuardedBy("this")
   private boolean isCompleted;
 
   RoutedRequest(RequestRouter router, long deadlineNanos) {

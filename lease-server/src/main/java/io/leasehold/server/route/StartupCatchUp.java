@@ -1,5 +1,6 @@
 package io.leasehold.server.route;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
@@ -21,7 +22,8 @@ public final class StartupCatchUp {
   private final RequestRouter router;
   private final ScheduledExecutorService scheduler;
 
-  /** Waiting tasks, in order; null once caught up. Guarded by this. */
+  /** Waiting tasks, in order; null once caught up. */
+  @GuardedBy("this")
   private @Nullable List<Runnable> waiting = new ArrayList<>();
 
   private volatile boolean isOver;

@@ -1,5 +1,6 @@
 package io.leasehold.server.watch;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.api.etcdserverpb.WatchRequest;
 import io.leasehold.server.route.RequestRouter;
 import java.util.ArrayList;
@@ -19,10 +20,11 @@ final class OrderedWatchRequests {
   private final Predicate<WatchRequest> wouldRefuse;
   private final Consumer<WatchRequest> next;
 
-  /** Guarded by this. */
+  @GuardedBy("this")
   private final List<WatchRequest> waiting = new ArrayList<>();
 
-  /** Whether a thread or a read barrier will process the queue. Guarded by this. */
+  /** Whether a thread or a read barrier will process the queue. */
+  @GuardedBy("this")
   private boolean isBusy;
 
   /**

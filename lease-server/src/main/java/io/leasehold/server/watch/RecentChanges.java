@@ -1,5 +1,6 @@
 package io.leasehold.server.watch;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.core.key.KeyEvent;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,10 +20,16 @@ final class RecentChanges {
   private final long bytesMax;
 
   /** A ring; its length is a power of two. */
+  @GuardedBy("this")
   private @Nullable RevisionEvents[] ring = new RevisionEvents[CAPACITY_INITIAL];
 
+  @GuardedBy("this")
   private int head;
+
+  @GuardedBy("this")
   private int size;
+
+  @GuardedBy("this")
   private long bytes;
 
   /** The newest revision, in the ring or, when that is empty, before it. */
@@ -98,6 +105,7 @@ final class RecentChanges {
     return slice;
   }
 
+  @GuardedBy("this")
   private void evict() {
     RevisionEvents oldest = ring[head];
     if (oldest != null) {
@@ -108,6 +116,7 @@ final class RecentChanges {
     size--;
   }
 
+  @GuardedBy("this")
   private void clear() {
     ring = new RevisionEvents[CAPACITY_INITIAL];
     head = 0;
@@ -115,6 +124,7 @@ final class RecentChanges {
     bytes = 0;
   }
 
+  @GuardedBy("this")
   private void grow() {
     @Nullable RevisionEvents[] larger = new RevisionEvents[ring.length * 2];
     for (int i = 0; i < size; i++) {

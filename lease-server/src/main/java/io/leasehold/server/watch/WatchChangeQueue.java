@@ -1,5 +1,6 @@
 package io.leasehold.server.watch;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyReadTransaction;
 import java.util.ArrayDeque;
@@ -33,13 +34,19 @@ final class WatchChangeQueue {
   private final Runnable wake;
 
   /** The revisions queued behind {@link #reading}. */
+  @GuardedBy("this")
   private final Queue<Waiting> waiting = new ArrayDeque<>();
 
   private volatile long last;
+
+  @GuardedBy("this")
   private long waitingBytes;
+
+  @GuardedBy("this")
   private int waitingToBeRead;
 
   /** The revision being read; null for none. */
+  @GuardedBy("this")
   private @Nullable Unread reading;
 
   /** A queued revision. */
@@ -131,6 +138,7 @@ final class WatchChangeQueue {
     wake.run();
   }
 
+  @GuardedBy("this")
   private void startReading(Unread unread) {
     reading = unread;
     try {
@@ -168,6 +176,7 @@ final class WatchChangeQueue {
     wake.run();
   }
 
+  @GuardedBy("this")
   private void takeWaiting() {
     while (reading == null && !waiting.isEmpty()) {
       Waiting next = waiting.remove();

@@ -1,5 +1,6 @@
 package io.leasehold.server.watch;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.api.etcdserverpb.WatchRequest;
 import io.leasehold.api.mvccpb.Event;
 import io.leasehold.core.auth.AuthMode;
@@ -60,10 +61,11 @@ final class WatchGuard implements WatchSink {
   /** Confined to the dispatcher thread. */
   private boolean isOwnRequest;
 
-  /** Watchers that count against the user's limit. Guarded by this. */
+  /** Watchers that count against the user's limit. */
+  @GuardedBy("this")
   private long counted;
 
-  /** Guarded by this. */
+  @GuardedBy("this")
   private boolean isOver;
 
   WatchGuard(WatchStream stream, Caller caller, WatchAccess rules, WatchHub hub) {

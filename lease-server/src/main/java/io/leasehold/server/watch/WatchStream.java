@@ -1,5 +1,6 @@
 package io.leasehold.server.watch;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -57,10 +58,10 @@ final class WatchStream implements StreamObserver<WatchRequest>, OpenStreams.Ope
   /** Answered requests whose flow-control credit has not been returned yet. */
   private final AtomicInteger credits = new AtomicInteger();
 
-  /** Guarded by this. */
+  @GuardedBy("this")
   private @Nullable Future<?> progressTicks;
 
-  /** Guarded by this. */
+  @GuardedBy("this")
   private boolean isEnded;
 
   /**

@@ -1,5 +1,6 @@
 package io.leasehold.server.insight.events;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.core.event.EntryEvents;
 import io.leasehold.core.event.EventPosition;
 import io.leasehold.core.event.EventReader;
@@ -21,12 +22,14 @@ final class RecentEventBuffer {
   /** Object overhead per record. */
   private static final int RECORD_BYTES = 96;
 
-  /** Guarded by this. */
+  @GuardedBy("this")
   private final ArrayDeque<EntryEvents> entries = new ArrayDeque<>();
 
+  @GuardedBy("this")
   private int bytes;
 
-  /** The last entry whose events are not retained, if it had any. Guarded by this. */
+  /** The last entry whose events are not retained, if it had any. */
+  @GuardedBy("this")
   private long forgottenIndex;
 
   private volatile long lastIndex;

@@ -1,5 +1,6 @@
 package io.leasehold.server.insight.holders;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.stub.StreamObserver;
 import io.leasehold.api.v1.Event;
 import io.leasehold.core.lease.Lease;
@@ -33,7 +34,8 @@ public final class AtRiskLeases {
   private final PeerFanOut peers;
   private final HolderMessages messages;
 
-  /** Leases already reported. Guarded by this. */
+  /** Leases already reported. */
+  @GuardedBy("this")
   private Set<Long> known = new HashSet<>();
 
   AtRiskLeases(

@@ -1,5 +1,6 @@
 package io.leasehold.server.insight.holders;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.keys.KeyReads;
@@ -18,10 +19,10 @@ public final class KeyScanLimiter {
 
   private final KeyReads keyReads;
 
-  /** Guarded by this. */
+  @GuardedBy("this")
   private final Queue<Runnable> waiting = new ArrayDeque<>();
 
-  /** Guarded by this. */
+  @GuardedBy("this")
   private int running;
 
   KeyScanLimiter(KeyReads keyReads) {
