@@ -40,8 +40,9 @@ import io.leasehold.server.insight.events.EventStreams;
 import io.leasehold.server.insight.holders.HolderQueries;
 import io.leasehold.server.insight.peers.PeerFanOut;
 import io.leasehold.server.keys.KeyReads;
+import io.leasehold.server.keys.KeyRequestCheck;
+import io.leasehold.server.keys.KvReader;
 import io.leasehold.server.keys.KvService;
-import io.leasehold.server.keys.ReadMemory;
 import io.leasehold.server.lease.BypassedInterceptors;
 import io.leasehold.server.lease.HolderInterceptor;
 import io.leasehold.server.lease.KeepAliveFrames;
@@ -150,7 +151,7 @@ final class ClientServices implements ClientPort.Services {
             Math.max(2, Runtime.getRuntime().availableProcessors()),
             ServerThreads.named("key-reads"),
             ServerThreads.named("key-scans"));
-    this.keyMetrics = new KeyMetrics(registry);
+    this.keyMetrics = new KeyMetrics(registry, environment.clock());
     this.auth =
         new MemberAuth(
             config.auth(),
@@ -235,11 +236,9 @@ final class ClientServices implements ClientPort.Services {
             metrics::proposed,
             (request, why) -> pending.refused(request.number(), why));
     return new RequestRouter(
-        config.name(),
         replica.log(),
         replica.state(),
-        localLeader,
-        forwardClient::to,
+        new RequestRouter.Leaders(config.name(), localLeader, forwardClient::to),
         pending,
         environment.clock(),
         environment.random(),
@@ -299,17 +298,12 @@ final class ClientServices implements ClientPort.Services {
         caller -> new ClientKeyAccess(router, keyReads, watchHub, auth.access(), caller);
     return List.of(
         new KvService(
-            auth.access(),
             replica.state(),
             router,
-            catchUp,
-            keyReads,
-            ReadMemory.ofHeap(Runtime.getRuntime().maxMemory()),
-            config.transactionOperationsMax(),
-            config.requestBytesMax(),
+            new KvReader(auth.access(), replica.state(), router, catchUp, keyReads),
+            new KeyRequestCheck(config.transactionOperationsMax(), config.requestBytesMax()),
             quota,
             headers,
-            environment.clock(),
             keyMetrics),
         new WatchService(
             new WatchContext(
@@ -334,9 +328,7 @@ final class ClientServices implements ClientPort.Services {
             router,
             keyReads,
             quota,
-            transfers,
-            threads.maintenance,
-            backups,
+            new MaintenanceService.LongOperations(transfers, threads.maintenance, backups),
             headers,
             engine::memberId,
             this::isLearner));

@@ -1,7 +1,6 @@
 package io.leasehold.server.call;
 
 import io.grpc.stub.StreamObserver;
-import io.leasehold.core.time.NanoClock;
 import io.leasehold.server.metrics.KeyMetrics;
 import io.leasehold.server.metrics.KeyMetrics.Call;
 import io.leasehold.server.metrics.KeyMetrics.Result;
@@ -13,15 +12,15 @@ import io.leasehold.server.metrics.KeyMetrics.Result;
 public final class KeyAnswer<T> extends UnaryAnswer<T> {
   private final Call call;
   private final KeyMetrics metrics;
-  private final NanoClock clock;
+
   private final long startNanos;
 
-  public KeyAnswer(StreamObserver<T> observer, Call call, KeyMetrics metrics, NanoClock clock) {
+  public KeyAnswer(StreamObserver<T> observer, Call call, KeyMetrics metrics) {
     super(observer);
     this.call = call;
     this.metrics = metrics;
-    this.clock = clock;
-    this.startNanos = clock.nanoTime();
+
+    this.startNanos = metrics.nanoTime();
   }
 
   @Override
@@ -43,6 +42,6 @@ public final class KeyAnswer<T> extends UnaryAnswer<T> {
   }
 
   private void count(Result result) {
-    metrics.answered(call, result, clock.nanoTime() - startNanos);
+    metrics.answered(call, result, startNanos);
   }
 }

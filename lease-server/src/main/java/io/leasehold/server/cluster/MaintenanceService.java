@@ -62,15 +62,20 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
   private final RequestRouter router;
   private final KeyReads reads;
   private final SpaceQuota quota;
-  private final MoveLeaderHandler transfers;
-  private final Executor defragmentations;
-  private final BackupSender backups;
+  private final LongOperations operations;
   private final ResponseHeaders headers;
   private final ToLongFunction<String> memberIds;
   private final BooleanSupplier isLearner;
 
   /**
-   * @param defragmentations runs defragmentations, which take long, one after the other
+   * Lists what serves the calls that take seconds or minutes.
+   *
+   * @param defragmentations runs them one after the other
+   */
+  public record LongOperations(
+      MoveLeaderHandler transfers, Executor defragmentations, BackupSender backups) {}
+
+  /**
    * @param memberIds ID of the member of that name
    * @param isLearner returns whether this member has no vote
    */
@@ -79,9 +84,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
       RequestRouter router,
       KeyReads reads,
       SpaceQuota quota,
-      MoveLeaderHandler transfers,
-      Executor defragmentations,
-      BackupSender backups,
+      LongOperations operations,
       ResponseHeaders headers,
       ToLongFunction<String> memberIds,
       BooleanSupplier isLearner) {
@@ -89,9 +92,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     this.router = router;
     this.reads = reads;
     this.quota = quota;
-    this.transfers = transfers;
-    this.defragmentations = defragmentations;
-    this.backups = backups;
+    this.operations = operations;
     this.headers = headers;
     this.memberIds = memberIds;
     this.isLearner = isLearner;
@@ -215,7 +216,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             compactedRevision,
             isPurged -> {
               if (isPurged) {
-                defragmentations.execute(() -> defragment(answer));
+                operations.defragmentations().execute(() -> defragment(answer));
               } else {
                 answer.fail(EtcdError.STOPPED);
               }
@@ -290,22 +291,24 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     } else if (target == null) {
       answer.refuse(EtcdError.BAD_LEADER_TRANSFEREE);
     } else {
-      transfers.transferTo(
-          target,
-          isLeading -> {
-            if (isLeading) {
-              answer.send(
-                  MoveLeaderResponse.newBuilder().setHeader(headers.withoutRevision()).build());
-            } else {
-              answer.fail(EtcdError.LEADER_TRANSFER_TIMED_OUT);
-            }
-          });
+      operations
+          .transfers()
+          .transferTo(
+              target,
+              isLeading -> {
+                if (isLeading) {
+                  answer.send(
+                      MoveLeaderResponse.newBuilder().setHeader(headers.withoutRevision()).build());
+                } else {
+                  answer.fail(EtcdError.LEADER_TRANSFER_TIMED_OUT);
+                }
+              });
     }
   }
 
   @Override
   public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> observer) {
-    backups.send((ServerCallStreamObserver<SnapshotResponse>) observer);
+    operations.backups().send((ServerCallStreamObserver<SnapshotResponse>) observer);
   }
 
   /** Responds as etcd does to an unsupported downgrade target. */

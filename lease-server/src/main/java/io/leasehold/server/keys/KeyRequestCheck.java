@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Validates KV requests by etcd's rules before they are proposed or read. Methods return the
  * refusal, or null. Stateless; any thread.
  */
-final class KeyRequestCheck {
+public final class KeyRequestCheck {
   /**
    * Maximum transaction nesting. A deeper log entry would exceed the message parser's limit, and
    * could never be read again.
@@ -34,7 +34,7 @@ final class KeyRequestCheck {
   /**
    * @param operationsMax operations in one list of a transaction and all that it is nested in
    */
-  KeyRequestCheck(int operationsMax, int requestBytesMax) {
+  public KeyRequestCheck(int operationsMax, int requestBytesMax) {
     this.operationsMax = operationsMax;
     this.requestBytesMax = requestBytesMax;
   }

@@ -15,13 +15,11 @@ import io.leasehold.api.etcdserverpb.TxnResponse;
 import io.leasehold.core.auth.RequiredPermission;
 import io.leasehold.core.auth.TxnPermissions;
 import io.leasehold.core.auth.Verb;
-import io.leasehold.core.command.Alarm;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.key.BranchResult;
 import io.leasehold.core.key.KeyRefusal;
 import io.leasehold.core.key.KeySpace;
-import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.RangeQueries;
 import io.leasehold.core.key.RangeQuery;
 import io.leasehold.core.key.Transaction;
@@ -29,9 +27,7 @@ import io.leasehold.core.key.TxnOp;
 import io.leasehold.core.key.TxnOpResult;
 import io.leasehold.core.key.TxnOutcome;
 import io.leasehold.core.key.VersionedKeyValue;
-import io.leasehold.core.time.NanoClock;
 import io.leasehold.raft.ReplicatedState;
-import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.KeyAnswer;
@@ -40,9 +36,7 @@ import io.leasehold.server.metrics.KeyMetrics;
 import io.leasehold.server.metrics.KeyMetrics.Call;
 import io.leasehold.server.quota.SpaceQuota;
 import io.leasehold.server.route.RequestRouter;
-import io.leasehold.server.route.StartupCatchUp;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -59,47 +53,33 @@ public final class KvService extends KVGrpc.KVImplBase {
   /** Overhead per key, besides its name and value. */
   private static final long KEY_OVERHEAD_BYTES = 32;
 
-  private final AccessChecker access;
   private final ReplicatedState state;
   private final RequestRouter router;
-  private final StartupCatchUp startupCatchUp;
-  private final KeyReads reads;
-  private final ReadMemory readMemory;
+  private final KvReader reader;
+  private final ReadMemory readMemory = ReadMemory.ofHeap(Runtime.getRuntime().maxMemory());
   private final TransactionProposer transactions;
   private final KeyRequestCheck check;
   private final SpaceQuota quota;
   private final ResponseHeaders headers;
-  private final NanoClock clock;
+
   private final KeyMetrics metrics;
 
-  /**
-   * @param access authorizes reads; writes are authorized when applied
-   * @param operationsMax maximum operations in a transaction
-   */
   public KvService(
-      AccessChecker access,
       ReplicatedState state,
       RequestRouter router,
-      StartupCatchUp startupCatchUp,
-      KeyReads reads,
-      ReadMemory readMemory,
-      int operationsMax,
-      int requestBytesMax,
+      KvReader reader,
+      KeyRequestCheck check,
       SpaceQuota quota,
       ResponseHeaders headers,
-      NanoClock clock,
       KeyMetrics metrics) {
-    this.access = access;
     this.state = state;
     this.router = router;
-    this.startupCatchUp = startupCatchUp;
-    this.reads = reads;
-    this.readMemory = readMemory;
+    this.reader = reader;
     this.transactions = new TransactionProposer(state, router);
-    this.check = new KeyRequestCheck(operationsMax, requestBytesMax);
+    this.check = check;
     this.quota = quota;
     this.headers = headers;
-    this.clock = clock;
+
     this.metrics = metrics;
   }
 
@@ -112,7 +92,7 @@ public final class KvService extends KVGrpc.KVImplBase {
       return;
     }
     RangeQuery query = KeyMessages.query(request);
-    read(
+    reader.read(
         List.of(new RequiredPermission.Keys(Verb.READ, query.range())),
         request.getSerializable(),
         query.range().isSingle(),
@@ -184,7 +164,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     if (txn.hasPut() && !quota.takes(request.getSerializedSize())) {
       answer.refuse(EtcdError.NO_SPACE);
     } else if (txn.isReadOnly()) {
-      read(
+      reader.read(
           TxnPermissions.of(txn),
           KeyMessages.isSerializable(request),
           readsSingleKeys(txn),
@@ -239,47 +219,7 @@ public final class KvService extends KVGrpc.KVImplBase {
   }
 
   private <T> KeyAnswer<T> answer(StreamObserver<T> observer, Call call) {
-    return new KeyAnswer<>(observer, call, metrics, clock);
-  }
-
-  private void read(
-      List<RequiredPermission> needs,
-      boolean isSerializable,
-      boolean isSmall,
-      KeyAnswer<?> answer,
-      Consumer<KeyView> read) {
-    Caller caller = Caller.current();
-    Consumer<KeyView> readIfAllowed =
-        view -> {
-          EtcdError refusal = access.refusal(caller, needs);
-          if (refusal == null) {
-            read.accept(view);
-          } else {
-            answer.refuse(refusal);
-          }
-        };
-    if (isSerializable && startupCatchUp.isOver()) {
-      readNow(isSmall, answer, readIfAllowed);
-      return;
-    }
-    router.readBarrier(() -> readNow(isSmall, answer, readIfAllowed), answer::failRouting);
-  }
-
-  /** Reads, unless members have diverged: one could then return data that the others lack. */
-  private void readNow(boolean isSmall, KeyAnswer<?> answer, Consumer<KeyView> read) {
-    if (state.alarms().stream().anyMatch(record -> record.alarm() == Alarm.CORRUPT)) {
-      answer.refuse(EtcdError.CORRUPT);
-    } else {
-      reads.read(
-          isSmall,
-          view -> {
-            // Clients cancel many calls at once; those reads must not delay other clients.
-            if (!answer.isGivenUp()) {
-              read.accept(view);
-            }
-          },
-          answer::fail);
-    }
+    return new KeyAnswer<>(observer, call, metrics);
   }
 
   /** Proposes a transaction. A small response is sent from the thread that has the result. */
@@ -294,7 +234,7 @@ public final class KvService extends KVGrpc.KVImplBase {
               if (bytes(transacted.result()) <= SMALL_BYTES) {
                 answer.send(response.apply(transacted));
               } else {
-                reads.execute(() -> answer.send(response.apply(transacted)));
+                reader.reads().execute(() -> answer.send(response.apply(transacted)));
               }
             }));
   }

@@ -1,7 +1,7 @@
 package io.leasehold.server.metrics;
 
-import io.leasehold.raft.Leadership;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.raft.Leadership;
 import io.leasehold.raft.net.PeerObserver;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;

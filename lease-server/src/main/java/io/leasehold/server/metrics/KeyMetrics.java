@@ -2,6 +2,7 @@ package io.leasehold.server.metrics;
 
 import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyListener;
+import io.leasehold.core.time.NanoClock;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -47,8 +48,10 @@ public final class KeyMetrics implements KeyListener {
   private final Map<Call, Timer> durations = new EnumMap<>(Call.class);
   private final Counter putEvents;
   private final Counter deleteEvents;
+  private final NanoClock clock;
 
-  public KeyMetrics(MeterRegistry registry) {
+  public KeyMetrics(MeterRegistry registry, NanoClock clock) {
+    this.clock = clock;
     for (Call call : Call.values()) {
       Map<Result, Counter> byResult = new EnumMap<>(Result.class);
       for (Result result : Result.values()) {
@@ -81,15 +84,20 @@ public final class KeyMetrics implements KeyListener {
         .register(registry);
   }
 
+  /** Returns the start time of a request that arrives now. */
+  public long nanoTime() {
+    return clock.nanoTime();
+  }
+
   /** Records the result and latency of a request. */
-  public void answered(Call call, Result result, long nanos) {
+  public void answered(Call call, Result result, long startNanos) {
     Counter counter = requests.getOrDefault(call, Map.of()).get(result);
     if (counter != null) {
       counter.increment();
     }
     Timer timer = durations.get(call);
     if (timer != null) {
-      timer.record(nanos, TimeUnit.NANOSECONDS);
+      timer.record(clock.nanoTime() - startNanos, TimeUnit.NANOSECONDS);
     }
   }
 

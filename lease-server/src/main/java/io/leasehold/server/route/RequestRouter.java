@@ -56,11 +56,9 @@ public final class RequestRouter implements AutoCloseable {
   /** Enough time to read what clients sent during a stall. */
   private static final long CATCH_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private final String memberName;
   private final ReplicatedLog log;
   private final ReplicatedState state;
-  private final LocalLeader localLeader;
-  private final Function<String, LeaderOperations> remoteLeaders;
+  private final Leaders leaders;
   private final PendingCommands pending;
   private final NanoClock clock;
   private final LeaseIdGenerator idGenerator;
@@ -80,24 +78,29 @@ public final class RequestRouter implements AutoCloseable {
   private volatile long stalledNanos;
 
   /**
-   * @param remoteLeaders gives the stream to the member of that name
+   * Lists the ways to reach a leader.
+   *
+   * @param ownName this member, which {@code local} stands for
+   * @param remote gives the stream to the member of that name
+   */
+  public record Leaders(
+      String ownName, LocalLeader local, Function<String, LeaderOperations> remote) {}
+
+  /**
    * @param pending receives refusals from all leaders
    */
   public RequestRouter(
-      String memberName,
       ReplicatedLog log,
       ReplicatedState state,
-      LocalLeader localLeader,
-      Function<String, LeaderOperations> remoteLeaders,
+      Leaders leaders,
       PendingCommands pending,
       NanoClock clock,
       RandomSource random,
       ScheduledExecutorService scheduler) {
-    this.memberName = memberName;
+
     this.log = log;
     this.state = state;
-    this.localLeader = localLeader;
-    this.remoteLeaders = remoteLeaders;
+    this.leaders = leaders;
     this.pending = pending;
     this.clock = clock;
     this.idGenerator = new LeaseIdGenerator(random);
@@ -124,7 +127,7 @@ public final class RequestRouter implements AutoCloseable {
    * @return how many leases were renewed
    */
   public int renewNow(Renewer by, long[] leaseIds, int count, long[] answers) {
-    return localLeader.renew(by, leaseIds, count, answers);
+    return leaders.local().renew(by, leaseIds, count, answers);
   }
 
   /**
@@ -346,10 +349,12 @@ public final class RequestRouter implements AutoCloseable {
 
   private @Nullable LeaderOperations leader(Leadership leadership) {
     if (leadership.isLeader()) {
-      return log.lessor() == null ? null : localLeader;
+      return log.lessor() == null ? null : leaders.local();
     }
     String leader = leadership.leader();
-    return leader == null || leader.equals(memberName) ? null : remoteLeaders.apply(leader);
+    return leader == null || leader.equals(leaders.ownName())
+        ? null
+        : leaders.remote().apply(leader);
   }
 
   private void planRetry(long delayMillis) {

@@ -58,11 +58,9 @@ public final class RoutedReplicas implements AutoCloseable {
       String name, PendingCommands pending, Function<String, LeaderOperations> remoteLeaders) {
     RequestRouter router =
         new RequestRouter(
-            name,
             replica(name),
             replica(name),
-            leader(name, pending),
-            remoteLeaders,
+            new RequestRouter.Leaders(name, leader(name, pending), remoteLeaders),
             pending,
             () -> clock.nanoTime() + aheadNanos.get(),
             () -> 1,
