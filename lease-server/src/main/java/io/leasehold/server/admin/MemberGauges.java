@@ -5,6 +5,8 @@ import io.leasehold.core.lessor.Lessor;
 import io.leasehold.raft.EngineMetric;
 import io.leasehold.raft.Replica;
 import io.leasehold.raft.ReplicaMaintenance;
+import io.leasehold.raft.ReplicatedLog;
+import io.leasehold.raft.ReplicatedState;
 import io.leasehold.server.call.OpenStreams;
 import io.leasehold.server.config.Version;
 import io.leasehold.server.route.RequestRouter;
@@ -20,11 +22,12 @@ import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import java.util.Locale;
-import java.util.function.ToDoubleFunction;
+import java.util.function.Supplier;
 
 /** Registers the Prometheus gauges of the replica, the server and the JVM. */
 public final class MemberGauges implements AutoCloseable {
   private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
+  private final MeterRegistry registry;
 
   public MemberGauges(
       MeterRegistry registry,
@@ -32,114 +35,75 @@ public final class MemberGauges implements AutoCloseable {
       RequestRouter router,
       OpenStreams openStreams,
       WatchHub watchHub) {
+    this.registry = registry;
+    ReplicatedLog log = replica.log();
+    ReplicatedState state = replica.state();
+    ReplicaMaintenance maintenance = replica.maintenance();
     Gauge.builder("leasehold.version", () -> 1)
         .description("Always 1; the version label holds the Leasehold version.")
         .tag("version", Version.leasehold())
         .register(registry);
     gauge(
-        registry,
-        "leasehold.cluster.version",
+        "cluster.version",
         "Cluster version: the format version that all members support.",
-        replica,
-        r -> r.state().clusterVersion());
-    gauge(registry, "leasehold.leases", "Live leases.", replica, r -> r.state().leases().size());
+        state::clusterVersion);
+    gauge("leases", "Live leases.", () -> state.leases().size());
+    gauge("key.revision", "Current revision of the key space.", state::revision);
     gauge(
-        registry,
-        "leasehold.key.revision",
-        "Current revision of the key space.",
-        replica,
-        r -> r.state().revision());
-    gauge(
-        registry,
-        "leasehold.key.compacted.revision",
+        "key.compacted.revision",
         "Revision of the last compaction.",
-        replica,
-        MemberGauges::compactedRevision);
+        () -> compactedRevision(replica));
+    gauge("alarms", "Alarms raised by any member.", () -> state.alarms().size());
     gauge(
-        registry,
-        "leasehold.alarms",
-        "Alarms raised by any member.",
-        replica,
-        r -> r.state().alarms().size());
-    gauge(
-        registry,
-        "leasehold.lessor.waiting",
+        "lessor.waiting",
         "Lease renewals, revokes and checkpoints waiting to be committed.",
-        replica,
-        MemberGauges::lessorWaiting);
+        () -> lessorWaiting(replica));
     gauge(
-        registry,
-        "leasehold.requests.waiting",
+        "requests.waiting",
         "Requests waiting for the leader, a commit or a leadership confirmation.",
-        router,
-        RequestRouter::waiting);
-    gauge(registry, "leasehold.streams.open", "Client streams.", openStreams, OpenStreams::size);
-    gauge(registry, "leasehold.watchers", "Watchers.", watchHub, WatchHub::watchers);
+        router::waiting);
+    gauge("streams.open", "Client streams.", openStreams::size);
+    gauge("watchers", "Watchers.", watchHub::watchers);
     gauge(
-        registry,
-        "leasehold.watchers.slow",
+        "watchers.slow",
         "Unsynced watchers: their client is slow, or they are catching up on history.",
-        watchHub,
-        WatchHub::slowWatchers);
+        watchHub::slowWatchers);
     gauge(
-        registry,
-        "leasehold.watch.lag",
+        "watch.lag",
         "Applied revisions that have not been dispatched to watchers yet.",
-        watchHub,
-        WatchHub::lag);
+        watchHub::lag);
     FunctionCounter.builder("leasehold.watch.events", watchHub, WatchHub::eventsSent)
         .description("Events sent, counted once per watcher.")
         .register(registry);
     gauge(
-        registry,
-        "leasehold.raft.leader",
+        "raft.leader",
         "1 if this member is the leader.",
-        replica,
-        r -> r.log().leadership().isLeader() ? 1 : 0);
+        () -> log.leadership().isLeader() ? 1 : 0);
     gauge(
-        registry,
-        "leasehold.raft.leader.known",
+        "raft.leader.known",
         "1 if this member has a leader.",
-        replica,
-        r -> r.log().leadership().leader() == null ? 0 : 1);
-    gauge(registry, "leasehold.raft.term", "Raft term.", replica, r -> r.log().leadership().term());
-    status(
-        registry,
-        replica,
-        "last.log.index",
-        "Last entry in the log.",
-        ReplicaMaintenance.Status::lastLogIndex);
-    status(
-        registry,
-        replica,
-        "committed.index",
+        () -> log.leadership().leader() == null ? 0 : 1);
+    gauge("raft.term", "Raft term.", () -> log.leadership().term());
+    gauge(
+        "raft.last.log.index", "Last entry in the log.", () -> maintenance.status().lastLogIndex());
+    gauge(
+        "raft.committed.index",
         "Last entry known to be committed.",
-        ReplicaMaintenance.Status::committedIndex);
-    status(
-        registry,
-        replica,
-        "applied.index",
-        "Last entry applied.",
-        ReplicaMaintenance.Status::appliedIndex);
-    status(
-        registry,
-        replica,
-        "apply.lag",
+        () -> maintenance.status().committedIndex());
+    gauge("raft.applied.index", "Last entry applied.", () -> maintenance.status().appliedIndex());
+    gauge(
+        "raft.apply.lag",
         "Entries committed and not yet applied.",
-        s -> Math.max(0, s.committedIndex() - s.appliedIndex()));
-    status(
-        registry,
-        replica,
-        "snapshot.index",
+        () -> applyLag(maintenance.status()));
+    gauge(
+        "raft.snapshot.index",
         "Last entry covered by a snapshot.",
-        ReplicaMaintenance.Status::snapshotIndex);
+        () -> maintenance.status().snapshotIndex());
     for (EngineMetric metric : EngineMetric.values()) {
       gauge(
-          registry,
-          "leasehold.engine." + metric.name().toLowerCase(Locale.ROOT).replace('_', '.'),
+          "engine." + metric.name().toLowerCase(Locale.ROOT).replace('_', '.'),
           "Internal storage and proposal statistic.",
-          replica,
-          r -> r.maintenance().metric(metric));
+          () -> maintenance.metric(metric));
     }
     Gauge.builder("leasehold.state.size", replica, r -> r.maintenance().status().stateBytes())
         .baseUnit("bytes")
@@ -155,6 +119,10 @@ public final class MemberGauges implements AutoCloseable {
     gcMetrics.bindTo(registry);
   }
 
+  private static long applyLag(ReplicaMaintenance.Status status) {
+    return Math.max(0, status.committedIndex() - status.appliedIndex());
+  }
+
   private static double lessorWaiting(Replica replica) {
     Lessor lessor = replica.log().lessor();
     return lessor == null ? 0 : lessor.waiting();
@@ -166,23 +134,8 @@ public final class MemberGauges implements AutoCloseable {
     }
   }
 
-  private static <T> void gauge(
-      MeterRegistry registry, String name, String help, T of, ToDoubleFunction<T> value) {
-    Gauge.builder(name, of, value).description(help).register(registry);
-  }
-
-  private static void status(
-      MeterRegistry registry,
-      Replica replica,
-      String name,
-      String help,
-      ToDoubleFunction<ReplicaMaintenance.Status> value) {
-    gauge(
-        registry,
-        "leasehold.raft." + name,
-        help,
-        replica,
-        r -> value.applyAsDouble(r.maintenance().status()));
+  private void gauge(String name, String help, Supplier<Number> value) {
+    Gauge.builder("leasehold." + name, value).description(help).register(registry);
   }
 
   @Override

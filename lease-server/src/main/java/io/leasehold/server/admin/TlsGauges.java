@@ -11,7 +11,15 @@ import org.jspecify.annotations.Nullable;
 public final class TlsGauges {
   private static final String PORT = "port";
 
-  private TlsGauges() {}
+  private final MeterRegistry registry;
+  private final String port;
+  private final @Nullable TlsPort tls;
+
+  private TlsGauges(MeterRegistry registry, String port, @Nullable TlsPort tls) {
+    this.registry = registry;
+    this.port = port;
+    this.tls = tls;
+  }
 
   /**
    * Registers the metrics of one port.
@@ -19,6 +27,10 @@ public final class TlsGauges {
    * @param tls null for plain text, which has no counts and no certificate
    */
   public static void register(MeterRegistry registry, String port, @Nullable TlsPort tls) {
+    new TlsGauges(registry, port, tls).register();
+  }
+
+  private void register() {
     Gauge.builder(
             "leasehold.tls.certificate.expiry",
             () -> tls == null ? Double.NaN : tls.expirySeconds())
@@ -27,70 +39,33 @@ public final class TlsGauges {
         .description("When the certificate in use expires, in seconds since 1970.")
         .register(registry);
     gauge(
-        registry,
-        port,
-        tls,
         "leasehold.tls.revocations.overdue",
         "1 if the revocation list in use is past its next update time.",
         secured -> secured.isRevocationListOverdue() ? 1 : 0);
     gauge(
-        registry,
-        port,
-        tls,
         "leasehold.tls.handshakes.under.way",
         "TLS handshakes in progress or queued.",
         TlsPort::handshakesInProgress);
     gauge(
-        registry,
-        port,
-        tls,
         "leasehold.tls.plain.text.connections",
         "Plain-text connections to a port that also accepts TLS.",
         TlsPort::plainTextConnections);
     String reloads = "Reloads of TLS files, by result.";
-    counter(registry, port, tls, "leasehold.tls.reloads", "loaded", reloads, TlsPort::reloads);
-    counter(
-        registry, port, tls, "leasehold.tls.reloads", "refused", reloads, TlsPort::refusedReloads);
+    counter("leasehold.tls.reloads", "loaded", reloads, TlsPort::reloads);
+    counter("leasehold.tls.reloads", "refused", reloads, TlsPort::refusedReloads);
     String handshakes = "TLS handshakes, by result.";
-    counter(
-        registry,
-        port,
-        tls,
-        "leasehold.tls.handshakes",
-        "succeeded",
-        handshakes,
-        TlsPort::handshakes);
-    counter(
-        registry,
-        port,
-        tls,
-        "leasehold.tls.handshakes",
-        "failed",
-        handshakes,
-        TlsPort::failedHandshakes);
+    counter("leasehold.tls.handshakes", "succeeded", handshakes, TlsPort::handshakes);
+    counter("leasehold.tls.handshakes", "failed", handshakes, TlsPort::failedHandshakes);
   }
 
-  private static void gauge(
-      MeterRegistry registry,
-      String port,
-      @Nullable TlsPort tls,
-      String name,
-      String help,
-      ToDoubleFunction<TlsPort> value) {
+  private void gauge(String name, String help, ToDoubleFunction<TlsPort> value) {
     Gauge.builder(name, () -> tls == null ? 0 : value.applyAsDouble(tls))
         .tag(PORT, port)
         .description(help)
         .register(registry);
   }
 
-  private static void counter(
-      MeterRegistry registry,
-      String port,
-      @Nullable TlsPort tls,
-      String name,
-      String result,
-      String help,
-      ToDoubleFunction<TlsPort> value) {
+  private void counter(String name, String result, String help, ToDoubleFunction<TlsPort> value) {
     FunctionCounter.builder(name, registry, any -> tls == null ? 0 : value.applyAsDouble(tls))
         .tag(PORT, port)
         .tag("result", result)

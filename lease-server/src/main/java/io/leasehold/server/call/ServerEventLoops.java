@@ -25,10 +25,8 @@ public final class ServerEventLoops {
 
   /** Returns the calling event loop. */
   public EventExecutor current() {
-    for (EventExecutor loop : workers) {
-      if (loop.inEventLoop()) {
-        return loop;
-      }
+    if (currentOrDirect() instanceof EventExecutor loop) {
+      return loop;
     }
     throw new IllegalStateException("called outside of the event loops");
   }
@@ -57,13 +55,7 @@ public final class ServerEventLoops {
    * once when another thread calls.
    */
   public void afterReads(Runnable task) {
-    for (EventExecutor loop : workers) {
-      if (loop.inEventLoop()) {
-        loop.execute(task);
-        return;
-      }
-    }
-    task.run();
+    currentOrDirect().execute(task);
   }
 
   private static void inNextTurn(EventExecutor loop, Runnable task) {

@@ -134,17 +134,23 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
             .whenComplete(call::failedIfNotNull);
   }
 
+  private record Head(long revision, @Nullable VersionedKeyValue leader) {}
+
   @Override
   public void leader(LeaderRequest request, StreamObserver<LeaderResponse> observer) {
     PendingCall<LeaderResponse> call = longCall(observer);
+    LockQueue queue = LockQueue.named(KeyMessages.bytes(request.getName()));
     CompletableFuture<Void> unused =
-        Elections.leader(keys(), KeyMessages.bytes(request.getName()))
+        keys()
+            .read(
+                queue.range(),
+                view -> new Head(view.revision(), queue.first(view, view.revision())))
             .thenAccept(
-                found -> {
-                  if (found.leader() == null) {
+                head -> {
+                  if (head.leader() == null) {
                     call.fail(NO_LEADER);
                   } else {
-                    call.send(answer(found.leader(), found.revision()));
+                    call.send(answer(head.leader(), head.revision()));
                   }
                 })
             .whenComplete(call::failedIfNotNull);

@@ -69,26 +69,25 @@ record ClusterDiagnosis(
   }
 
   List<Finding> findings() {
-    List<Finding> found = new ArrayList<>();
+    Findings found = new Findings();
     availability(found);
-    alarms.forEach(alarm -> found.add(ofAlarm(alarm)));
+    alarms.forEach(alarm -> ofAlarm(alarm, found));
     clocks(found);
     facts.forEach((member, told) -> ofMember(member, told, found));
     differences(found);
     if (shortLeases > 0) {
       long millis = 3 * anyElectionTimeout();
       found.add(
-          finding(
-              Severity.WARNING,
-              "",
-              Words.count(shortLeases, "lease has", "leases have")
-                  + " a TTL below "
-                  + Words.duration(millis)
-                  + "; a client may consider such a lease lost during an election",
-              "use a TTL of " + (millis + 999) / 1000 + " s or more"));
+          Severity.WARNING,
+          "",
+          Words.count(shortLeases, "lease has", "leases have")
+              + " a TTL below "
+              + Words.duration(millis)
+              + "; a client may consider such a lease lost during an election",
+          "use a TTL of " + (millis + 999) / 1000 + " s or more");
     }
-    found.sort(Comparator.comparing(Finding::getSeverity).reversed());
-    return found;
+    found.all.sort(Comparator.comparing(Finding::getSeverity).reversed());
+    return found.all;
   }
 
   private List<String> silentVoters() {
@@ -100,31 +99,29 @@ record ClusterDiagnosis(
     return (voters.size() - 1) / 2 - silentVoters().size();
   }
 
-  private void availability(List<Finding> found) {
+  private void availability(Findings found) {
     if (tolerance() < 0) {
       found.add(
-          finding(
-              Severity.PROBLEM,
-              "",
-              ("no quorum: %s can reach %s of %s and needs %s. Unless the other members have a quorum among"
-                      + " themselves, no lease can be granted, renewed or expired")
-                  .formatted(
-                      ownName,
-                      voters.size() - silentVoters().size(),
-                      Words.count(voters.size(), "voter"),
-                      voters.size() / 2 + 1),
-              "start or reconnect "
-                  + Words.list(silentVoters())
-                  + "; no data is lost if they return with their data. Only if a majority of the members is permanently"
-                  + " lost: stop a surviving member and run leasectl recover --data-dir DIR on its machine"));
+          Severity.PROBLEM,
+          "",
+          ("no quorum: %s can reach %s of %s and needs %s. Unless the other members have a quorum among"
+                  + " themselves, no lease can be granted, renewed or expired")
+              .formatted(
+                  ownName,
+                  voters.size() - silentVoters().size(),
+                  Words.count(voters.size(), "voter"),
+                  voters.size() / 2 + 1),
+          "start or reconnect "
+              + Words.list(silentVoters())
+              + "; no data is lost if they return with their data. Only if a majority of the members is permanently"
+              + " lost: stop a surviving member and run leasectl recover --data-dir DIR on its machine");
     } else if (!hasLeader) {
       found.add(
-          finding(
-              Severity.PROBLEM,
-              "",
-              ownName
-                  + " has no leader, although a quorum is responding; without a leader, no lease can be granted, renewed or expired",
-              "an election may be under way, so run leasectl doctor again; if this persists, check the members' logs and disks"));
+          Severity.PROBLEM,
+          "",
+          ownName
+              + " has no leader, although a quorum is responding; without a leader, no lease can be granted, renewed or expired",
+          "an election may be under way, so run leasectl doctor again; if this persists, check the members' logs and disks");
     }
     for (String member : silent) {
       String effect =
@@ -142,23 +139,21 @@ record ClusterDiagnosis(
                   ? "; if its data is lost, " + replace(member)
                   : "; if it is no longer needed, run leasectl member remove " + member;
       found.add(
-          finding(
-              Severity.PROBLEM,
-              member,
-              "not responding" + effect,
-              "check its log and its network, and start it if it has stopped" + ifLost));
+          Severity.PROBLEM,
+          member,
+          "not responding" + effect,
+          "check its log and its network, and start it if it has stopped" + ifLost);
     }
     for (ClusterMembers.Member member : unstarted) {
       String id = Long.toHexString(member.id());
       found.add(
-          finding(
-              Severity.WARNING,
-              id,
-              "it was added at "
-                  + OverviewCollector.address(member)
-                  + (member.replacedId() == 0 ? "" : " as a replacement")
-                  + ", and has not started yet",
-              "start it, or cancel with leasectl member remove " + id));
+          Severity.WARNING,
+          id,
+          "it was added at "
+              + OverviewCollector.address(member)
+              + (member.replacedId() == 0 ? "" : " as a replacement")
+              + ", and has not started yet",
+          "start it, or cancel with leasectl member remove " + id);
     }
   }
 
@@ -170,128 +165,120 @@ record ClusterDiagnosis(
         + " PEER-URL";
   }
 
-  private Finding ofAlarm(String alarm) {
-    return alarm.equals("CORRUPT")
-        ? finding(
-            Severity.PROBLEM,
-            "",
-            "alarm CORRUPT: a member has been reported as corrupt",
-            "find the member with leasectl alarm list and confirm with leasectl endpoint hashkv --cluster; "
-                + replace("NAME")
-                + "; then run leasectl alarm disarm")
-        : finding(
-            Severity.PROBLEM,
-            "",
-            "alarm NOSPACE: the cluster refuses writes that add data",
-            "delete unneeded keys or raise --quota-backend-bytes. If the alarm does not clear by itself, run leasectl"
-                + " compaction REVISION, leasectl defrag --cluster and leasectl alarm disarm");
+  private void ofAlarm(String alarm, Findings found) {
+    if (alarm.equals("CORRUPT")) {
+      found.add(
+          Severity.PROBLEM,
+          "",
+          "alarm CORRUPT: a member has been reported as corrupt",
+          "find the member with leasectl alarm list and confirm with leasectl endpoint hashkv --cluster; "
+              + replace("NAME")
+              + "; then run leasectl alarm disarm");
+    } else {
+      found.add(
+          Severity.PROBLEM,
+          "",
+          "alarm NOSPACE: the cluster refuses writes that add data",
+          "delete unneeded keys or raise --quota-backend-bytes. If the alarm does not clear by itself, run leasectl"
+              + " compaction REVISION, leasectl defrag --cluster and leasectl alarm disarm");
+    }
   }
 
-  private void clocks(List<Finding> found) {
+  private void clocks(Findings found) {
     clockRates.forEach(
         (member, rate) -> {
           if (Math.abs(rate) > CLOCK_RATE_MAX) {
             found.add(
-                finding(
-                    Severity.PROBLEM,
-                    member,
-                    String.format(
-                        Locale.ROOT,
-                        "its clock runs %.1f%% %s than %s's, so leases may expire early or late",
-                        Math.abs(rate) * 100,
-                        rate > 0 ? "faster" : "slower",
-                        ownName),
-                    "run chronyc tracking on both machines, and fix the faulty clock or move that member to another machine"));
+                Severity.PROBLEM,
+                member,
+                String.format(
+                    Locale.ROOT,
+                    "its clock runs %.1f%% %s than %s's, so leases may expire early or late",
+                    Math.abs(rate) * 100,
+                    rate > 0 ? "faster" : "slower",
+                    ownName),
+                "run chronyc tracking on both machines, and fix the faulty clock or move that member to another machine");
           }
         });
     clockOffsets.forEach(
         (member, millis) -> {
           if (Math.abs(millis) > CLOCK_OFFSET_MAX_MILLIS) {
             found.add(
-                finding(
-                    Severity.NOTE,
-                    member,
-                    "its wall clock is "
-                        + Words.duration(Math.abs(millis))
-                        + (millis > 0 ? " ahead of " : " behind ")
-                        + ownName
-                        + "'s; leases are not affected, but event times may be wrong",
-                    "synchronize the clocks with NTP; check with chronyc tracking"));
+                Severity.NOTE,
+                member,
+                "its wall clock is "
+                    + Words.duration(Math.abs(millis))
+                    + (millis > 0 ? " ahead of " : " behind ")
+                    + ownName
+                    + "'s; leases are not affected, but event times may be wrong",
+                "synchronize the clocks with NTP; check with chronyc tracking");
           }
         });
   }
 
-  private void ofMember(String member, FactsResponse told, List<Finding> found) {
+  private void ofMember(String member, FactsResponse told, Findings found) {
     if (!told.getStall().isEmpty()) {
       found.add(
-          finding(
-              Severity.PROBLEM,
-              member,
-              told.getStall(),
-              "unless its log shows that it is fetching a snapshot, check the disk that holds --data-dir; if the member does not recover, "
-                  + replace(member)));
+          Severity.PROBLEM,
+          member,
+          told.getStall(),
+          "unless its log shows that it is fetching a snapshot, check the disk that holds --data-dir; if the member does not recover, "
+              + replace(member));
     }
     if (told.getSyncMicros() > SYNC_SLOW_MICROS) {
       found.add(
-          finding(
-              told.getSyncMicros() > SYNC_TOO_SLOW_MICROS ? Severity.PROBLEM : Severity.WARNING,
-              member,
-              "its disk takes "
-                  + told.getSyncMicros() / 1000
-                  + " ms to sync the log, which can delay every write",
-              "move --data-dir to a dedicated disk that syncs within 10 ms"));
+          told.getSyncMicros() > SYNC_TOO_SLOW_MICROS ? Severity.PROBLEM : Severity.WARNING,
+          member,
+          "its disk takes "
+              + told.getSyncMicros() / 1000
+              + " ms to sync the log, which can delay every write",
+          "move --data-dir to a dedicated disk that syncs within 10 ms");
     }
     long committed =
         facts.values().stream().mapToLong(FactsResponse::getCommittedIndex).max().orElse(0);
     if (committed - told.getAppliedIndex() > LAG_MAX) {
       found.add(
-          finding(
-              Severity.WARNING,
-              member,
-              "it is " + Words.number(committed - told.getAppliedIndex()) + " log entries behind",
-              "check its CPU and disk; if it does not catch up, " + replace(member)));
+          Severity.WARNING,
+          member,
+          "it is " + Words.number(committed - told.getAppliedIndex()) + " log entries behind",
+          "check its CPU and disk; if it does not catch up, " + replace(member));
     }
     if (told.getQuotaBytes() > 0 && told.getStateBytes() > told.getQuotaBytes() * QUOTA_SHARE_MAX) {
       found.add(
-          finding(
-              Severity.WARNING,
-              member,
-              "its state uses "
-                  + 100 * told.getStateBytes() / told.getQuotaBytes()
-                  + "% of the quota; at 100%, writes that add data are refused",
-              "delete unneeded keys, then run leasectl compaction REVISION and leasectl defrag --cluster; or raise --quota-backend-bytes"));
+          Severity.WARNING,
+          member,
+          "its state uses "
+              + 100 * told.getStateBytes() / told.getQuotaBytes()
+              + "% of the quota; at 100%, writes that add data are refused",
+          "delete unneeded keys, then run leasectl compaction REVISION and leasectl defrag --cluster; or raise --quota-backend-bytes");
     }
     if (told.getDiskFreeBytes() < Math.max(DISK_FREE_MIN_BYTES, 2 * told.getStateBytes())) {
       found.add(
-          finding(
-              Severity.WARNING,
-              member,
-              "its disk has only " + Words.number(told.getDiskFreeBytes() >> 20) + " MiB free",
-              "free up space on the disk that holds --data-dir"));
+          Severity.WARNING,
+          member,
+          "its disk has only " + Words.number(told.getDiskFreeBytes() >> 20) + " MiB free",
+          "free up space on the disk that holds --data-dir");
     }
     if (told.getOpenPortsCount() > 0) {
       found.add(
-          finding(
-              Severity.PROBLEM,
-              member,
-              "any client that can reach "
-                  + String.join(" or ", told.getOpenPortsList())
-                  + " can read and change everything",
-              "issue certificates with leasectl cert, use https:// URLs, and require client certificates or enable"
-                  + " authentication; see docs/run/security.md"));
+          Severity.PROBLEM,
+          member,
+          "any client that can reach "
+              + String.join(" or ", told.getOpenPortsList())
+              + " can read and change everything",
+          "issue certificates with leasectl cert, use https:// URLs, and require client certificates or enable"
+              + " authentication; see docs/run/security.md");
     }
     if (told.getReadablePortsCount() > 0) {
       found.add(
-          finding(
-              Severity.WARNING,
-              member,
-              "passwords and tokens are sent unencrypted to "
-                  + Words.list(told.getReadablePortsList()),
-              CLOSE_PORTS));
+          Severity.WARNING,
+          member,
+          "passwords and tokens are sent unencrypted to " + Words.list(told.getReadablePortsList()),
+          CLOSE_PORTS);
     }
   }
 
-  private void differences(List<Finding> found) {
+  private void differences(Findings found) {
     TreeSet<String> versions = new TreeSet<>();
     TreeSet<Long> timeouts = new TreeSet<>();
     facts
@@ -303,29 +290,26 @@ record ClusterDiagnosis(
             });
     if (versions.size() > 1) {
       found.add(
-          finding(
-              Severity.WARNING,
-              "",
-              "members run different releases: " + Words.list(List.copyOf(versions)),
-              "find the older members with leasectl endpoint status --cluster --versions, then upgrade and restart them one at a time (leasehold-restart on each machine)"));
+          Severity.WARNING,
+          "",
+          "members run different releases: " + Words.list(List.copyOf(versions)),
+          "find the older members with leasectl endpoint status --cluster --versions, then upgrade and restart them one at a time (leasehold-restart on each machine)");
     }
     if (timeouts.size() > 1) {
       found.add(
-          finding(
-              Severity.WARNING,
-              "",
-              "members have different election timeouts: "
-                  + Words.list(timeouts.stream().map(millis -> millis + " ms").toList()),
-              "use the same --election-timeout on all members"));
+          Severity.WARNING,
+          "",
+          "members have different election timeouts: "
+              + Words.list(timeouts.stream().map(millis -> millis + " ms").toList()),
+          "use the same --election-timeout on all members");
     }
     int members = voters.size();
     if (members > 0 && members % 2 == 0 && tolerance() >= 0) {
       found.add(
-          finding(
-              Severity.NOTE,
-              "",
-              members + " voters tolerate the same number of failures as " + (members - 1),
-              "use an odd number of voters: run leasectl member add or leasectl member remove"));
+          Severity.NOTE,
+          "",
+          members + " voters tolerate the same number of failures as " + (members - 1),
+          "use an odd number of voters: run leasectl member add or leasectl member remove");
     }
   }
 
@@ -336,12 +320,17 @@ record ClusterDiagnosis(
         .orElse(0);
   }
 
-  private static Finding finding(Severity severity, String member, String text, String remedy) {
-    return Finding.newBuilder()
-        .setSeverity(severity)
-        .setMember(member)
-        .setText(text)
-        .setRemedy(remedy)
-        .build();
+  private static final class Findings {
+    private final List<Finding> all = new ArrayList<>();
+
+    void add(Severity severity, String member, String text, String remedy) {
+      all.add(
+          Finding.newBuilder()
+              .setSeverity(severity)
+              .setMember(member)
+              .setText(text)
+              .setRemedy(remedy)
+              .build());
+    }
   }
 }
