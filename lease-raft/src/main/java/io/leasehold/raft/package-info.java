@@ -1,7 +1,6 @@
 /**
- * Implements the Raft engine: one member's replica of the lease state. {@link
- * io.leasehold.raft.Replica} is what the server sees; no type of the Raft library appears outside
- * {@code io.leasehold.raft.jraft}, none of RocksDB outside {@code io.leasehold.raft.storage}.
+ * Defines what services see of the Raft engine, above all {@link io.leasehold.raft.Replica}. The
+ * subpackages implement it, and {@code start} assembles them.
  */
 @NullMarked
 package io.leasehold.raft;

@@ -1,7 +1,7 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.ClientCore;
-import io.leasehold.client.internal.KeyClusters;
+import io.leasehold.client.internal.cluster.ClientCore;
+import io.leasehold.client.internal.cluster.KeyClusters;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
 import io.leasehold.tls.ClientTls;
 import io.leasehold.tls.TlsException;

@@ -206,6 +206,19 @@ public sealed interface Command {
       }
     }
 
+    /**
+     * Returns the log's no-op: it sets the lowest version that this release supports, so it changes
+     * only a cluster that this release has never led. Earlier releases know no other such command.
+     */
+    public static SetClusterVersion noOp() {
+      return beginTerm("");
+    }
+
+    /** Returns a no-op that records the leader of a new term among the events. */
+    public static SetClusterVersion beginTerm(String leader) {
+      return new SetClusterVersion(ClusterVersion.REQUEST_IDS, leader);
+    }
+
     /** Raises the version without beginning a term. */
     public SetClusterVersion(int version) {
       this(version, "");

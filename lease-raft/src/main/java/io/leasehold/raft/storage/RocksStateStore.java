@@ -52,11 +52,6 @@ import org.rocksdb.RocksIterator;
 /**
  * Persists the replicated state in RocksDB.
  *
- * <p>There is no write-ahead log: the Raft log is the log. After a crash the store is at some
- * earlier commit, and the entries after its applied index are applied again. Each commit is one
- * atomic batch that carries the applied index. One column family, so that a flush can never keep a
- * part of a batch.
- *
  * <p>Threads: one thread, the apply thread, writes and replaces; any thread may read committed
  * keys, take a checkpoint, read metrics or close. Failures are {@link StateStoreException}s of one
  * line that names the directory or file; none of them destroys anything.

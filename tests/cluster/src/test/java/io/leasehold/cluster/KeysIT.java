@@ -119,7 +119,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c52_putWithAnUnknownLeaseWritesNothing() {
+  void putWithAnUnknownLeaseWritesNothing() {
     long before = revision();
     assertRefused(() -> put("a", 999_999), Code.NOT_FOUND, "etcdserver: requested lease not found");
     assertThat(exists("a")).isFalse();
@@ -127,7 +127,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c53_aKeyEndsWithTheLeaseItWasLastPutWith() {
+  void aKeyEndsWithTheLeaseItWasLastPutWith() {
     long first = grant();
     long second = grant();
     put("a", first);
@@ -140,7 +140,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c54_aPutWithoutLeaseDetaches() {
+  void aPutWithoutLeaseDetaches() {
     long lease = grant();
     put("a", lease);
     put("a", "free");
@@ -150,7 +150,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c55_aDeletedKeyIsNoLongerAttached() {
+  void aDeletedKeyIsNoLongerAttached() {
     long lease = grant();
     put("a", lease);
     put("b", lease);
@@ -160,7 +160,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c56_puttingAgainWithTheSameLeaseAttachesOnce() {
+  void puttingAgainWithTheSameLeaseAttachesOnce() {
     long lease = grant();
     put("a", lease);
     put("a", lease);
@@ -169,7 +169,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c57_aPutMayKeepTheLease() {
+  void aPutMayKeepTheLease() {
     long lease = grant();
     put("a", lease);
     assertThat(put(putOf("a", "new").setIgnoreLease(true)).hasHeader()).isTrue();
@@ -183,7 +183,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c58_whatIsKeptMustNotBeGiven() {
+  void whatIsKeptMustNotBeGiven() {
     assertRefused(
         () -> put(putOf("a", "v").setIgnoreLease(true).setLease(1)),
         Code.INVALID_ARGUMENT,
@@ -195,7 +195,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c59_aPutMayMoveTheLeaseAndKeepTheValue() {
+  void aPutMayMoveTheLeaseAndKeepTheValue() {
     long first = grant();
     long second = grant();
     put("a", first);
@@ -209,7 +209,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c60_rangesTellTheLeaseAlsoWithoutValues() {
+  void rangesTellTheLeaseAlsoWithoutValues() {
     long lease = grant();
     put("a", lease);
     KeyValue keyOnly = range(rangeOf("a").setKeysOnly(true)).getKvs(0);
@@ -218,7 +218,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c61_afterARestartKeysHangOnTheLeaseTheyWereLastPutWith() {
+  void afterARestartKeysHangOnTheLeaseTheyWereLastPutWith() {
     long first = grant();
     long second = grant();
     put("a", first);
@@ -236,7 +236,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c62_previousKeyTellsItsLeaseAndIsAbsentForANewOne() {
+  void previousKeyTellsItsLeaseAndIsAbsentForANewOne() {
     long lease = grant();
     assertThat(put(putOf("a", "v").setLease(lease).setPrevKv(true)).hasPrevKv()).isFalse();
     KeyValue previous = put(putOf("a", "w").setPrevKv(true)).getPrevKv();
@@ -245,7 +245,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c63_comparingAMissingKeyCountsItsNumbersAsZeroAndItsValueAsNothing() {
+  void comparingAMissingKeyCountsItsNumbersAsZeroAndItsValueAsNothing() {
     for (CompareTarget number :
         List.of(
             CompareTarget.VERSION, CompareTarget.CREATE, CompareTarget.MOD, CompareTarget.LEASE)) {
@@ -264,7 +264,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c64_aComparisonOfARangeHoldsWhenItHoldsForEachKey() {
+  void aComparisonOfARangeHoldsWhenItHoldsForEachKey() {
     put("a", "1");
     put("b", "1");
     put("b", "2");
@@ -279,7 +279,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c65_onlyTheBranchThatRunsIsCheckedAndAFailureUndoesAllOfIt() {
+  void onlyTheBranchThatRunsIsCheckedAndAFailureUndoesAllOfIt() {
     RequestOp badPut = op(putOf("bad", "v").setLease(999_999));
     TxnResponse passed = txn(txnRequest(putOp("a", "1")).addFailure(badPut));
     assertThat(passed.getSucceeded()).isTrue();
@@ -293,7 +293,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c66_aTransactionSeesItsOwnPutsAndHasOneRevision() {
+  void aTransactionSeesItsOwnPutsAndHasOneRevision() {
     long before = revision();
     TxnResponse response =
         txn(txnRequest(rangeOp("a"), putOp("a", "1"), putOp("b", "1"), rangeOp("a")));
@@ -321,7 +321,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c67And68_aFreeLockIsAcquiredAndTheSameSessionFindsItsOwnKey() {
+  void aFreeLockIsAcquiredAndTheSameSessionFindsItsOwnKey() {
     long lease = grant();
     TxnResponse acquired = txn(acquire("lock", lease));
     assertThat(acquired.getSucceeded()).isTrue();
@@ -334,7 +334,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c69And70_leasesAreComparedAndInequalityToo() {
+  void leasesAreComparedAndInequalityToo() {
     long lease = grant();
     put("a", lease);
     put("b", "free");
@@ -350,7 +350,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c71_oneOperationTooManyIsRefused() {
+  void oneOperationTooManyIsRefused() {
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     for (int i = 0; i < 128; i++) {
       txn.addSuccess(putOp("k" + i, "v"));
@@ -363,7 +363,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c72_aKeyIsChangedAtMostOnce() {
+  void aKeyIsChangedAtMostOnce() {
     String duplicate = "etcdserver: duplicate key given in txn request";
     assertRefused(
         () -> txn(txnRequest(putOp("a", "1"), putOp("a", "2"))), Code.INVALID_ARGUMENT, duplicate);
@@ -383,7 +383,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c73_aNestedTransactionSharesTheRevisionAndChecksLeases() {
+  void aNestedTransactionSharesTheRevisionAndChecksLeases() {
     long before = revision();
     TxnResponse response =
         txn(
@@ -405,7 +405,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c74_readsInATransactionSeeWhatWasAcknowledgedAndAnEmptyOperationIsRefused() {
+  void readsInATransactionSeeWhatWasAcknowledgedAndAnEmptyOperationIsRefused() {
     put("a", "1");
     member = anotherMember();
     TxnResponse response = txn(txnRequest(rangeOp("a")));
@@ -417,7 +417,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c75_deletingNothingKeepsTheRevisionAndDeletedKeysAreAnswered() {
+  void deletingNothingKeepsTheRevisionAndDeletedKeysAreAnswered() {
     long before = revision();
     DeleteRangeResponse none = delete("a");
     assertThat(none.getDeleted()).isZero();
@@ -436,7 +436,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c76_aTransactionWithARevokedLeaseHasNoEffect() {
+  void aTransactionWithARevokedLeaseHasNoEffect() {
     long lease = grant();
     long before = member.revoke(lease);
     assertRefused(
@@ -448,7 +448,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c77And78_theOldestAndTheNewestOfAPrefixAreFoundInOneQuestion() {
+  void theOldestAndTheNewestOfAPrefixAreFoundInOneQuestion() {
     put("z", "1");
     long second = put("y", "1");
     put("x", "1");
@@ -469,7 +469,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c79And80_filtersDoNotCountAndSortingIsUpwards() {
+  void filtersDoNotCountAndSortingIsUpwards() {
     long first = put("a", "3");
     long second = put("b", "2");
     long third = put("c", "1");
@@ -482,7 +482,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c81_aZeroByteMeansFromTheKeyOnAndTwoMeanEverything() {
+  void aZeroByteMeansFromTheKeyOnAndTwoMeanEverything() {
     put("a", "1");
     put("b", "1");
     ByteString zero = ByteString.copyFrom(new byte[1]);
@@ -494,7 +494,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c82To84_historyIsReadUntilItIsCompacted() {
+  void historyIsReadUntilItIsCompacted() {
     long first = put("a", "1");
     long second = put("a", "2");
     RangeResponse then = range(rangeOf("a").setRevision(first));
@@ -520,7 +520,7 @@ final class KeysIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c85_everyMemberReadsWhatWasAcknowledgedThroughAnother() {
+  void everyMemberReadsWhatWasAcknowledgedThroughAnother() {
     for (int i = 0; i < 20; i++) {
       put("a", String.valueOf(i));
       for (MemberProcess reader : cluster.members()) {

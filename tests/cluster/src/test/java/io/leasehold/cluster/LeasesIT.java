@@ -76,7 +76,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c1_aGrantAnswersAPositiveIdAndTheTtlAndKeepsTheRevision() {
+  void aGrantAnswersAPositiveIdAndTheTtlAndKeepsTheRevision() {
     long before = Keys.put(member, key("a"), "1");
     LeaseGrantResponse granted = member.grant(0, 10);
     assertThat(granted.getID()).isPositive();
@@ -87,21 +87,21 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c2To4_shortTtlsAreRaisedToTheMinimum() {
+  void shortTtlsAreRaisedToTheMinimum() {
     assertThat(effectiveTtl(1)).isEqualTo(2);
     assertThat(effectiveTtl(0)).isEqualTo(2);
     assertThat(effectiveTtl(-5)).isEqualTo(2);
   }
 
   @ThroughLeaderAndFollower
-  void c5And6_theLongestTtlIsGrantedAndOneSecondMoreIsNot() {
+  void theLongestTtlIsGrantedAndOneSecondMoreIsNot() {
     assertThat(effectiveTtl(9_000_000_000L)).isEqualTo(9_000_000_000L);
     assertRefused(
         () -> effectiveTtl(9_000_000_001L), Code.OUT_OF_RANGE, "etcdserver: too large lease TTL");
   }
 
   @ThroughLeaderAndFollower
-  void c7_anIdThatIsTakenIsRefusedAndItsLeaseStaysAsItWas() {
+  void anIdThatIsTakenIsRefusedAndItsLeaseStaysAsItWas() {
     assertThat(member.grant(1, TTL_SECONDS).getID()).isEqualTo(1);
     for (MemberProcess each : cluster.members()) {
       assertRefused(
@@ -139,7 +139,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c9_aRevokedIdMayBeGrantedAgainAndBeginsAnew() {
+  void aRevokedIdMayBeGrantedAgainAndBeginsAnew() {
     assertThat(member.grant(7, TTL_SECONDS).getTTL()).isEqualTo(TTL_SECONDS);
     long put = Keys.put(member, key("a"), "v", 7);
     assertThat(member.revoke(7)).isEqualTo(put + 1);
@@ -169,7 +169,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c11_aLeaseIsRenewedThroughAnotherMemberAsSoonAsItIsGranted() {
+  void aLeaseIsRenewedThroughAnotherMemberAsSoonAsItIsGranted() {
     for (MemberProcess other : cluster.othersThan(member)) {
       for (int i = 0; i < 5; i++) {
         assertThat(renew(other, grant()).getTTL()).isEqualTo(TTL_SECONDS);
@@ -188,7 +188,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c12And21_withoutSpaceNoLeaseIsGrantedAndLeasesAreRenewedAndRevoked() {
+  void withoutSpaceNoLeaseIsGrantedAndLeasesAreRenewedAndRevoked() {
     long lease = grant();
     long put = Keys.put(member, key("a"), "v", lease);
     alarm(member, AlarmAction.ACTIVATE);
@@ -211,7 +211,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c13And14_revokingWhatIsNotThereOrNoLongerIsNotFound() {
+  void revokingWhatIsNotThereOrNoLongerIsNotFound() {
     String notFound = "etcdserver: requested lease not found";
     assertRefused(() -> member.revoke(999_999), Code.NOT_FOUND, notFound);
     long lease = grant();
@@ -222,7 +222,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c15_revokingALeaseWithoutKeysKeepsTheRevision() {
+  void revokingALeaseWithoutKeysKeepsTheRevision() {
     long lease = grant();
     long before = Keys.put(member, key("a"), "1");
     assertThat(member.revoke(lease)).isEqualTo(before);
@@ -230,7 +230,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c16To18_keysOfARevokedLeaseAreDeletedAtOneRevisionAndSentInOneResponse() {
+  void keysOfARevokedLeaseAreDeletedAtOneRevisionAndSentInOneResponse() {
     long lease = grant();
     for (String name : List.of("c", "a", "e", "b", "d")) {
       Keys.put(member, key(name), "value of " + name, lease);
@@ -289,7 +289,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c19_afterARevokeNoMemberReadsItsKeysOrKnowsTheLease() {
+  void afterARevokeNoMemberReadsItsKeysOrKnowsTheLease() {
     for (int i = 0; i < 5; i++) {
       long lease = grant();
       long put = Keys.put(member, key("a"), "v", lease);
@@ -353,7 +353,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c20And29_renewalsDuringARevokeTellARevisionBeforeItOrFindNothing() {
+  void renewalsDuringARevokeTellARevisionBeforeItOrFindNothing() {
     int renewalsOfARound = 200;
     for (MemberProcess revoker : cluster.members()) {
       long lease = grant();
@@ -378,7 +378,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c22And30_aRenewalAnswersTheFullTtlOnEveryMember() {
+  void aRenewalAnswersTheFullTtlOnEveryMember() {
     long lease = grant();
     // The TTL is rounded down to whole seconds, so any elapsed time shows at once.
     Conditions.await(
@@ -394,7 +394,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c23_anUnknownLeaseIsAnsweredWithZeroAndTheStreamGoesOn() {
+  void anUnknownLeaseIsAnsweredWithZeroAndTheStreamGoesOn() {
     long lease = grant();
     try (var renewals = GrpcStream.renewals(member)) {
       LeaseKeepAliveResponse unknown = renewals.ask(renewal(999_999));
@@ -406,7 +406,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c24_interleavedLeasesOnOneStreamGetOneAnswerForEachRequest() {
+  void interleavedLeasesOnOneStreamGetOneAnswerForEachRequest() {
     List<Long> asked = new ArrayList<>();
     List<Long> leases = LongStream.range(0, 10).mapToObj(i -> grant()).toList();
     List<Long> answered = new ArrayList<>();
@@ -430,7 +430,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c25_theSameRequestTwiceThenHalfCloseIsTwoAnswersAndOk() {
+  void theSameRequestTwiceThenHalfCloseIsTwoAnswersAndOk() {
     long lease = grant();
     try (var renewals = GrpcStream.renewals(member)) {
       renewals.send(renewal(lease));
@@ -444,7 +444,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c26_halfCloseWithoutARequestIsOk() {
+  void halfCloseWithoutARequestIsOk() {
     try (var renewals = GrpcStream.renewals(member)) {
       renewals.halfClose();
       assertThat(renewals.end().getCode()).isEqualTo(Code.OK);
@@ -475,7 +475,7 @@ final class LeasesIT extends OnSharedCluster {
 
   /** A leader and a follower detect the loss differently; testing one follower is enough. */
   @ThroughLeaderAndFollower
-  void c32_aMemberWithoutLeaderRefusesWhoRequiresOneAndCutsThemAfterAWhile() {
+  void aMemberWithoutLeaderRefusesWhoRequiresOneAndCutsThemAfterAWhile() {
     long lease = grant();
     List<MemberProcess> others = cluster.othersThan(member);
     try (var open = GrpcStream.renewalsRequiringLeader(member)) {
@@ -537,7 +537,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c35_aRevokedLeaseIsNotRenewedThroughAnyMember() {
+  void aRevokedLeaseIsNotRenewedThroughAnyMember() {
     for (int i = 0; i < 5; i++) {
       long lease = grant();
       member.revoke(lease);
@@ -680,7 +680,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c44And45_timeToLiveTellsWhatIsLeftAndTheKeysOnlyWhenAsked() {
+  void timeToLiveTellsWhatIsLeftAndTheKeysOnlyWhenAsked() {
     long lease = grant();
     for (String name : List.of("c", "a", "b")) {
       Keys.put(member, key(name), "v", lease);
@@ -696,7 +696,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c46_timeToLiveOfAnUnknownLeaseIsMinusOne() {
+  void timeToLiveOfAnUnknownLeaseIsMinusOne() {
     LeaseTimeToLiveResponse unknown = member.timeToLive(999_999, true);
     assertThat(unknown.getID()).isEqualTo(999_999);
     assertThat(unknown.getTTL()).isEqualTo(-1);
@@ -730,7 +730,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c48_everyMemberTellsTheSameTimeToLive() {
+  void everyMemberTellsTheSameTimeToLive() {
     long lease = grant();
     Keys.put(member, key("a"), "v", lease);
     LeaseTimeToLiveResponse here = member.timeToLive(lease, true);
@@ -743,7 +743,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c50_leasesHasWhatWasGrantedThroughAnyMember() {
+  void leasesHasWhatWasGrantedThroughAnyMember() {
     for (int i = 0; i < 5; i++) {
       long lease = grant();
       for (MemberProcess each : cluster.members()) {
@@ -753,7 +753,7 @@ final class LeasesIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c51_withoutLeasesTheListIsEmpty() {
+  void withoutLeasesTheListIsEmpty() {
     assertThat(LoopbackCluster.leaseIds(member)).isEmpty();
     long lease = grant();
     assertThat(LoopbackCluster.leaseIds(member)).containsExactly(lease);

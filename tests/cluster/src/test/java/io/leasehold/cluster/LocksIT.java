@@ -59,7 +59,7 @@ final class LocksIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c101_aLockIsHeldByOneLeaseAndGoesToTheNextWaiter() {
+  void aLockIsHeldByOneLeaseAndGoesToTheNextWaiter() {
     MemberProcess elsewhere = anotherMember();
     String name = key("lock");
     long first = grant();
@@ -93,7 +93,7 @@ final class LocksIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c101_theKeyOfANegativeLeaseHasASign() {
+  void theKeyOfANegativeLeaseHasASign() {
     member.grant(-255, TTL_SECONDS);
     assertThat(answerOf(lock(member, key("lock"), -255)).getKey().toStringUtf8())
         .isEqualTo(key("lock/-ff"));
@@ -173,7 +173,7 @@ final class LocksIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c104_anElectionHasOneLeaderWhoProclaimsAndResigns() {
+  void anElectionHasOneLeaderWhoProclaimsAndResigns() {
     MemberProcess elsewhere = anotherMember();
     assertRefused(() -> elections(member).leader(office()), Code.UNKNOWN, "election: no leader");
     Iterator<LeaderResponse> observed = elections(elsewhere).observe(office());
@@ -221,7 +221,7 @@ final class LocksIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c104_whoProclaimsOrResignsMustSayWhatTheyHold() {
+  void whoProclaimsOrResignsMustSayWhatTheyHold() {
     String missing = "\"leader\" field must be provided";
     assertRefused(
         () -> elections(member).proclaim(ProclaimRequest.getDefaultInstance()),
@@ -232,7 +232,7 @@ final class LocksIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c105_aCandidateWhoseKeyIsGoneDoesNotWin() {
+  void aCandidateWhoseKeyIsGoneDoesNotWin() {
     LeaderKey leader = answerOf(campaign(member, grant(), "one")).getLeader();
     long lease = grant();
     Future<CampaignResponse> candidate = campaign(member, lease, "two");

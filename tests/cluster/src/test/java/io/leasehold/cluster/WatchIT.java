@@ -117,7 +117,7 @@ final class WatchIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c86_aWatcherIsCreatedFirstWithIdsFromZeroAndTheCurrentRevision() {
+  void aWatcherIsCreatedFirstWithIdsFromZeroAndTheCurrentRevision() {
     long first = put("a", "1");
     long current = put("a", "2");
     try (var watchers = GrpcStream.watchers(member)) {
@@ -136,7 +136,7 @@ final class WatchIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c87_theStartSaysWhatIsSentFirst() {
+  void theStartSaysWhatIsSentFirst() {
     long first = put("a", "1");
     long second = put("a", "2");
     long third = put("a", "3");
@@ -158,7 +158,7 @@ final class WatchIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c88_aStartThatIsCompactedIsCreatedAndCanceledWithTheRevisionThatIsLeft() {
+  void aStartThatIsCompactedIsCreatedAndCanceledWithTheRevisionThatIsLeft() {
     long first = put("a", "1");
     long second = put("a", "2");
     member.compact(second);
@@ -176,7 +176,7 @@ final class WatchIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c89And90_whatCannotBeWatchedIsRefusedWithEtcdsTextsAndTheStreamGoesOn() {
+  void whatCannotBeWatchedIsRefusedWithEtcdsTextsAndTheStreamGoesOn() {
     long current = put("a", "1");
     try (var watchers = GrpcStream.watchers(member)) {
       assertNotCreated(
@@ -198,7 +198,7 @@ final class WatchIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c91_aCancelIsAnsweredOnceAndNothingFollows() {
+  void aCancelIsAnsweredOnceAndNothingFollows() {
     long current = put("a", "1");
     try (var watchers = GrpcStream.watchers(member)) {
       assertCreated(watchers.ask(create(watcherOf("a", 0))), 0, current);
@@ -221,7 +221,7 @@ final class WatchIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c92_eventsOfOneRevisionComeInOneAnswer() {
+  void eventsOfOneRevisionComeInOneAnswer() {
     int transactions = 20;
     int putsOfEach = 50;
     try (var watchers = GrpcStream.watchers(member)) {
@@ -253,7 +253,7 @@ final class WatchIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c92_aLargeAnswerIsCutOnlyForWhoAskedForFragments() {
+  void aLargeAnswerIsCutOnlyForWhoAskedForFragments() {
     long lease = LoopbackCluster.grant(member, TTL_SECONDS);
     String value = "0123456789".repeat(60_000);
     for (int i = 0; i < 4; i++) {
@@ -281,7 +281,7 @@ final class WatchIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c93_whatIsFilteredOutSendsNothing() {
+  void whatIsFilteredOutSendsNothing() {
     try (var deletes = GrpcStream.watchers(member);
         var puts = GrpcStream.watchers(member)) {
       watch(deletes, watcherOf("a", 0).addFilters(FilterType.NOPUT));
@@ -297,7 +297,7 @@ final class WatchIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c94_previousIsAbsentForNewKeysAndWhereHistoryIsGone() {
+  void previousIsAbsentForNewKeysAndWhereHistoryIsGone() {
     long first = put("a", "1");
     long second = put("a", "2");
     try (var watchers = GrpcStream.watchers(member)) {
@@ -325,7 +325,7 @@ final class WatchIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c95_progressIsSentOnceForAllWatchersAndAfterTheirPendingEvents() {
+  void progressIsSentOnceForAllWatchersAndAfterTheirPendingEvents() {
     int changes = 200;
     long first = put("a", "0");
     putsLater("a", changes - 1).forEach(OnSharedCluster::answerOf);
@@ -395,7 +395,7 @@ final class WatchIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c98_aDeletionBetweenTheReadAndTheWatchIsSent() {
+  void aDeletionBetweenTheReadAndTheWatchIsSent() {
     for (MemberProcess deleter : cluster.members()) {
       put("before", "holder");
       long read = put("own", "waiter");
@@ -410,7 +410,7 @@ final class WatchIT extends OnSharedCluster {
   }
 
   @ThroughLeaderAndFollower
-  void c100_aWatchThatGoesOnElsewhereAfterItsLastEventHasNoGapAndNoDuplicate() {
+  void aWatchThatGoesOnElsewhereAfterItsLastEventHasNoGapAndNoDuplicate() {
     int puts = 300;
     long before = put("first", "1");
     List<Future<PutResponse>> written = putsLater("k", puts);

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * Runs callbacks on daemon threads that it starts when all others are busy, up to a bound. Never
  * rejects a callback, even after close. Any thread.
  */
-final class CallbackThreads implements Executor, AutoCloseable {
+public final class CallbackThreads implements Executor, AutoCloseable {
   /** The number of callbacks that may block before the next one cannot start. */
   static final int THREADS_MAX = 128;
 
@@ -46,7 +46,7 @@ final class CallbackThreads implements Executor, AutoCloseable {
   }
 
   /** Creates an unbounded pool, for tasks that may all wait for a later task. */
-  static CallbackThreads unbounded(String name) {
+  public static CallbackThreads unbounded(String name) {
     return new CallbackThreads(name, Integer.MAX_VALUE, Thread::new);
   }
 

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * <p>Lease events have dedicated threads, so that no busy listener or future delays the notice that
  * a lease is at risk or lost.
  */
-final class Callbacks implements Executor, AutoCloseable {
+public final class Callbacks implements Executor, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Callbacks.class);
 
   private final @Nullable Executor given;
@@ -22,7 +22,7 @@ final class Callbacks implements Executor, AutoCloseable {
   private final @Nullable FallbackExecutor givenForLeases;
 
   /** {@code name} is the prefix of the client's thread names. */
-  Callbacks(
+  public Callbacks(
       @Nullable Executor given, String name, ClientContext.Owner owner, MonotonicClock clock) {
     this.given = given;
     this.own = new CallbackThreads(name + "-callback");
@@ -52,7 +52,7 @@ final class Callbacks implements Executor, AutoCloseable {
   }
 
   /** Returns the executor for lease events. */
-  Executor leaseEvents() {
+  public Executor leaseEvents() {
     return givenForLeases == null ? ownForLeases : givenForLeases;
   }
 

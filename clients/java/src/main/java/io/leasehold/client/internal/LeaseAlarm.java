@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Wakes the keepalive engine at a given instant. JVM timers stop while the machine is suspended, so
  * it sleeps in short intervals and checks the clock after each. Confined to the owner thread.
  */
-final class LeaseAlarm implements KeepAliveEngine.Alarm {
+public final class LeaseAlarm implements KeepAliveEngine.Alarm {
   /** The maximum delay in detecting a lost lease after the machine resumes. */
   static final long SLEEP_MAX_NANOS = Duration.ofMillis(250).toNanos();
 
@@ -20,7 +20,7 @@ final class LeaseAlarm implements KeepAliveEngine.Alarm {
   private @Nullable Future<?> sleeping;
   private long atNanos;
 
-  LeaseAlarm(ClientContext.Owner owner, MonotonicClock clock, Runnable wake) {
+  public LeaseAlarm(ClientContext.Owner owner, MonotonicClock clock, Runnable wake) {
     this.owner = owner;
     this.clock = clock;
     this.wake = wake;

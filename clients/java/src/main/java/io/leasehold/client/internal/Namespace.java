@@ -21,21 +21,21 @@ import java.util.List;
  * Adds a client's namespace prefix to the keys in requests, and strips it from the keys in
  * responses. Stateless.
  */
-final class Namespace {
+public final class Namespace {
   /** Stands for a range without an end. */
   private static final Bytes NO_END = Bytes.copyOf(new byte[1]);
 
   private final Bytes prefix;
 
-  Namespace(Bytes prefix) {
+  public Namespace(Bytes prefix) {
     this.prefix = prefix;
   }
 
-  Bytes inside(Bytes key) {
+  public Bytes inside(Bytes key) {
     return prefix.plus(key);
   }
 
-  KeyRange inside(KeyRange range) {
+  public KeyRange inside(KeyRange range) {
     Bytes end = range.end();
     if (end.size() == 0) {
       return new KeyRange(inside(range.from()), end);
@@ -44,7 +44,7 @@ final class Namespace {
         inside(range.from()), end.equals(NO_END) ? prefix.prefixEnd() : inside(end));
   }
 
-  Read inside(Read read) {
+  public Read inside(Read read) {
     return new Read(
         inside(read.range()),
         read.limit(),
@@ -54,7 +54,7 @@ final class Namespace {
         read.isSerializable());
   }
 
-  Txn inside(Txn txn) {
+  public Txn inside(Txn txn) {
     return new Txn(
         txn.conditions().stream().map(this::inside).toList(),
         txn.then().stream().map(this::inside).toList(),
@@ -85,7 +85,7 @@ final class Namespace {
   }
 
   /** Returns those of some keys that are in the namespace. */
-  List<Bytes> outside(List<Bytes> keys) {
+  public List<Bytes> outside(List<Bytes> keys) {
     return keys.stream()
         .filter(key -> key.startsWith(prefix))
         .map(key -> key.from(prefix.size()))

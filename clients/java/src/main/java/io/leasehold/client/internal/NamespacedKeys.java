@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Reads and changes the keys of a {@link Namespace}. Any thread. */
-final class NamespacedKeys implements DirectKeys {
+public final class NamespacedKeys implements DirectKeys {
   private final Namespace namespace;
   private final DirectKeys keys;
 
-  NamespacedKeys(Namespace namespace, DirectKeys keys) {
+  public NamespacedKeys(Namespace namespace, DirectKeys keys) {
     this.namespace = namespace;
     this.keys = keys;
   }

@@ -7,11 +7,11 @@ import io.leasehold.client.internal.ClientContext.DirectWatch;
 import java.util.concurrent.Executor;
 
 /** Watches the keys of a {@link Namespace}. Any thread. */
-final class NamespacedWatch implements DirectWatch {
+public final class NamespacedWatch implements DirectWatch {
   private final Namespace namespace;
   private final DirectWatch watches;
 
-  NamespacedWatch(Namespace namespace, DirectWatch watches) {
+  public NamespacedWatch(Namespace namespace, DirectWatch watches) {
     this.namespace = namespace;
     this.watches = watches;
   }

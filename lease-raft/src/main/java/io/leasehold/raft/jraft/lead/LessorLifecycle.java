@@ -30,12 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class LessorLifecycle implements LeaseChangeListener {
   private static final Logger LOG = LoggerFactory.getLogger(LessorLifecycle.class);
 
-  /**
-   * The first command of each term. It sets the lowest version that this release supports, so it
-   * changes the state only if this release has never led the cluster.
-   */
-  private static final Command NO_OP = new Command.SetClusterVersion(ClusterVersion.REQUEST_IDS);
-
+  private static final Command NO_OP = Command.SetClusterVersion.noOp();
   private static final long NO_OP_PAUSE_MILLIS = 50;
 
   private final LessorConfig config;
@@ -227,7 +222,7 @@ public final class LessorLifecycle implements LeaseChangeListener {
     log.propose(
         leader == null || clusterVersion.getAsInt() < ClusterVersion.EVENTS
             ? NO_OP
-            : new Command.SetClusterVersion(ClusterVersion.REQUEST_IDS, leader),
+            : Command.SetClusterVersion.beginTerm(leader),
         term,
         result -> {
           Lessor promoted = leadership.lessor();

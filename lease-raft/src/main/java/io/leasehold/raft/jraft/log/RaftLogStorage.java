@@ -8,10 +8,10 @@ import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import com.alipay.sofa.jraft.util.StorageOptionsFactory;
 import io.leasehold.raft.directory.LogResetMarker;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.commons.lang3.reflect.FieldUtils;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -192,11 +192,9 @@ public class RaftLogStorage extends RocksDBLogStorage {
   /** Returns the database, which JRaft does not expose; null if there is none. */
   private @Nullable RocksDB database() {
     try {
-      Field field = RocksDBLogStorage.class.getDeclaredField("db");
-      field.setAccessible(true);
-      return (RocksDB) field.get(this);
-    } catch (ReflectiveOperationException e) {
-      return null;
+      return (RocksDB) FieldUtils.readField(this, "db", true);
+    } catch (IllegalAccessException e) {
+      throw new IllegalStateException("JRaft's log storage hides its database", e);
     }
   }
 

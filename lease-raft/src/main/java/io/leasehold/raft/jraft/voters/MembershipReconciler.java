@@ -171,7 +171,7 @@ final class MembershipReconciler {
    * change would never finish.
    */
   private void proposeNoOp(long term) {
-    log.propose(new Command.SetClusterVersion(applied.get().clusterVersion()), term, result -> {});
+    log.propose(Command.SetClusterVersion.noOp(), term, result -> {});
   }
 
   /** Returns whether all members are recorded as voters, in which case JRaft is not queried. */

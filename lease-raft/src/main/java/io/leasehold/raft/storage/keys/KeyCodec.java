@@ -15,18 +15,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Encodes and decodes the on-disk rows of the key space. The first byte of a row's key is its kind;
- * then follows
- *
- * <ul>
- *   <li>for the current version of a live key: the key,
- *   <li>for each version of it that is still needed: the key, escaped so that order is kept and no
- *       key is a prefix of another, and the complement of the revision, so that the newest comes
- *       first,
- *   <li>for history: the revision and the part number,
- *   <li>for an attachment: the lease's ID, so that negative ones come first, and the key,
- *   <li>for key space metadata: which record it is.
- * </ul>
+ * Encodes and decodes the rows of the key space, which {@link io.leasehold.raft.storage} lists. The
+ * key of a version is escaped so that order is kept and no key is a prefix of another. In an
+ * attachment, negative lease IDs come first.
  *
  * <p>A row's value begins with the version of its layout. A tombstone holds nothing else. {@link
  * CurrentRows} says which current rows omit the key's value. Stateless.

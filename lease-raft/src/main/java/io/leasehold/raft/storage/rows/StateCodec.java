@@ -11,7 +11,6 @@ import io.leasehold.core.state.History;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.raft.storage.db.DamagedValueException;
-import io.leasehold.raft.storage.keys.KeyCodec;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.BufferUnderflowException;
@@ -22,9 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes and decodes the RocksDB rows of leases, members, alarms and other non-key state. A row's
- * key is one byte of kind and then the lease's ID, big-endian, or the member's name, or what {@link
- * KeyCodec} says; a value begins with the version of its layout. Stateless.
+ * Encodes and decodes the RocksDB rows of leases, members, alarms and other non-key state. {@link
+ * io.leasehold.raft.storage} lists all kinds of rows. Stateless.
  */
 public final class StateCodec {
   static final byte KIND_APPLIED = 0;

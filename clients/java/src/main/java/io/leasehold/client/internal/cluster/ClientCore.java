@@ -1,8 +1,20 @@
-package io.leasehold.client.internal;
+package io.leasehold.client.internal.cluster;
 
 import io.leasehold.client.Bytes;
 import io.leasehold.client.ClientStatistics;
 import io.leasehold.client.LossReason;
+import io.leasehold.client.internal.CallbackThreads;
+import io.leasehold.client.internal.Callbacks;
+import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.ClientContext.DirectKeys;
+import io.leasehold.client.internal.ClientContext.DirectWatch;
+import io.leasehold.client.internal.LeaseAlarm;
+import io.leasehold.client.internal.Namespace;
+import io.leasehold.client.internal.NamespacedKeys;
+import io.leasehold.client.internal.NamespacedWatch;
+import io.leasehold.client.internal.OpenSessions;
+import io.leasehold.client.internal.OwnerThread;
+import io.leasehold.client.internal.RevokedLeases;
 import io.leasehold.client.internal.grpc.Calls;
 import io.leasehold.client.internal.grpc.ClientTransportLogs;
 import io.leasehold.client.internal.grpc.Endpoints;

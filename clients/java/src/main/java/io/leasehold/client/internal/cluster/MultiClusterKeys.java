@@ -1,4 +1,4 @@
-package io.leasehold.client.internal;
+package io.leasehold.client.internal.cluster;
 
 import io.leasehold.client.Bytes;
 import io.leasehold.client.KeyEntry;

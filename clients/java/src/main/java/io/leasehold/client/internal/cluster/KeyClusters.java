@@ -1,4 +1,4 @@
-package io.leasehold.client.internal;
+package io.leasehold.client.internal.cluster;
 
 import io.leasehold.client.Bytes;
 import io.leasehold.client.ClientStatistics;
@@ -12,6 +12,7 @@ import io.leasehold.client.Operation.Put;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.Txn;
 import io.leasehold.client.Watch;
+import io.leasehold.client.internal.Namespace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,4 +1,4 @@
-package io.leasehold.client.internal;
+package io.leasehold.client.internal.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,0 +1,59 @@
+package io.leasehold.layers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.graph.GraphBuilder;
+import com.google.common.graph.Graphs;
+import com.google.common.graph.MutableGraph;
+import io.leasehold.harness.Repository;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests the packages of every module for cycles. It reads sources, since some modules are built
+ * after this one.
+ */
+final class PackageCyclesTest {
+  private static final Pattern PACKAGE = Pattern.compile("(?m)^package ([\\w.]+);");
+  private static final Pattern IMPORT =
+      Pattern.compile("(?m)^import (?:static )?(io\\.leasehold[a-z0-9.]*)\\.[A-Z]");
+
+  /** Its types are the client's API, which cannot move, and they construct their implementation. */
+  private static final String CLIENT_API = "io.leasehold.client";
+
+  @Test
+  void noPackageDependsOnItself() throws IOException {
+    MutableGraph<String> uses = GraphBuilder.directed().build();
+    for (Path file : sources()) {
+      String source = Files.readString(file);
+      String own = PACKAGE.matcher(source).results().findFirst().orElseThrow().group(1);
+      IMPORT
+          .matcher(source)
+          .results()
+          .map(found -> found.group(1))
+          .filter(used -> !used.equals(own) && !(own.equals(CLIENT_API) && used.startsWith(own)))
+          .forEach(used -> uses.putEdge(own, used));
+    }
+    assertThat(uses.nodes()).hasSizeGreaterThan(80);
+    assertThat(uses.edges())
+        .filteredOn(edge -> Graphs.reachableNodes(uses, edge.target()).contains(edge.source()))
+        .as("imports in a cycle")
+        .isEmpty();
+  }
+
+  private static List<Path> sources() throws IOException {
+    Path root = Repository.root();
+    try (Stream<Path> files = Files.walk(root)) {
+      return files
+          .filter(
+              file ->
+                  root.relativize(file).toString().matches("(?!target/).*/src/main/java/.*\\.java"))
+          .toList();
+    }
+  }
+}
