@@ -93,10 +93,6 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.leasehold</groupId>
       <artifactId>lease-core</artifactId>
       <type>test-jar</type>

@@ -106,10 +106,6 @@
       <artifactId>logstash-logback-encoder</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.leasehold</groupId>
       <artifactId>lease-core</artifactId>
       <type>test-jar</type>

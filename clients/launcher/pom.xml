@@ -27,9 +27,5 @@
       <artifactId>lease-cli</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-    </dependency>
   </dependencies>
 </project>

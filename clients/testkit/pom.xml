@@ -63,10 +63,6 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-    </dependency>
     <!-- What its users would use: the client, and a gRPC stub of their own. -->
     <dependency>
       <groupId>io.leasehold</groupId>

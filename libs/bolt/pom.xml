@@ -13,12 +13,6 @@
   <name>Leasehold bbolt files</name>
   <description>Writes and reads the files of bbolt, the database that etcd keeps its keys in</description>
 
-  <dependencies>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-    </dependency>
-  </dependencies>
   <build>
     <plugins>
       <plugin>

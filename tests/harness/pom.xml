@@ -39,9 +39,5 @@
       <!-- For OnEachServer and OptionalPrograms, which only tests load. -->
       <scope>provided</scope>
     </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-    </dependency>
   </dependencies>
 </project>

@@ -26,10 +26,5 @@
       <artifactId>shedlock-core</artifactId>
       <scope>provided</scope>
     </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-      <scope>provided</scope>
-    </dependency>
   </dependencies>
 </project>

@@ -160,11 +160,6 @@
       <version>3.0.2</version>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>

@@ -78,11 +78,6 @@
       <artifactId>grpc-stub</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>

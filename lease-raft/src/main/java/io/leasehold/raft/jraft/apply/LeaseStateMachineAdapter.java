@@ -31,7 +31,6 @@ import io.leasehold.raft.codec.EntryCodec.LoggedEntry;
 import io.leasehold.raft.jraft.log.StorageFault;
 import io.leasehold.raft.jraft.node.RaftSettings;
 import io.leasehold.raft.jraft.snapshot.Snapshots;
-import io.leasehold.raft.jraft.voters.Voters;
 import io.leasehold.raft.storage.RocksStateStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -361,7 +360,7 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
     orFail(() -> roles.leaderLost(leader.getTerm()));
   }
 
-  /** JRaft calls this for some configurations only; see {@link Voters}. */
+  /** JRaft calls this for some configurations only; see {@code Voters}. */
   @Override
   public void onConfigurationCommitted(Configuration configuration) {}
 

@@ -7,7 +7,6 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.RaftMemberConfig;
 import io.leasehold.raft.directory.DataDirectory;
-import io.leasehold.raft.jraft.lead.LeadershipTracker;
 import io.leasehold.raft.jraft.log.RaftLogStorageOptions;
 import io.leasehold.raft.jraft.rpc.MemberNodeOptions;
 
@@ -55,7 +54,7 @@ public final class RaftSettings {
   /**
    * How long a leader waits for a silent majority before stepping down, in election timeouts. JRaft
    * checks every half timeout, so the leader steps down between this value and 2; etcd's between 1
-   * and 2. This affects only how long clients wait: {@link LeadershipTracker} decides what a leader
+   * and 2. This affects only how long clients wait: {@code LeadershipTracker} decides what a leader
    * may do without contacting a majority.
    */
   private static final double STEP_DOWN_SHARE = 1.5;
