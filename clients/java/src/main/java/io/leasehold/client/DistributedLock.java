@@ -170,12 +170,12 @@ public final class DistributedLock implements Lock {
             session,
             lease,
             queue,
-            queue.key(lease.id()),
+            0,
             withdrawn -> {
               released = withdrawn.done();
               table.keepUntil(released, this);
             });
-    return isToWait ? waiter.within(timeout) : waiter.now(timeout);
+    return waiter.measured(timeout, isToWait);
   }
 
   private LeaseLostException lost(@Nullable HeldKey key) {

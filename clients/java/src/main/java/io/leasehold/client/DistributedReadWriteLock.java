@@ -1,7 +1,7 @@
 package io.leasehold.client;
 
+import io.leasehold.client.internal.LockService.Mode;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -21,10 +21,8 @@ public final class DistributedReadWriteLock {
 
   DistributedReadWriteLock(Session session, String name) {
     this.session = session;
-    Bytes reading = Bytes.of(name + "/read/");
-    Bytes writing = Bytes.of(name + "/write/");
-    this.readers = new WaitQueue(reading, List.of(writing), 1);
-    this.writers = new WaitQueue(writing, List.of(reading, writing), 1);
+    this.readers = WaitQueue.of(name, Mode.READ, 1);
+    this.writers = WaitQueue.of(name, Mode.WRITE, 1);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.leasehold.client;
 
+import io.leasehold.client.internal.LockService.Mode;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -7,7 +8,7 @@ import java.util.Optional;
  * Provides a fixed number of cluster-wide permits, granted in request order.
  *
  * <p>All clients must use the same number, because each decides by its own number whether it has a
- * permit. Every release notifies every waiter, so this suits tens of waiters, not thousands.
+ * permit. On etcd every release notifies every waiter, which suits tens of waiters, not thousands.
  */
 public final class DistributedSemaphore {
   private final Session session;
@@ -15,7 +16,7 @@ public final class DistributedSemaphore {
 
   DistributedSemaphore(Session session, String name, int permits) {
     this.session = session;
-    this.queue = WaitQueue.of(name, permits);
+    this.queue = WaitQueue.of(name, Mode.PERMIT, permits);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.leasehold.client;
 
 import io.leasehold.client.Operation.Put;
 import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.LockService.Mode;
 import io.leasehold.client.internal.OpenSessions;
 import java.time.Duration;
 import java.util.Set;
@@ -27,6 +28,7 @@ final class HeldKey {
   private final ClientContext core;
   private final QueueEntry entry;
   private final HeldKeyMonitor monitor;
+  private final long sinceNanos;
   private final LeaseListener leaseListener = this::heardOfLease;
 
   /** One for each piece of work that runs under this key now. */
@@ -52,6 +54,7 @@ final class HeldKey {
     this.session = session;
     this.core = session.core();
     this.entry = entry;
+    this.sinceNanos = core.clock().nanoTime();
     this.monitor = new HeldKeyMonitor(core, entry, this::end);
   }
 
@@ -87,6 +90,9 @@ final class HeldKey {
     session.remove(leaseListener);
     alarms.forEach(Runnable::run);
     monitor.close();
+    if (entry.queue().mode() != Mode.CANDIDATE) {
+      core.lockTimes().held(core.clock().nanoTime() - sinceNanos);
+    }
     if (reason == LossReason.HISTORY_CHANGED) {
       LOG.warn("{} is lost: it is not held in the cluster's new history", entry.key());
     }

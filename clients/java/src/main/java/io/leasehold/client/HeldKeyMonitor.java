@@ -3,6 +3,7 @@ package io.leasehold.client;
 import io.leasehold.client.WatchEvent.Changed;
 import io.leasehold.client.WatchEvent.Compacted;
 import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.LockService.Outcome;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.Future;
@@ -13,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Detects that the key of a holder was deleted, or is not first in a history to which the client
- * has moved. Any thread.
+ * has moved. Watches the key only if the lock service does not report its loss. Any thread.
  */
 final class HeldKeyMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(HeldKeyMonitor.class);
@@ -53,14 +54,32 @@ final class HeldKeyMonitor {
     this.firstHistory = entry.history();
   }
 
-  synchronized void start() {
-    if (isClosed) {
-      return;
+  void start() {
+    synchronized (this) {
+      if (isClosed) {
+        return;
+      }
+      core.histories().addListener(historyListener);
     }
-    timer = core.owner().executeAt(core.clock().nanoTime() + WATCH_AFTER_NANOS, this::watch);
-    core.histories().addListener(historyListener);
     if (entry.isOfFormerHistory()) {
       core.owner().execute(historyListener);
+    }
+    var unused =
+        entry
+            .ended()
+            .thenAccept(
+                outcome -> {
+                  if (outcome == Outcome.UNSUPPORTED) {
+                    watchSoon();
+                  } else {
+                    lose();
+                  }
+                });
+  }
+
+  private synchronized void watchSoon() {
+    if (!isClosed) {
+      timer = core.owner().executeAt(core.clock().nanoTime() + WATCH_AFTER_NANOS, this::watch);
     }
   }
 
@@ -144,6 +163,7 @@ final class HeldKeyMonitor {
 
   synchronized void close() {
     isClosed = true;
+    entry.forget();
     core.histories().removeListener(historyListener);
     if (timer != null) {
       boolean unused = timer.cancel(false);

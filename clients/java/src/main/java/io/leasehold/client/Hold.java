@@ -1,7 +1,10 @@
 package io.leasehold.client;
 
+import static java.util.Objects.requireNonNull;
+
 import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.internal.OpenSessions;
+import io.leasehold.client.internal.time.MonotonicClock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -64,16 +67,17 @@ public final class Hold implements AutoCloseable {
 
   /** Takes a hold however long that takes. */
   static Hold await(Session session, WaitQueue queue) throws InterruptedException {
-    return track(session, admission(session, queue).await());
+    WaitTimeout endless = WaitTimeout.endless(session.core().clock());
+    return track(session, requireNonNull(admission(session, queue).measured(endless, true)));
   }
 
   /** Acquires a hold within a timeout; with zero, tries once without waiting. */
   static Optional<Hold> within(Session session, WaitQueue queue, Duration most)
       throws InterruptedException {
-    WaitTimeout timeout = WaitTimeout.of(session.core().clock(), most);
-    QueueWaiter admission = admission(session, queue);
+    MonotonicClock clock = session.core().clock();
     boolean isToWait = !most.isZero() && !most.isNegative();
-    QueueEntry entry = isToWait ? admission.within(timeout) : admission.now();
+    WaitTimeout timeout = isToWait ? WaitTimeout.of(clock, most) : WaitTimeout.endless(clock);
+    QueueEntry entry = admission(session, queue).measured(timeout, isToWait);
     return entry == null ? Optional.empty() : Optional.of(track(session, entry));
   }
 
@@ -86,8 +90,7 @@ public final class Hold implements AutoCloseable {
       LossReason reason = session.lossReason().orElse(LossReason.CLOSED);
       throw new LeaseLostException("the session's lease is lost: " + reason, reason);
     }
-    Bytes key = queue.key(lease.id(), session.nextHold());
-    return new QueueWaiter(session, lease, queue, key, withdrawn -> {});
+    return new QueueWaiter(session, lease, queue, session.nextHold(), withdrawn -> {});
   }
 
   /** Returns whether this is held, as far as this process knows. */

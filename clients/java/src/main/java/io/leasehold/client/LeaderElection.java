@@ -8,6 +8,7 @@ import io.leasehold.client.ElectionEvent.Elected;
 import io.leasehold.client.ElectionEvent.Recovered;
 import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.internal.EventQueue;
+import io.leasehold.client.internal.LockService.Mode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -78,7 +79,7 @@ public final class LeaderElection implements AutoCloseable {
   private LeaderElection(
       ClientContext core, String name, Bytes value, Duration ttl, ElectionListener listener) {
     this.core = core;
-    this.queue = WaitQueue.of(name);
+    this.queue = WaitQueue.of(name, Mode.CANDIDATE, 1);
     this.value = value;
     this.ttl = ttl;
     this.standing = Executors.newSingleThreadExecutor(daemon("leasehold-election-" + name));
@@ -156,15 +157,12 @@ public final class LeaderElection implements AutoCloseable {
 
   private void stand(Session under) throws InterruptedException {
     KeptLease lease = under.lease();
-    QueueEntry entry = QueueEntry.take(core, queue, queue.key(lease.id()), lease, value);
+    QueueWaiter waiter = new QueueWaiter(under, lease, queue, 0, withdrawn -> {}, value);
+    QueueEntry entry = requireNonNull(waiter.await(WaitTimeout.endless(core.clock()), true));
     refusals.succeeded();
     CompletableFuture<LossReason> lost = under.whenLost(lease);
     try {
-      // An entry of a former history is removed, and the candidate stands again.
-      if (entry.awaitTurn(lost, WaitTimeout.endless(core.clock()))
-          && lease.state() != LeaseState.LOST) {
-        lead(under, entry, lost);
-      }
+      lead(under, entry, lost);
     } finally {
       try {
         if (lease.state() != LeaseState.LOST) {

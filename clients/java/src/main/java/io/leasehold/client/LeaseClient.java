@@ -1,5 +1,6 @@
 package io.leasehold.client;
 
+import io.leasehold.client.internal.LockTimes;
 import io.leasehold.client.internal.cluster.ClientCore;
 import io.leasehold.client.internal.cluster.KeyClusters;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
@@ -174,8 +175,8 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /**
-   * Takes a lock as {@link #tryHold} does, while a thread of the client waits for it. A caller that
-   * cancels the result does not get the lock.
+   * Takes a lock as {@link #tryHold} does, without blocking. The result completes on a thread of
+   * the client, where callbacks may block. A caller that cancels the result does not get the lock.
    */
   public CompletableFuture<Optional<Hold>> tryHoldAsync(String lock, Duration wait, Duration ttl) {
     return LeasedLocks.takeAsync(clusters.ofName(lock), lock, wait, ttl);
@@ -264,6 +265,10 @@ public final class LeaseClient implements AutoCloseable {
   /** Returns what has happened so far. */
   public ClientStatistics statistics() {
     return clusters.statistics();
+  }
+
+  void addRecorder(LockTimes.Recorder recorder) {
+    clusters.addRecorder(recorder);
   }
 
   /**

@@ -9,12 +9,15 @@ import io.leasehold.client.WatchEvent.Changed;
 import io.leasehold.client.WatchEvent.Compacted;
 import io.leasehold.client.WatchEvent.Ended;
 import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.LockService;
+import io.leasehold.client.internal.LockService.Outcome;
 import io.leasehold.client.internal.grpc.CallFutures;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Represents one key in a {@link WaitQueue}, ordered by create revision as in etcd's recipes. The
@@ -33,8 +36,19 @@ final class QueueEntry {
   private final KeptLease lease;
   private final Bytes key;
   private final long createRevision;
-  private final boolean isFirst;
-  private final boolean isUnclear;
+  private final Rank rank;
+
+  /** Null for an entry that the recipe has created. */
+  private LockService.@Nullable Ticket ticket;
+
+  private volatile boolean isReleasedByService;
+
+  /** Lists what was known of an entry's turn when it was created. */
+  private enum Rank {
+    FIRST,
+    BEHIND,
+    UNCLEAR
+  }
 
   /** Stands for a history that the client has left. */
   private static final long FORMER_HISTORY = -1;
@@ -49,28 +63,29 @@ final class QueueEntry {
       Bytes key,
       long history,
       long createRevision,
-      boolean isFirst,
-      boolean isUnclear) {
+      Rank rank) {
     this.core = core;
     this.queue = queue;
     this.lease = lease;
     this.key = key;
     this.history = history;
     this.createRevision = createRevision;
-    this.isFirst = isFirst;
-    this.isUnclear = isUnclear;
+    this.rank = rank;
   }
 
-  /** Adds an entry to the end of a queue. Fails if the lease is gone. */
-  static QueueEntry take(
-      ClientContext core, WaitQueue queue, Bytes key, KeptLease lease, Bytes value) {
-    long history = core.histories().moves();
-    try {
-      return of(
-          core, queue, key, lease, history, core.keys().commit(taking(queue, key, lease, value)));
-    } catch (LeaseNotFoundException e) {
-      throw noLease(lease, LossReason.REVOKED);
-    }
+  /** Returns the entry of a ticket that has joined its queue. */
+  static QueueEntry of(
+      ClientContext core,
+      WaitQueue queue,
+      LockService.Request request,
+      KeptLease lease,
+      LockService.Ticket ticket) {
+    long token = ticket.joined().join().token();
+    QueueEntry entry =
+        new QueueEntry(
+            core, queue, lease, request.key().bytes(), request.history(), token, Rank.UNCLEAR);
+    entry.ticket = ticket;
+    return entry;
   }
 
   /**
@@ -118,8 +133,7 @@ final class QueueEntry {
         key,
         mayBeRestored ? FORMER_HISTORY : history,
         created,
-        mayBeFirst && isComplete,
-        mayBeFirst && !isComplete);
+        !mayBeFirst ? Rank.BEHIND : isComplete ? Rank.FIRST : Rank.UNCLEAR);
   }
 
   /** Returns what to throw when the cluster has no such lease. */
@@ -128,10 +142,13 @@ final class QueueEntry {
         "the lease is gone: no place in line", lease.lossReason().orElse(likely));
   }
 
-  /** Removes an entry that may or may not have been created. */
-  static CompletableFuture<TxnResult> abandon(ClientContext core, Bytes key) {
-    return core.keys()
-        .committed(Txn.when(Condition.exists(key)).then(new Delete(KeyRange.of(key))).repeatable());
+  /** Removes an entry that may or may not have been created; false if there was none. */
+  static CompletableFuture<Boolean> abandon(ClientContext core, Bytes key) {
+    return deleteIf(core, Condition.exists(key));
+  }
+
+  WaitQueue queue() {
+    return queue;
   }
 
   Bytes key() {
@@ -164,13 +181,13 @@ final class QueueEntry {
    * Returns whether this entry was known to be first when it was created, in the current history.
    */
   boolean isFirst() {
-    return isFirst && !isOfFormerHistory();
+    return rank == Rank.FIRST && !isOfFormerHistory();
   }
 
   /** Queries whether this entry is first, if that was unclear when it was created. */
   boolean isFirstAfterAll(WaitTimeout timeout) throws InterruptedException {
     try {
-      return isUnclear && admits(timeout.await(readOlder())) && isStillThere(timeout);
+      return rank == Rank.UNCLEAR && admits(timeout.await(readOlder())) && isStillThere(timeout);
     } catch (TimeoutException e) {
       return false;
     }
@@ -289,8 +306,7 @@ final class QueueEntry {
       return false;
     }
     if (!exists) {
-      throw new LeaseLostException(
-          "the place in line is gone: " + key, lease.lossReason().orElse(LossReason.REVOKED));
+      throw gone();
     }
     return true;
   }
@@ -341,25 +357,56 @@ final class QueueEntry {
     return event instanceof Compacted || event instanceof Ended;
   }
 
+  /** Returns what to throw when the key is deleted in the queue. */
+  LeaseLostException gone() {
+    return new LeaseLostException(
+        "the place in line is gone: " + key, lease.lossReason().orElse(LossReason.REVOKED));
+  }
+
   /** Returns what to throw when the lease is found lost. */
   LeaseLostException lost() {
     LossReason reason = lease.lossReason().orElse(LossReason.CLOSED);
     return new LeaseLostException("the lease that holds the lock is lost: " + reason, reason);
   }
 
-  /**
-   * Removes the entry; completes when the removal is confirmed or has definitely failed for now.
-   */
-  CompletableFuture<TxnResult> leave() {
-    return delete(core, key, createRevision);
+  /** Completes when the held key is gone; with UNSUPPORTED if only a watch can detect that. */
+  CompletableFuture<Outcome> ended() {
+    return ticket == null ? CompletableFuture.completedFuture(Outcome.UNSUPPORTED) : ticket.ended();
   }
 
-  /** Deletes a key, unless it was created at another revision. */
-  static CompletableFuture<TxnResult> delete(ClientContext core, Bytes key, long createRevision) {
+  /** Stops following the key. */
+  void forget() {
+    if (ticket != null) {
+      ticket.forget();
+    }
+  }
+
+  /** Removes the entry; the result tells whether it existed until then. */
+  CompletableFuture<Boolean> leave() {
+    CompletableFuture<Outcome> released =
+        ticket == null ? CompletableFuture.completedFuture(Outcome.UNSUPPORTED) : ticket.release();
+    return released.thenCompose(
+        outcome -> {
+          isReleasedByService = outcome == Outcome.RELEASED;
+          return outcome == Outcome.UNSUPPORTED
+              ? delete(core, key, createRevision)
+              : CompletableFuture.completedFuture(isReleasedByService);
+        });
+  }
+
+  /** Returns whether a release has removed the entry, and with it a lease that came with it. */
+  boolean isReleasedByService() {
+    return isReleasedByService;
+  }
+
+  /** Deletes a key, unless it was created at another revision; false if it did not. */
+  static CompletableFuture<Boolean> delete(ClientContext core, Bytes key, long createRevision) {
+    return deleteIf(core, Condition.createdAt(key, createRevision));
+  }
+
+  private static CompletableFuture<Boolean> deleteIf(ClientContext core, Condition condition) {
     return core.keys()
-        .committed(
-            Txn.when(Condition.createdAt(key, createRevision))
-                .then(new Delete(KeyRange.of(key)))
-                .repeatable());
+        .committed(Txn.when(condition).then(new Delete(KeyRange.of(condition.key()))).repeatable())
+        .thenApply(TxnResult::succeeded);
   }
 }

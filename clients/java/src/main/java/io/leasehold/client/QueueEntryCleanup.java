@@ -23,13 +23,13 @@ final class QueueEntryCleanup {
 
   private final ClientContext core;
   private final KeptLease lease;
-  private final Supplier<CompletableFuture<TxnResult>> leave;
+  private final Supplier<CompletableFuture<Boolean>> leave;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
   private final CompletableFuture<Void> tried = new CompletableFuture<>();
   private volatile boolean hasFoundNothing;
 
   private QueueEntryCleanup(
-      ClientContext core, KeptLease lease, Supplier<CompletableFuture<TxnResult>> leave) {
+      ClientContext core, KeptLease lease, Supplier<CompletableFuture<Boolean>> leave) {
     this.core = core;
     this.lease = lease;
     this.leave = leave;
@@ -38,10 +38,10 @@ final class QueueEntryCleanup {
   /**
    * Starts the cleanup.
    *
-   * @param leave makes one attempt; its result may complete on any thread
+   * @param leave makes one attempt; its result, on any thread, is whether the entry existed
    */
   static QueueEntryCleanup start(
-      Session session, KeptLease lease, Supplier<CompletableFuture<TxnResult>> leave) {
+      Session session, KeptLease lease, Supplier<CompletableFuture<Boolean>> leave) {
     QueueEntryCleanup cleanup = new QueueEntryCleanup(session.core(), lease, leave);
     CompletableFuture<LossReason> lost = session.whenLost(lease);
     // A lost lease needs no response, and an unresponsive cluster sends none.
@@ -61,9 +61,9 @@ final class QueueEntryCleanup {
         leave
             .get()
             .whenComplete(
-                (result, failure) -> {
+                (wasThere, failure) -> {
                   if (failure == null) {
-                    hasFoundNothing = !result.succeeded();
+                    hasFoundNothing = !wasThere;
                     end();
                     return;
                   }
@@ -92,9 +92,14 @@ final class QueueEntryCleanup {
    * Waits briefly for the first attempt. If the cluster responds, no later caller sees the entry.
    */
   QueueEntryCleanup awaitBriefly() {
+    awaitBriefly(tried);
+    return this;
+  }
+
+  static void awaitBriefly(CompletableFuture<Void> removal) {
     boolean wasInterrupted = Thread.interrupted();
     try {
-      Void unused = tried.get(BRIEF_NANOS, TimeUnit.NANOSECONDS);
+      Void unused = removal.get(BRIEF_NANOS, TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       LOG.debug("removing a queue entry in the background");
     } catch (ExecutionException e) {
@@ -105,7 +110,6 @@ final class QueueEntryCleanup {
     if (wasInterrupted) {
       Thread.currentThread().interrupt();
     }
-    return this;
   }
 
   /** Returns whether the cluster reported that the entry no longer existed. */

@@ -36,8 +36,17 @@ final class QueueKeys {
   /** The queues that the session has joined. They tell its entries from its user's own keys. */
   private final Set<Bytes> prefixes = ConcurrentHashMap.newKeySet();
 
-  QueueKeys(Session session) {
+  /** The last history in which the lease was known to have no stale entries. */
+  private volatile long cleanHistory;
+
+  QueueKeys(Session session, long history) {
     this.session = session;
+    this.cleanHistory = history;
+  }
+
+  /** Returns whether no entry that the session has released can exist in a history. */
+  boolean isCleanIn(long history) {
+    return cleanHistory == history;
   }
 
   /** Protects a key from deletion. Call it before the request that creates the key. */
@@ -65,14 +74,16 @@ final class QueueKeys {
 
   /** Deletes the unclaimed entries that are attached to the session's lease in a new history. */
   void historyChanged() {
-    if (!prefixes.isEmpty()) {
-      deleteUnclaimed(session.lease(), session.core().histories().moves());
-    }
+    deleteUnclaimed(session.lease(), session.core().histories().moves());
   }
 
   private void deleteUnclaimed(KeptLease lease, long history) {
     ClientContext core = session.core();
-    if (lease.state() == LeaseState.LOST || history != core.histories().moves()) {
+    if (history != core.histories().moves()) {
+      return;
+    }
+    if (prefixes.isEmpty() || lease.state() == LeaseState.LOST) {
+      cleanHistory = history;
       return;
     }
     var unused =
@@ -90,6 +101,8 @@ final class QueueKeys {
                             .executeAt(
                                 core.clock().nanoTime() + RETRY_NANOS,
                                 () -> deleteUnclaimed(lease, history));
+                  } else {
+                    cleanHistory = history;
                   }
                 });
   }

@@ -1,6 +1,9 @@
 package io.leasehold.client;
 
 import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.LockService;
+import io.leasehold.client.internal.LockService.Outcome;
+import io.leasehold.client.internal.LockService.Wait;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -8,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Joins a wait queue under a session's lease and waits for its turn. Removes the entry if the wait
- * fails.
+ * fails. Asks the lock service first, and continues with etcd's recipe if that cannot decide.
  *
  * <p>When the client moves to another history, the waiter joins the queue again, so that its
  * fencing token exceeds all tokens of the former history.
@@ -18,6 +21,7 @@ final class QueueWaiter {
   private final ClientContext core;
   private final KeptLease lease;
   private final WaitQueue queue;
+  private final LockService.Key lockKey;
   private final Bytes key;
   private final Consumer<QueueEntryCleanup> withdrawn;
   private final Bytes value;
@@ -28,65 +32,68 @@ final class QueueWaiter {
   /**
    * Prepares to join the queue.
    *
-   * @param key the entry's key
+   * @param number tells the entries of one lease apart; 0 where it has only one
    * @param withdrawn receives the cleanup of the entry, if one is withdrawn
    */
   QueueWaiter(
       Session session,
       KeptLease lease,
       WaitQueue queue,
-      Bytes key,
+      long number,
       Consumer<QueueEntryCleanup> withdrawn) {
+    this(
+        session,
+        lease,
+        queue,
+        number,
+        withdrawn,
+        LockHolder.value(session.core().name(), session.core().wallClock().now()));
+  }
+
+  QueueWaiter(
+      Session session,
+      KeptLease lease,
+      WaitQueue queue,
+      long number,
+      Consumer<QueueEntryCleanup> withdrawn,
+      Bytes value) {
     this.session = session;
     this.core = session.core();
     this.lease = lease;
     this.queue = queue;
-    this.key = key;
+    this.lockKey = queue.key(lease.id(), number);
+    this.key = lockKey.bytes();
     this.withdrawn = withdrawn;
-    this.value = LockHolder.value(core.name(), core.wallClock().now());
+    this.value = value;
   }
 
-  /**
-   * Joins the queue and waits for its turn without a timeout.
-   *
-   * @throws LeaseLostException if the lease is lost
-   * @throws LeaseholdException if the cluster does not respond to the request to join
-   */
-  QueueEntry await() throws InterruptedException {
-    QueueEntry entry = seek(WaitTimeout.endless(core.clock()), true);
-    if (entry == null) {
-      throw new IllegalStateException("waited without end, and yet it ended");
+  /** As {@link #await}, and records the wait in the client's metrics. */
+  @Nullable QueueEntry measured(WaitTimeout timeout, boolean isToWait) throws InterruptedException {
+    QueueEntry entry = null;
+    try {
+      entry = await(timeout, isToWait);
+      return entry;
+    } finally {
+      core.lockTimes().waited(timeout.elapsedNanos(), entry != null);
     }
-    return entry;
   }
 
   /**
    * Joins the queue and waits for its turn; null on timeout, including when the cluster does not
    * respond.
    *
+   * @param isToWait false: returns null unless the turn comes at once. The timeout is endless then,
+   *     and determines only whether an interrupt ends the wait for the response
    * @throws LeaseLostException if the lease is lost
+   * @throws LeaseholdException if the wait is endless and the request to join has no response
    */
-  @Nullable QueueEntry within(WaitTimeout timeout) throws InterruptedException {
-    return seek(timeout, true);
-  }
-
-  /**
-   * Joins the queue only if no wait is needed. Returns null otherwise, or if the cluster does not
-   * respond within the request timeout.
-   *
-   * @throws LeaseLostException if the lease is lost
-   */
-  @Nullable QueueEntry now() throws InterruptedException {
-    return now(WaitTimeout.endless(core.clock()));
-  }
-
-  /**
-   * As {@link #now()}, with an infinite timeout that determines whether an interrupt ends the wait.
-   */
-  @Nullable QueueEntry now(WaitTimeout endless) throws InterruptedException {
+  @Nullable QueueEntry await(WaitTimeout timeout, boolean isToWait) throws InterruptedException {
     try {
-      return seek(endless, false);
+      return seek(timeout, isToWait);
     } catch (UnavailableException | OutcomeUnknownException e) {
+      if (isToWait) {
+        throw e;
+      }
       return null;
     }
   }
@@ -96,7 +103,11 @@ final class QueueWaiter {
     boolean isAdmitted = false;
     session.queueKeys().claim(queue, key);
     try {
-      QueueEntry entry = awaitAdmission(timeout, isToWait);
+      long history = core.histories().moves();
+      // Only the recipe tells a key that it has created from one that a restore has brought back.
+      boolean isByService = core.locks().isAvailable() && session.queueKeys().isCleanIn(history);
+      QueueEntry entry =
+          isByService ? awaitService(history, timeout, isToWait) : awaitRecipe(timeout, isToWait);
       if (entry != null && lease.state() == LeaseState.LOST) {
         throw entry.lost();
       }
@@ -109,7 +120,83 @@ final class QueueWaiter {
     }
   }
 
-  private @Nullable QueueEntry awaitAdmission(WaitTimeout timeout, boolean isToWait)
+  private @Nullable QueueEntry awaitService(long history, WaitTimeout timeout, boolean isToWait)
+      throws InterruptedException {
+    Wait wait = !isToWait ? Wait.NONE : timeout.isEndless() ? Wait.IN_QUEUE : Wait.THROUGH_OUTAGES;
+    LockService.Request request = new LockService.Request(lockKey, value, null, wait, history);
+    LockService.Ticket ticket = core.locks().acquire(request);
+    boolean isMine = false;
+    Outcome outcome;
+    QueueEntryCleanup leaving = null;
+    try {
+      outcome = decision(ticket, history, timeout);
+      isRejoining = history != core.histories().moves();
+      if (!isRejoining && (outcome == Outcome.HELD || outcome == Outcome.LOST)) {
+        if (!ticket.joined().isDone()) {
+          throw QueueEntry.noLease(lease, LossReason.REVOKED);
+        }
+        QueueEntry entry = QueueEntry.of(core, queue, request, lease, ticket);
+        if (outcome == Outcome.LOST) {
+          throw entry.gone();
+        }
+        session.queueKeys().claim(entry);
+        isMine = true;
+        return entry;
+      }
+    } catch (TimeoutException e) {
+      return null;
+    } finally {
+      if (!isMine) {
+        ticket.forget();
+        leaving = QueueEntryCleanup.start(session, lease, () -> withdraw(ticket));
+        withdrawn.accept(leaving.awaitBriefly());
+      }
+    }
+    if (leaving == null || (!isRejoining && outcome != Outcome.UNSUPPORTED)) {
+      return null;
+    }
+    // The recipe uses the same key, which the withdrawal must not delete later.
+    if (!(isToWait ? timeout.isMetBy(leaving.done()) : leaving.awaitFirst().done().isDone())) {
+      return null;
+    }
+    if (lease.state() == LeaseState.LOST) {
+      throw QueueEntry.noLease(lease, LossReason.CLOSED);
+    }
+    return awaitRecipe(timeout, isToWait);
+  }
+
+  private Outcome decision(LockService.Ticket ticket, long history, WaitTimeout timeout)
+      throws InterruptedException, TimeoutException {
+    CompletableFuture<LossReason> lost = session.whenLost(lease);
+    try {
+      Object first = timeout.await(CompletableFuture.anyOf(lost, ticket.decided()));
+      if (first instanceof Outcome outcome) {
+        return outcome;
+      }
+      throw new LeaseLostException("the lease was lost while waiting in the queue", lost.join());
+    } catch (LeaseNotFoundException e) {
+      throw noLease(history);
+    } finally {
+      boolean unused = lost.cancel(false);
+    }
+  }
+
+  private CompletableFuture<Boolean> withdraw(LockService.Ticket ticket) {
+    return ticket
+        .release()
+        .thenCompose(
+            outcome ->
+                outcome == Outcome.UNSUPPORTED
+                    ? QueueEntry.abandon(core, key)
+                    : CompletableFuture.completedFuture(outcome == Outcome.RELEASED));
+  }
+
+  private LeaseLostException noLease(long history) {
+    boolean hasMoved = isRejoining || history != core.histories().moves();
+    return QueueEntry.noLease(lease, hasMoved ? LossReason.HISTORY_CHANGED : LossReason.REVOKED);
+  }
+
+  private @Nullable QueueEntry awaitRecipe(WaitTimeout timeout, boolean isToWait)
       throws InterruptedException {
     for (QueueEntry entry = take(timeout); entry != null; entry = take(timeout)) {
       session.queueKeys().claim(entry);
@@ -156,9 +243,7 @@ final class QueueWaiter {
           return QueueEntry.of(core, queue, key, lease, history, result);
         } catch (LeaseNotFoundException e) {
           isDecided = true;
-          boolean hasMoved = isRejoining || history != core.histories().moves();
-          throw QueueEntry.noLease(
-              lease, hasMoved ? LossReason.HISTORY_CHANGED : LossReason.REVOKED);
+          throw noLease(history);
         } catch (RefusedException e) {
           // An earlier attempt may still have taken effect.
           isDecided = !mayBeTaken;

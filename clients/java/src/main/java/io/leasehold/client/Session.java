@@ -37,8 +37,8 @@ public final class Session implements AutoCloseable {
 
   private final List<LeaseListener> listeners = new CopyOnWriteArrayList<>();
   private final LockTable locks = new LockTable(this);
-  private final QueueKeys queueKeys = new QueueKeys(this);
-  private final Runnable historyListener = queueKeys::historyChanged;
+  private final QueueKeys queueKeys;
+  private final Runnable historyListener = () -> queueKeys().historyChanged();
   private final AtomicLong holds = new AtomicLong();
   private final RefusalLog refusals = new RefusalLog("a lease to a session that has none");
   private final RunningWork work = new RunningWork();
@@ -52,10 +52,14 @@ public final class Session implements AutoCloseable {
   private volatile KeptLease lease;
   private volatile boolean isClosed;
 
+  /** Whether a release ends the lease, which a renewal may notice first. */
+  private volatile boolean isLeaseEndExpected;
+
   private Session(ClientContext core, GrantedLease first, OnLoss onLoss) {
     this.core = core;
     this.ttl = first.ttl();
     this.onLoss = onLoss;
+    this.queueKeys = new QueueKeys(this, core.histories().moves());
     this.lease = keep(core, first);
   }
 
@@ -63,6 +67,7 @@ public final class Session implements AutoCloseable {
     this.core = core;
     this.ttl = ttl;
     this.onLoss = OnLoss.GRANT_ANEW;
+    this.queueKeys = new QueueKeys(this, core.histories().moves());
     this.lease = new NoLease();
   }
 
@@ -133,6 +138,11 @@ public final class Session implements AutoCloseable {
     return new Session(core, core.leases().grant(ttl), onLoss).endingWithClient();
   }
 
+  /** Opens a session with a lease that is granted already. */
+  static Session of(ClientContext core, GrantedLease lease) {
+    return new Session(core, lease, OnLoss.STAY_LOST).endingWithClient();
+  }
+
   /** Opens a session like this one in another cluster, with a lease that was granted there. */
   Session inCluster(ClientContext cluster, GrantedLease first) {
     return new Session(cluster, first, onLoss).endingWithClient();
@@ -182,7 +192,9 @@ public final class Session implements AutoCloseable {
 
   /** Runs on the owner thread, or on the thread that closes the session. */
   private void heard(LeaseEvent event) {
-    if (event instanceof LeaseEvent.Lost lost && lost.reason() != LossReason.CLOSED) {
+    if (event instanceof LeaseEvent.Lost lost
+        && lost.reason() != LossReason.CLOSED
+        && !isLeaseEndExpected) {
       LOG.warn(
           "lease {} of a session was lost: {}. Its locks and keys are free for others",
           Long.toHexString(lost.leaseId()),
@@ -444,8 +456,17 @@ public final class Session implements AutoCloseable {
     var unused = end();
   }
 
+  void expectLeaseEnd() {
+    isLeaseEndExpected = true;
+  }
+
   /** Starts closing the session; the result completes when the lease is revoked, or cannot be. */
   CompletableFuture<Void> end() {
+    return end(false);
+  }
+
+  /** As {@link #end()}; a lease that has ended with the release of its lock needs no revoke. */
+  CompletableFuture<Void> end(boolean hasLeaseEnded) {
     synchronized (this) {
       if (isClosed) {
         return ended;
@@ -458,8 +479,13 @@ public final class Session implements AutoCloseable {
     long id = lease.id();
     Duration remaining = lease.remaining();
     lease.close();
+    if (hasLeaseEnded) {
+      core.revokedLeases().remember(id);
+    }
     CompletableFuture<Void> revoked =
-        isHeld ? revokeWhenIdle(id, remaining) : CompletableFuture.completedFuture(null);
+        isHeld && !hasLeaseEnded
+            ? revokeWhenIdle(id, remaining)
+            : CompletableFuture.completedFuture(null);
     var unused =
         revoked.whenComplete(
             (done, failure) -> {

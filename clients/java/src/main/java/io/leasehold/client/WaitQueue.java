@@ -1,5 +1,7 @@
 package io.leasehold.client;
 
+import io.leasehold.client.internal.LockService.Key;
+import io.leasehold.client.internal.LockService.Mode;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,7 +16,7 @@ import java.util.Optional;
  * @param rivals the key prefixes of competing entries, in order
  * @param permits how many entries are admitted at once
  */
-record WaitQueue(Bytes own, List<Bytes> rivals, int permits) {
+record WaitQueue(Bytes name, Mode mode, Bytes own, List<Bytes> rivals, int permits) {
   WaitQueue {
     rivals = List.copyOf(rivals);
     if (permits < 1) {
@@ -24,13 +26,20 @@ record WaitQueue(Bytes own, List<Bytes> rivals, int permits) {
 
   /** Returns the queue of etcd's locks and elections: one holder at a time, in arrival order. */
   static WaitQueue of(String name) {
-    return of(name, 1);
+    return of(name, Mode.EXCLUSIVE, 1);
   }
 
-  /** Returns a queue with the given number of permits. */
-  static WaitQueue of(String name, int permits) {
-    Bytes prefix = Bytes.of(name + "/");
-    return new WaitQueue(prefix, List.of(prefix), permits);
+  /** Returns the queue of a name as the keys of one mode see it. */
+  static WaitQueue of(String name, Mode mode, int permits) {
+    if (mode != Mode.READ && mode != Mode.WRITE) {
+      Bytes prefix = Bytes.of(name + "/");
+      return new WaitQueue(Bytes.of(name), mode, prefix, List.of(prefix), permits);
+    }
+    Bytes reading = Bytes.of(name + "/read/");
+    Bytes writing = Bytes.of(name + "/write/");
+    return mode == Mode.READ
+        ? new WaitQueue(Bytes.of(name), mode, reading, List.of(writing), permits)
+        : new WaitQueue(Bytes.of(name), mode, writing, List.of(reading, writing), permits);
   }
 
   /** Returns a range that contains all competing keys, and possibly more. */
@@ -48,9 +57,10 @@ record WaitQueue(Bytes own, List<Bytes> rivals, int permits) {
     return key.startsWith(prefix) && !key.hasSlashFrom(prefix.size());
   }
 
-  /** Returns the key of a lease's only entry in this queue. */
-  Bytes key(long leaseId) {
-    return own.plus(Bytes.of(Long.toHexString(leaseId)));
+  /** Returns the key of a lease's entry; {@code number} is 0 where a lease has only one. */
+  Key key(long leaseId, long number) {
+    Bytes last = Bytes.of(Long.toHexString(leaseId) + (number == 0 ? "" : "-" + number));
+    return new Key(name, mode, permits, leaseId, number, own.plus(last));
   }
 
   /**
@@ -62,10 +72,5 @@ record WaitQueue(Bytes own, List<Bytes> rivals, int permits) {
     boolean isEntry =
         end > 0 && text.substring(end).matches(Long.toHexString(leaseId) + "(-[0-9]+)?");
     return isEntry ? Optional.of(Bytes.of(text.substring(0, end))) : Optional.empty();
-  }
-
-  /** Returns the key of one of a lease's several entries in this queue. */
-  Bytes key(long leaseId, long number) {
-    return own.plus(Bytes.of(Long.toHexString(leaseId) + "-" + number));
   }
 }

@@ -14,6 +14,7 @@ final class WaitTimeout {
   private static final Duration MAX = Duration.ofDays(36_500);
 
   private final MonotonicClock clock;
+  private final long beginNanos;
   private final long untilNanos;
   private final boolean isEndless;
   private final boolean isInterruptible;
@@ -22,7 +23,8 @@ final class WaitTimeout {
     this.isInterruptible = isInterruptible;
     this.clock = clock;
     this.isEndless = most == null;
-    this.untilNanos = most == null ? 0 : clock.nanoTime() + nanos(most);
+    this.beginNanos = clock.nanoTime();
+    this.untilNanos = most == null ? 0 : beginNanos + nanos(most);
   }
 
   static WaitTimeout endless(MonotonicClock clock) {
@@ -77,6 +79,10 @@ final class WaitTimeout {
     } catch (TimeoutException e) {
       return false;
     }
+  }
+
+  long elapsedNanos() {
+    return clock.nanoTime() - beginNanos;
   }
 
   /** Returns what is left, at least 0. */

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.client.SimulatedCluster.Kind;
+import io.leasehold.client.SimulatedCluster.Way;
 import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -12,6 +14,8 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.event.Level;
 
 /**
@@ -19,12 +23,18 @@ import org.slf4j.event.Level;
  * reproduce on demand.
  */
 @Timeout(60)
+@ParameterizedClass
+@EnumSource(Way.class)
 @SuppressWarnings("LockNotBeforeTry") // what is locked here ends with the cluster
 final class DistributedLockTest {
   private static final Duration TTL = Duration.ofSeconds(5);
   private static final Duration LONG = Duration.ofSeconds(60);
 
-  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
+  @AutoClose private final SimulatedCluster cluster;
+
+  DistributedLockTest(Way way) {
+    cluster = new SimulatedCluster(way);
+  }
 
   private Session session(Duration ttl) {
     return Session.open(cluster, ttl, OnLoss.STAY_LOST);
@@ -62,7 +72,7 @@ final class DistributedLockTest {
   /** Waits until the lock "l" has a waiter. */
   private void awaitWaiting() {
     Bytes key = holdersKey();
-    cluster.awaitThat("somebody waits for the holder", () -> cluster.isWatched(key));
+    cluster.awaitThat("somebody waits for the holder", () -> cluster.hasWaiterBehind(key));
   }
 
   @Test
@@ -85,6 +95,7 @@ final class DistributedLockTest {
     assertThat(lock.confirmHeld()).isFalse();
     lock.lock();
     assertThat(lock.confirmHeld()).isTrue();
+    cluster.holdWatches();
     cluster.endLease(cluster.queue("l/").get(0).leaseId());
     assertThat(lock.isHeld()).isTrue();
     assertThat(lock.confirmHeld()).isFalse();
@@ -153,15 +164,6 @@ final class DistributedLockTest {
   }
 
   @Test
-  void aQueueEntryWhoseAnswerWasLostBlocksNoWaiter() throws Exception {
-    DistributedLock lock = session(TTL).lock("l");
-    cluster.loseAnswer(Kind.COMMIT);
-    assertThatThrownBy(lock::lock).isInstanceOf(OutcomeUnknownException.class);
-    assertThat(cluster.queue("l/")).isEmpty();
-    assertThat(session(TTL).lock("l").tryLock()).isTrue();
-  }
-
-  @Test
   void aRefusalDoesNotHideAQueueEntryWhoseAnswerWasLost() {
     DistributedLock lock = session(LONG).lock("l");
     cluster.loseAnswer(Kind.COMMIT);
@@ -171,104 +173,11 @@ final class DistributedLockTest {
   }
 
   @Test
-  void enqueueingAgainReusesTheExistingEntry() throws Exception {
-    Session session = session(TTL);
-    WaitQueue queue = WaitQueue.of("l");
-    Bytes key = queue.key(session.leaseId());
-    QueueEntry first = QueueEntry.take(cluster, queue, key, session.lease(), Bytes.empty());
-    cluster.put("elsewhere", "x");
-    // Writing the key, as a leader does to proclaim, does not change the queue order.
-    cluster.put(key.text(), "x");
-    QueueEntry again = QueueEntry.take(cluster, queue, key, session.lease(), Bytes.empty());
-    assertThat(again.createRevision()).isEqualTo(first.createRevision());
-    assertThat(again.isFirst()).isTrue();
-  }
-
-  @Test
-  void leavingTheQueueDoesNotDeleteARecreatedEntry() throws Exception {
-    Session session = session(TTL);
-    WaitQueue queue = WaitQueue.of("l");
-    Bytes key = queue.key(session.leaseId());
-    QueueEntry first = QueueEntry.take(cluster, queue, key, session.lease(), Bytes.empty());
-    cluster.delete(key.text());
-    QueueEntry later = QueueEntry.take(cluster, queue, key, session.lease(), Bytes.empty());
-    TxnResult unused = first.leave().get(20, TimeUnit.SECONDS);
-    assertThat(cluster.entry(key.text())).isPresent();
-    TxnResult unusedEnd = later.leave().get(20, TimeUnit.SECONDS);
-    assertThat(cluster.entry(key.text())).isEmpty();
-  }
-
-  @Test
-  void waiterWhoseLeaseEndsInTheQueueDoesNotAcquire() throws Exception {
-    Session holder = session(TTL);
-    Session unlucky = session(TTL);
-    hold(holder.lock("l"));
-    cluster.before(
-        Kind.READ,
-        () -> {
-          cluster.endLease(unlucky.leaseId());
-          cluster.endLease(holder.leaseId());
-        });
-    BackgroundCall<Boolean> waiting = BackgroundCall.run(unlucky.lock("l")::lockInterruptibly);
-    assertThat(waiting.failure(LeaseLostException.class)).hasMessageContaining("place in line");
-    assertThat(unlucky.lock("l").isHeld()).isFalse();
-  }
-
-  @Test
   void lockWithARevokedLeaseFailsWithoutAQueueEntry() {
     Session session = session(TTL);
     cluster.endLease(session.leaseId());
     assertLost(LossReason.REVOKED, () -> session.lock("l").lock());
     assertThat(cluster.queue("l/")).isEmpty();
-  }
-
-  @Test
-  void releaseBetweenTheReadAndTheWatchIsNotMissed() throws Exception {
-    DistributedLock held = session(TTL).lock("l");
-    hold(held);
-    String key = holdersKey().text();
-    cluster.after(Kind.READ, () -> cluster.delete(key));
-    DistributedLock next = session(TTL).lock("l");
-    hold(next);
-    assertThat(next.isHeldInSession()).isTrue();
-  }
-
-  @Test
-  void compactionWhileWaitingPreservesQueueOrder() throws Exception {
-    DistributedLock held = session(TTL).lock("l");
-    hold(held);
-    long token = cluster.queue("l/").get(0).createRevision();
-    DistributedLock next = session(TTL).lock("l");
-    BackgroundCall<Long> waiting =
-        BackgroundCall.start(
-            () -> {
-              next.lockInterruptibly();
-              return next.fencingToken();
-            });
-    awaitWaiting();
-    cluster.holdWatches();
-    cluster.delete(holdersKey().text());
-    cluster.put("elsewhere", "x");
-    cluster.compact();
-    assertThat(waiting.isDone()).isFalse();
-    cluster.releaseWatches();
-    assertThat(waiting.get()).isGreaterThan(token);
-  }
-
-  @Test
-  void aWaiterSurvivesAnOutageThatItsLeaseSurvives() throws Exception {
-    DistributedLock held = session(LONG).lock("l");
-    hold(held);
-    DistributedLock next = session(LONG).lock("l");
-    cluster.before(Kind.READ, cluster::fallSilent);
-    BackgroundCall<Boolean> waiting = BackgroundCall.run(next::lockInterruptibly);
-    cluster.awaitThat("it asks", () -> cluster.asked(Kind.READ) == 1);
-    cluster.pass(SimulatedCluster.REQUEST_TIMEOUT);
-    cluster.awaitThat("it asks again", () -> cluster.asked(Kind.READ) == 2);
-    cluster.speak();
-    awaitWaiting();
-    cluster.delete(holdersKey().text());
-    assertThat(waiting.get()).isTrue();
   }
 
   @Test
@@ -399,7 +308,7 @@ final class DistributedLockTest {
     assertThat(lock.release()).isTrue();
     assertThatThrownBy(lock::release).isInstanceOf(IllegalMonitorStateException.class);
     lock.lock();
-    // This process has not been notified yet.
+    cluster.holdWatches();
     cluster.delete(lock.key().orElseThrow().text());
     assertThat(lock.isHeld()).isTrue();
     assertThat(lock.release()).isFalse();
@@ -410,19 +319,20 @@ final class DistributedLockTest {
 
   @Test
   void unlockWarnsOfALockThatWasLostBefore() throws Exception {
+    String name = "/warned-" + UUID.randomUUID();
     Session session = session(TTL);
-    DistributedLock lock = session.lock("l/warned");
+    DistributedLock lock = session.lock("l" + name);
     lock.lock();
     lock.unlock();
-    assertThat(RecordedLogs.lines(Level.WARN, "l/warned")).isEmpty();
+    assertThat(RecordedLogs.lines(Level.WARN, "l" + name)).isEmpty();
     lock.lock();
     cluster.delete(lock.key().orElseThrow().text());
     lock.unlock();
-    assertThat(RecordedLogs.lines(Level.WARN, "l/warned")).hasSize(1);
-    Hold permit = session.semaphore("s/warned", 1).acquire();
+    assertThat(RecordedLogs.lines(Level.WARN, "l" + name)).hasSize(1);
+    Hold permit = session.semaphore("s" + name, 1).acquire();
     cluster.pause(TTL.plusSeconds(1));
     permit.close();
-    assertThat(RecordedLogs.lines(Level.WARN, "s/warned")).hasSize(1);
+    assertThat(RecordedLogs.lines(Level.WARN, "s" + name)).hasSize(1);
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.client.ElectionEvent.Deposed;
 import io.leasehold.client.ElectionEvent.Elected;
 import io.leasehold.client.SimulatedCluster.Kind;
+import io.leasehold.client.SimulatedCluster.Way;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,9 +16,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests held keys that are deleted while their leases stay alive. */
 @Timeout(60)
+@ParameterizedClass
+@EnumSource(Way.class)
 @SuppressWarnings("LockNotBeforeTry") // what is locked here ends with the cluster
 final class HeldKeyTest {
   private static final Duration TTL = Duration.ofSeconds(60);
@@ -25,8 +30,13 @@ final class HeldKeyTest {
   /** Far less than the time between two renewals. */
   private static final Duration SOON = Duration.ofMillis(200);
 
-  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
-  private final Session session = session();
+  @AutoClose private final SimulatedCluster cluster;
+  private final Session session;
+
+  HeldKeyTest(Way way) {
+    cluster = new SimulatedCluster(way);
+    session = session();
+  }
 
   private Session session() {
     return Session.open(cluster, TTL, OnLoss.STAY_LOST);

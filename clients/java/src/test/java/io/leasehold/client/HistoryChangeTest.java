@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.client.SimulatedCluster.Backup;
 import io.leasehold.client.SimulatedCluster.Kind;
+import io.leasehold.client.SimulatedCluster.Way;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -12,9 +13,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests holders, waiters and registrations whose cluster is restored or set up again. */
 @Timeout(60)
+@ParameterizedClass
+@EnumSource(Way.class)
 @SuppressWarnings("LockNotBeforeTry") // what is locked here ends with the cluster
 final class HistoryChangeTest {
   private static final Duration TTL = Duration.ofSeconds(60);
@@ -24,9 +29,15 @@ final class HistoryChangeTest {
 
   private static final long BUMPED = 1_000_000;
 
-  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
-  private final Session first = session();
-  private final Session second = session();
+  @AutoClose private final SimulatedCluster cluster;
+  private final Session first;
+  private final Session second;
+
+  HistoryChangeTest(Way way) {
+    cluster = new SimulatedCluster(way);
+    first = session();
+    second = session();
+  }
 
   private Session session() {
     return Session.open(cluster, TTL, OnLoss.STAY_LOST);

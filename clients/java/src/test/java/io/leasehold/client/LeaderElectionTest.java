@@ -8,6 +8,7 @@ import io.leasehold.client.ElectionEvent.Deposed;
 import io.leasehold.client.ElectionEvent.Elected;
 import io.leasehold.client.ElectionEvent.Recovered;
 import io.leasehold.client.SimulatedCluster.Kind;
+import io.leasehold.client.SimulatedCluster.Way;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,16 +19,24 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests election candidates against a fake cluster. */
 @Timeout(60)
+@ParameterizedClass
+@EnumSource(Way.class)
 final class LeaderElectionTest {
   private static final Duration TTL = Duration.ofSeconds(6);
 
-  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
+  @AutoClose private final SimulatedCluster cluster;
   private final List<ElectionEvent> heard = new CopyOnWriteArrayList<>();
+
+  LeaderElectionTest(Way way) {
+    cluster = new SimulatedCluster(way);
+  }
 
   private LeaderElection candidate(String value, ElectionListener listener) {
     return LeaderElection.start(cluster, "e", Bytes.of(value), TTL, listener);
@@ -69,6 +78,7 @@ final class LeaderElectionTest {
   void theClusterSaysWhetherACandidateLeads() {
     LeaderElection leader = leader();
     assertThat(leader.confirmLeader()).isTrue();
+    cluster.holdWatches();
     cluster.endLease(cluster.queue("e/").get(0).leaseId());
     assertThat(leader.confirmLeader()).isFalse();
     leader.close();
@@ -136,7 +146,7 @@ final class LeaderElectionTest {
     LeaderElection leader = leader();
     LeaderElection waiting = candidate("other", event -> {});
     Bytes key = cluster.queue("e/").get(0).key();
-    cluster.awaitThat("it waits", () -> cluster.isWatched(key));
+    cluster.awaitThat("it waits", () -> cluster.hasWaiterBehind(key));
     waiting.close();
     assertThat(cluster.queue("e/")).hasSize(1);
     assertThat(leader.isLeader()).isTrue();
@@ -265,7 +275,7 @@ final class LeaderElectionTest {
     cluster.speak();
     cluster.awaitThat("the other leads", second::isLeader);
     Bytes key = second.leadership().orElseThrow().key();
-    cluster.awaitThat("the first waits", () -> cluster.isWatched(key));
+    cluster.awaitThat("the first waits", () -> cluster.hasWaiterBehind(key));
     assertThat(BackgroundCall.run(first::close).get()).isTrue();
     assertThat(cluster.queue("e/")).hasSize(1);
     second.close();

@@ -2,9 +2,11 @@ package io.leasehold.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -34,6 +36,21 @@ final class LeaseClientMetricsTest {
           .as(name)
           .isEqualTo(1);
     }
+  }
+
+  @Test
+  void aWaitThatEndsWithoutTheLockIsInItsHistogram() throws InterruptedException {
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    try (LeaseClient client = LeaseClient.connect("127.0.0.1:1")) {
+      new LeaseClientMetrics(client).bindTo(registry);
+
+      assertThat(client.tryHold("l", Duration.ofMillis(20), Duration.ofSeconds(5))).isEmpty();
+    }
+
+    Timer waits = registry.get("lease.client.locks.wait").tag("acquired", "false").timer();
+    assertThat(waits.totalTime(TimeUnit.MILLISECONDS)).isGreaterThanOrEqualTo(20);
+    assertThat(waits.takeSnapshot().histogramCounts()).isNotEmpty();
+    assertThat(registry.get("lease.client.locks.held").timer().count()).isZero();
   }
 
   @Test

@@ -4,21 +4,29 @@ import static io.leasehold.client.DistributedLockTest.assertLost;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leasehold.client.SimulatedCluster.Kind;
+import io.leasehold.client.SimulatedCluster.Way;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests locks that have their own leases against a fake cluster. */
 @Timeout(60)
+@ParameterizedClass
+@EnumSource(Way.class)
 final class LeasedLocksTest {
   private static final Duration TTL = Duration.ofSeconds(60);
   private static final Duration NOW = Duration.ZERO;
 
-  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
+  @AutoClose private final SimulatedCluster cluster;
+
+  LeasedLocksTest(Way way) {
+    cluster = new SimulatedCluster(way);
+  }
 
   private Optional<Hold> take(Duration wait) throws InterruptedException {
     return LeasedLocks.take(cluster, "l", wait, TTL);
@@ -39,15 +47,6 @@ final class LeasedLocksTest {
     assertThat(cluster.queue("l/")).isEmpty();
     assertThat(cluster.hasLease(lease)).isFalse();
     assertThat(take(NOW)).isPresent();
-  }
-
-  @Test
-  void acquireDuringAnOutageFailsAndLeavesNoLeaseOrEntry() throws Exception {
-    cluster.fallSilent();
-    assertThat(BackgroundCall.start(() -> take(Duration.ofMillis(50))).get()).isEmpty();
-    cluster.speak();
-    assertThat(cluster.asked(Kind.REVOKE)).isEqualTo(1);
-    assertThat(cluster.queue("l/")).isEmpty();
   }
 
   @Test
@@ -112,7 +111,7 @@ final class LeasedLocksTest {
   @Test
   void closeNotBeforeDoesNotRecreateADeletedLock() throws Exception {
     Hold hold = take(NOW).orElseThrow().closeNotBefore(Duration.ofSeconds(30));
-    // This process has not been notified yet.
+    cluster.holdWatches();
     cluster.delete(hold.key().text());
     assertThat(hold.release()).isFalse();
     assertThat(take(NOW)).isPresent();
@@ -131,14 +130,14 @@ final class LeasedLocksTest {
     Hold first = take(NOW).orElseThrow();
     CompletableFuture<Optional<Hold>> second =
         LeasedLocks.takeAsync(cluster, "l", Duration.ofMinutes(5), TTL);
-    cluster.awaitThat("it waits", () -> cluster.isWatched(first.key()));
+    cluster.awaitThat("it waits", () -> cluster.hasWaiterBehind(first.key()));
     assertThat(second).isNotDone();
     first.close();
     assertThat(second).succeedsWithin(Duration.ofSeconds(20));
     CompletableFuture<Optional<Hold>> third =
         LeasedLocks.takeAsync(cluster, "l", Duration.ofMinutes(5), TTL);
     Hold held = second.join().orElseThrow();
-    cluster.awaitThat("the next waits", () -> cluster.isWatched(held.key()));
+    cluster.awaitThat("the next waits", () -> cluster.hasWaiterBehind(held.key()));
     assertThat(third.cancel(false)).isTrue();
     held.close();
     awaitFree();

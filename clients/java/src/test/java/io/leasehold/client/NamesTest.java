@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Timeout;
 final class NamesTest {
   private static final Duration TTL = Duration.ofMinutes(1);
 
-  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
+  @AutoClose
+  private final SimulatedCluster cluster = new SimulatedCluster(SimulatedCluster.Way.RECIPE);
+
   private final Session session = session();
 
   private Session session() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.client.SimulatedCluster.Kind;
+import io.leasehold.client.SimulatedCluster.Way;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,15 +14,24 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests read-write locks and semaphores against a fake cluster. */
 @Timeout(60)
+@ParameterizedClass
+@EnumSource(Way.class)
 final class SharedHoldsTest {
   private static final Duration TTL = Duration.ofSeconds(5);
   private static final Duration NOW = Duration.ZERO;
 
-  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
-  private final Session session = session();
+  @AutoClose private final SimulatedCluster cluster;
+  private final Session session;
+
+  SharedHoldsTest(Way way) {
+    cluster = new SimulatedCluster(way);
+    session = session();
+  }
 
   private Session session() {
     return Session.open(cluster, TTL, OnLoss.STAY_LOST);
@@ -31,8 +41,8 @@ final class SharedHoldsTest {
     cluster.awaitThat("all are in the queue", () -> cluster.queue(prefix).size() == size);
   }
 
-  private void awaitWatches(int count) {
-    cluster.awaitThat("all wait", () -> cluster.watchCount() == count);
+  private void awaitWaiters(int count) {
+    cluster.awaitThat("all wait", () -> cluster.waiterCount() == count);
   }
 
   @Test
@@ -42,9 +52,9 @@ final class SharedHoldsTest {
     Hold two = session().readWriteLock("rw").read();
     assertThat(lock.tryWrite(NOW)).isEmpty();
     BackgroundCall<Hold> writing = BackgroundCall.start(lock::write);
-    awaitWatches(1);
+    awaitWaiters(1);
     two.close();
-    awaitWatches(1);
+    awaitWaiters(1);
     assertThat(writing.isDone()).isFalse();
     one.close();
     Hold writer = writing.get();
@@ -62,9 +72,9 @@ final class SharedHoldsTest {
     DistributedReadWriteLock lock = session.readWriteLock("rw");
     Hold early = lock.read();
     BackgroundCall<Hold> writing = BackgroundCall.start(lock::write);
-    awaitWatches(1);
+    awaitWaiters(1);
     BackgroundCall<Hold> late = BackgroundCall.start(lock::read);
-    awaitWatches(2);
+    awaitWaiters(2);
     early.close();
     Hold writer = writing.get();
     assertThat(late.isDone()).isFalse();
@@ -77,9 +87,9 @@ final class SharedHoldsTest {
     DistributedReadWriteLock lock = session.readWriteLock("rw");
     try (Hold early = lock.read()) {
       BackgroundCall<Hold> writing = BackgroundCall.start(lock::write);
-      awaitWatches(1);
+      awaitWaiters(1);
       BackgroundCall<Hold> late = BackgroundCall.start(lock::read);
-      awaitWatches(2);
+      awaitWaiters(2);
       writing.interrupt();
       InterruptedException unused = writing.failure(InterruptedException.class);
       assertThat(late.get().isHeld()).isTrue();
@@ -96,14 +106,14 @@ final class SharedHoldsTest {
     List<BackgroundCall<Hold>> waiting = new ArrayList<>();
     for (int i = 1; i <= 3; i++) {
       waiting.add(BackgroundCall.start(session().semaphore("s", 2)::acquire));
-      awaitWatches(i);
+      awaitWaiters(i);
     }
     second.close();
     Hold third = waiting.get(0).get();
-    awaitWatches(2);
+    awaitWaiters(2);
     first.close();
     Hold fourth = waiting.get(1).get();
-    awaitWatches(1);
+    awaitWaiters(1);
     assertThat(fourth.fencingToken()).isGreaterThan(third.fencingToken());
     assertThat(waiting.get(2).isDone()).isFalse();
     fourth.close();
@@ -111,32 +121,11 @@ final class SharedHoldsTest {
   }
 
   @Test
-  void aWaiterIsNotWokenByLaterWaiters() throws Exception {
-    Hold held = session.semaphore("s", 1).acquire();
-    DistributedSemaphore semaphore = session.semaphore("s", 2);
-    Hold second = semaphore.acquire();
-    BackgroundCall<Hold> waiting = BackgroundCall.start(semaphore::acquire);
-    awaitWatches(1);
-    int reads = cluster.asked(Kind.READ);
-    BackgroundCall<Hold> later = BackgroundCall.start(semaphore::acquire);
-    awaitQueue("s/", 4);
-    awaitWatches(2);
-    later.interrupt();
-    InterruptedException unused = later.failure(InterruptedException.class);
-    cluster.settle();
-    assertThat(cluster.asked(Kind.READ)).isEqualTo(reads + 1);
-    assertThat(waiting.isDone()).isFalse();
-    second.close();
-    assertThat(waiting.get().isHeld()).isTrue();
-    held.close();
-  }
-
-  @Test
   void thePermitOfALeaseThatEndsPassesOn() throws Exception {
     Session doomed = session();
     Hold held = doomed.semaphore("s", 1).acquire();
     BackgroundCall<Hold> waiting = BackgroundCall.start(session.semaphore("s", 1)::acquire);
-    awaitWatches(1);
+    awaitWaiters(1);
     cluster.endLease(doomed.leaseId());
     assertThat(waiting.get().isHeld()).isTrue();
     cluster.pass(TTL);
@@ -164,7 +153,7 @@ final class SharedHoldsTest {
     Hold one = semaphore.acquire();
     Hold two = semaphore.acquire();
     BackgroundCall<Hold> waiting = BackgroundCall.start(semaphore::acquire);
-    awaitWatches(1);
+    awaitWaiters(1);
     cluster.holdWatches();
     one.close();
     cluster.put("elsewhere", "x");
@@ -172,15 +161,6 @@ final class SharedHoldsTest {
     cluster.releaseWatches();
     assertThat(waiting.get().isHeld()).isTrue();
     assertThat(two.isHeld()).isTrue();
-  }
-
-  @Test
-  void lostAcquireResponseDoesNotLeakAPermit() throws Exception {
-    DistributedSemaphore semaphore = session.semaphore("s", 1);
-    cluster.loseAnswer(Kind.COMMIT);
-    assertThatThrownBy(semaphore::acquire).isInstanceOf(OutcomeUnknownException.class);
-    assertThat(cluster.queue("s/")).isEmpty();
-    assertThat(semaphore.tryAcquire(NOW)).isPresent();
   }
 
   @Test

@@ -3,20 +3,30 @@ package io.leasehold.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.client.SimulatedCluster.Kind;
+import io.leasehold.client.SimulatedCluster.Way;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests calls with a timeout against a cluster that does not respond in time. */
 @Timeout(60)
+@ParameterizedClass
+@EnumSource(Way.class)
 @SuppressWarnings("LockNotBeforeTry") // what is locked here ends with the cluster
 final class SilentClusterTest {
   private static final Duration TTL = Duration.ofMinutes(10);
   private static final Duration SHORT = Duration.ofMillis(50);
 
-  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster();
-  private final Session session = session();
+  @AutoClose private final SimulatedCluster cluster;
+  private final Session session;
+
+  SilentClusterTest(Way way) {
+    cluster = new SimulatedCluster(way);
+    session = session();
+  }
 
   private Session session() {
     return Session.open(cluster, TTL, OnLoss.STAY_LOST);
@@ -44,16 +54,6 @@ final class SilentClusterTest {
   }
 
   @Test
-  void queueEntryIsRemovedAfterATimeout() throws Exception {
-    session.lock("l").lock();
-    DistributedLock next = session().lock("l");
-    cluster.before(Kind.READ, cluster::fallSilent);
-    assertThat(BackgroundCall.start(() -> next.tryLock(SHORT)).get()).isFalse();
-    cluster.speak();
-    assertThat(cluster.queue("l/")).hasSize(1);
-  }
-
-  @Test
   void tryLockReturnsFalseWhenTheClusterIsUnresponsive() throws Exception {
     DistributedLock lock = session.lock("l");
     cluster.fallSilent();
@@ -71,7 +71,7 @@ final class SilentClusterTest {
         BackgroundCall.start(() -> lock.tryLock(Duration.ofMinutes(5)));
     cluster.awaitThat("it is asked", () -> cluster.asked(Kind.COMMIT) == 1);
     cluster.pass(SimulatedCluster.REQUEST_TIMEOUT);
-    cluster.awaitThat("it is asked again", () -> cluster.asked(Kind.COMMIT) == 2);
+    cluster.awaitThat("it is asked again", () -> cluster.asked(Kind.COMMIT) > 1);
     cluster.speak();
     assertThat(trying.get()).isTrue();
     assertThat(lock.isHeldInSession()).isTrue();

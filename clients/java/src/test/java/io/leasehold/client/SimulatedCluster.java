@@ -4,8 +4,12 @@ import io.leasehold.client.Operation.Order;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.OperationResult.Found;
 import io.leasehold.client.internal.ClientContext;
+import io.leasehold.client.internal.LockService;
+import io.leasehold.client.internal.LockTimes;
+import io.leasehold.client.internal.Namespace;
 import io.leasehold.client.internal.OpenSessions;
 import io.leasehold.client.internal.RevokedLeases;
+import io.leasehold.client.internal.grpc.LockExchange;
 import io.leasehold.client.internal.keepalive.DeadlineRule;
 import io.leasehold.client.internal.keepalive.KeepAliveEngine;
 import io.leasehold.client.internal.keepalive.KeptLeases;
@@ -49,6 +53,12 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
     COMMIT
   }
 
+  /** The ways in which a cluster decides locks. */
+  enum Way {
+    SERVICE,
+    RECIPE
+  }
+
   /** For how long a client asks a silent cluster. */
   static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
@@ -69,6 +79,8 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
   private final ExecutorService ownerThread = Executors.newSingleThreadExecutor(daemon("owner"));
   private final ExecutorService callbackThread =
       Executors.newSingleThreadExecutor(daemon("callback"));
+  private final ExecutorService networkThread =
+      Executors.newSingleThreadExecutor(daemon("network"));
   private final AtomicLong submitted = new AtomicLong();
   private final PriorityQueue<Task> tasks =
       new PriorityQueue<>(
@@ -100,7 +112,25 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
   private final SimulatedOwner owner = new SimulatedOwner();
   private final SimulatedHistories histories = new SimulatedHistories();
 
+  private final SimulatedLocks lockService = new SimulatedLocks(this, keySpace);
+  private final LockTimes lockTimes = new LockTimes();
+  private final LockExchange locks;
+
   SimulatedCluster() {
+    this(Way.SERVICE);
+  }
+
+  SimulatedCluster(Way way) {
+    lockService.offer(way == Way.SERVICE);
+    locks =
+        new LockExchange(
+            lockService,
+            owner,
+            clock(),
+            histories,
+            new Namespace(Bytes.empty()),
+            rule,
+            new AtomicLong(0x10000)::incrementAndGet);
     kept =
         new KeptLeases(
             clock(),
@@ -192,12 +222,23 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
     }
   }
 
-  /** Waits until the owner and callback threads have nothing to do. */
+  /** Waits until the threads of the client have nothing to do. */
   void settle() {
+    awaitIdle(List.of(networkThread, ownerThread, callbackThread));
+  }
+
+  /** Lets the lock requests that the client has made arrive, unless the caller would block them. */
+  private void awaitLockRequests() {
+    if (!Thread.holdsLock(this)) {
+      awaitIdle(List.of(networkThread));
+    }
+  }
+
+  private void awaitIdle(List<ExecutorService> threads) {
     long count;
     do {
       count = submitted.get();
-      for (ExecutorService one : List.of(ownerThread, callbackThread)) {
+      for (ExecutorService one : threads) {
         try {
           Object unused = one.submit(() -> true).get(REAL_WAIT_MAX.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException | ExecutionException | TimeoutException e) {
@@ -265,8 +306,11 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
     late.forEach(Runnable::run);
   }
 
-  synchronized int asked(Kind kind) {
-    return asked.getOrDefault(kind, 0);
+  int asked(Kind kind) {
+    awaitLockRequests();
+    synchronized (this) {
+      return asked.getOrDefault(kind, 0);
+    }
   }
 
   synchronized Optional<KeyEntry> entry(String key) {
@@ -274,12 +318,38 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
   }
 
   /** The keys under a prefix, the oldest first. */
-  synchronized List<KeyEntry> queue(String prefix) {
+  List<KeyEntry> queue(String prefix) {
+    awaitLockRequests();
     return select(Read.of(KeyRange.prefix(Bytes.of(prefix))).order(Order.OLDEST_FIRST)).entries();
   }
 
-  synchronized boolean hasLease(long id) {
-    return serverLeases.containsKey(id);
+  boolean hasLease(long id) {
+    awaitLockRequests();
+    synchronized (this) {
+      return serverLeases.containsKey(id);
+    }
+  }
+
+  SimulatedLocks lockService() {
+    return lockService;
+  }
+
+  /** Returns whether a waiter observes a key that is ahead of it, in either way. */
+  synchronized boolean hasWaiterBehind(Bytes key) {
+    return watches.isWatched(key) || lockService.hasWaiterBehind(key);
+  }
+
+  /** Returns the number of waiters, provided that no holder has begun to watch its key. */
+  synchronized int waiterCount() {
+    return watches.count() + lockService.waiterCount();
+  }
+
+  synchronized void publish() {
+    watches.publish();
+    if (!watches.isSuspended()) {
+      lockService.publish();
+    }
+    notifyAll();
   }
 
   /** Whether a watched key or prefix begins with the given text. */
@@ -303,13 +373,13 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
   /** Puts a key, as another client would. */
   synchronized void put(String key, String value) {
     keySpace.put(Bytes.of(key), Bytes.of(value));
-    watches.publish();
+    publish();
   }
 
   /** Deletes a key, as another client would. */
   synchronized void delete(String key) {
     keySpace.delete(Bytes.of(key));
-    watches.publish();
+    publish();
   }
 
   /** Holds the keys and leases at one moment. */
@@ -337,17 +407,18 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
                 serverLeases.clear();
                 serverLeases.putAll(backup.leases);
                 histories.count();
+                lockService.restored();
               }
               histories.notifyListeners();
               synchronized (this) {
-                watches.publish();
+                publish();
               }
             },
             owner)
         .join();
   }
 
-  /** Suspends the delivery of watch events. */
+  /** Suspends the delivery of watch events, and of grants and losses. */
   synchronized void holdWatches() {
     watches.suspend();
   }
@@ -360,6 +431,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
   /** Delivers the missed watch events that are still in the history. */
   synchronized void releaseWatches() {
     watches.resume();
+    publish();
   }
 
   /** Does the first step of closing the client: from then on leases can be revoked alone. */
@@ -373,6 +445,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
     beginToCloseClient();
     isClientClosed = true;
     watches.closeAll();
+    locks.close();
     owner().execute(engine::close);
     settle();
     owner.isClosed = true;
@@ -382,6 +455,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
   public void close() {
     ownerThread.shutdownNow();
     callbackThread.shutdownNow();
+    networkThread.shutdownNow();
   }
 
   // The client's view.
@@ -485,15 +559,34 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
     return kept;
   }
 
+  @Override
+  public LockService locks() {
+    return locks;
+  }
+
+  @Override
+  public LockTimes lockTimes() {
+    return lockTimes;
+  }
+
+  void runOnNetworkThread(Runnable task) {
+    long unused = submitted.incrementAndGet();
+    networkThread.execute(task);
+  }
+
   /** Executes a request at once, unless a fault is injected into it. */
   <A> CompletableFuture<A> ask(Kind kind, Supplier<A> effect) {
+    return ask(kind, kind == Kind.REVOKE, effect);
+  }
+
+  <A> CompletableFuture<A> ask(Kind kind, boolean isPartOfClose, Supplier<A> effect) {
     runNext(before, kind);
     CompletableFuture<A> result = new CompletableFuture<>();
     boolean isLost;
     synchronized (this) {
       asked.merge(kind, 1, Integer::sum);
       notifyAll();
-      if (isClientClosed || (isClientClosing && kind != Kind.REVOKE)) {
+      if (isClientClosed || (isClientClosing && !isPartOfClose)) {
         boolean unused =
             result.completeExceptionally(new UnavailableException("the client is closed", null));
         return result;
@@ -540,7 +633,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
     try {
       synchronized (this) {
         answer = effect.get();
-        watches.publish();
+        publish();
         notifyAll();
       }
     } catch (LeaseholdException e) {
@@ -576,7 +669,10 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
   // Leases.
 
   GrantedLease grantNow(Duration ttl) {
-    long id = ++lastLease;
+    return grantNow(++lastLease, ttl);
+  }
+
+  GrantedLease grantNow(long id, Duration ttl) {
     ServerLease lease = new ServerLease(ttl.toSeconds());
     lease.heldUntilNanos = nowNanos + ttl.toNanos();
     serverLeases.put(id, lease);
@@ -602,7 +698,7 @@ final class SimulatedCluster implements ClientContext, AutoCloseable {
 
   private synchronized void dropKeysOf(long id) {
     keySpace.deleteKeysOf(id);
-    watches.publish();
+    publish();
   }
 
   /** The stream of renewals: each is answered at once. */

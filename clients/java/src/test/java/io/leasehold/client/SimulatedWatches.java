@@ -47,13 +47,16 @@ final class SimulatedWatches implements DirectWatch {
     return watchers.size();
   }
 
+  boolean isSuspended() {
+    return isSuspended;
+  }
+
   void suspend() {
     isSuspended = true;
   }
 
   void resume() {
     isSuspended = false;
-    publish();
   }
 
   void closeAll() {

@@ -125,6 +125,10 @@ public interface ClientContext {
 
   DirectWatch watches();
 
+  LockService locks();
+
+  LockTimes lockTimes();
+
   Histories histories();
 
   RevokedLeases revokedLeases();

@@ -31,13 +31,16 @@ public final class RevokedLeases {
 
   /** Revokes a session's lease and remembers it; the result is a direct future. */
   public CompletableFuture<Void> revoke(long leaseId) {
-    synchronized (this) {
-      if (leaseIds.size() == LEASES_MAX) {
-        leaseIds.removeLast();
-      }
-      leaseIds.addFirst(leaseId);
-    }
+    remember(leaseId);
     return core.leases().revoked(leaseId);
+  }
+
+  /** Remembers a lease that has ended. */
+  public synchronized void remember(long leaseId) {
+    if (leaseIds.size() == LEASES_MAX) {
+      leaseIds.removeLast();
+    }
+    leaseIds.addFirst(leaseId);
   }
 
   /**

@@ -35,6 +35,12 @@ import io.leasehold.api.etcdserverpb.StatusResponse;
 import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.TxnResponse;
 import io.leasehold.api.mvccpb.KeyValue;
+import io.leasehold.api.v1.LockRequest;
+import io.leasehold.api.v1.LockRequests;
+import io.leasehold.api.v1.LockResponse;
+import io.leasehold.api.v1.LockResponses;
+import io.leasehold.api.v1.LockStatus;
+import io.leasehold.api.v1.LocksGrpc;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -143,6 +149,7 @@ public final class StubMember implements AutoCloseable {
         });
     on(KVGrpc.getRangeMethod(), StubMember::range);
     on(KVGrpc.getTxnMethod(), StubMember::txn);
+    on(LocksGrpc.getExchangeMethod(), StubMember::locks);
     always(KVGrpc.getPutMethod(), PutResponse.newBuilder().setHeader(HEADER).build());
     always(
         KVGrpc.getDeleteRangeMethod(),
@@ -218,6 +225,19 @@ public final class StubMember implements AutoCloseable {
               : ResponseOp.newBuilder().setResponsePut(PutResponse.getDefaultInstance()));
     }
     return answer.build();
+  }
+
+  private static LockResponses locks(LockRequests requests) {
+    LockResponses.Builder answers = LockResponses.newBuilder().setHeader(HEADER);
+    for (LockRequest request : requests.getRequestsList()) {
+      LockStatus.State state =
+          request.hasRelease() ? LockStatus.State.RELEASED : LockStatus.State.HELD;
+      answers.addResponses(
+          LockResponse.newBuilder()
+              .setId(request.getId())
+              .setStatus(LockStatus.newBuilder().setState(state).setToken(1)));
+    }
+    return answers.build();
   }
 
   public int port() {

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.client.DistributedLock;
 import io.leasehold.client.Hold;
+import io.leasehold.client.KeyEntry;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseLostException;
+import io.leasehold.client.LossReason;
 import io.leasehold.client.Session;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
@@ -14,6 +16,7 @@ import io.leasehold.harness.Etcdctl;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -211,6 +214,54 @@ final class ClientLocksIT extends WithClient {
                       }))
           .hasMessage("of its own");
       assertThat(lock.isHeld()).isFalse();
+    }
+  }
+
+  @Test
+  void locksWithTheirOwnLeasesQueueWithEtcdctlAndEndTheirLeases() throws Exception {
+    Etcdctl.assumeInstalled();
+    Hold first = client.tryHold("l/mixed", Duration.ZERO, TTL).orElseThrow();
+    try (ChildProcess between = Etcdctl.start(cluster.endpoints(), "lock", "l/mixed", "true")) {
+      awaitQueue("l/mixed/", 2);
+      List<CompletableFuture<Optional<Hold>>> waiting = new ArrayList<>();
+      for (int i = 0; i < 20; i++) {
+        waiting.add(client.tryHoldAsync("l/mixed", SOON, TTL));
+      }
+      awaitQueue("l/mixed/", 22);
+      List<Long> leases = entries("l/mixed/").stream().map(KeyEntry::leaseId).toList();
+      assertThat(waiting).noneMatch(CompletableFuture::isDone);
+
+      List<Long> tokens = new CopyOnWriteArrayList<>();
+      List<CompletableFuture<Boolean>> released =
+          waiting.stream()
+              .map(
+                  one ->
+                      one.thenApply(Optional::orElseThrow)
+                          .thenApply(hold -> tokens.add(hold.fencingToken()) && hold.release()))
+              .toList();
+      assertThat(first.release()).isTrue();
+
+      assertThat(released).allMatch(CompletableFuture::join);
+      assertThat(tokens).isSorted().doesNotHaveDuplicates();
+      assertThat(between.awaitExit(SOON)).isZero();
+      Conditions.await(
+          "the leases end",
+          SOON,
+          () -> client.leases().list().stream().noneMatch(leases::contains));
+    }
+  }
+
+  @Test
+  void aLockInANamespaceIsBrokenThroughItsFullName() throws Exception {
+    try (LeaseClient inside =
+        LeaseClient.builder(cluster.endpoints()).namespace("l/team/").name("inside").build()) {
+      Hold hold = inside.tryHold("job", Duration.ZERO, Duration.ofMinutes(5)).orElseThrow();
+      assertThat(client.holder("l/team/job").orElseThrow().name()).isEqualTo("inside");
+
+      assertThat(client.breakLock("l/team/job")).isTrue();
+
+      assertThat(hold.lost().get(20, TimeUnit.SECONDS)).isEqualTo(LossReason.REVOKED);
+      assertThat(inside.tryHold("job", Duration.ZERO, TTL).orElseThrow().release()).isTrue();
     }
   }
 

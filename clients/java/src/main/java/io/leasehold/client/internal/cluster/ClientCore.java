@@ -9,6 +9,8 @@ import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.internal.ClientContext.DirectKeys;
 import io.leasehold.client.internal.ClientContext.DirectWatch;
 import io.leasehold.client.internal.LeaseAlarm;
+import io.leasehold.client.internal.LockService;
+import io.leasehold.client.internal.LockTimes;
 import io.leasehold.client.internal.Namespace;
 import io.leasehold.client.internal.NamespacedKeys;
 import io.leasehold.client.internal.NamespacedWatch;
@@ -24,6 +26,8 @@ import io.leasehold.client.internal.grpc.GrpcLeases;
 import io.leasehold.client.internal.grpc.GrpcWatch;
 import io.leasehold.client.internal.grpc.HistoryTracker;
 import io.leasehold.client.internal.grpc.HolderHeaders;
+import io.leasehold.client.internal.grpc.LockExchange;
+import io.leasehold.client.internal.grpc.LockStreams;
 import io.leasehold.client.internal.grpc.Login;
 import io.leasehold.client.internal.grpc.MemberDiscovery;
 import io.leasehold.client.internal.grpc.RenewalStream;
@@ -34,6 +38,7 @@ import io.leasehold.client.internal.keepalive.KeptLeases;
 import io.leasehold.client.internal.keepalive.RenewalCounters;
 import io.leasehold.client.internal.time.JitterSource;
 import io.leasehold.client.internal.time.MonotonicClock;
+import io.leasehold.client.internal.time.SecureLeaseIds;
 import io.leasehold.client.internal.time.SystemJitterSource;
 import io.leasehold.client.internal.time.SystemMonotonicClock;
 import io.leasehold.client.internal.time.SystemTimeOfDay;
@@ -67,6 +72,8 @@ public final class ClientCore implements ClientContext, AutoCloseable {
   private final DirectKeys keys;
   private final GrpcWatch allWatches;
   private final DirectWatch watches;
+  private final LockExchange locks;
+  private final LockTimes lockTimes = new LockTimes();
   private final GrpcCluster cluster;
   private final OpenSessions sessions = new OpenSessions();
   private final RevokedLeases revokedLeases = new RevokedLeases(this);
@@ -117,14 +124,8 @@ public final class ClientCore implements ClientContext, AutoCloseable {
             threads + "-network",
             clock,
             random);
-    calls =
-        new Calls(
-            endpoints,
-            owner,
-            clock,
-            random,
-            settings.requestTimeout(),
-            HolderHeaders.of(name, System.getenv()));
+    HolderHeaders holder = HolderHeaders.of(name, System.getenv());
+    calls = new Calls(endpoints, owner, clock, random, settings.requestTimeout(), holder);
     RenewalStream stream = new RenewalStream(endpoints, owner);
     kept =
         new KeptLeases(
@@ -153,6 +154,15 @@ public final class ClientCore implements ClientContext, AutoCloseable {
       keys = new NamespacedKeys(namespace, allKeys);
       watches = new NamespacedWatch(namespace, allWatches);
     }
+    locks =
+        new LockExchange(
+            new LockStreams(endpoints, holder, settings.requestTimeout()),
+            owner,
+            clock,
+            histories,
+            namespace,
+            settings.rule(),
+            new SecureLeaseIds());
     cluster = new GrpcCluster(calls, endpoints, clock, callbacks);
     if (settings.discoversMembers()) {
       new MemberDiscovery(calls, endpoints, owner, clock, random).start();
@@ -269,6 +279,16 @@ public final class ClientCore implements ClientContext, AutoCloseable {
   }
 
   @Override
+  public LockService locks() {
+    return locks;
+  }
+
+  @Override
+  public LockTimes lockTimes() {
+    return lockTimes;
+  }
+
+  @Override
   public RevokedLeases revokedLeases() {
     return revokedLeases;
   }
@@ -344,6 +364,7 @@ public final class ClientCore implements ClientContext, AutoCloseable {
 
   private void disconnect() {
     calls.close();
+    locks.close();
     owner.close();
     histories.close();
     endpoints.close();

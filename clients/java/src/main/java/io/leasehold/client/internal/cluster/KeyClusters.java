@@ -12,6 +12,7 @@ import io.leasehold.client.Operation.Put;
 import io.leasehold.client.Operation.Read;
 import io.leasehold.client.Txn;
 import io.leasehold.client.Watch;
+import io.leasehold.client.internal.LockTimes;
 import io.leasehold.client.internal.Namespace;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -188,6 +189,11 @@ public final class KeyClusters implements AutoCloseable {
       return of(put.key());
     }
     throw new IllegalArgumentException("an operation of another kind: " + operation);
+  }
+
+  /** Adds a recorder for the locks of all clusters. */
+  public void addRecorder(LockTimes.Recorder recorder) {
+    cores().forEach(core -> core.lockTimes().add(recorder));
   }
 
   /** Returns the combined statistics of all clusters. */

@@ -24,6 +24,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -225,6 +226,11 @@ public final class Endpoints implements AutoCloseable {
           null,
           false);
     }
+  }
+
+  /** Returns the thread that reads and writes all connections; it rejects tasks after close. */
+  Executor networkThread() {
+    return eventLoop;
   }
 
   /** Adds a listener for failover from an endpoint. Any thread calls it; it must not block. */

@@ -50,17 +50,17 @@ public final class GrpcLeases implements DirectLeases {
         LeaseGrantRequest.newBuilder().setTTL(secondsUp(ttl)).setID(id).build();
     return calls
         .call(LeaseGrpc.getLeaseGrantMethod(), request, repeat)
-        .thenApply(a -> granted(a.answer().getID(), a.answer().getTTL(), a.sentNanos()));
+        .thenApply(a -> granted(a.answer().getID(), a.answer().getTTL(), a.sentNanos(), rule));
   }
 
-  private GrantedLease granted(long id, long ttlSeconds, long sentNanos) {
+  static GrantedLease granted(long id, long ttlSeconds, long sentNanos, DeadlineRule rule) {
     return new GrantedLease(
         id,
         Duration.ofSeconds(ttlSeconds),
         sentNanos + rule.validNanos(DeadlineRule.ttlNanos(ttlSeconds)));
   }
 
-  private static long secondsUp(Duration ttl) {
+  static long secondsUp(Duration ttl) {
     if (ttl.isNegative() || ttl.isZero()) {
       throw new IllegalArgumentException("a TTL must be longer than nothing: " + ttl);
     }
@@ -187,7 +187,7 @@ public final class GrpcLeases implements DirectLeases {
     if (ttlSeconds <= 0) {
       throw new LeaseNotFoundException("there is no lease " + Long.toHexString(id), null);
     }
-    return granted(id, ttlSeconds, answered.sentNanos());
+    return granted(id, ttlSeconds, answered.sentNanos(), rule);
   }
 
   @Override

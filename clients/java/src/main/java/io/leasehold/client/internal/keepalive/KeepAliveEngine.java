@@ -79,6 +79,11 @@ public final class KeepAliveEngine {
    */
   private static final int SILENCE_SHARE_OF_TTL = 4;
 
+  /**
+   * Leases that come and go one at a time, as those of brief locks, must not open a stream each.
+   */
+  private static final long OPEN_PAUSE_NANOS = Duration.ofMillis(100).toNanos();
+
   private static final long REOPEN_FIRST_NANOS = Duration.ofMillis(20).toNanos();
   private static final long REOPEN_MAX_NANOS = Duration.ofMillis(500).toNanos();
   private static final int REOPEN_DOUBLINGS_MAX = 5;
@@ -111,6 +116,7 @@ public final class KeepAliveEngine {
   private boolean isOpen;
   private boolean isReopening;
   private boolean isClosed;
+  private long openedNanos;
   private long reopenNanos;
   private int failures;
   private int inFlight;
@@ -153,7 +159,11 @@ public final class KeepAliveEngine {
     shortestTtlNanos = Math.min(shortestTtlNanos, kept.ttlNanos);
     kept.nextSendNanos = kept.isConfirmed() ? kept.sentNanos + interval(kept) : now;
     if (!isOpen && !isReopening) {
-      open(now, false);
+      reopenNanos = openedNanos + OPEN_PAUSE_NANOS;
+      isReopening = true;
+      if (streamNumber == 0 || now - reopenNanos >= 0) {
+        open(now, false);
+      }
     }
     if (answersAwaited.remove(kept.id)) {
       kept.isInFlight = true;
@@ -346,7 +356,7 @@ public final class KeepAliveEngine {
     isAlarmSet = false;
     wheel.advance(now, kept -> attend(kept, now));
     if (isReopening && now - reopenNanos >= 0) {
-      open(now, true);
+      open(now, failures > 0);
     }
     if (isSilent(now)) {
       stream.close();
@@ -428,6 +438,7 @@ public final class KeepAliveEngine {
     isReopening = false;
     isOpen = true;
     streamNumber++;
+    openedNanos = now;
     progressNanos = now;
     counters.opened();
     stream.open(streamNumber, isElsewhere);

@@ -117,6 +117,20 @@ final class KeepAliveEngineTest {
   }
 
   @Test
+  void briefLeasesOneAfterTheOtherDoNotOpenAStreamEach() {
+    for (long id = 1; id <= 50; id++) {
+      KeptLease brief = world.keep(id, Duration.ofSeconds(3));
+      world.run(Duration.ofMillis(1));
+      brief.close();
+    }
+    KeptLease lasting = world.keep(100, Duration.ofSeconds(3));
+    world.run(Duration.ofSeconds(10));
+
+    assertThat(world.opened).hasSize(2);
+    assertThat(lasting.state()).isEqualTo(LeaseState.ALIVE);
+  }
+
+  @Test
   void endedStreamIsReopenedAtOnceThenWithBackoff() {
     KeptLease lease = world.keep(1, TTL);
     world.run(Duration.ofMillis(1));
