@@ -55,7 +55,7 @@ public final class KeySpace {
   /**
    * Creates a key space with a custom threshold for bulk deletion.
    *
-   * @param leaseGotKey called with a lease whenever a key is attached to it
+   * @param leaseGotKey called with a lease before each key is attached to it
    * @param deletedOneByOneMax the same on all members, see {@link #DELETED_ONE_BY_ONE_MAX}
    */
   public KeySpace(
@@ -184,8 +184,8 @@ public final class KeySpace {
     if (now != null && now.leaseId() != 0) {
       Attachment attachment =
           entryMillis == 0 ? Attachment.of(key) : Attachment.of(now, entryMillis);
-      store.attach(now.leaseId(), attachment);
       leaseGotKey.accept(now.leaseId());
+      store.attach(now.leaseId(), attachment);
       attachments.attached(now.leaseId(), attachment);
     }
   }

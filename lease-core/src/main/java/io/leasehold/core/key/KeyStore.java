@@ -61,6 +61,9 @@ public interface KeyStore {
    */
   void deleteAttached(long revision, long leaseId);
 
+  /** Hints that a key will now be attached to a lease that has none. */
+  default void willAttachFirst(long leaseId) {}
+
   /** Records that a key is attached to a lease. */
   void attach(long leaseId, ByteArray key);
 

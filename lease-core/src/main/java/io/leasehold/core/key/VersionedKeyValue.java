@@ -25,7 +25,7 @@ public record VersionedKeyValue(
   }
 
   /** Returns a copy without the value. */
-  VersionedKeyValue withoutValue() {
+  public VersionedKeyValue withoutValue() {
     return value.isEmpty()
         ? this
         : new VersionedKeyValue(

@@ -96,7 +96,7 @@ public final class LeaseStateMachine {
         new KeySpace(
             keyStore,
             leaseId -> leases.get(leaseId) != null,
-            this::markKeysAttached,
+            this::willAttach,
             keyListener,
             deletedOneByOneMax);
     keys.observeAttachments(recorder);
@@ -134,6 +134,14 @@ public final class LeaseStateMachine {
           alarms.add(alarm);
           hash += RecordHash.of(alarm);
         });
+  }
+
+  private void willAttach(long leaseId) {
+    Lease lease = leases.get(leaseId);
+    if (lease != null && !lease.mayHaveKeys()) {
+      keyStore.willAttachFirst(leaseId);
+      lease.markKeysAttached();
+    }
   }
 
   private void markKeysAttached(long leaseId) {

@@ -22,6 +22,7 @@ import io.leasehold.raft.storage.db.DamagedValueException;
 import io.leasehold.raft.storage.db.Database;
 import io.leasehold.raft.storage.db.RocksSettings;
 import io.leasehold.raft.storage.db.StateFiles;
+import io.leasehold.raft.storage.keys.ApplyCache;
 import io.leasehold.raft.storage.keys.CurrentRows;
 import io.leasehold.raft.storage.keys.HistoryCompactor;
 import io.leasehold.raft.storage.keys.KeyCounter;
@@ -74,13 +75,16 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
   private volatile long appliedIndex;
   private volatile long appliedTerm;
 
-  private RocksStateStore(Path dir, Database database, int batchKeys, CurrentRows currentRows) {
+  private RocksStateStore(
+      Path dir, Database database, int batchKeys, CurrentRows currentRows, int cacheBytes) {
     this.dir = dir;
     this.database = database;
     this.counter = new KeyCounter(database, batchKeys * INTERVAL_BATCHES);
     this.cleaner = new RevokedKeyCleaner(database, counter, batchKeys);
     this.readAhead = new ReadAhead(this::openKeys);
-    this.keys = new RocksKeyStore(database, cleaner, counter, readAhead, currentRows, batchKeys);
+    this.keys =
+        new RocksKeyStore(
+            database, cleaner, counter, readAhead, currentRows, batchKeys, cacheBytes);
     this.compactor = new HistoryCompactor(database, cleaner, counter);
     this.events = new EventRows(database);
   }
@@ -117,7 +121,8 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
     return open(
         dir,
         RevokedKeyCleaner.BATCH_KEYS,
-        new CurrentRows(writesLayout3, CurrentRows.REPEATED_BYTES_MAX));
+        new CurrentRows(writesLayout3, CurrentRows.REPEATED_BYTES_MAX),
+        ApplyCache.BYTES_MAX);
   }
 
   /**
@@ -127,12 +132,18 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
    *     fewer keys than production
    */
   public static RocksStateStore open(Path dir, int batchKeys) {
-    return open(dir, batchKeys, new CurrentRows(() -> false, CurrentRows.REPEATED_BYTES_MAX));
+    return open(
+        dir,
+        batchKeys,
+        new CurrentRows(() -> false, CurrentRows.REPEATED_BYTES_MAX),
+        ApplyCache.BYTES_MAX);
   }
 
-  /** As {@link #open(Path, int)}, with current rows of certain layouts. */
-  public static RocksStateStore open(Path dir, int batchKeys, CurrentRows currentRows) {
-    RocksStateStore store = new RocksStateStore(dir, Database.open(dir), batchKeys, currentRows);
+  /** As {@link #open(Path, int)}, with current rows of certain layouts and a size of the cache. */
+  public static RocksStateStore open(
+      Path dir, int batchKeys, CurrentRows currentRows, int cacheBytes) {
+    RocksStateStore store =
+        new RocksStateStore(dir, Database.open(dir), batchKeys, currentRows, cacheBytes);
     try {
       store.reload();
       return store;

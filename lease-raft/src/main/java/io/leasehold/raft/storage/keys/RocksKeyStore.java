@@ -9,10 +9,14 @@ import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.VersionedKeyValue;
 import io.leasehold.raft.storage.db.Database;
 import io.leasehold.raft.storage.db.RowBatch;
+import io.leasehold.raft.storage.keys.ApplyCache.CachedKey;
+import io.leasehold.raft.storage.keys.ApplyCache.CachedLease;
 import io.leasehold.raft.storage.keys.DeletedRanges.DeletedRange;
 import io.leasehold.raft.storage.keys.KeyCodec.Numbers;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Writes keys to RocksDB, in the same batch as the rest of the state. Apply thread.
  *
  * <p>What is not committed yet is in the batch, for the disk, and in {@link KeyChanges}, for
- * reading.
+ * reading. {@link ApplyCache} answers reads of hot keys and leases.
  */
 public final class RocksKeyStore implements KeyStore {
   /**
@@ -36,6 +40,7 @@ public final class RocksKeyStore implements KeyStore {
   private final Database database;
   private final StoredKeys stored;
   private final KeyChanges changes = new KeyChanges();
+  private final ApplyCache cache;
   private final KeyView rows = new PendingRows();
   private final KeyView pending = new LiveKeys(rows, this::ended, this::deletedRanges);
   private final RevokedKeyCleaner cleaner;
@@ -54,6 +59,7 @@ public final class RocksKeyStore implements KeyStore {
 
   /**
    * @param batchKeys keys per cleanup batch
+   * @param cacheBytes the size of the {@link ApplyCache}
    */
   public RocksKeyStore(
       Database database,
@@ -61,7 +67,9 @@ public final class RocksKeyStore implements KeyStore {
       KeyCounter counter,
       ReadAhead readAhead,
       CurrentRows currentRows,
-      int batchKeys) {
+      int batchKeys,
+      int cacheBytes) {
+    this.cache = new ApplyCache(cacheBytes);
     this.database = database;
     this.cleaner = cleaner;
     this.counter = counter;
@@ -74,6 +82,7 @@ public final class RocksKeyStore implements KeyStore {
   /** Reloads the key space metadata and discards uncommitted changes. */
   public void reload() {
     changes.clear();
+    cache.clear();
     committed = stored.numbers();
     cleaner.named(committed.ended());
     numbers = committed;
@@ -147,6 +156,7 @@ public final class RocksKeyStore implements KeyStore {
     }
     writeHistory(revision, events);
     changes.write(revision, List.copyOf(events));
+    cache.written(events);
     numbers = numbers.withRevision(revision);
   }
 
@@ -167,6 +177,7 @@ public final class RocksKeyStore implements KeyStore {
     database.batch().put(KeyCodec.deletedRangeKey(revision), KeyCodec.deletedRange(range));
     writeHistory(revision, deletions);
     changes.deleteRange(deleted, List.copyOf(deletions));
+    cache.written(deletions);
     deletedRanges = deletedRanges.with(deleted);
     numbers = numbers.withRevision(revision).with(EndedLease.ofRange(revision));
   }
@@ -199,6 +210,7 @@ public final class RocksKeyStore implements KeyStore {
   public void deleteAttached(long revision, long leaseId) {
     requireNext(revision);
     EndedLease lease = new EndedLease(leaseId, revision);
+    cache.deletedAttached(leaseId);
     numbers = numbers.withRevision(revision);
     if (numbers.ended().size() < EndedLeases.PENDING_MAX) {
       numbers = numbers.with(lease);
@@ -233,6 +245,12 @@ public final class RocksKeyStore implements KeyStore {
   }
 
   @Override
+  public void willAttachFirst(long leaseId) {
+    completeEnd(leaseId);
+    cache.putLease(leaseId, List.of());
+  }
+
+  @Override
   public void attach(long leaseId, ByteArray key) {
     attach(leaseId, Attachment.of(key));
   }
@@ -244,10 +262,16 @@ public final class RocksKeyStore implements KeyStore {
         .batch()
         .put(KeyCodec.attachedKey(leaseId, attachment.key()), KeyCodec.attachment(attachment));
     changes.attach(leaseId, attachment);
+    cache.attached(leaseId, attachment.key(), attachment);
   }
 
   @Override
   public Attachment attachment(long leaseId, ByteArray key) {
+    CachedLease cached = cache.lease(leaseId);
+    Map<ByteArray, Attachment> all = cached == null ? null : cached.all();
+    if (all != null) {
+      return all.getOrDefault(key, Attachment.of(key));
+    }
     Attachment changed = changes.attachment(leaseId, key);
     return changed == null ? stored.attachment(leaseId, key) : changed;
   }
@@ -284,6 +308,7 @@ public final class RocksKeyStore implements KeyStore {
   public void detach(long leaseId, ByteArray key) {
     database.batch().delete(KeyCodec.attachedKey(leaseId, key));
     changes.detach(leaseId, key);
+    cache.attached(leaseId, key, null);
   }
 
   @Override
@@ -304,6 +329,7 @@ public final class RocksKeyStore implements KeyStore {
       }
     }
     changes.detachAll(leaseId);
+    cache.detachedAll(leaseId);
   }
 
   @Override
@@ -366,6 +392,21 @@ public final class RocksKeyStore implements KeyStore {
     }
 
     private @Nullable VersionedKeyValue find(ByteArray key, long revision, boolean wantsValue) {
+      if (revision < numbers.revision()) {
+        return read(key, revision, wantsValue);
+      }
+      CachedKey cached = cache.key(key);
+      if (cached != null && (cached.hasValue() || !wantsValue)) {
+        return cached.keyValue();
+      }
+      VersionedKeyValue found = read(key, revision, wantsValue);
+      if (found == null || numbers.ended().leaseOf(found.leaseId()) == null) {
+        cache.putKey(key, found, wantsValue);
+      }
+      return found;
+    }
+
+    private @Nullable VersionedKeyValue read(ByteArray key, long revision, boolean wantsValue) {
       KeyEvent change = changes.newest(key, revision);
       if (change != null) {
         return change instanceof KeyEvent.Put put ? put.keyValue() : null;
@@ -450,18 +491,49 @@ public final class RocksKeyStore implements KeyStore {
 
     @Override
     public void forEachAttached(long leaseId, Visitor<ByteArray> visitor) {
-      changes.forEachAttached(leaseId, below -> stored.forEachAttached(leaseId, below), visitor);
+      if (fewAttachments(leaseId) == null) {
+        changes.forEachAttached(leaseId, below -> stored.forEachAttached(leaseId, below), visitor);
+      } else {
+        forEachAttachment(leaseId, attachment -> visitor.visit(attachment.key()));
+      }
     }
 
     @Override
     public void forEachAttachment(long leaseId, Visitor<Attachment> visitor) {
+      NavigableMap<ByteArray, Attachment> few = fewAttachments(leaseId);
+      if (few == null) {
+        readAttachments(leaseId, visitor);
+        return;
+      }
+      Map.Entry<ByteArray, Attachment> next = few.firstEntry();
+      while (next != null && visitor.visit(next.getValue())) {
+        next = few.higherEntry(next.getKey());
+      }
+    }
+
+    private void readAttachments(long leaseId, Visitor<Attachment> visitor) {
       changes.forEachAttachment(
           leaseId, below -> stored.forEachAttachment(leaseId, below), visitor);
     }
 
+    /** Returns a lease's attachments from the cache, loading one chunk at most; else null. */
+    private @Nullable NavigableMap<ByteArray, Attachment> fewAttachments(long leaseId) {
+      CachedLease cached = cache.lease(leaseId);
+      if (cached == null && numbers.ended().find(leaseId) == null) {
+        List<Attachment> first = new ArrayList<>();
+        readAttachments(
+            leaseId, each -> first.add(each) && first.size() < StoredKeys.FIRST_CHUNK_ROWS);
+        cached = cache.putLease(leaseId, first.size() < StoredKeys.FIRST_CHUNK_ROWS ? first : null);
+      }
+      return cached == null ? null : cached.all();
+    }
+
     @Override
     public @Nullable ByteArray nextAttached(long leaseId, ByteArray from) {
-      return changes.nextAttached(leaseId, from, key -> stored.nextAttached(leaseId, key));
+      NavigableMap<ByteArray, Attachment> few = fewAttachments(leaseId);
+      return few == null
+          ? changes.nextAttached(leaseId, from, key -> stored.nextAttached(leaseId, key))
+          : few.ceilingKey(from);
     }
   }
 }

@@ -33,7 +33,7 @@ import org.rocksdb.RocksDBException;
  */
 public final class StoredKeys {
   /** Rows of the first chunk: most visits want no more. */
-  private static final int FIRST_CHUNK_ROWS = 16;
+  static final int FIRST_CHUNK_ROWS = 16;
 
   private static final int CHUNK_GROWTH = 4;
 

@@ -218,7 +218,10 @@ class CurrentRowsTest {
   /** Opens a store none of whose current rows has a value, unless it is empty. */
   private RocksStateStore openWithoutValues(String name) {
     return RocksStateStore.open(
-        temp.resolve(name), RevokedKeyCleaner.BATCH_KEYS, new CurrentRows(() -> true, 0));
+        temp.resolve(name),
+        RevokedKeyCleaner.BATCH_KEYS,
+        new CurrentRows(() -> true, 0),
+        ApplyCache.BYTES_MAX);
   }
 
   private static VersionedKeyValue put(RocksStateStore store, ByteArray key, int valueBytes) {

@@ -38,9 +38,9 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests deferred key cleanup against a reference store, with random commands, restarts, crashes and
  * snapshots. The tested store revokes leases without listing their keys, and cleans up one key at a
- * time. The reference lists the keys and keeps all values in current rows. Every read must match,
- * and so must the final contents of the rows. {@code -Dkeys.seed} repeats a run, {@code
- * -Dkeys.runs} makes it longer.
+ * time. The reference lists the keys, keeps all values in current rows and caches nothing. Every
+ * read must match, and so must the final contents of the rows. {@code -Dkeys.seed} repeats a run,
+ * {@code -Dkeys.runs} makes it longer.
  */
 class KeyCleanupCrashModelTest {
   private static final int RUNS = Integer.getInteger("keys.runs", 5);
@@ -76,6 +76,7 @@ class KeyCleanupCrashModelTest {
     private final RandomCommands commands;
     private final Path dir;
     private final CurrentRows currentRows;
+    private final int cacheBytes;
     private final List<Command> log = new ArrayList<>();
     private final List<Outcome> outcomes = new ArrayList<>();
     private final List<Long> hashes = new ArrayList<>();
@@ -97,14 +98,20 @@ class KeyCleanupCrashModelTest {
           new CurrentRows(
               new Random(seed)::nextBoolean,
               REPEATED_BYTES_MAX.get((int) (seed % REPEATED_BYTES_MAX.size())));
-      this.named = RocksStateStore.open(dir.resolve("named"));
+      this.cacheBytes = ApplyCacheTest.bytesMax(seed);
+      this.named =
+          RocksStateStore.open(
+              dir.resolve("named"),
+              RevokedKeyCleaner.BATCH_KEYS,
+              new CurrentRows(() -> false, 0),
+              0);
       this.namedMachine = machine(named, 1_000_000);
-      this.cleaned = openSwept(dir.resolve("swept"), currentRows);
+      this.cleaned = openSwept(dir.resolve("swept"));
       this.sweptMachine = machine(cleaned, 1);
     }
 
-    private static RocksStateStore openSwept(Path dir, CurrentRows currentRows) {
-      return RocksStateStore.open(dir, 1, currentRows);
+    private RocksStateStore openSwept(Path dir) {
+      return RocksStateStore.open(dir, 1, currentRows, cacheBytes);
     }
 
     private static LeaseStateMachine machine(RocksStateStore store, int max) {
@@ -136,19 +143,19 @@ class KeyCleanupCrashModelTest {
           replay(machine(cleaned, 1));
         } else if (dice < 35) {
           cleaned.close();
-          cleaned = openSwept(dir.resolve("swept"), currentRows);
+          cleaned = openSwept(dir.resolve("swept"));
           replay(machine(cleaned, 1));
         } else if (dice < 36 && !snapshots.isEmpty()) {
           Path other = dir.resolve("other-" + names++);
           cleaned.close();
-          try (RocksStateStore fresh = openSwept(other, currentRows)) {
+          try (RocksStateStore fresh = openSwept(other)) {
             fresh.replaceWith(snapshots.get(snapshots.size() - 1));
           }
-          cleaned = openSwept(other, currentRows);
+          cleaned = openSwept(other);
           replay(machine(cleaned, 1));
           // stays there: further restarts take this one
           cleaned.close();
-          cleaned = openSwept(dir.resolve("swept"), currentRows);
+          cleaned = openSwept(dir.resolve("swept"));
           replay(machine(cleaned, 1));
         }
         compareViews(named.keys().pending(), cleaned.keys().pending(), false);
@@ -269,6 +276,11 @@ class KeyCleanupCrashModelTest {
         one.forEachEvent(from, one.revision(), expected::add);
         other.forEachEvent(from, one.revision(), actual::add);
         assertThat(actual).as("events from %d", from).isEqualTo(expected);
+      }
+      // Not every key each time: these reads fill the cache.
+      for (int i = 0; i < 3; i++) {
+        ByteArray key = RandomCommands.KEYS.get(random.nextInt(RandomCommands.KEYS.size()));
+        assertThat(other.get(key, one.revision())).isEqualTo(one.get(key, one.revision()));
       }
       for (long lease : RandomCommands.LEASES) {
         List<ByteArray> expected = new ArrayList<>();

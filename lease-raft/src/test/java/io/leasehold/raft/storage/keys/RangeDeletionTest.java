@@ -257,7 +257,10 @@ class RangeDeletionTest {
 
   private static RocksStateStore open(Path dir, int repeatedBytesMax) {
     return RocksStateStore.open(
-        dir, RevokedKeyCleaner.BATCH_KEYS, new CurrentRows(() -> true, repeatedBytesMax));
+        dir,
+        RevokedKeyCleaner.BATCH_KEYS,
+        new CurrentRows(() -> true, repeatedBytesMax),
+        ApplyCache.BYTES_MAX);
   }
 
   private static void deleteRange(RocksStateStore store) {

@@ -39,7 +39,12 @@ class RocksKeyModelTest {
       int batchKeys = seed % 2 == 0 ? 1 : RevokedKeyCleaner.BATCH_KEYS;
       int repeatedBytesMax = REPEATED_BYTES_MAX.get((int) (seed / 2 % REPEATED_BYTES_MAX.size()));
       CurrentRows currentRows = new CurrentRows(new Random(seed)::nextBoolean, repeatedBytesMax);
-      try (OnRocks tested = new OnRocks(root.resolve("state-" + seed), batchKeys, currentRows)) {
+      try (OnRocks tested =
+          new OnRocks(
+              root.resolve("state-" + seed),
+              batchKeys,
+              currentRows,
+              ApplyCacheTest.bytesMax(seed))) {
         new KeyModelRun(seed, tested).run(COMMANDS);
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError("replay: -Dtest=RocksKeyModelTest -Dkeys.seed=" + seed, e);
@@ -51,8 +56,8 @@ class RocksKeyModelTest {
     private final RocksStateStore store;
     private KeyReadTransaction reading;
 
-    OnRocks(Path dir, int batchKeys, CurrentRows currentRows) {
-      store = RocksStateStore.open(dir, batchKeys, currentRows);
+    OnRocks(Path dir, int batchKeys, CurrentRows currentRows, int cacheBytes) {
+      store = RocksStateStore.open(dir, batchKeys, currentRows, cacheBytes);
       reading = store.openKeys();
     }
 

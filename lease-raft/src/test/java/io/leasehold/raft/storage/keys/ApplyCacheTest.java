@@ -1,0 +1,172 @@
+package io.leasehold.raft.storage.keys;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.core.command.ClusterVersion;
+import io.leasehold.core.command.Command;
+import io.leasehold.core.command.LeaseIds;
+import io.leasehold.core.command.RevokeCause;
+import io.leasehold.core.key.Attachment;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
+import io.leasehold.core.key.KeyListener;
+import io.leasehold.core.key.Transaction;
+import io.leasehold.core.key.TxnOp;
+import io.leasehold.core.key.VersionedKeyValue;
+import io.leasehold.core.lessor.LessorListener;
+import io.leasehold.core.state.LeaseStateMachine;
+import io.leasehold.raft.storage.RocksStateStore;
+import io.leasehold.raft.storage.Stores;
+import io.leasehold.raft.storage.db.Database;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.PerfContext;
+import org.rocksdb.PerfLevel;
+
+/** Counts the reads that reach RocksDB while commands are applied. */
+class ApplyCacheTest {
+  private static final long LEASE = 7;
+  private static final ByteArray KEY = ByteArray.utf8("orders/7");
+  private static final ByteArray VALUE = ByteArray.utf8("value");
+
+  @TempDir Path temp;
+  private RocksStateStore store;
+  private LeaseStateMachine machine;
+
+  private record Reads(long iterators, long points) {}
+
+  /** Returns the size for a run of a model test: in every third, a few keys fill the cache. */
+  static int bytesMax(long seed) {
+    return seed % 3 == 0 ? 2000 : ApplyCache.BYTES_MAX;
+  }
+
+  @BeforeEach
+  void open() {
+    store = RocksStateStore.open(temp.resolve("state"));
+    machine = new LeaseStateMachine(store, store.keys(), LessorListener.NONE, KeyListener.NONE);
+    machine.reload();
+    apply(new Command.SetClusterVersion(ClusterVersion.NEWEST, "n1"));
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  @Test
+  void aLockWithItsOwnLeaseOpensNoIteratorAndReadsOnlyWhetherItsKeyExists() {
+    Reads reads =
+        reads(
+            () -> {
+              apply(new Command.Grant(LEASE, 5000));
+              apply(put(KEY, VALUE, LEASE));
+              assertThat(store.keys().pending().nextAttached(LEASE, ByteArray.EMPTY))
+                  .isEqualTo(KEY);
+              apply(revoke());
+            });
+
+    assertThat(reads).isEqualTo(new Reads(0, 1));
+    assertThat(get(KEY)).isNull();
+  }
+
+  @Test
+  void aSessionTakesAndReleasesItsLockAgainWithoutReading() {
+    apply(new Command.Grant(LEASE, 5000));
+    Runnable turn =
+        () -> {
+          apply(put(KEY, VALUE, LEASE));
+          assertThat(store.keys().attachment(LEASE, KEY).key()).isEqualTo(KEY);
+          apply(
+              new Command.Transact(
+                  Transaction.of(new TxnOp.DeleteRange(KeyBounds.single(KEY), true))));
+        };
+
+    assertThat(reads(turn)).isEqualTo(new Reads(0, 1));
+    assertThat(reads(turn)).isEqualTo(new Reads(0, 0));
+  }
+
+  @Test
+  void afterASnapshotEachKeyAndLeaseIsReadOnce() {
+    apply(new Command.Grant(LEASE, 5000));
+    apply(put(KEY, VALUE, LEASE));
+    store.checkpoint(temp.resolve("snapshot"));
+    apply(revoke());
+    store.replaceWith(temp.resolve("snapshot"));
+    machine.reload();
+    apply(new Command.Grant(LEASE + 1, 5000)); // RocksDB does not count reads of an empty memtable
+
+    Reads reads =
+        reads(
+            () -> {
+              assertThat(get(KEY).value()).isEqualTo(VALUE);
+              apply(put(KEY, VALUE, LEASE));
+              apply(revoke());
+            });
+
+    assertThat(reads).isEqualTo(new Reads(1, 1));
+    assertThat(get(KEY)).isNull();
+  }
+
+  @Test
+  void aLargeValueIsReadOnlyWhenItIsNeeded() {
+    ByteArray large = ByteArray.wrap(new byte[ApplyCache.VALUE_BYTES_MAX + 1]);
+    apply(put(KEY, large, 0));
+
+    assertThat(reads(() -> apply(put(KEY, large, 0)))).isEqualTo(new Reads(0, 0));
+    assertThat(reads(() -> assertThat(get(KEY).value()).isEqualTo(large)))
+        .isEqualTo(new Reads(0, 1));
+  }
+
+  @Test
+  void theLeastRecentlyUsedKeysAndLeasesAreEvicted() {
+    ApplyCache cache = new ApplyCache(4000);
+    for (long i = 0; i < 100; i++) {
+      ByteArray key = ByteArray.utf8("k" + i);
+      cache.putKey(key, null, true);
+      cache.putLease(i, List.of());
+      cache.attached(i, key, Attachment.of(key));
+      assertThat(cache.key(ByteArray.utf8("k0"))).isNotNull();
+      assertThat(cache.lease(0)).isNotNull();
+    }
+
+    assertThat(cache.key(ByteArray.utf8("k80"))).isNull();
+    assertThat(cache.lease(95)).isNull();
+    assertThat(cache.lease(99)).isNotNull();
+  }
+
+  private void apply(Command command) {
+    machine.apply(1, command);
+    Stores.commit(store);
+  }
+
+  private VersionedKeyValue get(ByteArray key) {
+    return store.keys().pending().get(key, machine.revision());
+  }
+
+  private static Command put(ByteArray key, ByteArray value, long leaseId) {
+    return new Command.Transact(
+        Transaction.of(new TxnOp.Put(key, value, leaseId, false, false, false)));
+  }
+
+  private static Command revoke() {
+    return new Command.Revoke(LeaseIds.of(LEASE), RevokeCause.REQUESTED, Command.NOT_FENCED);
+  }
+
+  /** RocksDB counts for the calling thread, over all databases. */
+  private Reads reads(Runnable action) {
+    try (Database other = Database.open(temp.resolve("counting"))) {
+      return other.read(
+          (db, options) -> {
+            db.setPerfLevel(PerfLevel.ENABLE_COUNT);
+            PerfContext counts = db.getPerfContext();
+            counts.reset();
+            action.run();
+            return new Reads(counts.getSeekOnMemtableCount(), counts.getFromMemtableCount());
+          });
+    }
+  }
+}
