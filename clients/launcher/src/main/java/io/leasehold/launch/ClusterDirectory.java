@@ -87,7 +87,7 @@ final class ClusterDirectory {
 
   /** Adds a member's number or removes it, and persists the change. */
   void setMember(int number, boolean belongs) {
-    numbers.remove((Integer) number);
+    numbers.removeIf(other -> other == number);
     if (belongs) {
       numbers.add(number);
     }

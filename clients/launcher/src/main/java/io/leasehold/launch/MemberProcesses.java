@@ -178,7 +178,7 @@ final class MemberProcesses {
     while (!waiting.isEmpty() && System.nanoTime() - deadlineNanos < 0) {
       Processes.pause();
       for (Integer exited : waiting.stream().filter(number -> pid(number) == 0).toList()) {
-        waiting.remove(exited);
+        waiting.remove(/* element */ exited);
         Files.deleteIfExists(pidFile(exited));
         onExit.accept(exited);
       }
