@@ -19,6 +19,7 @@ import io.leasehold.api.v3lockpb.LockGrpc;
 import io.leasehold.api.v3lockpb.LockRequest;
 import io.leasehold.api.v3lockpb.UnlockRequest;
 import io.leasehold.cli.wire.HttpPage;
+import io.leasehold.cli.wire.WireException;
 import io.leasehold.launch.ClusterApi;
 import io.leasehold.launch.LaunchException;
 import java.time.Duration;
@@ -61,6 +62,9 @@ public final class TrainingWorkload {
     try (Members members =
         new Members(new ClusterApi.Cluster(all, Optional.empty(), words -> "the logs below"))) {
       new TrainingWorkload(members).run(Long.parseLong(args[0]));
+    } catch (LaunchException | WireException e) {
+      System.err.println("leasehold: " + e.getMessage());
+      System.exit(1);
     }
   }
 
