@@ -1,5 +1,6 @@
 package io.leasehold.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.client.Operation.Put;
 import io.leasehold.client.internal.ClientContext;
 import io.leasehold.client.internal.OpenSessions;
@@ -42,7 +43,8 @@ final class HeldKey {
   /** The instant at which the hold ends, regardless of its lease; null for none. */
   private volatile @Nullable Long limitNanos;
 
-  /** Ends this at its limit. Guarded by this. */
+  /** Ends this at its limit. */
+  @GuardedBy("this")
   private @Nullable Future<?> limitTimer;
 
   /** The deadline for guarded work to stop; null while this is held. */

@@ -1,5 +1,6 @@
 package io.leasehold.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.client.WatchEvent.Changed;
 import io.leasehold.client.WatchEvent.Compacted;
 import io.leasehold.client.internal.ClientContext;
@@ -39,10 +40,13 @@ final class HeldKeyMonitor {
 
   private record Deadline(long history, long nanos) {}
 
-  /** Starts the watch. Guarded by this, like the next field. */
+  /** Starts the watch. */
+  @GuardedBy("this")
   private @Nullable Future<?> timer;
 
+  @GuardedBy("this")
   private @Nullable Watcher watcher;
+
   private volatile boolean isClosed;
 
   /** {@code onLoss} may be called on any thread, and more than once. It must not block. */

@@ -1,5 +1,6 @@
 package io.leasehold.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class LockTable {
   private final Session session;
 
-  /** Guarded by this. */
+  @GuardedBy("this")
   private final Map<String, Named> locks = new HashMap<>();
 
   private final ReferenceQueue<DistributedLock> forgotten = new ReferenceQueue<>();

@@ -1,5 +1,6 @@
 package io.leasehold.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.client.Operation.Put;
 import io.leasehold.client.WatchEvent.Changed;
 import io.leasehold.client.WatchEvent.Compacted;
@@ -26,25 +27,30 @@ public final class Registration implements AutoCloseable {
   private final Session session;
   private final RefusalLog refusals;
 
-  /** Watches the key once it was written. Guarded by this. */
+  /** Watches the key once it was written. */
+  @GuardedBy("this")
   private @Nullable Watcher watcher;
 
-  /** Guarded by this. */
+  @GuardedBy("this")
   private Bytes value;
 
   /** The lease under which the key is known to exist; 0 for none. */
   private volatile long registeredLease;
 
-  /** The revision of the latest known write of the key. Guarded by this. */
+  /** The revision of the latest known write of the key. */
+  @GuardedBy("this")
   private long knownRevision;
 
-  /** The history of {@link #knownRevision}. Guarded by this. */
+  /** The history of {@link #knownRevision}. */
+  @GuardedBy("this")
   private long knownHistory;
 
-  /** Whether a write is in flight; the next one waits for it. Guarded by this. */
+  /** Whether a write is in flight; the next one waits for it. */
+  @GuardedBy("this")
   private boolean isWriting;
 
-  /** Whether another write became necessary while one was in flight. Guarded by this. */
+  /** Whether another write became necessary while one was in flight. */
+  @GuardedBy("this")
   private boolean isToWriteAgain;
 
   private volatile boolean isClosed;

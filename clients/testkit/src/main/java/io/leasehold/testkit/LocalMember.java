@@ -1,12 +1,9 @@
 package io.leasehold.testkit;
 
-import io.leasehold.core.time.NanoClock;
-import io.leasehold.core.time.RandomSource;
 import io.leasehold.net.PeerAddress;
 import io.leasehold.raft.Environment;
 import io.leasehold.raft.Leadership;
 import io.leasehold.raft.Replica;
-import io.leasehold.raft.net.PeerRoutes;
 import io.leasehold.server.LeaseholdServer;
 import io.leasehold.server.StartException;
 import io.leasehold.server.config.ConfigurationException;
@@ -39,28 +36,29 @@ final class LocalMember {
 
   LocalMember(
       Member name,
-      Path data,
-      PeerAddress peerAddress,
-      String scheme,
-      List<String> settings,
+      List<String> arguments,
       PortRelay clientWire,
-      NanoClock clock,
       LeaseTime.MemberClock leaseClock,
-      RandomSource random,
-      PeerRoutes routes,
+      Environment environment,
       ConditionWaiter changes) {
     this.name = name;
+    this.arguments = arguments;
+    this.clientWire = clientWire;
+    this.leaseClock = leaseClock;
+    this.environment = environment;
+    this.changes = changes;
+  }
+
+  /** Returns a member's command line: the cluster's settings, then its own name and addresses. */
+  static List<String> arguments(
+      Member name, Path data, PeerAddress peerAddress, String scheme, List<String> settings) {
     List<String> all = new ArrayList<>(settings);
     all.addAll(List.of("--name", name.name(), "--data-dir", data.toString()));
     all.addAll(List.of("--listen-client-urls", scheme + "127.0.0.1:0"));
     all.addAll(List.of("--advertise-client-urls", scheme + name.endpoint()));
     all.addAll(List.of("--listen-peer-urls", scheme + peerAddress));
     all.addAll(List.of("--listen-metrics-urls", ""));
-    this.arguments = List.copyOf(all);
-    this.clientWire = clientWire;
-    this.leaseClock = leaseClock;
-    this.environment = new Environment(clock, leaseClock, random, routes);
-    this.changes = changes;
+    return List.copyOf(all);
   }
 
   Member name() {

@@ -3,7 +3,9 @@ package io.leasehold.testkit;
 import io.leasehold.core.time.NanoClock;
 import io.leasehold.core.time.RandomSource;
 import io.leasehold.net.PeerAddress;
+import io.leasehold.raft.Environment;
 import io.leasehold.raft.net.PeerRoutes;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -98,18 +100,17 @@ final class RunningCluster implements AutoCloseable {
     peers.forEach(
         (name, address) -> {
           int clientPort = ports.next();
+          Member member = new Member(members.size() + 1, name, HOST + ":" + clientPort);
+          Path data = directory.path().resolve(name);
+          PortRelay clientWire = wires.lay(clientPort, 0);
+          LeaseTime.MemberClock leaseClock = leaseTime.forMember();
           members.add(
               new LocalMember(
-                  new Member(members.size() + 1, name, HOST + ":" + clientPort),
-                  directory.path().resolve(name),
-                  address,
-                  scheme,
-                  settings,
-                  wires.lay(clientPort, 0),
-                  clock,
-                  leaseTime.forMember(),
-                  random,
-                  routesFrom(name, peers),
+                  member,
+                  LocalMember.arguments(member, data, address, scheme, settings),
+                  clientWire,
+                  leaseClock,
+                  new Environment(clock, leaseClock, random, routesFrom(name, peers)),
                   changes));
         });
   }

@@ -1,5 +1,6 @@
 package io.leasehold.raft.directory;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,8 @@ public final class ShortLog {
   /** The index that the log must reach. */
   private final AtomicLong needed = new AtomicLong();
 
-  /** The index in the file; 0 while there is none. Guarded by this. */
+  /** The index in the file; 0 while there is none. */
+  @GuardedBy("this")
   private long marked;
 
   public ShortLog(DataDirectory directory) throws DataDirectoryException {

@@ -1,5 +1,6 @@
 package io.leasehold.raft.member;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
 import io.leasehold.core.member.Membership;
@@ -26,7 +27,8 @@ public final class PeerChannels implements PeerNetwork, AutoCloseable {
   private final ClientInterceptor identity;
   private final PeerTls tls;
 
-  /** Keyed by the member's Raft address. Guarded by itself. */
+  /** Keyed by the member's Raft address. */
+  @GuardedBy("itself")
   private final Map<PeerAddress, PeerConnection> connections = new HashMap<>();
 
   private boolean isClosed;

@@ -1,5 +1,6 @@
 package io.leasehold.shedlock;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseholdException;
@@ -19,7 +20,8 @@ final class LeastTimeKey {
   private final LeaseClient client;
   private final String queue;
 
-  /** The lease of the key; 0 if there is none. Guarded by this. */
+  /** The lease of the key; 0 if there is none. */
+  @GuardedBy("this")
   private long leaseId;
 
   LeastTimeKey(LeaseClient client, Bytes holderKey) {

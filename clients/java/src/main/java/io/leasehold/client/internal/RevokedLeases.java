@@ -1,5 +1,6 @@
 package io.leasehold.client.internal;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.client.RefusedException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -22,7 +23,8 @@ public final class RevokedLeases {
 
   private final ClientContext core;
 
-  /** The newest first. Guarded by this. */
+  /** The newest first. */
+  @GuardedBy("this")
   private final ArrayDeque<Long> leaseIds = new ArrayDeque<>();
 
   public RevokedLeases(ClientContext core) {

@@ -1,5 +1,6 @@
 package io.leasehold.cli.command;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,8 @@ final class ProgressReport implements AutoCloseable {
   private final Invocation call;
   private final Thread thread = new Thread(this::report, "leasectl-progress");
 
-  /** Guarded by this; null once closed. */
+  /** Null once closed. */
+  @GuardedBy("this")
   private @Nullable Supplier<String> stage = () -> "Starting";
 
   private ProgressReport(Invocation call) {

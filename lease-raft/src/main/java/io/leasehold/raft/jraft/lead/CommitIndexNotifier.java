@@ -3,6 +3,7 @@ package io.leasehold.raft.jraft.lead;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.raft.jraft.apply.ObservableCommitIndex;
 import io.leasehold.raft.jraft.node.RaftSettings;
 import io.leasehold.raft.jraft.rpc.AppendListener;
@@ -163,8 +164,10 @@ public final class CommitIndexNotifier implements AppendListener {
   private final class Follower {
     private final PeerId peer;
 
-    /* Guarded by this. */
+    @GuardedBy("this")
     private long storedIndex;
+
+    @GuardedBy("this")
     private long notifiedIndex;
 
     Follower(PeerId peer) {

@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.raft.jraft.rpc.Replicators;
 import java.time.Duration;
 import java.util.List;
@@ -144,10 +145,16 @@ public final class LeadershipTransfer {
     private final long enough;
     private volatile @Nullable ScheduledFuture<?> overdue;
 
-    /* Guarded by this. */
+    @GuardedBy("this")
     private int outstanding;
+
+    @GuardedBy("this")
     private long longestLog = DOWN;
+
+    @GuardedBy("this")
     private @Nullable PeerId best;
+
+    @GuardedBy("this")
     private boolean isDecided;
 
     Search(Node leader, int candidates, long enough) {

@@ -1,5 +1,6 @@
 package io.leasehold.raft.storage.keys;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.raft.storage.db.Database;
@@ -59,10 +60,10 @@ public final class KeyCounter {
   private final StoredKeys stored;
   private final int intervalKeys;
 
-  /** Guarded by this object. */
+  @GuardedBy("this")
   private KeyIntervals intervals;
 
-  /** Guarded by this object. */
+  @GuardedBy("this")
   private int changesSinceCopy;
 
   private volatile boolean isWanted;

@@ -1,5 +1,6 @@
 package io.leasehold.raft.storage.keys;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import java.util.ArrayDeque;
@@ -20,7 +21,8 @@ public final class PageCounts {
   /** Bytes of the two keys of a range; one with longer keys is not cached. */
   static final int KEY_BYTES_MAX = 4096;
 
-  /** Guarded by this object; the newest first. */
+  /** The newest first. */
+  @GuardedBy("this")
   private final Deque<Page> pages = new ArrayDeque<>();
 
   /**

@@ -1,5 +1,6 @@
 package io.leasehold.net.tls;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.tls.FileContents;
 import io.leasehold.tls.SelfSignedFiles;
 import io.leasehold.tls.TlsException;
@@ -35,13 +36,16 @@ final class ReloadingTlsContexts {
   private volatile TlsContexts current;
   private volatile Consumer<TlsContexts> listener = changed -> {};
 
-  /** The file contents last loaded or rejected. Guarded by this. */
+  /** The file contents last loaded or rejected. */
+  @GuardedBy("this")
   private FileContents judged;
 
-  /** The file contents at the last poll. Guarded by this. */
+  /** The file contents at the last poll. */
+  @GuardedBy("this")
   private FileContents seen;
 
-  /** The date of the overdue revocation list that was last logged. Guarded by this. */
+  /** The date of the overdue revocation list that was last logged. */
+  @GuardedBy("this")
   private @Nullable Instant named;
 
   /**
@@ -134,6 +138,7 @@ final class ReloadingTlsContexts {
     }
   }
 
+  @GuardedBy("this")
   private void warnOfOverdueList() {
     Instant due = current.material().revocations().nextUpdate();
     if (isListOverdue() && due != null && !due.equals(named)) {

@@ -1,5 +1,6 @@
 package io.leasehold.spring.boot;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.liquibase.ApplicationClients;
 import liquibase.integration.spring.MultiTenantSpringLiquibase;
@@ -13,7 +14,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 final class LiquibaseClientPostProcessor implements BeanPostProcessor, DisposableBean {
   private final ObjectProvider<LeaseClient> client;
 
-  /** Guarded by this. */
+  @GuardedBy("this")
   private ApplicationClients.@Nullable Registration registration;
 
   LiquibaseClientPostProcessor(ObjectProvider<LeaseClient> client) {

@@ -1,5 +1,6 @@
 package io.leasehold.spring.integration;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.Session;
@@ -32,7 +33,8 @@ public final class LeaseLockRegistry
   private final String prefix;
   private volatile boolean isRenewed;
 
-  /** The locks by key, least recently used first. Guarded by itself. */
+  /** The locks by key, least recently used first. */
+  @GuardedBy("itself")
   private final Map<String, LeaseLock> locks = new RecentLocks();
 
   /**

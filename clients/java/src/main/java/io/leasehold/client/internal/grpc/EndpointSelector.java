@@ -1,5 +1,6 @@
 package io.leasehold.client.internal.grpc;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.client.internal.time.MonotonicClock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +19,8 @@ final class EndpointSelector {
 
   private final MonotonicClock clock;
 
-  /** Endpoints that failed recently. Guarded by this. */
+  /** Endpoints that failed recently. */
+  @GuardedBy("this")
   private final Set<Endpoint> failed = new HashSet<>();
 
   private long leftNanos;
@@ -99,12 +101,14 @@ final class EndpointSelector {
     return true;
   }
 
+  @GuardedBy("this")
   private @Nullable Endpoint next(Endpoint after) {
     boolean isDiscovered = discovered.contains(after);
     Endpoint next = next(isDiscovered ? discovered : configured, after);
     return next == null ? next(isDiscovered ? configured : discovered, after) : next;
   }
 
+  @GuardedBy("this")
   private @Nullable Endpoint next(List<Endpoint> all, Endpoint after) {
     int index = all.indexOf(after);
     for (int i = 1; i <= all.size(); i++) {

@@ -1,5 +1,6 @@
 package io.leasehold.client.internal.grpc;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
@@ -71,7 +72,8 @@ public final class Endpoints implements AutoCloseable {
   private final AtomicBoolean isUsed = new AtomicBoolean();
   private volatile Runnable firstUse = () -> {};
 
-  /** Endpoints that are being tested. Guarded by this. */
+  /** Endpoints that are being tested. */
+  @GuardedBy("this")
   private final Set<Endpoint> candidates = new HashSet<>();
 
   private boolean isClosed;

@@ -16,11 +16,7 @@ import java.util.concurrent.Executor;
 
 /** Implements {@link Watch} over gRPC, with one stream per watch. Any thread. */
 public final class GrpcWatch implements DirectWatch {
-  private final Endpoints endpoints;
-  private final HistoryTracker histories;
-  private final OwnerThread owner;
-  private final MonotonicClock clock;
-  private final JitterSource random;
+  private final ResumedWatch.Context shared;
   private final Executor callbacks;
   private final Duration timeout;
   private final Set<ResumedWatch> open = ConcurrentHashMap.newKeySet();
@@ -34,11 +30,7 @@ public final class GrpcWatch implements DirectWatch {
       JitterSource random,
       Executor callbacks,
       Duration timeout) {
-    this.endpoints = endpoints;
-    this.histories = histories;
-    this.owner = owner;
-    this.clock = clock;
-    this.random = random;
+    this.shared = new ResumedWatch.Context(endpoints, histories, owner, clock, random);
     this.callbacks = callbacks;
     this.timeout = timeout;
     endpoints.whenLeft(left -> open.forEach(watch -> watch.leave(left)));
@@ -47,7 +39,7 @@ public final class GrpcWatch implements DirectWatch {
 
   @Override
   public Watcher watch(KeyRange range, long fromRevision, WatchListener listener) {
-    ResumedWatch watch = open(range, histories.moves(), fromRevision, listener, callbacks);
+    ResumedWatch watch = open(range, shared.histories().moves(), fromRevision, listener, callbacks);
     if (fromRevision == 0) {
       // Otherwise the caller's next write could precede the start of the watch.
       watch.awaitBegin(timeout);
@@ -64,18 +56,7 @@ public final class GrpcWatch implements DirectWatch {
   private ResumedWatch open(
       KeyRange range, long history, long fromRevision, WatchListener listener, Executor executor) {
     ResumedWatch watch =
-        new ResumedWatch(
-            endpoints,
-            histories,
-            owner,
-            clock,
-            random,
-            executor,
-            listener,
-            range,
-            history,
-            fromRevision,
-            open::remove);
+        new ResumedWatch(shared, range, history, fromRevision, listener, executor, open::remove);
     open.add(watch);
     if (isClosed) {
       open.remove(watch);

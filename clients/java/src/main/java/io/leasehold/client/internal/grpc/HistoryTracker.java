@@ -1,5 +1,6 @@
 package io.leasehold.client.internal.grpc;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Status;
 import io.leasehold.api.history.ClusterHistory;
 import io.leasehold.api.history.HistoryHeaders;
@@ -53,9 +54,11 @@ public final class HistoryTracker implements ClientContext.Histories {
 
   private volatile @Nullable Endpoints endpoints;
 
-  /** The result of the survey that runs or is planned. Guarded by this, like the next field. */
+  /** The result of the survey that runs or is planned. */
+  @GuardedBy("this")
   private @Nullable CompletableFuture<Status> surveying;
 
+  @GuardedBy("this")
   private long nextSurveyNanos;
 
   public HistoryTracker(ClientContext.Owner owner, MonotonicClock clock, Duration requestTimeout) {

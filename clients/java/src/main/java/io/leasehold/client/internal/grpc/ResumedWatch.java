@@ -79,24 +79,28 @@ final class ResumedWatch implements Watcher {
   /** Holds an event and the stream to request more from after its delivery. */
   private record Told(WatchEvent event, @Nullable Incoming from) {}
 
-  ResumedWatch(
+  /** Lists what all watches of a client share. */
+  record Context(
       Endpoints endpoints,
       HistoryTracker histories,
       OwnerThread owner,
       MonotonicClock clock,
-      JitterSource random,
-      Executor executor,
-      WatchListener listener,
+      JitterSource random) {}
+
+  ResumedWatch(
+      Context shared,
       KeyRange range,
       long history,
       long fromRevision,
+      WatchListener listener,
+      Executor executor,
       Consumer<ResumedWatch> closed) {
-    this.endpoints = endpoints;
-    this.histories = histories;
+    this.endpoints = shared.endpoints();
+    this.histories = shared.histories();
+    this.owner = shared.owner();
+    this.clock = shared.clock();
+    this.random = shared.random();
     this.history = history;
-    this.owner = owner;
-    this.clock = clock;
-    this.random = random;
     this.range = range;
     this.nextRevision = fromRevision;
     this.closed = closed;
