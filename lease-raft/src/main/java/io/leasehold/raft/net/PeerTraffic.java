@@ -9,6 +9,8 @@ public record PeerTraffic(Function<PeerAddress, PeerObserver> observers) {
   public static final PeerTraffic UNOBSERVED = new PeerTraffic(peer -> PeerObserver.NONE);
 
   /**
+   * Returns the observer of the traffic with a member.
+   *
    * @param peer its Raft address; null if that is not known
    */
   public PeerObserver with(@Nullable PeerAddress peer) {

@@ -57,6 +57,7 @@ final class LoginAttemptLimiter {
         && wrong(Origin.of(host, "")) < OF_ALL_USERS_MAX;
   }
 
+  @GuardedBy("this")
   private int wrong(Origin origin) {
     Attempts known = attempts.get(origin);
     return known == null || clock.nanoTime() - known.sinceNanos >= WINDOW_NANOS ? 0 : known.wrong;
@@ -69,6 +70,7 @@ final class LoginAttemptLimiter {
     count(Origin.of(host, ""));
   }
 
+  @GuardedBy("this")
   private void count(Origin origin) {
     long nowNanos = clock.nanoTime();
     Attempts counted = attempts.computeIfAbsent(origin, unknown -> new Attempts());

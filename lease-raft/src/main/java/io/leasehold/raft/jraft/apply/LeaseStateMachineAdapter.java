@@ -129,7 +129,6 @@ public final class LeaseStateMachineAdapter extends StateMachineAdapter {
   private volatile AuthState auth;
 
   /**
-   * @param keyChanges the key changes reported by the state machine
    * @param observableIndex advanced before applied entries become visible to readers of the store
    * @param fault holds the cause of a log failure
    */

@@ -59,7 +59,7 @@ final class MembershipReconciler {
   private long askedTerm;
 
   /**
-   * @param recorded returns the members in the applied state
+   * @param applied returns the members in the applied state
    * @param node supplies no node while this member is not participating in Raft
    * @param log appends membership records
    * @param handOver transfers leadership

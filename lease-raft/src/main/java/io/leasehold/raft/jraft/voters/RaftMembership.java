@@ -55,7 +55,7 @@ public final class RaftMembership {
   private volatile @Nullable Replicators replicators;
 
   /**
-   * @param recorded returns the members in the applied state
+   * @param applied returns the members in the applied state
    * @param log appends membership records
    * @param handOver transfers leadership
    * @param workers may wait for JRaft's locks

@@ -26,7 +26,6 @@ import org.rocksdb.WriteBatch;
  * callers share a lock that closing and replacing take exclusively.
  */
 public final class Database implements DatabaseView, AutoCloseable {
-  /** The exported metrics: our name and the RocksDB property of each. */
   /**
    * How often to repeat cancelling a blocking defragmentation, in case it has only just started.
    */

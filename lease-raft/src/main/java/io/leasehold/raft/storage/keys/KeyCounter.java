@@ -127,6 +127,7 @@ public final class KeyCounter {
    *
    * @param numbers the committed key space metadata
    */
+  @SuppressWarnings("GuardedBy") // forEachDifference calls back before it returns
   synchronized void committed(KeyChanges changes, Numbers numbers) {
     changesSinceCopy += changes.forEachDifference(this::add);
     if (!numbers.ended().hasLeases() && isCopyDue(numbers)) {
@@ -134,6 +135,7 @@ public final class KeyCounter {
     }
   }
 
+  @GuardedBy("this")
   private boolean isCopyDue(Numbers numbers) {
     Counted before = latest;
     return before == null
@@ -142,6 +144,7 @@ public final class KeyCounter {
             || before.revision() < numbers.compactedRevision();
   }
 
+  @GuardedBy("this")
   private void copy(long revision) {
     latest = new Counted(revision, intervals.copy());
     changesSinceCopy = 0;
@@ -159,6 +162,7 @@ public final class KeyCounter {
     isWanted = true; // so that a copy is published once all of them are deleted
   }
 
+  @GuardedBy("this")
   private void add(ByteArray key, int difference) {
     intervals.add(key, difference);
     if (intervals.isLatestTooLarge()) {
@@ -227,6 +231,7 @@ public final class KeyCounter {
     return false;
   }
 
+  @GuardedBy("this")
   private void countFrom(RocksDB db, ByteArray from) throws RocksDBException {
     try (ReadOptions once = readOnce();
         RowIterator rows = rows(db, once, new KeyBounds(from, null))) {
@@ -237,6 +242,7 @@ public final class KeyCounter {
     }
   }
 
+  @GuardedBy("this")
   private void split(RocksDB db, int interval) throws RocksDBException {
     Part part;
     try (ReadOptions once = readOnce();

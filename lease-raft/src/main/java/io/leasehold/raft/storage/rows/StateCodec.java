@@ -103,6 +103,8 @@ public final class StateCodec {
   }
 
   /**
+   * Encodes the value of a lease's row.
+   *
    * @param owner ID of the user that the lease belongs to, or {@link User#NO_ID}
    */
   public static byte[] lease(long ttlMillis, long endMillis, long owner) {
