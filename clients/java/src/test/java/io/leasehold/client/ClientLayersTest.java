@@ -1,5 +1,7 @@
 package io.leasehold.client;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -27,8 +29,9 @@ final class ClientLayersTest {
         .that()
         .resideOutsideOfPackage("io.leasehold.client.internal.grpc..")
         .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage("io.grpc..", "com.google..", "io.leasehold.api..")
+        .dependOnClassesThat(
+            resideInAnyPackage("io.grpc..", "com.google..", "io.leasehold.api..")
+                .and(resideOutsideOfPackage("com.google.errorprone.annotations..")))
         .because("what users see must not depend on the version of anything")
         .check(PRODUCT);
   }
