@@ -23,6 +23,7 @@ import io.leasehold.server.watch.WatchSpec;
 import io.leasehold.server.watch.WatchSubscriber;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -52,17 +53,7 @@ public final class ClientKeyAccess implements KeyAccess {
   public CompletableFuture<Outcome.Transacted> transact(Transaction txn) {
     CompletableFuture<Outcome.Transacted> answer = new CompletableFuture<>();
     router.propose(
-        caller.identity(),
-        new Command.Transact(txn),
-        Reply.of(
-            outcome -> {
-              if (outcome instanceof Outcome.Transacted transacted) {
-                answer.complete(transacted);
-              } else {
-                refuse(answer, outcome);
-              }
-            },
-            failure -> fail(answer, EtcdError.of(failure))));
+        caller.identity(), new Command.Transact(txn), completing(answer, Outcome.Transacted.class));
     return answer;
   }
 
@@ -88,21 +79,13 @@ public final class ClientKeyAccess implements KeyAccess {
 
   @Override
   public CompletableFuture<Long> grant(long ttlSeconds) {
-    CompletableFuture<Long> answer = new CompletableFuture<>();
+    CompletableFuture<Outcome.Granted> answer = new CompletableFuture<>();
     router.grant(
         caller.identity(),
         ttlSeconds * MILLIS_PER_SECOND,
         Description.NONE,
-        Reply.of(
-            outcome -> {
-              if (outcome instanceof Outcome.Granted granted) {
-                answer.complete(granted.leaseId());
-              } else {
-                refuse(answer, outcome);
-              }
-            },
-            failure -> fail(answer, EtcdError.of(failure))));
-    return answer;
+        completing(answer, Outcome.Granted.class));
+    return answer.thenApply(Outcome.Granted::leaseId);
   }
 
   @Override
@@ -114,9 +97,17 @@ public final class ClientKeyAccess implements KeyAccess {
     return subscriber::close;
   }
 
-  private static void refuse(CompletableFuture<?> answer, Outcome outcome) {
-    EtcdError refusal = EtcdError.refusal(outcome);
-    fail(answer, refusal == null ? EtcdError.FAILED : refusal);
+  /** Returns a reply that completes a future with the expected outcome, and fails it otherwise. */
+  private static <T> Reply<Outcome> completing(CompletableFuture<T> answer, Class<T> expected) {
+    return Reply.of(
+        outcome -> {
+          if (expected.isInstance(outcome)) {
+            answer.complete(expected.cast(outcome));
+          } else {
+            fail(answer, Objects.requireNonNullElse(EtcdError.refusal(outcome), EtcdError.FAILED));
+          }
+        },
+        failure -> fail(answer, EtcdError.of(failure)));
   }
 
   private static void fail(CompletableFuture<?> answer, EtcdError error) {

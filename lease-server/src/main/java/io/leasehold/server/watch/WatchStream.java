@@ -9,12 +9,12 @@ import io.leasehold.api.etcdserverpb.WatchCreateRequest.FilterType;
 import io.leasehold.api.etcdserverpb.WatchRequest;
 import io.leasehold.api.etcdserverpb.WatchResponse;
 import io.leasehold.api.mvccpb.Event;
-import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.EventLoopWriter;
 import io.leasehold.server.call.OpenStreams;
+import io.leasehold.server.keys.KeyMessages;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -131,11 +131,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, OpenStreams.Ope
   /** Returns the keys that a client wants to watch. */
   static KeyBounds range(WatchCreateRequest request) {
     ByteString key = request.getKey().isEmpty() ? ZERO_BYTE : request.getKey();
-    return KeyBounds.of(bytes(key), bytes(request.getRangeEnd()));
-  }
-
-  private static ByteArray bytes(ByteString string) {
-    return ByteArray.wrap(string.toByteArray());
+    return KeyMessages.range(key, request.getRangeEnd());
   }
 
   @Override

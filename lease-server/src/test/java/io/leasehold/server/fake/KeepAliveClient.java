@@ -9,8 +9,9 @@ import io.leasehold.api.etcdserverpb.LeaseKeepAliveResponse;
 public final class KeepAliveClient
     extends ClientStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> {
 
-  private KeepAliveClient(boolean isReading) {
+  private KeepAliveClient(LeaseGrpc.LeaseStub stub, boolean isReading) {
     super(isReading);
+    stub.leaseKeepAlive(this);
   }
 
   public static KeepAliveClient open(Channel channel) {
@@ -18,16 +19,12 @@ public final class KeepAliveClient
   }
 
   public static KeepAliveClient open(LeaseGrpc.LeaseStub stub) {
-    KeepAliveClient client = new KeepAliveClient(true);
-    stub.leaseKeepAlive(client);
-    return client;
+    return new KeepAliveClient(stub, true);
   }
 
   /** Opens a stream whose responses are not read before {@link #read}. */
   public static KeepAliveClient openUnread(LeaseGrpc.LeaseStub stub) {
-    KeepAliveClient client = new KeepAliveClient(false);
-    stub.leaseKeepAlive(client);
-    return client;
+    return new KeepAliveClient(stub, false);
   }
 
   public void send(long leaseId) {

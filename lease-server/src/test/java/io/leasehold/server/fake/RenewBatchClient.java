@@ -12,21 +12,18 @@ import java.util.stream.LongStream;
 public final class RenewBatchClient extends ClientStream<RenewBatchRequest, RenewBatchResponse> {
   private long sequence;
 
-  private RenewBatchClient(boolean isReading) {
+  private RenewBatchClient(RenewalsGrpc.RenewalsStub stub, boolean isReading) {
     super(isReading);
+    stub.renewBatch(this);
   }
 
   public static RenewBatchClient open(RenewalsGrpc.RenewalsStub stub) {
-    RenewBatchClient client = new RenewBatchClient(true);
-    stub.renewBatch(client);
-    return client;
+    return new RenewBatchClient(stub, true);
   }
 
   /** Opens a stream whose responses are not read before {@link #read}. */
   public static RenewBatchClient openUnread(RenewalsGrpc.RenewalsStub stub) {
-    RenewBatchClient client = new RenewBatchClient(false);
-    stub.renewBatch(client);
-    return client;
+    return new RenewBatchClient(stub, false);
   }
 
   /** Sends a batch, and returns its sequence number. */

@@ -13,27 +13,22 @@ import io.leasehold.api.etcdserverpb.WatchResponse;
 /** Drives the client side of one watch stream. */
 public final class WatchClient extends ClientStream<WatchRequest, WatchResponse> {
 
-  private WatchClient(boolean isReading) {
+  private WatchClient(WatchGrpc.WatchStub stub, boolean isReading) {
     super(isReading);
+    stub.watch(this);
   }
 
   public static WatchClient open(Channel channel) {
-    WatchClient client = new WatchClient(true);
-    WatchGrpc.newStub(channel).watch(client);
-    return client;
+    return new WatchClient(WatchGrpc.newStub(channel), true);
   }
 
   /** Opens a stream whose responses are not read before {@link #read}. */
   public static WatchClient openUnread(Channel channel) {
-    WatchClient client = new WatchClient(false);
-    WatchGrpc.newStub(channel).watch(client);
-    return client;
+    return new WatchClient(WatchGrpc.newStub(channel), false);
   }
 
   public static WatchClient openRequiringLeader(Channel channel) {
-    WatchClient client = new WatchClient(true);
-    requiringLeader(WatchGrpc.newStub(channel)).watch(client);
-    return client;
+    return new WatchClient(requiringLeader(WatchGrpc.newStub(channel)), true);
   }
 
   /** Returns a request for a key from a revision on, 0 for now. */

@@ -32,11 +32,10 @@ import org.junit.jupiter.api.Test;
  */
 final class LateRequestsTest {
   @AutoClose private final TestCluster cluster = TestCluster.start("n1", "n2");
-  private Users users;
+  private final Users users = new Users(cluster);
 
   @BeforeEach
   void start() throws Exception {
-    users = new Users(cluster);
     users.add("ann", Permission.Type.READWRITE, "a/");
     users.add("bob", Permission.Type.READWRITE, "b/");
   }

@@ -25,11 +25,10 @@ import org.junit.jupiter.api.Test;
 /** Tests enabling permission checks on a cluster in use. */
 final class SwitchingOnTest {
   @AutoClose private final TestCluster cluster = TestCluster.start("n1");
-  private Users users;
+  private final Users users = new Users(cluster);
 
   @BeforeEach
   void start() throws Exception {
-    users = new Users(cluster);
     users.add("ann", Permission.Type.READWRITE, "a/");
     users.addRoot();
   }

@@ -34,13 +34,12 @@ import org.junit.jupiter.api.Test;
 /** Tests that per-user limits bound one user's usage without affecting other users. */
 final class UserLimitsTest {
   @AutoClose private final TestCluster cluster = TestCluster.start("n1");
-  private Users users;
+  private final Users users = new Users(cluster);
   private Channel ann;
   private Channel bob;
 
   @BeforeEach
   void start() throws Exception {
-    users = new Users(cluster);
     users.add("ann", Permission.Type.READWRITE, "a/");
     users.add("bob", Permission.Type.READWRITE, "b/");
     users.enable();
