@@ -9,6 +9,7 @@ import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.core.state.History;
+import io.leasehold.core.state.LockTable;
 import io.leasehold.core.state.MemberRecord;
 import java.util.List;
 import java.util.function.Consumer;
@@ -71,6 +72,12 @@ public interface ReplicatedState {
    * here.
    */
   void whenPurged(long revision, Consumer<Boolean> done);
+
+  /**
+   * Returns the state of the locks. Only for the apply thread: within a listener of keys, or the
+   * answer to a command that was applied.
+   */
+  LockTable locks();
 
   /** Returns the member records as applied here, sorted by name. */
   List<MemberRecord> members();

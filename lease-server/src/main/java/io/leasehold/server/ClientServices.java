@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.leasehold.core.event.EntryEvents;
+import io.leasehold.core.state.LockTable;
 import io.leasehold.raft.Environment;
 import io.leasehold.raft.Leadership;
 import io.leasehold.raft.Replica;
@@ -52,7 +53,11 @@ import io.leasehold.server.lease.RenewalsService;
 import io.leasehold.server.lock.ClientKeyAccess;
 import io.leasehold.server.lock.ElectionService;
 import io.leasehold.server.lock.KeyAccess;
+import io.leasehold.server.lock.LockClaims;
+import io.leasehold.server.lock.LockContext;
+import io.leasehold.server.lock.LockProposer;
 import io.leasehold.server.lock.LockService;
+import io.leasehold.server.lock.LocksService;
 import io.leasehold.server.metrics.CallMetrics;
 import io.leasehold.server.metrics.KeyMetrics;
 import io.leasehold.server.metrics.LeaseEndMetrics;
@@ -101,6 +106,7 @@ final class ClientServices implements ClientPort.Services {
   private final KeyMetrics keyMetrics;
   private final MemberAuth auth;
   private final WatchHub watchHub;
+  private final LockClaims lockClaims;
   private final SpaceQuota quota;
   private final HistoryGrowth historyGrowth = new HistoryGrowth();
   private final BackupSender backups;
@@ -169,6 +175,8 @@ final class ClientServices implements ClientPort.Services {
             replica.state()::openKeys,
             threads.watchDispatch,
             threads.watchReads);
+    LockTable locks = replica.state().locks();
+    this.lockClaims = new LockClaims(locks.queues(), locks::wasReleased);
     this.quota =
         new SpaceQuota(
             memberId,
@@ -295,7 +303,15 @@ final class ClientServices implements ClientPort.Services {
 
   private List<BindableService> keyServices() {
     Function<Caller, KeyAccess> keysOf =
-        caller -> new ClientKeyAccess(router, keyReads, watchHub, auth.access(), caller);
+        caller ->
+            new ClientKeyAccess(router, keyReads, watchHub, auth.access(), lockClaims, caller);
+    LockProposer proposer =
+        new LockProposer(
+            router,
+            replica.state(),
+            quota,
+            new LockProposer.Limits(config.minTtl(), config.requestBytesMax()),
+            environment.random());
     return List.of(
         new KvService(
             replica.state(),
@@ -311,6 +327,10 @@ final class ClientServices implements ClientPort.Services {
             loops,
             environment.random(),
             config.watchProgressMillis()),
+        new LocksService(
+            new LockContext(
+                proposer, lockClaims, keysOf, headers, openStreams, threads.router, auth.watches()),
+            loops),
         new LockService(keysOf, headers, openStreams),
         new ElectionService(keysOf, headers, openStreams));
   }
@@ -391,7 +411,8 @@ final class ClientServices implements ClientPort.Services {
         .state()
         .onKeyChange(
             new KeyListeners(
-                List.of(keyMetrics, watchHub, historyGrowth, auth.renewals().keyListener()),
+                List.of(
+                    lockClaims, keyMetrics, watchHub, historyGrowth, auth.renewals().keyListener()),
                 events::skipped));
     // Covers revisions applied between the creation of the hub and its first change.
     watchHub.reset(replica.state().revision());

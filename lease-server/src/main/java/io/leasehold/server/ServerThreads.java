@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 
 /**
@@ -39,7 +40,10 @@ final class ServerThreads implements AutoCloseable {
   }
 
   private ScheduledExecutorService timer(String name) {
-    return owned(Executors.newSingleThreadScheduledExecutor(named(name)));
+    ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, named(name));
+    // The time limit of a waiter is mostly cancelled, and may be hours away.
+    timer.setRemoveOnCancelPolicy(true);
+    return owned(timer);
   }
 
   private ExecutorService pool(String name, int threads) {

@@ -39,8 +39,14 @@ public final class ClusterVersion {
    */
   public static final int HISTORIES = 4;
 
+  /**
+   * Log schema 8, in which locks are acquired and released; rows of the state that record recent
+   * releases, the attempt of a lock's key, and that a lease came with a lock.
+   */
+  public static final int LOCKS = 5;
+
   /** The highest version that this release understands. */
-  public static final int NEWEST = HISTORIES;
+  public static final int NEWEST = LOCKS;
 
   private ClusterVersion() {}
 

@@ -1,9 +1,12 @@
 package io.leasehold.core.command;
 
 import io.leasehold.core.auth.AuthChange;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.QueueRule;
 import io.leasehold.core.key.Transaction;
 import io.leasehold.core.member.MemberChange;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes a change of the replicated state, which the log carries and every member applies.
@@ -27,6 +30,64 @@ public sealed interface Command {
    * heartbeat.
    */
   int IDS_MAX = 4096;
+
+  /**
+   * Returns the lease that a client's command ends, whose renewals must wait for it (rule S3); 0
+   * for none.
+   */
+  default long endedLeaseId() {
+    return 0;
+  }
+
+  /**
+   * Takes a lock or a place in its queue, or finds the key of an earlier attempt. Needs {@link
+   * ClusterVersion#LOCKS}.
+   *
+   * @param number see {@link QueueRule#key}
+   * @param grant of the lease, if it comes with the lock
+   * @param attempt higher than that of each earlier request for the key; 0 if the client does not
+   *     count
+   * @param token if not 0, only the key of this create revision is wanted, and none is created
+   * @param waits whether to queue when the lock is taken
+   */
+  record Acquire(
+      QueueRule rule,
+      long number,
+      ByteArray value,
+      long leaseId,
+      @Nullable Grant grant,
+      long attempt,
+      long token,
+      boolean waits)
+      implements Command {
+    public Acquire {
+      if (leaseId == 0 || (grant != null && grant.leaseId() != leaseId) || rule.isNested()) {
+        throw new IllegalArgumentException("a lock needs one lease, and no nested names");
+      }
+      if (attempt < 0 || attempt == Long.MAX_VALUE || token < 0) {
+        throw new IllegalArgumentException("attempt or token out of range");
+      }
+    }
+
+    public ByteArray key() {
+      return rule.key(leaseId, number);
+    }
+  }
+
+  /**
+   * Deletes the key of a lock. Needs {@link ClusterVersion#LOCKS}.
+   *
+   * @param token the key's create revision; 0 for any
+   * @param attempt a key that a later attempt has touched stays; 0 for any
+   * @param endedLeaseId the lease that came with the lock; 0 for none
+   */
+  record Release(ByteArray key, long token, long attempt, long endedLeaseId) implements Command {
+    public Release {
+      if (key.isEmpty() || token < 0 || attempt < 0 || (token == 0 && attempt == 0)) {
+        throw new IllegalArgumentException("a release needs a key, and its token or an attempt");
+      }
+    }
+  }
 
   /**
    * Creates a lease.
@@ -69,6 +130,11 @@ public sealed interface Command {
         throw new IllegalArgumentException(
             "a revoke by expiry must carry the term that decided it");
       }
+    }
+
+    @Override
+    public long endedLeaseId() {
+      return leaseIds.get(0);
     }
   }
 

@@ -58,6 +58,27 @@ public sealed interface Outcome {
    */
   record Transacted(long revision, BranchResult result) implements Outcome {}
 
+  /**
+   * An acquire or a release was decided.
+   *
+   * @param token the key's create revision; 0 when there is no key
+   * @param attempt the request's, or the one that it was given for lack of its own
+   * @param isNew whether the request created the key
+   * @param revision revision of the key space after it
+   */
+  record LockDecided(LockState state, long token, long attempt, boolean isNew, long revision)
+      implements Outcome {}
+
+  /** Lists what an acquire or a release finds; {@code locks.proto} explains each. */
+  enum LockState {
+    HELD,
+    QUEUED,
+    NOT_ACQUIRED,
+    RELEASED,
+    LOST,
+    SUPERSEDED
+  }
+
   /** History before {@code compactedRevision} is gone. */
   record Compacted(long compactedRevision, long revision) implements Outcome {}
 

@@ -10,10 +10,22 @@ import java.util.Arrays;
  * @param sinceMillis when the key was attached, in milliseconds since 1970 by the clock of the
  *     leader of that time; 0 when it is not on record
  * @param value the beginning of the value that the key had then
+ * @param attempt of a lock: the number of the latest request that created or touched the key; 0 for
+ *     none
  */
-public record Attachment(ByteArray key, long createRevision, long sinceMillis, ByteArray value) {
+public record Attachment(
+    ByteArray key, long createRevision, long sinceMillis, ByteArray value, long attempt) {
   /** Maximum recorded length of a value: enough for a host, a name or an address. */
   public static final int VALUE_BYTES_MAX = 64;
+
+  /** Describes a key that no numbered request has touched. */
+  public Attachment(ByteArray key, long createRevision, long sinceMillis, ByteArray value) {
+    this(key, createRevision, sinceMillis, value, 0);
+  }
+
+  Attachment by(long laterAttempt) {
+    return new Attachment(key, createRevision, sinceMillis, value, laterAttempt);
+  }
 
   /** Returns an attachment without recorded details. */
   public static Attachment of(ByteArray key) {

@@ -27,6 +27,8 @@ public enum KeyRefusal {
   NO_RIGHT,
   /** The user has reached its lease limit. */
   LEASE_LIMIT,
+  /** The lease came with another lock, or the key of the lock is attached to another lease. */
+  LEASE_IN_USE,
   /** A prefix has reached its key limit. */
   KEY_LIMIT
 }

@@ -7,8 +7,8 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies puts, deletes and transactions to the keys, and deletes the keys of ended leases. Owns no
- * state of its own: everything is in the {@link KeyStore}.
+ * Applies puts, deletes and transactions to the keys, and deletes the keys of ended leases. The
+ * state is in the {@link KeyStore}; {@link HotQueues} repeats a part of it.
  *
  * <p>Confined to the apply thread. A command is checked and evaluated in memory first, and written
  * only once it cannot be rejected, so a rejected command leaves no trace.
@@ -28,6 +28,7 @@ public final class KeySpace {
   private static final int DESCRIBED_MAX = 16;
 
   private final KeyStore store;
+  private final HotQueues queues;
   private final LongPredicate leaseExists;
   private final LongConsumer leaseGotKey;
   private final KeyListener listener;
@@ -38,6 +39,9 @@ public final class KeySpace {
 
   /** When the commands of this entry were proposed; 0 when that must not be recorded. */
   private long entryMillis;
+
+  /** The attempt to record with the key that is being attached; 0 for none. */
+  private long attempt;
 
   /** Keys that this transaction has detached so far. */
   private int detached;
@@ -65,6 +69,7 @@ public final class KeySpace {
       KeyListener listener,
       int deletedOneByOneMax) {
     this.store = store;
+    this.queues = new HotQueues(store, HotQueues.BYTES);
     this.leaseExists = leaseExists;
     this.leaseGotKey = leaseGotKey;
     this.listener = listener;
@@ -87,6 +92,16 @@ public final class KeySpace {
   /** A read-only transaction refers to no lease that must exist. */
   private static boolean hasNoLeases(long leaseId) {
     return false;
+  }
+
+  /** Forgets what is kept in memory, after the store was opened or replaced. */
+  public void reload() {
+    queues.clear();
+  }
+
+  /** Returns the current keys, with the queues of locks. */
+  public HotQueues queues() {
+    return queues;
   }
 
   /** Returns the newest revision. */
@@ -133,12 +148,45 @@ public final class KeySpace {
 
   /** Runs a transaction: at one new revision if it changes a key, else at none. */
   public TxnOutcome transact(Transaction txn) {
+    queues.prepare(txn);
+    return transact(txn, leaseExists, () -> {});
+  }
+
+  /**
+   * Creates the key of a lock, and records the attempt that did.
+   *
+   * @param put names a lease that exists, or that {@code beforeWrite} grants
+   * @param beforeWrite runs once the key cannot be refused any more
+   */
+  public TxnOutcome enqueue(TxnOp.Put put, long byAttempt, Runnable beforeWrite) {
+    attempt = byAttempt;
+    TxnOutcome outcome = transact(Transaction.of(put), leaseId -> true, beforeWrite);
+    attempt = 0;
+    return outcome;
+  }
+
+  /** Returns the latest attempt that created or touched the key of a lock; 0 for none. */
+  public long attemptOf(VersionedKeyValue own) {
+    return own.leaseId() == 0 ? 0 : store.attachment(own.leaseId(), own.key()).attempt();
+  }
+
+  /** Records a later attempt for the key of a lock, without a new revision. */
+  public void touch(VersionedKeyValue own, long byAttempt) {
+    Attachment known = store.attachment(own.leaseId(), own.key());
+    store.detach(own.leaseId(), own.key());
+    store.attach(
+        own.leaseId(),
+        new Attachment(
+            own.key(), own.createRevision(), known.sinceMillis(), known.value(), byAttempt));
+  }
+
+  private TxnOutcome transact(Transaction txn, LongPredicate isLease, Runnable beforeWrite) {
     TxnOp.DeleteRange announced = txn.announced();
     if (announced != null) {
       store.willDelete(announced.range(), announced.wantsPrevious());
     }
     long takenBefore = budget.spent();
-    TxnEvaluator run = new TxnEvaluator(store.pending(), leaseExists, budget);
+    TxnEvaluator run = new TxnEvaluator(queues, isLease, budget);
     TxnOutcome answer = run.run(txn);
     if (answer instanceof TxnOutcome.Refused refused) {
       budget.revert(takenBefore);
@@ -150,6 +198,7 @@ public final class KeySpace {
       budget.revert(takenBefore);
       return new TxnOutcome.Refused(KeyRefusal.KEY_LIMIT);
     }
+    beforeWrite.run();
     write(run.changes());
     return answer;
   }
@@ -184,6 +233,9 @@ public final class KeySpace {
     if (now != null && now.leaseId() != 0) {
       Attachment attachment =
           entryMillis == 0 ? Attachment.of(key) : Attachment.of(now, entryMillis);
+      if (attempt != 0) {
+        attachment = Attachment.of(now, entryMillis).by(attempt);
+      }
       leaseGotKey.accept(now.leaseId());
       store.attach(now.leaseId(), attachment);
       attachments.attached(now.leaseId(), attachment);
@@ -226,6 +278,7 @@ public final class KeySpace {
     }
     if (events.size() > deletedOneByOneMax) {
       store.deleteAttached(revision, leaseId);
+      queues.deletedAttached(leaseId);
       store.putKeysHash(KeyHash.deletedAttached(store.keysHash(), revision, leaseId));
       listener.deletedAttached(revision, leaseId);
       return;
@@ -267,6 +320,7 @@ public final class KeySpace {
     for (KeyEvent event : events) {
       hash = KeyHash.changed(hash, event);
     }
+    queues.changed(events);
     store.putKeysHash(hash);
     listener.changed(revision, List.copyOf(events));
   }

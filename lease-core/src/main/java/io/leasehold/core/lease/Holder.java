@@ -17,6 +17,7 @@ public final class Holder {
   private final long userId;
   private final String host;
   private final Description description;
+  private final boolean isForOneLock;
   private final int hash;
 
   /** For leases that were not renewed through this member. */
@@ -29,6 +30,12 @@ public final class Holder {
    * @param host address that the grant was requested from, without the port; empty when unknown
    */
   public Holder(String user, long userId, String host, Description description) {
+    this(user, userId, host, description, false);
+  }
+
+  private Holder(
+      String user, long userId, String host, Description description, boolean isForOneLock) {
+    this.isForOneLock = isForOneLock;
     this.user = user;
     this.userId = userId;
     this.host = host;
@@ -37,12 +44,22 @@ public final class Holder {
     this.hash =
         ((user.hashCode() * 31 + Long.hashCode(userId)) * 31 + host.hashCode()) * 31 * 31
             + description.name().hashCode() * 31
-            + description.labels().hashCode();
+            + description.labels().hashCode()
+            + (isForOneLock ? 1 : 0);
   }
 
   /** Returns a holder known only by its user ID. */
   public static Holder ofUser(long userId) {
     return userId == User.NO_ID ? UNKNOWN : new Holder("", userId, "", Description.NONE);
+  }
+
+  /** Returns the holder of a lease that came with a lock, and ends with its release. */
+  public Holder forOneLock() {
+    return new Holder(user, userId, host, description, true);
+  }
+
+  public boolean isForOneLock() {
+    return isForOneLock;
   }
 
   /** Returns the user name, for display: a later user may have the same name. */
@@ -69,7 +86,7 @@ public final class Holder {
 
   /** Returns whether at most the user ID is recorded. */
   public boolean isOnlyUserId() {
-    return user.isEmpty() && host.isEmpty() && description.isEmpty();
+    return user.isEmpty() && host.isEmpty() && description.isEmpty() && !isForOneLock;
   }
 
   @Override
@@ -78,6 +95,7 @@ public final class Holder {
         || (other instanceof Holder that
             && hash == that.hash
             && userId == that.userId
+            && isForOneLock == that.isForOneLock
             && user.equals(that.user)
             && host.equals(that.host)
             && description.equals(that.description));

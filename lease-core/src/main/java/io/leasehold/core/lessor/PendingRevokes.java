@@ -74,14 +74,14 @@ final class PendingRevokes {
   /**
    * Marks a lease as ending and proposes its revoke.
    *
-   * @param command a {@link Command.Revoke} of one lease
+   * @param command one with an {@link Command#endedLeaseId}
    */
   void propose(LoggedCommand command, CommandLog.Callback callback) {
     if (context.isDemoted()) {
       callback.complete(new ProposalResult.Rejected(ProposalResult.Rejection.NOT_LEADER));
       return;
     }
-    long leaseId = ((Command.Revoke) command.command()).leaseIds().get(0);
+    long leaseId = command.command().endedLeaseId();
     // Registered before the look-up: if the lease is not found, its grant will see the pending
     // revoke.
     announced.add(leaseId);

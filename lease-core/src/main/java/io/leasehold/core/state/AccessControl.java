@@ -72,8 +72,12 @@ final class AccessControl implements AccessRules.Leases {
     if (denial != null) {
       return denial == DenialReason.NO_USER ? KeyRefusal.NO_USER : KeyRefusal.NO_RIGHT;
     }
-    return logged.command() instanceof Command.Grant
-            && leasesOf(user) >= auth.limitOf(Limit.Kind.USER_LEASES, user)
+    boolean grants =
+        logged.command() instanceof Command.Grant
+            || (logged.command() instanceof Command.Acquire acquire
+                && acquire.grant() != null
+                && leases.get(acquire.leaseId()) == null);
+    return grants && leasesOf(user) >= auth.limitOf(Limit.Kind.USER_LEASES, user)
         ? KeyRefusal.LEASE_LIMIT
         : null;
   }

@@ -2,9 +2,11 @@ package io.leasehold.core.state;
 
 import io.leasehold.core.auth.RequiredPermission;
 import io.leasehold.core.auth.TxnPermissions;
+import io.leasehold.core.auth.Verb;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.LeaseIds;
 import io.leasehold.core.command.RevokeCause;
+import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.member.MemberChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +28,21 @@ public final class CommandPermissions {
       return revoke.cause() == RevokeCause.EXPIRED ? List.of() : toEnd(revoke.leaseIds());
     } else if (command instanceof Command.Transact transact) {
       return TxnPermissions.of(transact.txn());
+    } else if (command instanceof Command.Acquire acquire) {
+      List<RequiredPermission> needs = new ArrayList<>();
+      acquire
+          .rule()
+          .rivals()
+          .forEach(
+              prefix ->
+                  needs.add(new RequiredPermission.Keys(Verb.READ, KeyBounds.prefix(prefix))));
+      needs.add(new RequiredPermission.Keys(Verb.WRITE, KeyBounds.single(acquire.key())));
+      needs.add(new RequiredPermission.RenewLease(acquire.leaseId()));
+      return needs;
+    } else if (command instanceof Command.Release release) {
+      return List.of(
+          new RequiredPermission.Keys(Verb.WRITE, KeyBounds.single(release.key())),
+          new RequiredPermission.RevokeLease(release.endedLeaseId()));
     } else if (command instanceof Command.Compact
         || command instanceof Command.SetAlarm
         || command instanceof Command.ChangeAuth) {

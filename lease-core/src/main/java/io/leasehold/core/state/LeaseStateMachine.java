@@ -49,6 +49,8 @@ public final class LeaseStateMachine {
   private final LeaseChangeListener listener;
   private final KeySpace keys;
   private final AccessControl access;
+  private final RecentReleases releases;
+  private final LockTable locks;
   private final EventRecorder recorder = new EventRecorder(leases);
   private final EventLog eventLog;
   private @Nullable EntryEvents events;
@@ -100,6 +102,23 @@ public final class LeaseStateMachine {
             keyListener,
             deletedOneByOneMax);
     keys.observeAttachments(recorder);
+    this.releases = new RecentReleases(store);
+    this.locks = new LockTable(keys, leases, new LeasesOfLocks(), releases);
+  }
+
+  private final class LeasesOfLocks implements LockTable.OwnLeases {
+    @Override
+    public void grant(Command.Grant grant, ClientIdentity client) {
+      create(grant, holderOf(grant, client).forOneLock());
+    }
+
+    @Override
+    public void revoke(long leaseId) {
+      var unused =
+          LeaseStateMachine.this.revoke(
+              0,
+              new Command.Revoke(LeaseIds.of(leaseId), RevokeCause.REQUESTED, Command.NOT_FENCED));
+    }
   }
 
   /** Reloads the state from the store, after it was opened or replaced by a snapshot. */
@@ -107,6 +126,8 @@ public final class LeaseStateMachine {
     leases.forEach(Lease::markGone);
     leases.clear();
     alarms.clear();
+    keys.reload();
+    releases.reload();
     leases.timeReaches(store.leaseTimeMillis());
     clusterVersion = store.clusterVersion();
     restoration = store.restoration();
@@ -225,6 +246,12 @@ public final class LeaseStateMachine {
       return changeMembers(() -> members.change(change.change()));
     } else if (command instanceof Command.Transact transact) {
       return transact(transact);
+    } else if (command instanceof Command.Acquire acquire) {
+      return isRaised(Alarm.CORRUPT)
+          ? refused(KeyRefusal.CORRUPT)
+          : locks.acquire(acquire, logged.client(), refusal(true));
+    } else if (command instanceof Command.Release release) {
+      return isRaised(Alarm.CORRUPT) ? refused(KeyRefusal.CORRUPT) : locks.release(release);
     } else if (command instanceof Command.Compact compact) {
       return compact(compact);
     } else if (command instanceof Command.SetAlarm setAlarm) {
@@ -246,6 +273,10 @@ public final class LeaseStateMachine {
     return leases;
   }
 
+  public LockTable locks() {
+    return locks;
+  }
+
   /** Returns the revision of the key space. */
   public long revision() {
     return keys.revision();
@@ -255,7 +286,7 @@ public final class LeaseStateMachine {
    * Returns a hash of the whole replicated state: equal on two members at the same applied index.
    */
   public long stateHash() {
-    return hash + keys.hash();
+    return hash + keys.hash() + releases.hash();
   }
 
   public @Nullable MemberRecord member(String name) {
@@ -311,13 +342,20 @@ public final class LeaseStateMachine {
     if (leases.get(grant.leaseId()) != null) {
       return new Outcome.LeaseExists(grant.leaseId());
     }
-    boolean isRecording = isRecordingEvents();
+    create(grant, holderOf(grant, client));
+    return new Outcome.Granted(grant.leaseId(), grant.ttlMillis());
+  }
+
+  private Holder holderOf(Command.Grant grant, ClientIdentity client) {
     long userId = access.idOf(client.user());
-    Holder holder =
-        isRecording
-            ? new Holder(client.user(), userId, client.host(), grant.description())
-            : Holder.ofUser(userId);
-    Lease lease = access.newLease(grant.leaseId(), grant.ttlMillis(), 0, holder, isRecording);
+    return isRecordingEvents()
+        ? new Holder(client.user(), userId, client.host(), grant.description())
+        : Holder.ofUser(userId);
+  }
+
+  private void create(Command.Grant grant, Holder holder) {
+    Lease lease =
+        access.newLease(grant.leaseId(), grant.ttlMillis(), 0, holder, isRecordingEvents());
     store.putLease(lease.id(), lease.ttlMillis(), 0, lease.holder());
     hash += RecordHash.of(lease);
     // Insert first: a thread that does not find the lease in the table can rely on the listener
@@ -327,7 +365,6 @@ public final class LeaseStateMachine {
     recorder.granted(lease);
     listener.granted(lease);
     lease.endGrant();
-    return new Outcome.Granted(lease.id(), lease.ttlMillis());
   }
 
   private Outcome revoke(long entryTerm, Command.Revoke revoke) {

@@ -94,6 +94,12 @@ final class RecordHash {
   }
 
   /** {@link History#NONE} adds nothing, to match members that predate histories. */
+  static long of(ReleaseRecord release) {
+    return spread(
+        spread(spread(spread(release.keyHash()) ^ release.sequence()) ^ release.token())
+            ^ release.attempt());
+  }
+
   static long of(History history) {
     long hash = history.id();
     for (long predecessor : history.predecessors()) {

@@ -92,6 +92,14 @@ public interface StateStore {
   /** Deletes the restore marker, since the restore is complete. */
   default void endRestoration() {}
 
+  /** Writes the record of a release, replacing that of the same key. */
+  void putRelease(ReleaseRecord release);
+
+  void deleteRelease(long keyHash);
+
+  /** Calls the visitor for each stored release, in no particular order. */
+  void forEachRelease(java.util.function.Consumer<ReleaseRecord> visitor);
+
   /** Writes the ID and the predecessors of the history. */
   default void putHistory(History history) {}
 

@@ -63,4 +63,13 @@ public final class DiscardingStore implements StateStore {
 
   @Override
   public void forEachAlarm(Consumer<AlarmRecord> visitor) {}
+
+  @Override
+  public void putRelease(ReleaseRecord release) {}
+
+  @Override
+  public void deleteRelease(long keyHash) {}
+
+  @Override
+  public void forEachRelease(Consumer<ReleaseRecord> visitor) {}
 }

@@ -26,6 +26,7 @@ public final class MemoryStore implements StateStore {
   private final TreeMap<Long, Membership> memberships = new TreeMap<>();
   private final TreeSet<AlarmRecord> alarms = new TreeSet<>();
   private final TreeMap<Long, ByteArray> events = new TreeMap<>();
+  private final TreeMap<Long, ReleaseRecord> releases = new TreeMap<>();
   private final MemoryKeyStore keys;
 
   public MemoryStore() {
@@ -91,6 +92,21 @@ public final class MemoryStore implements StateStore {
   @Override
   public int clusterVersion() {
     return clusterVersion;
+  }
+
+  @Override
+  public void putRelease(ReleaseRecord release) {
+    releases.put(release.keyHash(), release);
+  }
+
+  @Override
+  public void deleteRelease(long keyHash) {
+    releases.remove(keyHash);
+  }
+
+  @Override
+  public void forEachRelease(Consumer<ReleaseRecord> visitor) {
+    releases.values().forEach(visitor);
   }
 
   @Override
@@ -182,6 +198,7 @@ public final class MemoryStore implements StateStore {
     copy.clusterVersion = clusterVersion;
     copy.restoration = restoration;
     copy.history = history;
+    copy.releases.putAll(releases);
     copy.auth = auth;
     copy.members.putAll(members);
     copy.memberships.putAll(memberships);

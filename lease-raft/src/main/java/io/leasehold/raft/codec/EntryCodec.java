@@ -41,7 +41,9 @@ import java.util.TreeMap;
  */
 public final class EntryCodec {
   /** The highest schema that is read. */
-  static final int SCHEMA = 7;
+  static final int SCHEMA = 8;
+
+  private static final int SCHEMA_OF_HISTORIES = 7;
 
   /** The schema of entries with a timestamp, a holder or the name of a leader. */
   private static final int SCHEMA_OF_EVENTS = 6;
@@ -108,6 +110,8 @@ public final class EntryCodec {
         || (command instanceof Command.SetClusterVersion set && !set.leader().isEmpty())) {
       return SCHEMA_OF_EVENTS;
     } else if (command instanceof Command.BindHistory) {
+      return SCHEMA_OF_HISTORIES;
+    } else if (command instanceof Command.Acquire || command instanceof Command.Release) {
       return SCHEMA;
     }
     return command instanceof Command.ChangeMembers
@@ -180,12 +184,11 @@ public final class EntryCodec {
   private static CommandRecord.Builder record(Command command) {
     CommandRecord.Builder record = CommandRecord.newBuilder();
     if (command instanceof Command.Grant grant) {
-      GrantRecord.Builder builder =
-          GrantRecord.newBuilder().setLeaseId(grant.leaseId()).setTtlMillis(grant.ttlMillis());
-      if (!grant.description().isEmpty()) {
-        builder.setName(grant.description().name()).putAllLabels(grant.description().labels());
-      }
-      record.setGrant(builder);
+      record.setGrant(record(grant));
+    } else if (command instanceof Command.Acquire acquire) {
+      record.setAcquire(LockCodec.record(acquire));
+    } else if (command instanceof Command.Release release) {
+      record.setRelease(LockCodec.record(release));
     } else if (command instanceof Command.Revoke revoke) {
       RevokeRecord.Builder builder =
           RevokeRecord.newBuilder()
@@ -249,6 +252,15 @@ public final class EntryCodec {
     return record;
   }
 
+  static GrantRecord.Builder record(Command.Grant grant) {
+    GrantRecord.Builder record =
+        GrantRecord.newBuilder().setLeaseId(grant.leaseId()).setTtlMillis(grant.ttlMillis());
+    Description description = grant.description();
+    return description.isEmpty()
+        ? record
+        : record.setName(description.name()).putAllLabels(description.labels());
+  }
+
   private static RequestId request(CommandRecord record) throws CorruptEntryException {
     if (!record.hasRequest()) {
       return RequestId.NONE;
@@ -270,6 +282,8 @@ public final class EntryCodec {
   private static Command command(CommandRecord record) throws CorruptEntryException {
     return switch (record.getCommandCase()) {
       case GRANT -> grant(record.getGrant());
+      case ACQUIRE -> LockCodec.acquire(record.getAcquire());
+      case RELEASE -> LockCodec.release(record.getRelease());
       case REVOKE -> revoke(record.getRevoke());
       case CHECKPOINT -> checkpoint(record.getCheckpoint());
       case REGISTER_MEMBER -> {
@@ -310,7 +324,7 @@ public final class EntryCodec {
     };
   }
 
-  private static Command grant(GrantRecord grant) throws CorruptEntryException {
+  static Command.Grant grant(GrantRecord grant) throws CorruptEntryException {
     requireKnownFields(grant);
     Description description =
         grant.getName().isEmpty() && grant.getLabelsCount() == 0

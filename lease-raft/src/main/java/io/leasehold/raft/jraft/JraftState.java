@@ -9,6 +9,7 @@ import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.lease.LeaseTable;
 import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.core.state.History;
+import io.leasehold.core.state.LockTable;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.raft.ReplicatedState;
 import io.leasehold.raft.directory.DataDirectory;
@@ -101,5 +102,10 @@ record JraftState(
   @Override
   public long revision() {
     return stateMachine.applied().revision();
+  }
+
+  @Override
+  public LockTable locks() {
+    return local.machine().locks();
   }
 }

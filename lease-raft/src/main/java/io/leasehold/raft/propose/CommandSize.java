@@ -40,6 +40,11 @@ public record CommandSize(int weight, int bytes) {
       return ofIds(revoke.leaseIds().size());
     } else if (command instanceof Command.Checkpoint checkpoint) {
       return ofIds(checkpoint.leaseIds().size());
+    } else if (command instanceof Command.Acquire acquire) {
+      return new CommandSize(
+          1, 3 * COMMAND_BYTES + acquire.rule().name().length() + acquire.value().length());
+    } else if (command instanceof Command.Release release) {
+      return new CommandSize(1, 2 * COMMAND_BYTES + release.key().length());
     } else if (command instanceof Command.Transact transact) {
       return new CommandSize(
           1 + parts(transact.txn()) / PARTS_PER_WEIGHT, COMMAND_BYTES + bytes(transact.txn()));

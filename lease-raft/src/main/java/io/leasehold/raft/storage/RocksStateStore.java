@@ -12,6 +12,7 @@ import io.leasehold.core.member.Membership;
 import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.core.state.History;
 import io.leasehold.core.state.MemberRecord;
+import io.leasehold.core.state.ReleaseRecord;
 import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.core.state.StateStore;
 import io.leasehold.core.state.StateStoreException;
@@ -289,6 +290,21 @@ public final class RocksStateStore implements StateStore, AutoCloseable {
   /** As {@link Database#flushSoon}. */
   public void flushSoon() {
     database.flushSoon();
+  }
+
+  @Override
+  public void putRelease(ReleaseRecord release) {
+    put(StateCodec.releaseKey(release.keyHash()), StateCodec.release(release));
+  }
+
+  @Override
+  public void deleteRelease(long keyHash) {
+    delete(StateCodec.releaseKey(keyHash));
+  }
+
+  @Override
+  public void forEachRelease(Consumer<ReleaseRecord> visitor) {
+    scan(StateCodec.KIND_RELEASE, (key, value) -> visitor.accept(StateCodec.release(key, value)));
   }
 
   @Override

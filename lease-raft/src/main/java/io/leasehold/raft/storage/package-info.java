@@ -24,7 +24,7 @@
  *  5    key                      its latest version, unless deleted       CurrentRows
  *  6    escaped key, ~revision   one version, the newest first            KeyCodec
  *  7    revision, part           the keys that the revision changed       KeyCodec
- *  8    lease ID, key            none: the key is attached to the lease   KeyCodec
+ *  8    lease ID, key            since when; the attempt of a lock         KeyCodec
  *  9                             lease time                               StateCodec
  * 10                             cluster version                          StateCodec
  * 11-14 name or ID               auth settings, users, roles, limits      AuthRows
@@ -32,6 +32,7 @@
  * 16    member ID                a current or former member's role        MembershipRow
  * 17    log index                the entry's events                       EventRows
  * 18                             history ID and its predecessors          StateCodec
+ * 19    hash of a lock's key     its last release                         StateCodec
  * </pre>
  *
  * A read at the current revision needs only kind 5. Reads of the past use kind 6, and watches kind

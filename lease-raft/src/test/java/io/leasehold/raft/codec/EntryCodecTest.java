@@ -22,6 +22,7 @@ import io.leasehold.core.command.RevokeCause;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.Comparison;
 import io.leasehold.core.key.KeyBounds;
+import io.leasehold.core.key.QueueRule;
 import io.leasehold.core.key.RangeQuery;
 import io.leasehold.core.key.Transaction;
 import io.leasehold.core.key.TxnOp;
@@ -128,6 +129,12 @@ class EntryCodecTest {
         new Command.SetAlarm(0, Alarm.CORRUPT, false));
     written("v4-set-cluster-version", new Command.SetClusterVersion(1));
     written("v7-bind-history", new Command.BindHistory(0x0102_0304_0506_0708L));
+    QueueRule permits = new QueueRule(ByteArray.utf8("n"), QueueRule.Mode.PERMIT, 3);
+    written(
+        "v8-locks",
+        new Command.Acquire(
+            permits, 4, ByteArray.utf8("v"), 5, new Command.Grant(5, 6), 7, 8, true),
+        new Command.Release(ByteArray.utf8("k"), 8, 7, 5));
     written("v6-begun-term", new Command.SetClusterVersion(1, "n1"));
     written(
         "v6-described-grant",

@@ -95,6 +95,17 @@ public enum EtcdError {
   KEY_LIMIT(
       Code.RESOURCE_EXHAUSTED,
       "leasehold: there are as many keys with the prefix as the limit prefix-keys allows"),
+  LEASE_IN_USE(
+      Code.FAILED_PRECONDITION,
+      "leasehold: the lease came with another lock, or the lock's key has another lease"),
+  QUEUE_TOO_LONG(
+      Code.RESOURCE_EXHAUSTED,
+      "leasehold: the member has no memory to follow the queue of this lock"),
+  BAD_LOCK_REQUEST(Code.INVALID_ARGUMENT, "leasehold: invalid lock request"),
+  NO_LOCK_STREAM(
+      Code.FAILED_PRECONDITION, "leasehold: this member has no such Follow stream; open it first"),
+  NO_LOCKS_YET(
+      Code.UNIMPLEMENTED, "leasehold: the service Locks needs all members to run this release"),
   BAD_MEMBER_URLS(Code.INVALID_ARGUMENT, "etcdserver: given member URLs are invalid"),
   MEMBER_NOT_FOUND(Code.NOT_FOUND, "etcdserver: member not found"),
   MEMBER_NOT_LEARNER(Code.FAILED_PRECONDITION, "etcdserver: can only promote a learner member"),
@@ -156,6 +167,7 @@ public enum EtcdError {
       case NO_USER -> EMPTY_USER_NAME;
       case NO_RIGHT -> PERMISSION_DENIED;
       case LEASE_LIMIT -> LEASE_LIMIT;
+      case LEASE_IN_USE -> LEASE_IN_USE;
       case KEY_LIMIT -> KEY_LIMIT;
     };
   }

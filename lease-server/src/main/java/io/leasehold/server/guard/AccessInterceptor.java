@@ -8,6 +8,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.leasehold.api.etcdserverpb.AuthGrpc;
 import io.leasehold.api.etcdserverpb.WatchRequest;
+import io.leasehold.api.v1.LockRequests;
 import io.leasehold.core.auth.AuthMode;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.auth.RequiredPermission;
@@ -157,10 +158,11 @@ public final class AccessInterceptor implements ServerInterceptor {
         return null;
       }
       if (rule.kind() == Kind.STREAM) {
-        // Token expiry does not end an open stream, but a password change does at the next watch.
+        // Token expiry does not end an open stream, but a password change does at the next watch or
+        // lock.
         boolean isTokenVoid =
-            request instanceof WatchRequest watch
-                && watch.hasCreateRequest()
+            (request instanceof LockRequests
+                    || (request instanceof WatchRequest watch && watch.hasCreateRequest()))
                 && auth.revision() != recognisedAt
                 && callers.find(call.getAttributes(), token(metadata), true) == null;
         return isTokenVoid ? EtcdError.INVALID_TOKEN : null;

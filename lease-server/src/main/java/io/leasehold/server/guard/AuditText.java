@@ -34,6 +34,7 @@ final class AuditText {
           "to",
           "term",
           "most",
+          "token",
           "remove");
 
   private static final Set<String> LEASES = Set.of("lease", "ID");

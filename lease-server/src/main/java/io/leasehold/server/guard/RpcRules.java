@@ -14,6 +14,7 @@ import io.leasehold.api.etcdserverpb.WatchGrpc;
 import io.leasehold.api.etcdserverpb.WatchRequest;
 import io.leasehold.api.v1.InsightGrpc;
 import io.leasehold.api.v1.LeadershipGrpc;
+import io.leasehold.api.v1.LocksGrpc;
 import io.leasehold.api.v1.MembersGrpc;
 import io.leasehold.api.v1.RenewalsGrpc;
 import io.leasehold.api.v1.RightsGrpc;
@@ -24,6 +25,7 @@ import io.leasehold.core.auth.Verb;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.server.keys.KeyMessages;
 import io.leasehold.server.keys.KeyRequestPermissions;
+import io.leasehold.server.lock.LockMessages;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -172,6 +174,14 @@ final class RpcRules {
   }
 
   private void locksAndElections() {
+    add(LocksGrpc.getAcquireMethod(), Kind.CHANGE, LockMessages::permissions);
+    add(
+        LocksGrpc.getReleaseMethod(),
+        Kind.CHANGE,
+        request -> KeyRequestPermissions.readAndWrite(request.getKey()));
+    // The streams authorize each key.
+    add(LocksGrpc.getFollowMethod(), Kind.READ, USER);
+    add(LocksGrpc.getExchangeMethod(), Kind.STREAM, NOTHING);
     add(
         LockGrpc.getLockMethod(),
         Kind.CHANGE,

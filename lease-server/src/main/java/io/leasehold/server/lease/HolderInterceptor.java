@@ -7,12 +7,14 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.leasehold.api.etcdserverpb.LeaseGrpc;
+import io.leasehold.api.v1.LocksGrpc;
 import io.leasehold.core.command.Description;
 import io.leasehold.core.text.Words;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -32,10 +34,14 @@ public final class HolderInterceptor implements ServerInterceptor {
 
   private static final Context.Key<Description> KEY = Context.key("leasehold-description");
 
-  private static final String GRANT = LeaseGrpc.getLeaseGrantMethod().getFullMethodName();
+  private static final Set<String> GRANTING =
+      Set.of(
+          LeaseGrpc.getLeaseGrantMethod().getFullMethodName(),
+          LocksGrpc.getAcquireMethod().getFullMethodName(),
+          LocksGrpc.getExchangeMethod().getFullMethodName());
 
   /** Returns the description that came with the call being started. */
-  static Description current() {
+  public static Description current() {
     Description description = KEY.get();
     return description == null ? Description.NONE : description;
   }
@@ -43,7 +49,7 @@ public final class HolderInterceptor implements ServerInterceptor {
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
-    if (!GRANT.equals(call.getMethodDescriptor().getFullMethodName())) {
+    if (!GRANTING.contains(call.getMethodDescriptor().getFullMethodName())) {
       return next.startCall(call, metadata);
     }
     String name = metadata.get(NAME);

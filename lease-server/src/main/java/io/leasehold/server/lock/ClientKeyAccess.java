@@ -25,7 +25,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads, writes and watches keys for one client's Lock and Election calls, with that client's
@@ -38,10 +40,17 @@ public final class ClientKeyAccess implements KeyAccess {
   private final KeyReads reads;
   private final WatchHub hub;
   private final AccessChecker access;
+  private final LockClaims claims;
   private final Caller caller;
 
   public ClientKeyAccess(
-      RequestRouter router, KeyReads reads, WatchHub hub, AccessChecker access, Caller caller) {
+      RequestRouter router,
+      KeyReads reads,
+      WatchHub hub,
+      AccessChecker access,
+      LockClaims claims,
+      Caller caller) {
+    this.claims = claims;
     this.access = access;
     this.caller = caller;
     this.router = router;
@@ -50,29 +59,34 @@ public final class ClientKeyAccess implements KeyAccess {
   }
 
   @Override
-  public CompletableFuture<Outcome.Transacted> transact(Transaction txn) {
+  public LockClaims claims() {
+    return claims;
+  }
+
+  @Override
+  public @Nullable Status readRefusal(KeyBounds range) {
+    EtcdError refusal = access.readRefusal(caller, range);
+    return refusal == null ? null : refusal.status();
+  }
+
+  @Override
+  public CompletableFuture<Outcome.Transacted> transact(
+      Transaction txn, Consumer<Outcome.Transacted> applied) {
     CompletableFuture<Outcome.Transacted> answer = new CompletableFuture<>();
     router.propose(
-        caller.identity(), new Command.Transact(txn), completing(answer, Outcome.Transacted.class));
+        caller.identity(),
+        new Command.Transact(txn),
+        completing(answer, Outcome.Transacted.class, applied));
     return answer;
   }
 
   @Override
-  public <T> CompletableFuture<T> read(KeyBounds range, Function<KeyView, T> reading) {
+  public <T> CompletableFuture<T> read(Function<KeyView, T> reading) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     router.readBarrier(
         () ->
             reads.read(
-                true,
-                view -> {
-                  EtcdError refusal = access.readRefusal(caller, range);
-                  if (refusal == null) {
-                    answer.complete(reading.apply(view));
-                  } else {
-                    fail(answer, refusal);
-                  }
-                },
-                error -> fail(answer, error)),
+                true, view -> answer.complete(reading.apply(view)), error -> fail(answer, error)),
         failure -> fail(answer, EtcdError.of(failure)));
     return answer;
   }
@@ -84,7 +98,7 @@ public final class ClientKeyAccess implements KeyAccess {
         caller.identity(),
         ttlSeconds * MILLIS_PER_SECOND,
         Description.NONE,
-        completing(answer, Outcome.Granted.class));
+        completing(answer, Outcome.Granted.class, granted -> {}));
     return answer.thenApply(Outcome.Granted::leaseId);
   }
 
@@ -98,10 +112,12 @@ public final class ClientKeyAccess implements KeyAccess {
   }
 
   /** Returns a reply that completes a future with the expected outcome, and fails it otherwise. */
-  private static <T> Reply<Outcome> completing(CompletableFuture<T> answer, Class<T> expected) {
+  private static <T> Reply<Outcome> completing(
+      CompletableFuture<T> answer, Class<T> expected, Consumer<T> applied) {
     return Reply.of(
         outcome -> {
           if (expected.isInstance(outcome)) {
+            applied.accept(expected.cast(outcome));
             answer.complete(expected.cast(outcome));
           } else {
             fail(answer, Objects.requireNonNullElse(EtcdError.refusal(outcome), EtcdError.FAILED));

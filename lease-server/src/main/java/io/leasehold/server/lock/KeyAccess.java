@@ -7,8 +7,11 @@ import io.leasehold.core.key.KeyEvent;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.key.Transaction;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Defines the operations on keys that locks and elections use. Any thread; nothing blocks. Futures
@@ -17,14 +20,34 @@ import java.util.function.Function;
  */
 public interface KeyAccess {
   /** Runs a transaction and answers once this member has applied it. */
-  CompletableFuture<Outcome.Transacted> transact(Transaction txn);
+  default CompletableFuture<Outcome.Transacted> transact(Transaction txn) {
+    return transact(txn, outcome -> {});
+  }
+
+  /** The same, with a callback that runs on the apply thread first. */
+  CompletableFuture<Outcome.Transacted> transact(
+      Transaction txn, Consumer<Outcome.Transacted> applied);
+
+  LockClaims claims();
+
+  /** Returns why the client may not read a range now; null if it may. */
+  @Nullable Status readRefusal(KeyBounds range);
 
   /**
    * Reads from a view that has everything that was committed before the call.
    *
    * @param range the keys to read
    */
-  <T> CompletableFuture<T> read(KeyBounds range, Function<KeyView, T> reading);
+  default <T> CompletableFuture<T> read(KeyBounds range, Function<KeyView, T> reading) {
+    return read(view ->
+            Optional.ofNullable(readRefusal(range))
+                .map(why -> CompletableFuture.<T>failedFuture(why.asRuntimeException()))
+                .orElseGet(() -> CompletableFuture.completedFuture(reading.apply(view))))
+        .thenCompose(result -> result);
+  }
+
+  /** The same for a reading that checks the permissions itself, by {@link #readRefusal}. */
+  <T> CompletableFuture<T> read(Function<KeyView, T> reading);
 
   /** Grants a lease with a cluster-chosen ID, and returns the ID. */
   CompletableFuture<Long> grant(long ttlSeconds);

@@ -5,22 +5,18 @@ import io.grpc.Status;
 import io.leasehold.core.command.Outcome;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
-import io.leasehold.core.key.KeyEvent;
-import io.leasehold.core.key.KeyView;
+import io.leasehold.core.key.QueueRule;
 import io.leasehold.core.key.TxnOpResult;
 import io.leasehold.core.key.VersionedKeyValue;
+import io.leasehold.server.call.EtcdError;
 import io.leasehold.server.call.PendingCall;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Acquires a lock or leadership for one call: waits until its lease's key is first in the queue.
  *
- * <p>It creates a queue entry, which also returns the predecessor, or finds the lease's existing
- * entry and reads the queue. It reads again when the predecessor's key or its own is deleted. Each
- * waiter waits only for its predecessor, so a release wakes only the next. It reports being first
- * only after a read that saw its own key there. A lease that ends while waiting is noticed at once.
+ * <p>It writes its key, and waits in {@link LockClaims} as the calls of {@link LocksService} do.
  *
  * <p>Calls with the same lease, on any members, share one entry, and one may cancel while another
  * continues. So each call rewrites the key on entering. A cancelled call deletes the key only if
@@ -28,19 +24,16 @@ import org.jspecify.annotations.Nullable;
  * another call's write writes again, so the other cannot delete its entry. An entry that was
  * already first when a call wrote it may be held by another call, so this call must not release it.
  *
- * <p>Any thread. The future completes outside the lock.
+ * <p>Any thread.
  */
 public final class LockWaiter {
   private final KeyAccess keys;
-  private final LockQueue queue;
+  private final QueueRule rule;
   private final ByteArray key;
   private final long leaseId;
   private final ByteArray value;
   private final Status expired;
   private final CompletableFuture<QueueHead> first = new CompletableFuture<>();
-
-  @GuardedBy("this")
-  private long createRevision;
 
   /** The revision at which this call wrote the key last, 0 for not yet. */
   @GuardedBy("this")
@@ -50,8 +43,7 @@ public final class LockWaiter {
   @GuardedBy("this")
   private boolean mayBeHeld;
 
-  @GuardedBy("this")
-  private @Nullable Waiting waiting;
+  private volatile @Nullable Waiting waiting;
 
   /**
    * @param name the queue's name
@@ -60,8 +52,8 @@ public final class LockWaiter {
    */
   public LockWaiter(KeyAccess keys, ByteArray name, long leaseId, ByteArray value, Status expired) {
     this.keys = keys;
-    this.queue = LockQueue.named(name);
-    this.key = queue.keyOf(leaseId);
+    this.rule = new QueueRule(name, QueueRule.Mode.NESTED, 1);
+    this.key = rule.key(leaseId, 0);
     this.leaseId = leaseId;
     this.value = value;
     this.expired = expired;
@@ -70,7 +62,7 @@ public final class LockWaiter {
   /** Joins the queue; completes once this waiter is first. */
   public CompletableFuture<QueueHead> enter() {
     if (!first.isDone()) {
-      failOnError(keys.transact(queue.entering(key, leaseId, value)).thenAccept(this::entered));
+      failOnError(keys.transact(GuardedTransactions.entering(key, leaseId, value), this::entered));
     }
     return first;
   }
@@ -78,7 +70,10 @@ public final class LockWaiter {
   /** Leaves the queue, unless the wait is over. Deleting the entry is best effort. */
   public void leave() {
     if (first.cancel(false)) {
-      stopWaiting();
+      Waiting current = waiting;
+      if (current != null) {
+        boolean unused = keys.claims().remove(current);
+      }
       release();
     }
   }
@@ -98,87 +93,70 @@ public final class LockWaiter {
     }
   }
 
+  /** Apply thread. */
   private void entered(Outcome.Transacted entered) {
     boolean isNew = entered.result().succeeded();
-    List<TxnOpResult> results = entered.result().results();
-    List<VersionedKeyValue> newest = isNew ? keyValues(results.get(1)) : List.of();
-    long created = isNew ? entered.revision() : onlyKey(results.get(1)).createRevision();
-    boolean isFirst =
-        isNew ? newest.size() == 1 : onlyKey(results.get(2)).createRevision() == created;
+    long token =
+        isNew
+            ? entered.revision()
+            : ((TxnOpResult.Range) entered.result().results().get(1))
+                .keyValues()
+                .get(0)
+                .createRevision();
     synchronized (this) {
-      createRevision = created;
       writtenRevision = entered.revision();
-      mayBeHeld = !isNew && isFirst;
+      mayBeHeld = !isNew;
     }
-    if (first.isDone()) {
-      release(); // a waiter that left meanwhile had no entry to delete yet
-    } else if (isFirst) {
-      succeed(entered.revision());
-    } else if (isNew) {
-      new Waiting().begin(newest.get(1).key(), entered.revision() + 1);
-    } else {
-      readQueue();
-    }
-  }
-
-  private static List<VersionedKeyValue> keyValues(TxnOpResult result) {
-    return ((TxnOpResult.Range) result).keyValues();
-  }
-
-  private static VersionedKeyValue onlyKey(TxnOpResult result) {
-    return keyValues(result).get(0);
-  }
-
-  /** The result of one read of the queue. */
-  private record QueuePosition(
-      long revision, boolean isAlive, boolean isLastWriter, @Nullable ByteArray predecessor) {}
-
-  private void readQueue() {
-    if (!first.isDone()) {
-      failOnError(keys.read(queue.range(), this::findPosition).thenAccept(this::actOn));
+    Waiting claim = new Waiting(token, entered.revision());
+    waiting = claim;
+    if (keys.claims().await(claim, rule)) {
+      synchronized (this) {
+        mayBeHeld = false;
+      }
+      // A waiter that left meanwhile had no entry to delete yet.
+      if (first.isCompletedExceptionally()) {
+        boolean unused = keys.claims().remove(claim);
+        release();
+      }
     }
   }
 
-  private QueuePosition findPosition(KeyView view) {
-    long created;
-    long written;
-    synchronized (this) {
-      created = createRevision;
-      written = writtenRevision;
-    }
-    VersionedKeyValue own = view.get(key, view.revision());
-    VersionedKeyValue before = queue.before(view, created);
-    return new QueuePosition(
-        view.revision(),
-        own != null && own.createRevision() == created,
-        own != null && own.modRevision() == written,
-        before == null ? null : before.key());
-  }
+  private final class Waiting extends Claim {
+    private final long written;
 
-  private void actOn(QueuePosition position) {
-    ByteArray predecessor = position.predecessor();
-    if (!position.isAlive()) {
+    Waiting(long token, long written) {
+      super(LockWaiter.this.key, token);
+      this.written = written;
+    }
+
+    @Override
+    void admitted(VersionedKeyValue own, long revision) {
+      Status refusal = keys.readRefusal(KeyBounds.prefix(rule.rivals().get(0)));
+      if (refusal != null) {
+        fail(refusal.asRuntimeException());
+      } else if (own.modRevision() == written) {
+        succeed(token, revision);
+      } else if (!first.isDone()) {
+        // This call must keep the entry, whatever happens to the call that wrote it last.
+        failOnError(
+            keys.transact(
+                GuardedTransactions.again(key, token, LockWaiter.this.leaseId),
+                again -> writtenAgain(token, again)));
+      }
+    }
+
+    @Override
+    void gone(boolean isReleased) {
       expire();
-    } else if (predecessor != null) {
-      new Waiting().begin(predecessor, position.revision() + 1);
-    } else if (position.isLastWriter()) {
-      succeed(position.revision());
-    } else {
-      writeAgain();
+    }
+
+    @Override
+    void overflowed() {
+      fail(EtcdError.QUEUE_TOO_LONG.status().asRuntimeException());
     }
   }
 
-  /**
-   * Rewrites the head entry, so that this call keeps it whatever happens to the call that wrote it
-   * last.
-   */
-  private void writeAgain() {
-    failOnError(
-        keys.transact(GuardedTransactions.again(key, createRevision(), leaseId))
-            .thenAccept(this::writtenAgain));
-  }
-
-  private void writtenAgain(Outcome.Transacted written) {
+  private void writtenAgain(long token, Outcome.Transacted written) {
     if (!written.result().succeeded()) {
       expire();
       return;
@@ -187,89 +165,11 @@ public final class LockWaiter {
       writtenRevision = written.revision();
       mayBeHeld = true;
     }
-    succeed(written.revision());
+    succeed(token, written.revision());
   }
 
-  /** Waits until one of two keys is deleted, and then reads the queue once. */
-  private final class Waiting implements KeyAccess.Watcher {
-    private KeyAccess.@Nullable Watching watching;
-    private boolean over;
-
-    void begin(ByteArray predecessorKey, long fromRevision) {
-      synchronized (LockWaiter.this) {
-        waiting = this;
-      }
-      List<KeyBounds> both = List.of(KeyBounds.single(predecessorKey), KeyBounds.single(key));
-      KeyAccess.Watching begun = keys.watch(both, fromRevision, this);
-      boolean late;
-      synchronized (LockWaiter.this) {
-        watching = begun;
-        late = over || first.isDone();
-      }
-      if (late) {
-        close();
-      }
-    }
-
-    @Override
-    public void changed(long revision, List<KeyEvent> events) {
-      if (events.stream().anyMatch(KeyEvent.Deleted.class::isInstance)) {
-        wake();
-      }
-    }
-
-    @Override
-    public void ended(Status why) {
-      if (why.getCode() == Status.Code.OUT_OF_RANGE) {
-        wake(); // history was compacted: read the current state instead
-      } else if (end()) {
-        fail(why.asRuntimeException());
-      }
-    }
-
-    private void wake() {
-      if (end()) {
-        readQueue();
-      }
-    }
-
-    /** Returns true to the first caller alone. */
-    private boolean end() {
-      synchronized (LockWaiter.this) {
-        if (over) {
-          return false;
-        }
-        over = true;
-      }
-      close();
-      return true;
-    }
-
-    private void close() {
-      KeyAccess.Watching current;
-      synchronized (LockWaiter.this) {
-        over = true;
-        current = watching;
-      }
-      if (current != null) {
-        current.close();
-      }
-    }
-  }
-
-  private void stopWaiting() {
-    Waiting current;
-    synchronized (this) {
-      current = waiting;
-    }
-    if (current != null) {
-      current.close();
-    }
-  }
-
-  private void succeed(long revision) {
-    QueueHead head = new QueueHead(key, createRevision(), revision);
-    if (!first.complete(head)) {
+  private void succeed(long token, long revision) {
+    if (!first.complete(new QueueHead(key, token, revision))) {
       release();
     }
   }
@@ -286,15 +186,11 @@ public final class LockWaiter {
     }
   }
 
-  private synchronized long createRevision() {
-    return createRevision;
-  }
-
   /** Ensures that a failed step ends the wait. */
-  private void failOnError(CompletableFuture<Void> step) {
-    CompletableFuture<Void> unused =
+  private void failOnError(CompletableFuture<Outcome.Transacted> step) {
+    var unused =
         step.whenComplete(
-            (nothing, failure) -> {
+            (outcome, failure) -> {
               if (failure != null) {
                 fail(PendingCall.cause(failure));
               }

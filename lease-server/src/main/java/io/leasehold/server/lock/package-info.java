@@ -1,9 +1,8 @@
 /**
- * Serves etcd's locks and elections: queues of keys under a prefix, each attached to its client's
- * lease. The head of the queue holds the lock, or leads.
- *
- * <p>Entry classes: {@link io.leasehold.server.lock.LockService} and {@link
- * io.leasehold.server.lock.ElectionService}.
+ * Serves locks and elections: queues of keys under a prefix, each attached to its client's lease.
+ * {@link io.leasehold.server.lock.LocksService} decides them with one command each; etcd's Lock and
+ * Election services write the same keys by transactions. The waiters of both are in {@link
+ * io.leasehold.server.lock.LockClaims}.
  */
 @NullMarked
 package io.leasehold.server.lock;

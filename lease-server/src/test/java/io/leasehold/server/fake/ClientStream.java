@@ -34,7 +34,7 @@ public class ClientStream<Q, A> implements ClientResponseObserver<Q, A> {
   /**
    * @param isReading false if no response is to be read before {@link #read}
    */
-  ClientStream(boolean isReading) {
+  protected ClientStream(boolean isReading) {
     this.isReading = isReading;
   }
 
@@ -59,7 +59,7 @@ public class ClientStream<Q, A> implements ClientResponseObserver<Q, A> {
     return stub.withInterceptors(header("hasleader", "true"));
   }
 
-  final void write(Q request) {
+  protected final void write(Q request) {
     requests.onNext(request);
   }
 

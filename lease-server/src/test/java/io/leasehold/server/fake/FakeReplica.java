@@ -22,6 +22,7 @@ import io.leasehold.core.log.ProposalResult;
 import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.core.state.History;
 import io.leasehold.core.state.LeaseStateMachine;
+import io.leasehold.core.state.LockTable;
 import io.leasehold.core.state.MemberRecord;
 import io.leasehold.core.state.MemoryStore;
 import io.leasehold.core.state.StateStoreException;
@@ -60,6 +61,7 @@ public final class FakeReplica
   private final MemoryKeyStore keys = new MemoryKeyStore();
   private final MemoryStore store = new MemoryStore();
   private final LeaseStateMachine state;
+  private final List<Runnable> committed = new ArrayList<>();
   private final ScheduledExecutorService thread;
   private final List<Consumer<Leadership>> listeners = new CopyOnWriteArrayList<>();
   private final Map<Long, CommandLog.Callback> outcomes = new HashMap<>();
@@ -317,6 +319,8 @@ public final class FakeReplica
             state
                 .apply(applied + 1, entry.term(), entry.timeMillis(), List.of(entry.command()))
                 .get(0);
+        committed.forEach(Runnable::run);
+        committed.clear();
       }
       auth = state.auth();
       alarms = state.alarms();
@@ -574,6 +578,11 @@ public final class FakeReplica
   }
 
   @Override
+  public LockTable locks() {
+    return state.locks();
+  }
+
+  @Override
   public void onKeyChange(KeyListener listener) {
     keyListener = listener;
   }
@@ -640,17 +649,17 @@ public final class FakeReplica
   private final class KeyChanges implements KeyListener {
     @Override
     public void changed(long revision, List<KeyEvent> events) {
-      keyListener.changed(revision, events);
+      committed.add(() -> keyListener.changed(revision, events));
     }
 
     @Override
     public void deletedAttached(long revision, long leaseId) {
-      keyListener.deletedAttached(revision, leaseId);
+      committed.add(() -> keyListener.deletedAttached(revision, leaseId));
     }
 
     @Override
     public void compacted(long revision) {
-      keyListener.compacted(revision);
+      committed.add(() -> keyListener.compacted(revision));
     }
   }
 }

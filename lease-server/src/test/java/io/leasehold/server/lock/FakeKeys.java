@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ public final class FakeKeys implements KeyAccess, KeyListener {
   private final MemoryKeyStore store = new MemoryKeyStore();
   private final Set<Long> leases = new HashSet<>();
   private final KeySpace space = new KeySpace(store, leases::contains, this);
+  private final LockClaims claims = new LockClaims(space.queues(), (key, token) -> false);
   private final ArrayDeque<Runnable> queue = new ArrayDeque<>();
   private final List<Runnable> parked = new ArrayList<>();
   private final List<Watch> watches = new ArrayList<>();
@@ -133,12 +135,15 @@ public final class FakeKeys implements KeyAccess, KeyListener {
   }
 
   @Override
-  public CompletableFuture<Outcome.Transacted> transact(Transaction txn) {
+  public CompletableFuture<Outcome.Transacted> transact(
+      Transaction txn, Consumer<Outcome.Transacted> applied) {
     CompletableFuture<Outcome.Transacted> answer = new CompletableFuture<>();
     Runnable transaction =
         () -> {
           if (space.transact(txn) instanceof TxnOutcome.Ran ran) {
-            answer.complete(new Outcome.Transacted(store.revision(), ran.result()));
+            Outcome.Transacted outcome = new Outcome.Transacted(store.revision(), ran.result());
+            applied.accept(outcome);
+            answer.complete(outcome);
           } else {
             answer.completeExceptionally(
                 Status.NOT_FOUND
@@ -155,7 +160,17 @@ public final class FakeKeys implements KeyAccess, KeyListener {
   }
 
   @Override
-  public <T> CompletableFuture<T> read(KeyBounds range, Function<KeyView, T> reading) {
+  public LockClaims claims() {
+    return claims;
+  }
+
+  @Override
+  public @Nullable Status readRefusal(KeyBounds range) {
+    return refusal;
+  }
+
+  @Override
+  public <T> CompletableFuture<T> read(Function<KeyView, T> reading) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     queue.add(() -> answer.complete(reading.apply(store)));
     return answer;
@@ -236,6 +251,9 @@ public final class FakeKeys implements KeyAccess, KeyListener {
 
   @Override
   public void changed(long revision, List<KeyEvent> events) {
+    if (claims.size() > 0) {
+      queue.add(() -> claims.changed(revision, events));
+    }
     for (Watch watch : List.copyOf(watches)) {
       if (watch.begun) {
         queue.add(() -> watch.publish(revision, events));

@@ -20,7 +20,7 @@ class LockWaiterTest {
     QueueHead entry = settled(enter(0xabc)).join();
     assertThat(entry.key()).isEqualTo(ByteArray.utf8("lock/abc"));
     assertThat(entry.createRevision()).isEqualTo(entry.revision()).isEqualTo(2);
-    assertThat(keys.watches()).isZero();
+    assertThat(keys.claims().size()).isZero();
   }
 
   @Test
@@ -31,7 +31,7 @@ class LockWaiterTest {
     keys.delete("lock/1");
     QueueHead next = settled(second).join();
     assertThat(next.createRevision()).isGreaterThan(first.createRevision());
-    assertThat(keys.watches()).isZero();
+    assertThat(keys.claims().size()).isZero();
   }
 
   @Test
@@ -72,7 +72,7 @@ class LockWaiterTest {
     CompletableFuture<QueueHead> second = settled(enter(2));
     keys.end(2);
     assertThatThrownBy(settled(second)::join).hasMessageContaining("mutex: session is expired");
-    assertThat(keys.watches()).isZero();
+    assertThat(keys.claims().size()).isZero();
   }
 
   @Test
@@ -96,26 +96,6 @@ class LockWaiterTest {
   }
 
   @Test
-  void deletionBetweenTheEntryAndTheWatchIsNotMissed() {
-    join(1);
-    CompletableFuture<QueueHead> second = enter(2);
-    keys.runOne(); // creates its queue entry
-    keys.delete("lock/1");
-    assertThat(settled(second)).isDone();
-  }
-
-  @Test
-  void deletionBetweenTheReadAndTheWatchIsNotMissed() {
-    join(1);
-    join(2);
-    CompletableFuture<QueueHead> again = enter(2);
-    keys.runOne(); // finds its queue entry
-    keys.runOne(); // looks
-    keys.delete("lock/1");
-    assertThat(settled(again)).isDone();
-  }
-
-  @Test
   void lastWaiterWaitsOnlyForItsPredecessor() {
     join(9);
     join(1);
@@ -136,25 +116,13 @@ class LockWaiterTest {
   }
 
   @Test
-  void compactionWhileWaitingLosesNothing() {
+  void waiterThatMayNoLongerReadTheQueueFailsAndLeavesIt() {
     join(1);
-    CompletableFuture<QueueHead> second = enter(2);
-    keys.runOne(); // creates its queue entry
-    keys.put("other", "1", 0);
-    keys.delete("lock/1");
-    keys.compact();
-    assertThat(settled(second)).isDone();
-    assertThat(keys.watches()).isZero();
-  }
-
-  @Test
-  void waiterThatCannotWaitFailsAndLeavesTheQueue() {
-    join(1);
-    keys.refuseWatches(Status.RESOURCE_EXHAUSTED.withDescription("too many"));
     CompletableFuture<QueueHead> second = settled(enter(2));
-    assertThatThrownBy(second::join).hasMessageContaining("RESOURCE_EXHAUSTED: too many");
+    keys.refuseWatches(Status.PERMISSION_DENIED);
+    keys.delete("lock/1");
+    assertThatThrownBy(settled(second)::join).hasMessageContaining("PERMISSION_DENIED");
     assertThat(keys.get("lock/2")).isNull();
-    assertThat(keys.watches()).isZero();
   }
 
   @Test
@@ -177,7 +145,7 @@ class LockWaiterTest {
     leaver.leave();
     keys.run();
     assertThat(second).isCancelled();
-    assertThat(keys.watches()).isZero();
+    assertThat(keys.claims().size()).isZero();
     assertThat(keys.get("lock/2")).isNull();
   }
 

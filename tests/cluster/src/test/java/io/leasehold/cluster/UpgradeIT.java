@@ -38,7 +38,7 @@ final class UpgradeIT {
   private static final Duration TTL = Duration.ofSeconds(10);
   private static final Duration SOON = Duration.ofSeconds(60);
   private static final int FORMER_VERSION = 3;
-  private static final int NEWEST_VERSION = 4;
+  private static final int NEWEST_VERSION = 5;
   private static final int LEASES = 1000;
   private static final String CLUSTER_VERSION = "leasehold_cluster_version";
 

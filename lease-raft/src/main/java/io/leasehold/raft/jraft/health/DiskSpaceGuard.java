@@ -63,6 +63,7 @@ public final class DiskSpaceGuard {
   public boolean refuses(Command command) {
     return refuses
         && (command instanceof Command.Grant
+            || (command instanceof Command.Acquire acquire && acquire.token() == 0)
             || (command instanceof Command.Transact transact && transact.txn().hasPut()));
   }
 

@@ -100,6 +100,7 @@ public final class RestoredStateWriter {
       case StateCodec.KIND_MEMBER,
           StateCodec.KIND_MEMBERSHIP,
           StateCodec.KIND_ALARM,
+          StateCodec.KIND_RELEASE,
           StateCodec.KIND_LEASE_TIME,
           StateCodec.KIND_CLUSTER_VERSION -> {
         // Of the former cluster.

@@ -35,6 +35,9 @@ public final class KeyCodec {
   /** The layout of an attachment that has metadata. */
   private static final byte DESCRIBED_ATTACHMENT = 2;
 
+  /** The same with the attempt of a lock before the value. */
+  private static final byte ATTACHMENT_WITH_ATTEMPT = 3;
+
   /** The size of such an attachment, excluding the prefix of the key's value. */
   private static final int ATTACHMENT_BYTES = 1 + 2 * Long.BYTES;
 
@@ -371,26 +374,37 @@ public final class KeyCodec {
 
   /** Returns an attachment's row value: empty unless it has metadata. */
   public static byte[] attachment(Attachment attachment) {
-    return attachment.isDescribed()
-        ? ByteBuffer.allocate(ATTACHMENT_BYTES + attachment.value().length())
-            .put(DESCRIBED_ATTACHMENT)
+    if (!attachment.isDescribed()) {
+      return ATTACHMENT;
+    }
+    boolean hasAttempt = attachment.attempt() != 0;
+    ByteBuffer row =
+        ByteBuffer.allocate(
+                ATTACHMENT_BYTES + (hasAttempt ? Long.BYTES : 0) + attachment.value().length())
+            .put(hasAttempt ? ATTACHMENT_WITH_ATTEMPT : DESCRIBED_ATTACHMENT)
             .putLong(attachment.createRevision())
-            .putLong(attachment.sinceMillis())
-            .put(attachment.value().array())
-            .array()
-        : ATTACHMENT;
+            .putLong(attachment.sinceMillis());
+    return (hasAttempt ? row.putLong(attachment.attempt()) : row)
+        .put(attachment.value().array())
+        .array();
   }
 
   static Attachment attachment(ByteArray key, byte[] value) {
-    if (value.length < ATTACHMENT_BYTES || value[0] != DESCRIBED_ATTACHMENT) {
+    boolean hasAttempt =
+        value.length >= ATTACHMENT_BYTES + Long.BYTES && value[0] == ATTACHMENT_WITH_ATTEMPT;
+    if (!hasAttempt && (value.length < ATTACHMENT_BYTES || value[0] != DESCRIBED_ATTACHMENT)) {
       return Attachment.of(key);
     }
     ByteBuffer buffer = ByteBuffer.wrap(value, 1, value.length - 1);
+    long createRevision = buffer.getLong();
+    long sinceMillis = buffer.getLong();
+    long attempt = hasAttempt ? buffer.getLong() : 0;
     return new Attachment(
         key,
-        buffer.getLong(),
-        buffer.getLong(),
-        ByteArray.wrap(Arrays.copyOfRange(value, ATTACHMENT_BYTES, value.length)));
+        createRevision,
+        sinceMillis,
+        ByteArray.wrap(Arrays.copyOfRange(value, buffer.position(), value.length)),
+        attempt);
   }
 
   private static ByteBuffer attached(long leaseId, int keyBytes) {

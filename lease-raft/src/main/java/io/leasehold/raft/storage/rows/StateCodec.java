@@ -9,6 +9,7 @@ import io.leasehold.core.lease.Lease;
 import io.leasehold.core.state.AlarmRecord;
 import io.leasehold.core.state.History;
 import io.leasehold.core.state.MemberRecord;
+import io.leasehold.core.state.ReleaseRecord;
 import io.leasehold.core.state.RestoreMarker;
 import io.leasehold.raft.storage.db.DamagedValueException;
 import java.lang.invoke.MethodHandles;
@@ -52,6 +53,7 @@ public final class StateCodec {
 
   public static final byte KIND_EVENTS = 17;
   public static final byte KIND_HISTORY_ID = 18;
+  public static final byte KIND_RELEASE = 19;
 
   public static final byte VERSION = 1;
 
@@ -66,10 +68,14 @@ public final class StateCodec {
   /** The layout of a lease with holder details. Releases without support must not read it. */
   private static final byte VERSION_WITH_HOLDER = 4;
 
+  /** The same layout, of a lease that came with a lock. */
+  private static final byte VERSION_OF_A_LOCK = 5;
+
   /** The layout of a member with a peer URL. Releases without support must not read it. */
   private static final byte VERSION_WITH_PEER_URL = 2;
 
   private static final int LEASE_KEY_BYTES = 1 + Long.BYTES;
+  private static final int RELEASE_BYTES = 1 + 3 * Long.BYTES;
   private static final int ALARM_KEY_BYTES = 1 + Long.BYTES + 1;
   private static final int LEASE_VALUE_BYTES = 1 + 2 * Long.BYTES;
   private static final int OWNED_LEASE_VALUE_BYTES = LEASE_VALUE_BYTES + Long.BYTES;
@@ -130,7 +136,7 @@ public final class StateCodec {
     }
     byte[] texts = HolderCodec.encode(holder);
     return ByteBuffer.allocate(OWNED_LEASE_VALUE_BYTES + texts.length)
-        .put(VERSION_WITH_HOLDER)
+        .put(holder.isForOneLock() ? VERSION_OF_A_LOCK : VERSION_WITH_HOLDER)
         .putLong(ttlMillis)
         .putLong(endMillis)
         .putLong(holder.userId())
@@ -150,11 +156,43 @@ public final class StateCodec {
   /** Returns the recorded holder details of a lease. */
   public static Holder holder(byte[] value) {
     long userId = value.length == LEASE_VALUE_BYTES ? User.NO_ID : number(value, 2);
-    return value[0] == VERSION_WITH_HOLDER
-        ? HolderCodec.decode(
+    if (!hasHolder(value)) {
+      return Holder.ofUser(userId);
+    }
+    Holder holder =
+        HolderCodec.decode(
             userId,
-            ByteBuffer.wrap(value, OWNED_LEASE_VALUE_BYTES, value.length - OWNED_LEASE_VALUE_BYTES))
-        : Holder.ofUser(userId);
+            ByteBuffer.wrap(
+                value, OWNED_LEASE_VALUE_BYTES, value.length - OWNED_LEASE_VALUE_BYTES));
+    return value[0] == VERSION_OF_A_LOCK ? holder.forOneLock() : holder;
+  }
+
+  private static boolean hasHolder(byte[] value) {
+    return value.length > 0 && (value[0] == VERSION_WITH_HOLDER || value[0] == VERSION_OF_A_LOCK);
+  }
+
+  public static byte[] releaseKey(long keyHash) {
+    return ByteBuffer.allocate(LEASE_KEY_BYTES).put(KIND_RELEASE).putLong(keyHash).array();
+  }
+
+  public static byte[] release(ReleaseRecord release) {
+    return ByteBuffer.allocate(RELEASE_BYTES)
+        .put(VERSION)
+        .putLong(release.sequence())
+        .putLong(release.token())
+        .putLong(release.attempt())
+        .array();
+  }
+
+  public static ReleaseRecord release(byte[] key, byte[] value) {
+    if (key.length != LEASE_KEY_BYTES || value.length != RELEASE_BYTES) {
+      throw new DamagedValueException(
+          "a release of " + key.length + " and " + value.length + " bytes");
+    }
+    ByteBuffer buffer = ByteBuffer.wrap(value);
+    checkVersion(buffer.get());
+    return new ReleaseRecord(
+        (long) LONG.get(key, 1), buffer.getLong(), buffer.getLong(), buffer.getLong());
   }
 
   /**
@@ -281,7 +319,7 @@ public final class StateCodec {
   }
 
   private static long number(byte[] value, int position) {
-    boolean hasHolder = value.length > 0 && value[0] == VERSION_WITH_HOLDER;
+    boolean hasHolder = hasHolder(value);
     boolean hasOwner = hasHolder || (value.length > 0 && value[0] == VERSION_WITH_OWNER);
     if (value.length > 0 && !hasOwner && value[0] != VERSION_WITH_END) {
       checkVersion(value[0]);

@@ -1,0 +1,315 @@
+package io.leasehold.core.key;
+
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the queues of recently used locks in memory, and reads the current keys through them.
+ *
+ * <p>A queue is loaded by one scan and then follows each change, so no later read walks over the
+ * tombstones of earlier holders. Members keep different queues, so every answer must equal the
+ * store's (rule S10).
+ *
+ * <p>Apply thread.
+ */
+public final class HotQueues implements RangeView {
+  /** From this size, the queues that nobody observes are dropped: some ten thousand locks. */
+  static final long BYTES = 8L << 20;
+
+  /** Observed queues may take this many times as much. */
+  private static final int OBSERVED_FACTOR = 8;
+
+  /** A transaction loads a queue only up to this share of the memory, since it may be any range. */
+  private static final int SHARE_FOR_TRANSACTIONS = 8;
+
+  /** Names a queue by the first bytes of a key, without copying them. */
+  private static final class Prefix {
+    final byte[] key;
+    final int length;
+    final int hash;
+    final boolean isNested;
+
+    Prefix(byte[] key, int length, int hash, boolean isNested) {
+      this.key = key;
+      this.length = length;
+      this.hash = hash;
+      this.isNested = isNested;
+    }
+
+    Prefix(ByteArray prefix, boolean isNested) {
+      this(prefix.array(), prefix.length(), prefix.hashCode(), isNested);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Prefix that
+          && isNested == that.isNested
+          && Arrays.equals(key, 0, length, that.key, 0, that.length);
+    }
+
+    @Override
+    public int hashCode() {
+      return hash;
+    }
+  }
+
+  private final KeyStore store;
+  private final long bytesMax;
+
+  /** The least recently used first. */
+  private final LinkedHashMap<Prefix, KeyQueue> queues = new LinkedHashMap<>(16, 0.75f, true);
+
+  private long bytes;
+
+  HotQueues(KeyStore store, long bytesMax) {
+    this.store = store;
+    this.bytesMax = bytesMax;
+  }
+
+  /**
+   * Returns the queue of a prefix that ends with a slash; null if it does not fit into memory.
+   * Observe it before loading another, or it may be dropped.
+   *
+   * @param isNested whether keys with a further slash belong to it
+   */
+  public @Nullable KeyQueue of(ByteArray prefix, boolean isNested) {
+    return load(prefix, isNested, OBSERVED_FACTOR * bytesMax);
+  }
+
+  /**
+   * Returns the current key with a token, possibly without its value; null if it is gone. A token
+   * of 0 matches any.
+   */
+  public @Nullable VersionedKeyValue find(ByteArray key, long token) {
+    VersionedKeyValue found = getWithoutValue(key, revision());
+    return found != null && (token == 0 || found.createRevision() == token) ? found : null;
+  }
+
+  /** Returns whether a key created at a revision holds its lock. */
+  public boolean admits(QueueRule rule, long createRevision) {
+    int[] free = {rule.permits()};
+    for (ByteArray prefix : rule.rivals()) {
+      KeyQueue queue = of(prefix, rule.isNested());
+      if (queue != null) {
+        free[0] -= queue.countOlder(createRevision, free[0]);
+      } else {
+        scan(
+            prefix,
+            rule.isNested(),
+            one -> one.createRevision() >= createRevision || --free[0] > 0);
+      }
+      if (free[0] == 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Loads the queues that a transaction reads by age, as the lock recipes of etcd's clients do. */
+  void prepare(Transaction txn) {
+    for (TxnOp op : txn.success()) {
+      if (op instanceof TxnOp.Range read
+          && read.query().sortTarget() == RangeQuery.SortTarget.CREATE
+          && isQueue(read.query().range())) {
+        var unused = load(read.query().range().first(), true, bytesMax / SHARE_FOR_TRANSACTIONS);
+      }
+    }
+  }
+
+  private static boolean isQueue(KeyBounds range) {
+    ByteArray first = range.first();
+    return !first.isEmpty()
+        && first.array()[first.length() - 1] == '/'
+        && range.equals(KeyBounds.prefix(first));
+  }
+
+  private @Nullable KeyQueue load(ByteArray prefix, boolean isNested, long most) {
+    Prefix name = new Prefix(prefix, isNested);
+    KeyQueue known = queues.get(name);
+    if (known != null) {
+      return known;
+    }
+    KeyQueue queue = new KeyQueue(prefix);
+    scan(
+        prefix,
+        isNested,
+        one -> {
+          queue.put(one);
+          return queue.bytes() <= most;
+        });
+    if (queue.bytes() > most || !makeRoom(queue.bytes())) {
+      return null;
+    }
+    queues.put(name, queue);
+    bytes += queue.bytes();
+    return queue;
+  }
+
+  private void scan(
+      ByteArray prefix, boolean isNested, KeyView.Visitor<VersionedKeyValue> visitor) {
+    store
+        .pending()
+        .forEach(
+            KeyBounds.prefix(prefix),
+            revision(),
+            one -> (!isNested && parentLength(one.key()) > prefix.length()) || visitor.visit(one));
+  }
+
+  private static int parentLength(ByteArray key) {
+    int length = key.length();
+    while (length > 0 && key.array()[length - 1] != '/') {
+      length--;
+    }
+    return length;
+  }
+
+  /**
+   * Drops the least recently used queues; returns whether that many more bytes fit at all. It looks
+   * at a few observed queues only, and moves them to the end.
+   */
+  private boolean makeRoom(long more) {
+    for (int kept = 0; bytes + more > bytesMax && kept < Math.min(queues.size(), 4); ) {
+      Map.Entry<Prefix, KeyQueue> oldest = queues.entrySet().iterator().next();
+      if (oldest.getValue().isObserved()) {
+        var unused = queues.get(oldest.getKey());
+        kept++;
+      } else {
+        drop(oldest.getKey());
+      }
+    }
+    return bytes + more <= OBSERVED_FACTOR * bytesMax;
+  }
+
+  private void drop(Prefix name) {
+    KeyQueue queue = queues.remove(name);
+    if (queue != null) {
+      bytes -= queue.bytes();
+      queue.drop();
+    }
+  }
+
+  /** Drops all queues, since the store was replaced. */
+  void clear() {
+    List.copyOf(queues.keySet()).forEach(this::drop);
+  }
+
+  /** Follows the changes of one revision. */
+  void changed(List<KeyEvent> events) {
+    for (int i = 0; i < events.size() && !queues.isEmpty(); i++) {
+      KeyEvent event = events.get(i);
+      byte[] key = event.key().array();
+      int parent = parentLength(event.key());
+      int hash = 1;
+      for (int length = 1; length <= parent; length++) {
+        hash = 31 * hash + key[length - 1];
+        if (key[length - 1] == '/') {
+          change(new Prefix(key, length, hash, true), event);
+        }
+      }
+      change(new Prefix(key, parent, hash, false), event);
+    }
+  }
+
+  private void change(Prefix name, KeyEvent event) {
+    KeyQueue queue = queues.get(name);
+    if (queue == null) {
+      return;
+    }
+    bytes -= queue.bytes();
+    if (event instanceof KeyEvent.Put put) {
+      queue.put(put.keyValue());
+    } else {
+      queue.remove(event.key());
+    }
+    bytes += queue.bytes();
+    // A long queue that is in use stays, or each request would load it again.
+    if (bytes > OBSERVED_FACTOR * bytesMax && !makeRoom(0)) {
+      drop(name);
+    }
+  }
+
+  /** Follows the deletion of all keys of a lease, which are not listed. */
+  void deletedAttached(long leaseId) {
+    for (KeyQueue queue : queues.values()) {
+      bytes -= queue.bytes();
+      queue.keys().stream()
+          .filter(one -> one.leaseId() == leaseId)
+          .toList()
+          .forEach(one -> queue.remove(one.key()));
+      bytes += queue.bytes();
+    }
+  }
+
+  @Override
+  public long revision() {
+    return store.pending().revision();
+  }
+
+  @Override
+  public long compactedRevision() {
+    return store.pending().compactedRevision();
+  }
+
+  @Override
+  public @Nullable VersionedKeyValue get(ByteArray key, long revision) {
+    KeyQueue queue = around(key, revision);
+    return queue != null && queue.hasAllValues()
+        ? queue.get(key)
+        : store.pending().get(key, revision);
+  }
+
+  @Override
+  public @Nullable VersionedKeyValue getWithoutValue(ByteArray key, long revision) {
+    KeyQueue queue = around(key, revision);
+    return queue != null ? queue.get(key) : store.pending().getWithoutValue(key, revision);
+  }
+
+  private @Nullable KeyQueue around(ByteArray key, long revision) {
+    if (queues.isEmpty() || revision != revision()) {
+      return null;
+    }
+    ByteArray parent = ByteArray.wrap(Arrays.copyOf(key.array(), parentLength(key)));
+    KeyQueue direct = queues.get(new Prefix(parent, false));
+    return direct != null ? direct : queues.get(new Prefix(parent, true));
+  }
+
+  @Override
+  public void forEach(KeyBounds range, long revision, KeyView.Visitor<VersionedKeyValue> visitor) {
+    if (!visitQueue(range, revision, visitor)) {
+      store.pending().forEach(range, revision, visitor);
+    }
+  }
+
+  @Override
+  public void forEachWithoutValue(
+      KeyBounds range, long revision, KeyView.Visitor<VersionedKeyValue> visitor) {
+    if (!visitQueue(range, revision, visitor)) {
+      store.pending().forEachWithoutValue(range, revision, visitor);
+    }
+  }
+
+  private boolean visitQueue(
+      KeyBounds range, long revision, KeyView.Visitor<VersionedKeyValue> visitor) {
+    KeyQueue queue =
+        revision == revision() && isQueue(range)
+            ? queues.get(new Prefix(range.first(), true))
+            : null;
+    if (queue == null || !queue.hasAllValues()) {
+      return false;
+    }
+    for (VersionedKeyValue one : queue.keys()) {
+      if (!visitor.visit(one)) {
+        break;
+      }
+    }
+    return true;
+  }
+
+  @Override
+  public long count(KeyBounds range, long revision) {
+    return store.pending().count(range, revision);
+  }
+}

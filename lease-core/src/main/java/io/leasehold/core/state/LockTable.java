@@ -1,0 +1,186 @@
+package io.leasehold.core.state;
+
+import io.leasehold.core.command.ClientIdentity;
+import io.leasehold.core.command.Command;
+import io.leasehold.core.command.Outcome;
+import io.leasehold.core.command.Outcome.LockState;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.HotQueues;
+import io.leasehold.core.key.KeyBounds;
+import io.leasehold.core.key.KeyRefusal;
+import io.leasehold.core.key.KeySpace;
+import io.leasehold.core.key.Transaction;
+import io.leasehold.core.key.TxnOp;
+import io.leasehold.core.key.TxnOutcome;
+import io.leasehold.core.key.VersionedKeyValue;
+import io.leasehold.core.lease.Lease;
+import io.leasehold.core.lease.LeaseTable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the commands that acquire and release locks, and shows waiters the state of their locks.
+ *
+ * <p>A lock has no state but its keys, so etcd's recipes share it. Both commands can be repeated: a
+ * key carries the latest attempt that touched it, and {@link RecentReleases} the latest that was
+ * released.
+ *
+ * <p>Apply thread. Other modules may read it from the listeners that run there after a commit.
+ */
+public final class LockTable {
+  /** Grants and ends the leases that come with locks. */
+  interface OwnLeases {
+    void grant(Command.Grant grant, ClientIdentity client);
+
+    void revoke(long leaseId);
+  }
+
+  private final KeySpace keys;
+  private final LeaseTable leases;
+  private final OwnLeases ownLeases;
+  private final RecentReleases releases;
+
+  LockTable(KeySpace keys, LeaseTable leases, OwnLeases ownLeases, RecentReleases releases) {
+    this.keys = keys;
+    this.leases = leases;
+    this.ownLeases = ownLeases;
+    this.releases = releases;
+  }
+
+  public HotQueues queues() {
+    return keys.queues();
+  }
+
+  /** Returns whether a key was deleted by a release, as far as that is remembered. */
+  public boolean wasReleased(ByteArray key, long token) {
+    return releases.of(key).token() == token;
+  }
+
+  /**
+   * @param noSpace why nothing may be added to the state; null if it may
+   */
+  Outcome acquire(Command.Acquire acquire, ClientIdentity client, @Nullable KeyRefusal noSpace) {
+    ByteArray key = acquire.key();
+    ReleaseRecord released = releases.of(key);
+    if (acquire.attempt() != 0 && acquire.attempt() <= released.attempt()) {
+      return decided(LockState.SUPERSEDED, 0, acquire.attempt());
+    }
+    // Asked first, since it loads the queue in which the key is found.
+    boolean isFree = queues().admits(acquire.rule(), Long.MAX_VALUE);
+    VersionedKeyValue own = queues().find(key, acquire.token());
+    if (own != null) {
+      return repeat(acquire, own);
+    } else if (acquire.token() != 0) {
+      return decided(LockState.LOST, acquire.token(), acquire.attempt());
+    } else if (acquire.grant() != null && released.token() != 0) {
+      // Its lease has ended, and must not live again.
+      return decided(LockState.SUPERSEDED, 0, acquire.attempt());
+    }
+    Outcome refusal = noSpace != null ? refused(noSpace) : leaseRefusal(acquire);
+    if (refusal != null) {
+      return refusal;
+    } else if (isFree || acquire.waits()) {
+      return enqueue(acquire, key, client, isFree);
+    } else if (acquire.attempt() > 1) {
+      // An earlier attempt may still be on its way.
+      releases.replace(released, released.token(), acquire.attempt());
+    }
+    return decided(LockState.NOT_ACQUIRED, 0, acquire.attempt());
+  }
+
+  private @Nullable Outcome leaseRefusal(Command.Acquire acquire) {
+    Lease lease = leases.get(acquire.leaseId());
+    if (acquire.grant() != null) {
+      return lease == null ? null : new Outcome.LeaseExists(acquire.leaseId());
+    } else if (lease == null) {
+      return refused(KeyRefusal.LEASE_NOT_FOUND);
+    }
+    return lease.holder().isForOneLock() ? refused(KeyRefusal.LEASE_IN_USE) : null;
+  }
+
+  private Outcome enqueue(
+      Command.Acquire acquire, ByteArray key, ClientIdentity client, boolean isFree) {
+    long attempt = Math.max(1, acquire.attempt());
+    Command.Grant grant = acquire.grant();
+    TxnOutcome put =
+        keys.enqueue(
+            new TxnOp.Put(key, acquire.value(), acquire.leaseId(), false, false, false),
+            attempt,
+            () -> {
+              if (grant != null) {
+                ownLeases.grant(grant, client);
+              }
+            });
+    return put instanceof TxnOutcome.Refused refused
+        ? refused(refused.why())
+        : new Outcome.LockDecided(
+            isFree ? LockState.HELD : LockState.QUEUED,
+            keys.revision(),
+            attempt,
+            true,
+            keys.revision());
+  }
+
+  private Outcome repeat(Command.Acquire acquire, VersionedKeyValue own) {
+    if (own.leaseId() != acquire.leaseId()) {
+      return refused(KeyRefusal.LEASE_IN_USE);
+    } else if (acquire.grant() != null && !isForOneLock(own.leaseId())) {
+      return new Outcome.LeaseExists(own.leaseId());
+    }
+    long latest = keys.attemptOf(own);
+    long attempt = acquire.attempt() != 0 ? acquire.attempt() : Math.max(latest, latest + 1);
+    if (attempt < latest) {
+      return decided(LockState.SUPERSEDED, own.createRevision(), attempt);
+    }
+    keys.touch(own, attempt);
+    boolean isHeld = queues().admits(acquire.rule(), own.createRevision());
+    return decided(isHeld ? LockState.HELD : LockState.QUEUED, own.createRevision(), attempt);
+  }
+
+  Outcome release(Command.Release release) {
+    VersionedKeyValue found = queues().find(release.key(), 0);
+    ReleaseRecord released = releases.of(release.key());
+    long token = release.token();
+    long latest = found == null ? 0 : keys.attemptOf(found);
+    LockState state;
+    // Without a token, a key of etcd's recipe cannot be told from a later acquisition.
+    if (found != null && (token == 0 ? latest != 0 : token == found.createRevision())) {
+      token = found.createRevision();
+      if (release.attempt() != 0 && release.attempt() < latest) {
+        return decided(LockState.SUPERSEDED, token, release.attempt());
+      }
+      TxnOp delete = new TxnOp.DeleteRange(KeyBounds.single(release.key()), false);
+      if (keys.transact(Transaction.of(delete)) instanceof TxnOutcome.Refused refused) {
+        return refused(refused.why());
+      }
+      releases.replace(released, token, Math.max(latest, release.attempt()));
+      state = LockState.RELEASED;
+    } else {
+      boolean isRepeated =
+          token != 0
+              ? token == released.token()
+              : released.token() != 0 && release.attempt() <= released.attempt();
+      state = isRepeated ? LockState.RELEASED : LockState.LOST;
+      if (release.attempt() > released.attempt()) {
+        releases.replace(released, released.token(), release.attempt());
+      }
+    }
+    if (isForOneLock(release.endedLeaseId())
+        && (found == null || token == found.createRevision())) {
+      ownLeases.revoke(release.endedLeaseId());
+    }
+    return decided(state, token, release.attempt());
+  }
+
+  private boolean isForOneLock(long leaseId) {
+    Lease lease = leaseId == 0 ? null : leases.get(leaseId);
+    return lease != null && lease.holder().isForOneLock();
+  }
+
+  private Outcome decided(LockState state, long token, long attempt) {
+    return new Outcome.LockDecided(state, token, attempt, false, keys.revision());
+  }
+
+  private Outcome refused(KeyRefusal why) {
+    return new Outcome.KeysRefused(why, keys.revision());
+  }
+}

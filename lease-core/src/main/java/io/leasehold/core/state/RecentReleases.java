@@ -1,0 +1,88 @@
+package io.leasehold.core.state;
+
+import io.leasehold.core.key.ByteArray;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Remembers the latest releases of locks, so that a repeated release is no loss, and an acquire
+ * that arrives after its own release takes nothing (rule S3). Replicated. Apply thread.
+ */
+final class RecentReleases {
+  /** Keys that are remembered. It must be equal on all members. */
+  static final int KEYS_MAX = 65_536;
+
+  private final StateStore store;
+
+  /** The oldest first. */
+  private final Map<Long, ReleaseRecord> records = new LinkedHashMap<>();
+
+  /** A weaker hash would let one user supersede the attempts of another. */
+  private final MessageDigest digest;
+
+  private long sequence;
+  private long hash;
+
+  RecentReleases(StateStore store) {
+    this.store = store;
+    try {
+      this.digest = MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java has SHA-256", e);
+    }
+  }
+
+  void reload() {
+    records.clear();
+    sequence = 0;
+    hash = 0;
+    List<ReleaseRecord> stored = new ArrayList<>();
+    store.forEachRelease(stored::add);
+    stored.sort(Comparator.comparingLong(ReleaseRecord::sequence));
+    stored.forEach(this::remember);
+  }
+
+  long hash() {
+    return hash;
+  }
+
+  /** Returns the record of a key; one with a token and an attempt of 0 if there is none. */
+  ReleaseRecord of(ByteArray key) {
+    long keyHash = ByteBuffer.wrap(digest.digest(key.array())).getLong();
+    ReleaseRecord known = records.get(keyHash);
+    return known != null ? known : new ReleaseRecord(keyHash, 0, 0, 0);
+  }
+
+  /** Replaces what {@link #of} returned. */
+  void replace(ReleaseRecord former, long token, long attempt) {
+    if (former.sequence() != 0) {
+      forget(former);
+    } else if (records.size() == KEYS_MAX) {
+      ReleaseRecord oldest = records.values().iterator().next();
+      forget(oldest);
+      store.deleteRelease(oldest.keyHash());
+    }
+    ReleaseRecord record =
+        new ReleaseRecord(
+            former.keyHash(), sequence + 1, token, Math.max(former.attempt(), attempt));
+    remember(record);
+    store.putRelease(record);
+  }
+
+  private void remember(ReleaseRecord record) {
+    records.put(record.keyHash(), record);
+    sequence = record.sequence();
+    hash += RecordHash.of(record);
+  }
+
+  private void forget(ReleaseRecord record) {
+    records.remove(record.keyHash());
+    hash -= RecordHash.of(record);
+  }
+}

@@ -1,0 +1,230 @@
+package io.leasehold.server.lock;
+
+import io.grpc.Status;
+import io.leasehold.api.v1.LockStatus;
+import io.leasehold.core.command.Command;
+import io.leasehold.core.command.Outcome;
+import io.leasehold.core.command.Outcome.LockState;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
+import io.leasehold.core.key.VersionedKeyValue;
+import io.leasehold.server.auth.Caller;
+import io.leasehold.server.call.EtcdError;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes one attempt of an acquire through the log and the queue to its answer. Any thread.
+ *
+ * <p>A waiter is answered by whoever removes its claim: the hand-over, the end of its key, a later
+ * attempt, or its time limit.
+ */
+final class Acquisition {
+  private final LockContext context;
+  private final Caller caller;
+  private final Command.Acquire command;
+  private final ByteArray key;
+  private final long waitMillis;
+
+  /** Learns of the queue, the grant and the loss; null for a call that waits for its one answer. */
+  private final LockStream.@Nullable Request stream;
+
+  private volatile LockAnswer answer;
+  private volatile Outcome.@Nullable LockDecided decision;
+  private volatile @Nullable Waiting waiting;
+  private volatile boolean isAbandoned;
+
+  /**
+   * @param waitMillis negative for no limit
+   */
+  Acquisition(
+      LockContext context,
+      Caller caller,
+      Command.Acquire command,
+      long waitMillis,
+      LockAnswer answer,
+      LockStream.@Nullable Request stream) {
+    this.context = context;
+    this.caller = caller;
+    this.command = command;
+    this.key = command.key();
+    this.waitMillis = waitMillis;
+    this.answer = answer;
+    this.stream = stream;
+  }
+
+  void begin() {
+    context
+        .proposer()
+        .propose(caller, command, this::decided, why -> fail(command.token(), why.status()));
+  }
+
+  /**
+   * Gives up the key, because the client will not learn of it and cannot repeat the request. A key
+   * that held the lock before the request stays.
+   */
+  void abandon() {
+    isAbandoned = true;
+    Outcome.LockDecided lock = decision;
+    if (lock != null && (lock.state() == LockState.QUEUED || lock.isNew())) {
+      Waiting claim = waiting;
+      if (claim != null && context.claims().remove(claim)) {
+        claim.finish();
+      }
+      leave(lock);
+    }
+  }
+
+  private void decided(Outcome.LockDecided lock) {
+    decision = lock;
+    if (isAbandoned) {
+      abandon();
+    } else if (lock.state() == LockState.HELD) {
+      held(lock, lock.revision());
+    } else if (lock.state() != LockState.QUEUED) {
+      answer.send(status(lock, lock.state()), lock.revision());
+    } else if (waitMillis == 0) {
+      leave(lock);
+    } else {
+      await(lock);
+    }
+  }
+
+  private void held(Outcome.LockDecided lock, long revision) {
+    answer.send(status(lock, LockState.HELD), revision);
+    if (stream != null) {
+      stream.hold(key, lock.token(), lock.attempt());
+    }
+  }
+
+  private void await(Outcome.LockDecided lock) {
+    Waiting claim = new Waiting(lock);
+    waiting = claim;
+    if (stream != null) {
+      answer.send(status(lock, LockState.QUEUED), lock.revision());
+      answer = stream;
+    }
+    if (context.claims().await(claim, command.rule())) {
+      if (waitMillis > 0) {
+        claim.startTimer();
+      }
+      if (stream != null) {
+        stream.track(claim);
+      }
+    }
+  }
+
+  /** Deletes the key unless a later attempt has touched it. */
+  private void leave(Outcome.LockDecided lock) {
+    context
+        .proposer()
+        .release(
+            caller,
+            new Command.Release(key, lock.token(), lock.attempt(), 0),
+            left ->
+                answer.send(
+                    status(
+                        lock,
+                        left.state() == LockState.SUPERSEDED
+                            ? left.state()
+                            : LockState.NOT_ACQUIRED),
+                    left.revision()),
+            why -> fail(lock.token(), why.status()));
+  }
+
+  private LockStatus.Builder status(Outcome.LockDecided lock, LockState state) {
+    boolean hasKey = state == LockState.HELD || state == LockState.QUEUED;
+    return LockMessages.status(key, lock.token())
+        .setState(LockMessages.state(state))
+        .setLease(command.leaseId())
+        .setAttempt(lock.attempt())
+        .setTtl(hasKey ? context.proposer().ttlOf(command.leaseId()) : 0);
+  }
+
+  private void fail(long token, Status why) {
+    answer.fail(LockMessages.status(key, token).setAttempt(command.attempt()), why);
+  }
+
+  private final class Waiting extends Claim {
+    private final Outcome.LockDecided lock;
+    private volatile @Nullable Future<?> timeLimit;
+
+    Waiting(Outcome.LockDecided lock) {
+      super(Acquisition.this.key, lock.token());
+      this.lock = lock;
+    }
+
+    void startTimer() {
+      Runnable giveUp =
+          () -> {
+            if (context.claims().remove(this)) {
+              finish();
+              leave(lock);
+            }
+          };
+      try {
+        timeLimit = context.timer().schedule(giveUp, waitMillis, TimeUnit.MILLISECONDS);
+      } catch (RejectedExecutionException e) {
+        fail(token, EtcdError.STOPPED.status());
+      }
+    }
+
+    /** Frees what the claim has taken, once it is removed. */
+    void finish() {
+      Future<?> running = timeLimit;
+      if (running != null) {
+        running.cancel(false);
+      }
+      if (stream != null) {
+        stream.untrack(this);
+      }
+    }
+
+    @Override
+    void admitted(VersionedKeyValue own, long revision) {
+      finish();
+      KeyAccess keys = context.keysOf().apply(caller);
+      for (ByteArray prefix : command.rule().rivals()) {
+        Status refusal = keys.readRefusal(KeyBounds.prefix(prefix));
+        if (refusal != null) {
+          fail(token, refusal);
+          return;
+        }
+      }
+      held(lock, revision);
+    }
+
+    @Override
+    void gone(boolean isReleased) {
+      end(isReleased ? LockState.RELEASED : LockState.LOST);
+    }
+
+    @Override
+    void superseded() {
+      end(LockState.SUPERSEDED);
+    }
+
+    private void end(LockState state) {
+      finish();
+      answer.send(status(lock, state), context.headers().current().getRevision());
+    }
+
+    @Override
+    void overflowed() {
+      finish();
+      fail(token, EtcdError.QUEUE_TOO_LONG.status());
+    }
+
+    @Override
+    long attempt() {
+      return lock.attempt();
+    }
+
+    @Override
+    void abandoned() {
+      finish();
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package io.leasehold.server.lock;
+
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.VersionedKeyValue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Represents a client's interest in one key of a lock: it waits until the key holds the lock, or
+ * holds it and wants to know when the key is gone.
+ *
+ * <p>{@link LockClaims} calls at most one of the methods, under its lock, and has removed the claim
+ * by then. They must not block.
+ */
+abstract class Claim {
+  final ByteArray key;
+  final long token;
+
+  /* Written and read only by LockClaims, under its lock. */
+  long leaseId;
+  long order;
+  @Nullable Claim nextOfKey;
+  LockClaims.@Nullable Waiters waiters;
+
+  Claim(ByteArray key, long token) {
+    this.key = key;
+    this.token = token;
+  }
+
+  /**
+   * The key holds its lock. Apply thread.
+   *
+   * @param own the key at {@code revision}, possibly without its value
+   */
+  void admitted(VersionedKeyValue own, long revision) {}
+
+  /** The key is gone, by a release or otherwise. */
+  abstract void gone(boolean isReleased);
+
+  /** The member has no memory to follow the queue. */
+  void overflowed() {}
+
+  /** Returns the attempt of a waiter of the service Locks, which a later one replaces; else 0. */
+  long attempt() {
+    return 0;
+  }
+
+  /** A later attempt waits for the key. */
+  void superseded() {}
+
+  /** Called instead by the stream that has removed the claim, because nobody listens any more. */
+  void abandoned() {}
+}

@@ -1,0 +1,304 @@
+package io.leasehold.server.lock;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.HotQueues;
+import io.leasehold.core.key.KeyEvent;
+import io.leasehold.core.key.KeyListener;
+import io.leasehold.core.key.KeyQueue;
+import io.leasehold.core.key.QueueRule;
+import io.leasehold.core.key.VersionedKeyValue;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the clients of this member when their keys hold a lock, and when they are gone.
+ *
+ * <p>A hand-over is the entry that deletes the holder's key. Once it is committed, the apply thread
+ * looks at the oldest waiter of each queue that has lost a key, in memory, and at the next only if
+ * that one is admitted. It sees the state after whole entries, and checks the waiter's own key
+ * there.
+ *
+ * <p>Any thread, unless a method says otherwise.
+ */
+public final class LockClaims implements KeyListener {
+  /**
+   * Clients may follow keys up to this number of claims; those who acquire are bounded by their
+   * keys.
+   */
+  private static final int FOLLOWED_MAX = 1_000_000;
+
+  private static final Comparator<Claim> OLDEST_FIRST =
+      Comparator.<Claim>comparingLong(claim -> claim.token).thenComparingLong(claim -> claim.order);
+
+  private final HotQueues queues;
+  private final BiPredicate<ByteArray, Long> wasReleased;
+
+  /** The first of each key's claims. */
+  @GuardedBy("this")
+  private final Map<ByteArray, Claim> byKey = new HashMap<>();
+
+  @GuardedBy("this")
+  private final Map<QueueRule, Waiters> byRule = new HashMap<>();
+
+  @GuardedBy("this")
+  private long added;
+
+  /** The waiters whose queues have lost a key. Apply thread. */
+  private final Set<Waiters> changed = new LinkedHashSet<>();
+
+  /**
+   * @param wasReleased whether a release has deleted the key with a token
+   */
+  public LockClaims(HotQueues queues, BiPredicate<ByteArray, Long> wasReleased) {
+    this.queues = queues;
+    this.wasReleased = wasReleased;
+  }
+
+  /** Holds the claims that wait by one rule, and observes the queues of their rivals. */
+  final class Waiters implements Runnable {
+    private final QueueRule rule;
+    private final TreeSet<Claim> claims = new TreeSet<>(OLDEST_FIRST);
+    private final List<KeyQueue> rivals = new ArrayList<>();
+
+    private Waiters(QueueRule rule) {
+      this.rule = rule;
+    }
+
+    @Override
+    public void run() {
+      changed.add(this);
+    }
+
+    /** Returns false if a queue does not fit into memory. */
+    private boolean observe() {
+      if (!rivals.isEmpty() && rivals.stream().noneMatch(KeyQueue::isDropped)) {
+        return true;
+      }
+      forget();
+      for (ByteArray prefix : rule.rivals()) {
+        KeyQueue queue = queues.of(prefix, rule.isNested());
+        if (queue == null) {
+          return false;
+        }
+        queue.observe(this);
+        rivals.add(queue);
+      }
+      return true;
+    }
+
+    private void forget() {
+      rivals.forEach(queue -> queue.forget(this));
+      rivals.clear();
+    }
+  }
+
+  /**
+   * Adds a claim that waits until its key holds the lock; returns false if it is decided at once.
+   * Apply thread.
+   */
+  synchronized boolean await(Claim claim, QueueRule rule) {
+    VersionedKeyValue own = queues.find(claim.key, claim.token);
+    if (own == null) {
+      claim.gone(wasReleased.test(claim.key, claim.token));
+      return false;
+    } else if (queues.admits(rule, claim.token)) {
+      claim.admitted(own, queues.revision());
+      return false;
+    }
+    for (Claim other : claimsOf(claim.key)) {
+      if (other.attempt() != 0 && other.attempt() <= claim.attempt() && remove(other)) {
+        other.superseded();
+      }
+    }
+    Waiters waiters = byRule.computeIfAbsent(rule, Waiters::new);
+    link(claim, own.leaseId());
+    claim.waiters = waiters;
+    waiters.claims.add(claim);
+    if (!waiters.observe()) {
+      decide(waiters);
+    }
+    return true;
+  }
+
+  /** Adds a claim on a key that holds its lock, unless the key is gone already. Apply thread. */
+  synchronized void hold(Claim claim) {
+    VersionedKeyValue own = queues.find(claim.key, claim.token);
+    if (own == null) {
+      claim.gone(wasReleased.test(claim.key, claim.token));
+    } else {
+      link(claim, own.leaseId());
+    }
+  }
+
+  /**
+   * Adds a claim on a key that the caller reads next, and then passes to {@link #confirm}. Returns
+   * false if there are too many.
+   */
+  synchronized boolean follow(Claim claim) {
+    boolean hasRoom = byKey.size() < FOLLOWED_MAX;
+    if (hasRoom) {
+      link(claim, 0);
+    }
+    return hasRoom;
+  }
+
+  /**
+   * Completes {@link #follow} with a linearizable read of the key.
+   *
+   * @param followed runs if the key exists and has not been reported as gone since
+   */
+  synchronized void confirm(Claim claim, @Nullable VersionedKeyValue read, Runnable followed) {
+    if (read == null || read.createRevision() != claim.token) {
+      if (remove(claim)) {
+        claim.gone(false);
+      }
+    } else if (claim.order != 0) {
+      claim.leaseId = claim.leaseId == 0 ? read.leaseId() : claim.leaseId;
+      followed.run();
+    }
+  }
+
+  @GuardedBy("this")
+  private void link(Claim claim, long leaseId) {
+    claim.leaseId = leaseId;
+    claim.order = ++added;
+    claim.nextOfKey = byKey.put(claim.key, claim);
+  }
+
+  /** Removes a claim; returns false if it has been decided or removed already. */
+  @SuppressWarnings("ReferenceEquality")
+  synchronized boolean remove(Claim claim) {
+    if (claim.order == 0) {
+      return false;
+    }
+    Claim next = claim.nextOfKey;
+    Claim before = byKey.get(claim.key);
+    if (before == claim) {
+      byKey.compute(claim.key, (key, first) -> next);
+    }
+    for (; before != null && before != claim; before = before.nextOfKey) {
+      if (before.nextOfKey == claim) {
+        before.nextOfKey = next;
+        break;
+      }
+    }
+    Waiters waiters = claim.waiters;
+    if (waiters != null && waiters.claims.remove(claim) && waiters.claims.isEmpty()) {
+      waiters.forget();
+      byRule.remove(waiters.rule);
+    }
+    claim.order = 0;
+    return true;
+  }
+
+  @GuardedBy("this")
+  private List<Claim> claimsOf(ByteArray key) {
+    Claim first = byKey.get(key);
+    if (first == null) {
+      return List.of();
+    }
+    List<Claim> claims = new ArrayList<>(1);
+    for (Claim claim = first; claim != null; claim = claim.nextOfKey) {
+      claims.add(claim);
+    }
+    return claims;
+  }
+
+  synchronized boolean contains(Claim claim) {
+    return claim.order != 0;
+  }
+
+  /** Returns how many keys have claims. */
+  public synchronized int size() {
+    return byKey.size();
+  }
+
+  @Override
+  public synchronized void changed(long revision, List<KeyEvent> events) {
+    for (int i = 0; i < events.size() && !byKey.isEmpty(); i++) {
+      VersionedKeyValue now = events.get(i) instanceof KeyEvent.Put put ? put.keyValue() : null;
+      for (Claim claim : claimsOf(events.get(i).key())) {
+        if (now != null && now.createRevision() == claim.token) {
+          claim.leaseId = now.leaseId();
+        } else if (revision > claim.token) {
+          end(claim);
+        }
+      }
+    }
+    decideChanged();
+  }
+
+  @Override
+  public synchronized void deletedAttached(long revision, long leaseId) {
+    checkAgain(claim -> claim.leaseId == leaseId || claim.leaseId == 0);
+  }
+
+  @Override
+  public synchronized void reset(long revision) {
+    checkAgain(claim -> true);
+  }
+
+  @Override
+  public void compacted(long revision) {}
+
+  @GuardedBy("this")
+  private void checkAgain(Predicate<Claim> mayBeGone) {
+    List<Claim> checked = new ArrayList<>();
+    for (Claim first : byKey.values()) {
+      for (Claim claim = first; claim != null; claim = claim.nextOfKey) {
+        // A followed key may be newer than this member's state.
+        if (mayBeGone.test(claim) && claim.token <= queues.revision()) {
+          checked.add(claim);
+        }
+      }
+    }
+    for (Claim claim : checked) {
+      VersionedKeyValue own = queues.find(claim.key, claim.token);
+      if (own == null) {
+        end(claim);
+      } else {
+        claim.leaseId = own.leaseId();
+      }
+    }
+    decideChanged();
+  }
+
+  private void end(Claim claim) {
+    if (remove(claim)) {
+      claim.gone(wasReleased.test(claim.key, claim.token));
+    }
+  }
+
+  private void decideChanged() {
+    while (!changed.isEmpty()) {
+      Waiters waiters = changed.iterator().next();
+      changed.remove(waiters);
+      decide(waiters);
+    }
+  }
+
+  private void decide(Waiters waiters) {
+    if (!waiters.claims.isEmpty() && !waiters.observe()) {
+      List.copyOf(waiters.claims).stream().filter(this::remove).forEach(Claim::overflowed);
+    }
+    while (!waiters.claims.isEmpty() && queues.admits(waiters.rule, waiters.claims.first().token)) {
+      Claim first = waiters.claims.first();
+      VersionedKeyValue own = queues.find(first.key, first.token);
+      if (own == null) {
+        end(first);
+      } else if (remove(first)) {
+        first.admitted(own, queues.revision());
+      }
+    }
+  }
+}

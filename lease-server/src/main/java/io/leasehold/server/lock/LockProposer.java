@@ -1,0 +1,178 @@
+package io.leasehold.server.lock;
+
+import io.grpc.Status;
+import io.leasehold.api.v1.AcquireRequest;
+import io.leasehold.api.v1.LockStatus;
+import io.leasehold.api.v1.ReleaseRequest;
+import io.leasehold.core.command.ClusterVersion;
+import io.leasehold.core.command.Command;
+import io.leasehold.core.command.Description;
+import io.leasehold.core.command.Outcome;
+import io.leasehold.core.lease.Lease;
+import io.leasehold.core.lease.TtlBounds;
+import io.leasehold.core.time.RandomSource;
+import io.leasehold.raft.ReplicatedState;
+import io.leasehold.server.auth.Caller;
+import io.leasehold.server.call.EtcdError;
+import io.leasehold.server.quota.SpaceQuota;
+import io.leasehold.server.route.Reply;
+import io.leasehold.server.route.RequestRouter;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Checks acquires and releases, and proposes them to the log. Any thread; nothing blocks. */
+public final class LockProposer {
+  private final RequestRouter router;
+  private final ReplicatedState state;
+  private final SpaceQuota quota;
+  private final Limits limits;
+  private final RandomSource random;
+
+  /** Holds the member's limits on a request. */
+  public record Limits(TtlBounds ttl, int requestBytesMax) {}
+
+  public LockProposer(
+      RequestRouter router,
+      ReplicatedState state,
+      SpaceQuota quota,
+      Limits limits,
+      RandomSource random) {
+    this.router = router;
+    this.state = state;
+    this.quota = quota;
+    this.limits = limits;
+    this.random = random;
+  }
+
+  /** Returns whether all members can apply the commands. */
+  boolean isAvailable() {
+    return state.clusterVersion() >= ClusterVersion.LOCKS;
+  }
+
+  /** Returns the command for a request, or null after it has refused it. */
+  Command.@Nullable Acquire check(AcquireRequest request, Description holder, LockAnswer answer) {
+    long ttlMillis = request.getTtl() > 0 ? limits.ttl().effectiveMillis(request.getTtl()) : 0;
+    long leaseId = request.getLease() != 0 ? request.getLease() : (random.nextLong() >>> 1) | 1;
+    Status refusal;
+    try {
+      Command.Acquire command =
+          LockMessages.acquire(
+              request,
+              leaseId,
+              ttlMillis > 0 ? new Command.Grant(leaseId, ttlMillis, holder) : null);
+      EtcdError error = error(request.getSerializedSize());
+      if (ttlMillis == TtlBounds.TOO_LARGE) {
+        error = EtcdError.LEASE_TTL_TOO_LARGE;
+      } else if (error == null
+          && request.getToken() == 0
+          && !quota.takes(request.getSerializedSize())) {
+        error = EtcdError.NO_SPACE;
+      }
+      if (error == null) {
+        return command;
+      }
+      refusal = error.status();
+    } catch (IllegalArgumentException e) {
+      refusal = EtcdError.BAD_LOCK_REQUEST.because(String.valueOf(e.getMessage()));
+    }
+    answer.fail(LockStatus.newBuilder().setAttempt(request.getAttempt()), refusal);
+    return null;
+  }
+
+  private @Nullable EtcdError error(int requestBytes) {
+    if (!isAvailable()) {
+      return EtcdError.NO_LOCKS_YET;
+    }
+    return requestBytes > limits.requestBytesMax() ? EtcdError.REQUEST_TOO_LARGE : null;
+  }
+
+  /**
+   * @param decided runs on the apply thread
+   */
+  void propose(
+      Caller caller,
+      Command command,
+      Consumer<Outcome.LockDecided> decided,
+      Consumer<EtcdError> failed) {
+    router.propose(
+        caller.identity(),
+        command,
+        Reply.of(
+            outcome -> {
+              if (outcome instanceof Outcome.LockDecided lock) {
+                decided.accept(lock);
+              } else {
+                failed.accept(
+                    Objects.requireNonNullElse(EtcdError.refusal(outcome), EtcdError.FAILED));
+              }
+            },
+            failure -> failed.accept(EtcdError.of(failure))));
+  }
+
+  void release(Caller caller, ReleaseRequest request, LockAnswer answer) {
+    LockStatus.Builder about =
+        LockStatus.newBuilder()
+            .setKey(request.getKey())
+            .setToken(request.getToken())
+            .setAttempt(request.getAttempt());
+    EtcdError error = error(request.getSerializedSize());
+    if (error != null) {
+      answer.fail(about, error.status());
+      return;
+    }
+    Command.Release command;
+    try {
+      command = LockMessages.release(request);
+    } catch (IllegalArgumentException e) {
+      answer.fail(about, EtcdError.BAD_LOCK_REQUEST.because(String.valueOf(e.getMessage())));
+      return;
+    }
+    release(
+        caller,
+        command,
+        lock ->
+            answer.send(
+                about
+                    .setState(LockMessages.state(lock.state()))
+                    .setToken(lock.token())
+                    .setLease(LockMessages.leaseOf(command.key())),
+                lock.revision()),
+        why -> answer.fail(about, why.status()));
+  }
+
+  /**
+   * Proposes a release, which names the key's lease if that came with the lock. The leader delays
+   * the renewals of a lease that is named, and ends it if the outcome stays unknown, so this must
+   * be certain.
+   */
+  void release(
+      Caller caller,
+      Command.Release release,
+      Consumer<Outcome.LockDecided> decided,
+      Consumer<EtcdError> failed) {
+    long leaseId = LockMessages.leaseOf(release.key());
+    Runnable proposing =
+        () -> {
+          Lease lease = leaseId == 0 ? null : state.leases().get(leaseId);
+          long ended = lease != null && lease.holder().isForOneLock() ? leaseId : 0;
+          propose(
+              caller,
+              new Command.Release(release.key(), release.token(), release.attempt(), ended),
+              decided,
+              failed);
+        };
+    if (leaseId == 0 || state.leases().get(leaseId) != null) {
+      proposing.run();
+    } else {
+      router.readBarrier(proposing, failure -> failed.accept(EtcdError.of(failure)));
+    }
+  }
+
+  /** Returns the TTL of a lease in seconds; 0 if it is gone. */
+  long ttlOf(long leaseId) {
+    Lease lease = state.leases().get(leaseId);
+    return lease == null ? 0 : TimeUnit.MILLISECONDS.toSeconds(lease.ttlMillis());
+  }
+}

@@ -1,0 +1,420 @@
+package io.leasehold.server.lock;
+
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.leasehold.api.v1.FollowedLock;
+import io.leasehold.api.v1.LockRequest;
+import io.leasehold.api.v1.LockRequests;
+import io.leasehold.api.v1.LockResponse;
+import io.leasehold.api.v1.LockResponses;
+import io.leasehold.api.v1.LockStatus;
+import io.leasehold.api.v1.ReleaseRequest;
+import io.leasehold.core.auth.AuthMode;
+import io.leasehold.core.auth.AuthState;
+import io.leasehold.core.auth.RequiredPermission;
+import io.leasehold.core.command.Command;
+import io.leasehold.core.command.Description;
+import io.leasehold.core.key.ByteArray;
+import io.leasehold.core.key.KeyBounds;
+import io.leasehold.core.key.KeyView;
+import io.leasehold.core.state.CommandPermissions;
+import io.leasehold.server.auth.AuditLog;
+import io.leasehold.server.auth.Caller;
+import io.leasehold.server.call.EtcdError;
+import io.leasehold.server.call.EventLoopWriter;
+import io.leasehold.server.call.OpenStreams;
+import io.leasehold.server.call.PendingCall;
+import io.leasehold.server.call.RequireLeader;
+import io.leasehold.server.keys.KeyMessages;
+import io.leasehold.server.keys.KeyRequestPermissions;
+import io.leasehold.server.lease.HolderInterceptor;
+import io.leasehold.server.watch.WatchAccess;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Serves one Exchange or Follow stream: takes its requests, and sends its answers, grants and
+ * losses in batches.
+ *
+ * <p>Requests arrive on the stream's event loop; any thread answers. The stream reads on only while
+ * the client reads and few requests are unanswered. When it ends, its claims go and its keys stay.
+ */
+final class LockStream implements StreamObserver<LockRequests>, OpenStreams.OpenStream {
+  static final int REQUESTS_MAX = 4096;
+  private static final int RESPONSE_BYTES = 16 << 10;
+
+  private final LockContext context;
+  private final ServerCallStreamObserver<LockResponses> call;
+  private final Executor loop;
+  private final Caller caller = Caller.current();
+  private final Description holder = HolderInterceptor.current();
+  private final EventLoopWriter<LockResponses> writer;
+  private final Consumer<LockStream> closed;
+  private final Map<ByteArray, Claim> claims = new ConcurrentHashMap<>();
+  private final Queue<LockResponse> unsent = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean isFlushPlanned = new AtomicBoolean();
+  private final AtomicInteger unanswered = new AtomicInteger();
+  private volatile boolean isClosed;
+
+  /** Whether the next message has to be asked for. Event loop. */
+  private boolean isPaused;
+
+  /** Create and {@link #open} it while the service method runs. */
+  LockStream(
+      LockContext context,
+      ServerCallStreamObserver<LockResponses> call,
+      Executor loop,
+      Consumer<LockStream> closed) {
+    this.context = context;
+    this.call = call;
+    this.loop = loop;
+    this.closed = closed;
+    this.writer = new EventLoopWriter<>(call, loop, this::planFlush, this::close);
+  }
+
+  void open() {
+    call.setOnCancelHandler(this::close);
+    call.setOnCloseHandler(this::close);
+    call.setOnReadyHandler(writer::write);
+    context.openStreams().add(this, RequireLeader.isRequired());
+  }
+
+  @Override
+  public void onNext(LockRequests batch) {
+    EtcdError noUser =
+        context.permissions().access().isOn() && caller.user().isEmpty()
+            ? context.permissions().access().refusal(caller, List.of(RequiredPermission.Level.USER))
+            : null;
+    if (noUser != null) {
+      cut(noUser);
+    } else if (batch.getRequestsCount() > REQUESTS_MAX) {
+      end(EtcdError.BAD_LOCK_REQUEST.because("a batch has at most " + REQUESTS_MAX + " requests"));
+    } else if (!isClosed) {
+      List<Held> followed = new ArrayList<>();
+      batch.getRequestsList().forEach(request -> serve(request, followed));
+      confirm(followed, () -> {});
+      isPaused = true;
+      readOn();
+    }
+  }
+
+  private void serve(LockRequest request, List<Held> followed) {
+    Request answer = new Request(request.getId());
+    if (request.hasFollow()) {
+      answer.follow(request.getFollow(), followed);
+      return;
+    }
+    LockAnswer first = new FirstAnswer(answer, request.hasAcquire() ? "Acquire" : "Release");
+    if (request.hasAcquire()) {
+      Command.Acquire command = context.proposer().check(request.getAcquire(), holder, first);
+      if (command != null && admits(first, "Acquire", () -> CommandPermissions.of(command))) {
+        new Acquisition(
+                context, caller, command, request.getAcquire().getWaitMillis(), first, answer)
+            .begin();
+      }
+    } else if (!request.hasRelease()) {
+      first.fail(
+          LockStatus.newBuilder(),
+          EtcdError.BAD_LOCK_REQUEST.because("it is empty, or of an unknown kind"));
+    } else if (admits(
+        first,
+        "Release",
+        () -> KeyRequestPermissions.readAndWrite(request.getRelease().getKey()))) {
+      ReleaseRequest release = request.getRelease();
+      if (claims.get(KeyMessages.bytes(release.getKey())) instanceof Held held
+          && held.token == release.getToken()
+          && (release.getAttempt() == 0 || release.getAttempt() >= held.attempt)) {
+        drop(held);
+      }
+      context.proposer().release(caller, release, first);
+    }
+  }
+
+  /** Does what the interceptor does for a unary call. The log checks the permissions. */
+  private boolean admits(
+      LockAnswer answer, String request, Supplier<List<RequiredPermission>> needs) {
+    WatchAccess permissions = context.permissions();
+    AuthState auth = permissions.access().auth();
+    EtcdError refusal = null;
+    if (auth.mode() == AuthMode.REPORT_ONLY) {
+      permissions.reporter().consider(caller, request, needs.get());
+    } else if (auth.mode() == AuthMode.ON && caller.userIn(auth) == null) {
+      refusal = EtcdError.PERMISSION_DENIED;
+    } else if (auth.mode() == AuthMode.ON && !permissions.rates().request(auth, caller.user())) {
+      refusal = EtcdError.REQUEST_LIMIT;
+    }
+    if (refusal != null) {
+      answer.fail(LockStatus.newBuilder(), refusal.status());
+    }
+    return refusal == null;
+  }
+
+  /** Follows the locks of a Follow stream, and sends its first response. */
+  void follow(List<FollowedLock> locks) {
+    List<Held> followed = new ArrayList<>();
+    locks.forEach(lock -> new Request(0).follow(lock, followed));
+    confirm(followed, () -> loop.execute(() -> flush(true)));
+  }
+
+  /** Reads the keys that are followed from now on, after a read barrier. */
+  private void confirm(List<Held> followed, Runnable done) {
+    if (followed.isEmpty()) {
+      done.run();
+      return;
+    }
+    unanswered.addAndGet(followed.size());
+    KeyAccess keys = context.keysOf().apply(caller);
+    var unused =
+        keys.read(
+                view -> {
+                  followed.forEach(held -> held.confirm(keys, view));
+                  return true;
+                })
+            .whenComplete(
+                (isRead, failure) -> {
+                  if (failure != null) {
+                    followed.forEach(
+                        held -> held.fail(PendingCall.statusOf(PendingCall.cause(failure))));
+                  }
+                  unanswered.addAndGet(-followed.size());
+                  done.run();
+                  planFlush();
+                });
+  }
+
+  private void readOn() {
+    if (isPaused && !isClosed && unanswered.get() < REQUESTS_MAX && writer.hasRoom()) {
+      isPaused = false;
+      call.request(1);
+    }
+  }
+
+  private void send(LockResponse.Builder response) {
+    if (!isClosed) {
+      unsent.add(response.build());
+      planFlush();
+    }
+  }
+
+  private void planFlush() {
+    if (isFlushPlanned.compareAndSet(false, true)) {
+      try {
+        loop.execute(() -> flush(false));
+      } catch (RejectedExecutionException e) {
+        close();
+      }
+    }
+  }
+
+  private void flush(boolean isEvenIfEmpty) {
+    isFlushPlanned.set(false);
+    for (boolean isDue = isEvenIfEmpty; isDue || !unsent.isEmpty(); isDue = false) {
+      LockResponses.Builder batch =
+          LockResponses.newBuilder().setHeader(context.headers().current());
+      for (int bytes = 0; bytes < RESPONSE_BYTES && !unsent.isEmpty(); ) {
+        LockResponse next = unsent.remove();
+        bytes += next.getSerializedSize();
+        batch.addResponses(next);
+      }
+      writer.send(batch.build());
+    }
+    readOn();
+  }
+
+  @Override
+  public void onCompleted() {}
+
+  @Override
+  public void onError(Throwable cause) {
+    close();
+  }
+
+  @Override
+  public void cut(EtcdError why) {
+    end(why.status());
+  }
+
+  void end(Status why) {
+    close();
+    writer.fail(why);
+  }
+
+  private void close() {
+    isClosed = true;
+    context.openStreams().remove(this);
+    claims.values().forEach(this::drop);
+    closed.accept(this);
+  }
+
+  private void drop(Claim claim) {
+    claims.remove(claim.key, claim);
+    if (context.claims().remove(claim)) {
+      claim.abandoned();
+    }
+  }
+
+  /** Sends the answers to one request on this stream, and keeps its claim. */
+  final class Request implements LockAnswer {
+    private final long id;
+
+    Request(long id) {
+      this.id = id;
+    }
+
+    @Override
+    public void send(LockStatus.Builder status, long revision) {
+      LockStream.this.send(LockResponse.newBuilder().setId(id).setStatus(status));
+    }
+
+    @Override
+    public void fail(LockStatus.Builder about, Status why) {
+      LockStream.this.send(
+          LockResponse.newBuilder()
+              .setId(id)
+              .setStatus(about)
+              .setErrorCode(why.getCode().value())
+              .setError(Objects.toString(why.getDescription(), "")));
+    }
+
+    /** Reports the end of a key that holds its lock. Apply thread. */
+    void hold(ByteArray key, long token, long attempt) {
+      Held held = new Held(key, token, id, attempt);
+      context.claims().hold(held);
+      track(held);
+    }
+
+    private void follow(FollowedLock lock, List<Held> followed) {
+      Held held = new Held(KeyMessages.bytes(lock.getKey()), lock.getToken(), id, 0);
+      if (lock.getKey().isEmpty() || lock.getToken() <= 0) {
+        fail(
+            held.status(),
+            EtcdError.BAD_LOCK_REQUEST.because("a followed lock needs its key and its token"));
+      } else if (context.claims().follow(held)) {
+        track(held);
+        followed.add(held);
+      } else {
+        fail(held.status(), EtcdError.TOO_MANY_REQUESTS.status());
+      }
+    }
+
+    /**
+     * Keeps a claim that was added, in place of an earlier one on its key, until the stream ends.
+     */
+    void track(Claim claim) {
+      Claim former = claims.put(claim.key, claim);
+      if (former != null && former.token > claim.token) {
+        // The newer key is the one that can exist.
+        claims.replace(claim.key, claim, former);
+      } else if (former != null) {
+        drop(former);
+      }
+      if (isClosed || !context.claims().contains(claim)) {
+        drop(claim);
+      }
+    }
+
+    void untrack(Claim claim) {
+      claims.remove(claim.key, claim);
+    }
+  }
+
+  /** Counts and audits the first answer to an acquire or a release. */
+  private final class FirstAnswer implements LockAnswer {
+    private final Request request;
+    private final String name;
+
+    FirstAnswer(Request request, String name) {
+      this.request = request;
+      this.name = name;
+      unanswered.incrementAndGet();
+    }
+
+    @Override
+    public void send(LockStatus.Builder status, long revision) {
+      answered(status, revision, Status.OK);
+      request.send(status, revision);
+    }
+
+    @Override
+    public void fail(LockStatus.Builder about, Status why) {
+      answered(about, 0, why);
+      request.fail(about, why);
+    }
+
+    private void answered(LockStatus.Builder status, long revision, Status result) {
+      unanswered.decrementAndGet();
+      AuditLog audit = context.permissions().audit();
+      if (audit != null) {
+        String outcome = result.isOk() ? "OK" : result.getCode() + ": " + result.getDescription();
+        audit.add(
+            caller,
+            name,
+            AuditLog.nameOf(KeyBounds.single(KeyMessages.bytes(status.getKey()))),
+            revision,
+            outcome);
+      }
+    }
+  }
+
+  /** Reports the end of a held key. There is one for each lock, so it is small. */
+  private final class Held extends Claim {
+    private final long id;
+    private final long attempt;
+
+    Held(ByteArray key, long token, long id, long attempt) {
+      super(key, token);
+      this.id = id;
+      this.attempt = attempt;
+    }
+
+    LockStatus.Builder status() {
+      return LockMessages.status(key, token).setAttempt(attempt);
+    }
+
+    void confirm(KeyAccess keys, KeyView view) {
+      Status refusal = keys.readRefusal(KeyBounds.single(key));
+      if (refusal != null) {
+        fail(refusal);
+      } else {
+        context
+            .claims()
+            .confirm(
+                this,
+                view.getWithoutValue(key, view.revision()),
+                () -> report(LockStatus.State.FOLLOWED));
+      }
+    }
+
+    void fail(Status why) {
+      claims.remove(key, this);
+      if (context.claims().remove(this)) {
+        new Request(id).fail(status(), why);
+      }
+    }
+
+    @Override
+    void gone(boolean isReleased) {
+      claims.remove(key, this);
+      report(isReleased ? LockStatus.State.RELEASED : LockStatus.State.LOST);
+    }
+
+    private void report(LockStatus.State state) {
+      send(
+          LockResponse.newBuilder()
+              .setId(id)
+              .setStatus(status().setState(state).setLease(leaseId)));
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package io.leasehold.server.lock;
+
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.leasehold.api.v1.AcquireRequest;
+import io.leasehold.api.v1.FollowRequest;
+import io.leasehold.api.v1.LockRequests;
+import io.leasehold.api.v1.LockResponses;
+import io.leasehold.api.v1.LockStatus;
+import io.leasehold.api.v1.LocksGrpc;
+import io.leasehold.api.v1.ReleaseRequest;
+import io.leasehold.core.command.Command;
+import io.leasehold.server.auth.Caller;
+import io.leasehold.server.call.EtcdError;
+import io.leasehold.server.call.PendingCall;
+import io.leasehold.server.call.ServerEventLoops;
+import io.leasehold.server.lease.HolderInterceptor;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * Serves {@code leasehold.v1.Locks}, whose locks are decided in the log. Any thread; nothing
+ * blocks.
+ */
+public final class LocksService extends LocksGrpc.LocksImplBase {
+  private static final Status REPLACED =
+      Status.ABORTED.withDescription("leasehold: another stream has taken this ID");
+
+  private record StreamName(String user, long id) {}
+
+  private final LockContext context;
+  private final ServerEventLoops loops;
+  private final Map<StreamName, LockStream> followers = new ConcurrentHashMap<>();
+
+  public LocksService(LockContext context, ServerEventLoops loops) {
+    this.context = context;
+    this.loops = loops;
+  }
+
+  @Override
+  public void acquire(AcquireRequest request, StreamObserver<LockStatus> observer) {
+    Call call = new Call(observer);
+    Caller caller = Caller.current();
+    LockStream stream =
+        request.getStream() == 0
+            ? null
+            : followers.get(new StreamName(caller.user(), request.getStream()));
+    Command.Acquire command = context.proposer().check(request, HolderInterceptor.current(), call);
+    if (command == null) {
+      return;
+    } else if (stream == null && request.getStream() != 0) {
+      call.pending.fail(EtcdError.NO_LOCK_STREAM.status());
+      return;
+    }
+    Acquisition acquisition =
+        new Acquisition(
+            context,
+            caller,
+            command,
+            request.getWaitMillis(),
+            call,
+            stream == null ? null : stream.new Request(0));
+    if (request.getAttempt() == 0) {
+      call.missed = acquisition::abandon;
+      call.pending.onGivenUp(call.missed);
+    }
+    acquisition.begin();
+  }
+
+  @Override
+  public void release(ReleaseRequest request, StreamObserver<LockStatus> observer) {
+    context.proposer().release(Caller.current(), request, new Call(observer));
+  }
+
+  @Override
+  public void follow(FollowRequest request, StreamObserver<LockResponses> observer) {
+    StreamName name = new StreamName(Caller.current().user(), request.getStream());
+    LockStream stream = open(observer, closed -> followers.remove(name, closed));
+    if (request.getStream() == 0) {
+      stream.end(EtcdError.BAD_LOCK_REQUEST.because("the stream needs an ID"));
+    } else if (context.proposer().isAvailable()) {
+      LockStream former = followers.put(name, stream);
+      if (former != null) {
+        former.end(REPLACED);
+      }
+      stream.follow(request.getLocksList());
+    }
+  }
+
+  @Override
+  public StreamObserver<LockRequests> exchange(StreamObserver<LockResponses> observer) {
+    ServerCallStreamObserver<LockResponses> call =
+        (ServerCallStreamObserver<LockResponses>) observer;
+    call.disableAutoRequest();
+    LockStream stream = open(call, closed -> {});
+    call.request(1);
+    return stream;
+  }
+
+  private LockStream open(StreamObserver<LockResponses> observer, Consumer<LockStream> closed) {
+    LockStream stream =
+        new LockStream(
+            context, (ServerCallStreamObserver<LockResponses>) observer, loops.current(), closed);
+    stream.open();
+    if (!context.proposer().isAvailable()) {
+      stream.cut(EtcdError.NO_LOCKS_YET);
+    }
+    return stream;
+  }
+
+  /** Answers a unary call. */
+  private final class Call implements LockAnswer {
+    final PendingCall<LockStatus> pending;
+
+    /** Runs if the client certainly gets no answer. Set before the request is proposed. */
+    Runnable missed = () -> {};
+
+    Call(StreamObserver<LockStatus> observer) {
+      pending =
+          new PendingCall<>((ServerCallStreamObserver<LockStatus>) observer, context.openStreams());
+    }
+
+    @Override
+    public void send(LockStatus.Builder status, long revision) {
+      boolean hasKey =
+          status.getState() == LockStatus.State.HELD
+              || status.getState() == LockStatus.State.QUEUED;
+      pending.send(
+          status.setHeader(context.headers().at(revision)).build(), hasKey ? missed : () -> {});
+    }
+
+    @Override
+    public void fail(LockStatus.Builder about, Status why) {
+      pending.fail(why);
+    }
+  }
+}

@@ -1,0 +1,244 @@
+package io.leasehold.server.lock;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+import static io.leasehold.core.Polling.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.leasehold.api.etcdserverpb.DeleteRangeRequest;
+import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
+import io.leasehold.api.etcdserverpb.PutRequest;
+import io.leasehold.api.v1.AcquireRequest;
+import io.leasehold.api.v1.FollowRequest;
+import io.leasehold.api.v1.FollowedLock;
+import io.leasehold.api.v1.LockRequest;
+import io.leasehold.api.v1.LockRequests;
+import io.leasehold.api.v1.LockResponse;
+import io.leasehold.api.v1.LockResponses;
+import io.leasehold.api.v1.LockStatus;
+import io.leasehold.api.v1.LockStatus.State;
+import io.leasehold.api.v1.LocksGrpc;
+import io.leasehold.api.v1.ReleaseRequest;
+import io.leasehold.api.v3lockpb.LockGrpc;
+import io.leasehold.core.key.KeySpace;
+import io.leasehold.server.fake.ClientStream;
+import io.leasehold.server.fake.TestCluster;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** Tests the service Locks through the leader n1 and the follower n2. */
+class LocksServiceTest {
+  @AutoClose private final TestCluster cluster = TestCluster.start("n1", "n2");
+
+  private LocksGrpc.LocksBlockingStub locks(String member) {
+    return LocksGrpc.newBlockingStub(cluster.channel(member));
+  }
+
+  private static AcquireRequest.Builder own(long lease) {
+    return AcquireRequest.newBuilder()
+        .setName(copyFromUtf8("a"))
+        .setLease(lease)
+        .setTtl(60)
+        .setAttempt(1)
+        .setWaitMillis(-1);
+  }
+
+  private static ReleaseRequest release(LockStatus lock) {
+    return ReleaseRequest.newBuilder().setKey(lock.getKey()).setToken(lock.getToken()).build();
+  }
+
+  private long leases() {
+    return cluster.replica("n1").leases().size();
+  }
+
+  private long entries() {
+    return cluster.replica("n1").status().lastLogIndex();
+  }
+
+  /** Drives an Exchange stream, or a Follow stream. */
+  private final class Stream extends ClientStream<LockRequests, LockResponses> {
+    private final ArrayDeque<LockResponse> unread = new ArrayDeque<>();
+
+    Stream(String member) {
+      super(true);
+      LocksGrpc.newStub(cluster.channel(member)).exchange(this);
+    }
+
+    void send(LockRequest.Builder request) {
+      write(LockRequests.newBuilder().addRequests(request).build());
+    }
+
+    LockStatus acquire(AcquireRequest.Builder request, State expected) {
+      send(LockRequest.newBuilder().setAcquire(request));
+      return expect(expected);
+    }
+
+    LockStatus expect(State state) {
+      while (unread.isEmpty()) {
+        unread.addAll(next().getResponsesList());
+      }
+      LockResponse response = unread.remove();
+      assertThat(response.getStatus().getState()).as(response.toString()).isEqualTo(state);
+      return response.getStatus();
+    }
+  }
+
+  @Test
+  void lockWithItsOwnLeaseTakesTwoEntriesAndItsHandOverNone() {
+    long before = entries();
+    LockStatus held = locks("n1").acquire(own(0xab).build());
+    assertThat(List.of(held.getState(), held.getKey(), held.getTtl()))
+        .containsExactly(State.HELD, copyFromUtf8("a/ab"), 60L);
+    Stream waiter = new Stream("n2");
+    LockStatus queued = waiter.acquire(own(0).setAttempt(0), State.QUEUED);
+    assertThat(queued.getLease()).isPositive();
+    assertThat(locks("n2").release(release(held)).getState()).isEqualTo(State.RELEASED);
+    assertThat(waiter.expect(State.HELD).getToken())
+        .isEqualTo(queued.getToken())
+        .isGreaterThan(held.getToken());
+    waiter.send(LockRequest.newBuilder().setRelease(release(queued)));
+    waiter.expect(State.RELEASED);
+    await().until(() -> leases() == 0);
+    assertThat(entries() - before).isEqualTo(4);
+  }
+
+  @Test
+  void timeLimitRemovesTheKeyAndItsLease() {
+    locks("n1").acquire(own(1).build());
+    assertThat(locks("n1").acquire(own(2).setWaitMillis(1).build()).getState())
+        .isEqualTo(State.NOT_ACQUIRED);
+    assertThat(leases()).isOne();
+  }
+
+  @Test
+  void waiterKeepsItsPlaceWhenItsStreamBreaksAndItMovesToAnotherMember() {
+    LockStatus held = locks("n1").acquire(own(1).build());
+    Stream broken = new Stream("n1");
+    long token = broken.acquire(own(2), State.QUEUED).getToken();
+    broken.abandon();
+    Stream moved = new Stream("n2");
+    moved.acquire(own(3), State.QUEUED);
+    moved.acquire(own(2).setAttempt(2).setToken(token), State.QUEUED);
+    locks("n1").release(release(held));
+    assertThat(moved.expect(State.HELD).getToken()).isEqualTo(token);
+  }
+
+  @Test
+  void cancelledCallGivesUpItsPlaceOnlyIfItCannotBeRepeated() {
+    locks("n1").acquire(own(1).build());
+    LocksGrpc.LocksFutureStub calls = LocksGrpc.newFutureStub(cluster.channel("n1"));
+    List<Future<LockStatus>> waiting =
+        List.of(calls.acquire(own(2).build()), calls.acquire(own(3).setAttempt(0).build()));
+    await().until(() -> leases() == 3);
+    waiting.forEach(call -> call.cancel(true));
+    await().until(() -> cluster.replica("n1").leases().get(3) == null);
+    assertThat(cluster.replica("n1").leases().get(2)).isNotNull();
+  }
+
+  @Test
+  void eachReleasedPermitAdmitsOneWaiter() {
+    Stream stream = new Stream("n2");
+    List<LockStatus> all = new ArrayList<>();
+    for (int lease = 1; lease <= 4; lease++) {
+      all.add(
+          stream.acquire(
+              own(lease).setMode(AcquireRequest.Mode.PERMIT).setPermits(2),
+              lease <= 2 ? State.HELD : State.QUEUED));
+    }
+    locks("n1").release(release(all.get(1)));
+    assertThat(stream.expect(State.RELEASED).getLease()).isEqualTo(2);
+    assertThat(stream.expect(State.HELD).getLease()).isEqualTo(3);
+    cluster.leases("n1").leaseRevoke(LeaseRevokeRequest.newBuilder().setID(4).build());
+    assertThat(stream.expect(State.LOST).getLease()).isEqualTo(4);
+  }
+
+  @Test
+  void etcdsLockAndTheNewCallsExcludeEachOther() throws Exception {
+    LockStatus held = locks("n1").acquire(own(1).build());
+    Future<io.leasehold.api.v3lockpb.LockResponse> etcds =
+        LockGrpc.newFutureStub(cluster.channel("n2"))
+            .lock(
+                io.leasehold.api.v3lockpb.LockRequest.newBuilder()
+                    .setName(copyFromUtf8("a"))
+                    .build());
+    await().until(() -> cluster.replica("n2").revision() > held.getToken());
+    Stream last = new Stream("n1");
+    last.acquire(own(2), State.QUEUED);
+    assertThat(etcds).isNotDone();
+    locks("n1").release(release(held));
+    cluster
+        .keys("n1")
+        .deleteRange(DeleteRangeRequest.newBuilder().setKey(etcds.get().getKey()).build());
+    last.expect(State.HELD);
+  }
+
+  @Test
+  void holderLearnsOfTheEndOfALeaseWithVeryManyKeys() {
+    Stream stream = new Stream("n2");
+    stream.acquire(own(1), State.HELD);
+    stream.acquire(own(2), State.QUEUED);
+    for (int i = 0; i <= KeySpace.DELETED_ONE_BY_ONE_MAX; i++) {
+      cluster
+          .keys("n1")
+          .put(PutRequest.newBuilder().setKey(copyFromUtf8("k" + i)).setLease(1).build());
+    }
+    cluster.leases("n1").leaseRevoke(LeaseRevokeRequest.newBuilder().setID(1).build());
+    assertThat(stream.expect(State.LOST).getLease()).isEqualTo(1);
+    assertThat(stream.expect(State.HELD).getLease()).isEqualTo(2);
+  }
+
+  @Test
+  void followStreamReportsWhatUnaryCallsLeaveOpen() {
+    LockStatus held = locks("n1").acquire(own(1).build());
+    FollowedLock.Builder followed = FollowedLock.newBuilder().setKey(held.getKey());
+    assertThatThrownBy(() -> locks("n2").acquire(own(2).setStream(7).build()))
+        .hasMessageContaining("no such Follow stream");
+    var responses =
+        locks("n2")
+            .follow(
+                FollowRequest.newBuilder()
+                    .setStream(7)
+                    .addLocks(followed.setToken(held.getToken()).build())
+                    .build());
+    assertThat(responses.next().getResponses(0).getStatus().getState()).isEqualTo(State.FOLLOWED);
+    assertThat(locks("n2").acquire(own(2).setStream(7).build()).getState()).isEqualTo(State.QUEUED);
+    locks("n1").release(release(held));
+    List<State> states = new ArrayList<>();
+    while (states.size() < 2) {
+      responses.next().getResponsesList().forEach(one -> states.add(one.getStatus().getState()));
+    }
+    assertThat(states).containsExactly(State.RELEASED, State.HELD);
+    Stream late = new Stream("n1");
+    late.send(LockRequest.newBuilder().setFollow(followed));
+    late.expect(State.LOST);
+  }
+
+  @Test
+  void invalidRequestsNameTheirFault() {
+    Map.of(
+            own(1).clearName(),
+            "name is empty",
+            own(0).setTtl(0),
+            "a lease or a TTL",
+            own(1).setPermits(2),
+            "permits must be",
+            own(0).setAttempt(2),
+            "must name its lease",
+            own(1).setMode(AcquireRequest.Mode.CANDIDATE),
+            "needs a value",
+            own(1).setAttempt(-1),
+            "out of range",
+            own(9).setTtl(0),
+            "lease not found")
+        .forEach(
+            (request, text) ->
+                assertThatThrownBy(() -> locks("n1").acquire(request.build()))
+                    .hasMessageContaining(text));
+    assertThat(leases()).isZero();
+  }
+}
