@@ -225,8 +225,10 @@ public final class HotQueues implements RangeView {
       queue.remove(event.key());
     }
     bytes += queue.bytes();
-    // A long queue that is in use stays, or each request would load it again.
-    if (bytes > OBSERVED_FACTOR * bytesMax && !makeRoom(0)) {
+    // The long queue of an acquire stays, or each request would load it again.
+    boolean isTooLong =
+        name.isNested && !queue.isObserved() && queue.bytes() > bytesMax / SHARE_FOR_TRANSACTIONS;
+    if (isTooLong || (bytes > OBSERVED_FACTOR * bytesMax && !makeRoom(0))) {
       drop(name);
     }
   }

@@ -13,12 +13,14 @@ import io.leasehold.api.v1.ReleaseRequest;
 import io.leasehold.core.auth.AuthMode;
 import io.leasehold.core.auth.AuthState;
 import io.leasehold.core.auth.RequiredPermission;
+import io.leasehold.core.auth.User;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Description;
 import io.leasehold.core.key.ByteArray;
 import io.leasehold.core.key.KeyBounds;
 import io.leasehold.core.key.KeyView;
 import io.leasehold.core.state.CommandPermissions;
+import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.AuditLog;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
@@ -43,6 +45,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves one Exchange or Follow stream: takes its requests, and sends its answers, grants and
@@ -93,10 +96,7 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
 
   @Override
   public void onNext(LockRequests batch) {
-    EtcdError noUser =
-        context.permissions().access().isOn() && caller.user().isEmpty()
-            ? context.permissions().access().refusal(caller, List.of(RequiredPermission.Level.USER))
-            : null;
+    EtcdError noUser = refusalOfTheUser();
     if (noUser != null) {
       cut(noUser);
     } else if (batch.getRequestsCount() > REQUESTS_MAX) {
@@ -108,6 +108,20 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
       isPaused = true;
       readOn();
     }
+  }
+
+  /** Returns why the client must log in again; null if it need not. */
+  private @Nullable EtcdError refusalOfTheUser() {
+    AccessChecker access = context.permissions().access();
+    if (!access.isOn()) {
+      return null;
+    } else if (caller.user().isEmpty()) {
+      return access.refusal(caller, List.of(RequiredPermission.Level.USER));
+    }
+    // The user of a certificate that has none is refused by the log.
+    return caller.userId() != User.NO_ID && caller.userIn(access.auth()) == null
+        ? EtcdError.INVALID_TOKEN
+        : null;
   }
 
   private void serve(LockRequest request, List<Held> followed) {
@@ -147,18 +161,13 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
       LockAnswer answer, String request, Supplier<List<RequiredPermission>> needs) {
     WatchAccess permissions = context.permissions();
     AuthState auth = permissions.access().auth();
-    EtcdError refusal = null;
     if (auth.mode() == AuthMode.REPORT_ONLY) {
       permissions.reporter().consider(caller, request, needs.get());
-    } else if (auth.mode() == AuthMode.ON && caller.userIn(auth) == null) {
-      refusal = EtcdError.PERMISSION_DENIED;
     } else if (auth.mode() == AuthMode.ON && !permissions.rates().request(auth, caller.user())) {
-      refusal = EtcdError.REQUEST_LIMIT;
+      answer.fail(LockStatus.newBuilder(), EtcdError.REQUEST_LIMIT.status());
+      return false;
     }
-    if (refusal != null) {
-      answer.fail(LockStatus.newBuilder(), refusal.status());
-    }
-    return refusal == null;
+    return true;
   }
 
   /** Follows the locks of a Follow stream, and sends its first response. */

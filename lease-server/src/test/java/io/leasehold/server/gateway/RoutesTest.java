@@ -12,6 +12,8 @@ import io.leasehold.api.etcdserverpb.MaintenanceGrpc;
 import io.leasehold.api.etcdserverpb.WatchGrpc;
 import io.leasehold.api.v1.InsightGrpc;
 import io.leasehold.api.v1.LeadershipGrpc;
+import io.leasehold.api.v1.LocksGrpc;
+import io.leasehold.api.v1.RenewalsGrpc;
 import io.leasehold.api.v3electionpb.ElectionGrpc;
 import io.leasehold.api.v3lockpb.LockGrpc;
 import java.nio.file.Files;
@@ -34,7 +36,9 @@ final class RoutesTest {
           LockGrpc.getServiceDescriptor(),
           ElectionGrpc.getServiceDescriptor(),
           InsightGrpc.getServiceDescriptor(),
-          LeadershipGrpc.getServiceDescriptor());
+          LeadershipGrpc.getServiceDescriptor(),
+          LocksGrpc.getServiceDescriptor(),
+          RenewalsGrpc.getServiceDescriptor());
 
   @Test
   void eachMethodOfTheseServicesHasARoute() {
@@ -42,6 +46,8 @@ final class RoutesTest {
     for (ServiceDescriptor service : SERVICES) {
       service.getMethods().stream().map(MethodDescriptor::getFullMethodName).forEach(methods::add);
     }
+    // It needs full duplex; Follow stands in for it.
+    methods.remove(LocksGrpc.getExchangeMethod().getFullMethodName());
     assertThat(new TreeSet<>(Routes.read().values())).isEqualTo(methods);
   }
 
