@@ -93,7 +93,8 @@ final class LockTicket extends LockCall implements LockService.Ticket {
     if (token == 0 && !isInDoubt) {
       firstSentNanos = nowNanos;
     }
-    attempt = number;
+    // A key with its own lease is new. The cluster need not remember a first attempt that fails.
+    attempt = ttlSeconds == 0 ? number : attempt + 1;
     return LockRequest.newBuilder()
         .setAcquire(
             AcquireRequest.newBuilder()
