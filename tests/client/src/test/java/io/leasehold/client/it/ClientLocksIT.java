@@ -9,10 +9,13 @@ import io.leasehold.client.KeyEntry;
 import io.leasehold.client.LeaseClient;
 import io.leasehold.client.LeaseLostException;
 import io.leasehold.client.LossReason;
+import io.leasehold.client.MemberStatus;
 import io.leasehold.client.Session;
 import io.leasehold.harness.ChildProcess;
 import io.leasehold.harness.Conditions;
 import io.leasehold.harness.Etcdctl;
+import io.leasehold.harness.OptionalPrograms;
+import io.leasehold.harness.Server;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -249,6 +252,27 @@ final class ClientLocksIT extends WithClient {
           SOON,
           () -> client.leases().list().stream().noneMatch(leases::contains));
     }
+  }
+
+  @Test
+  void aLockWithItsOwnLeaseTakesTwoLogEntries() throws Exception {
+    OptionalPrograms.assume(server == Server.LEASEHOLD, "etcd's recipe takes four");
+    long before = logIndex();
+
+    for (int i = 0; i < 30; i++) {
+      assertThat(client.tryHold("l/counted", Duration.ZERO, SOON).orElseThrow().release()).isTrue();
+    }
+
+    // The leases of other tests may expire meanwhile.
+    assertThat(logIndex() - before).isBetween(60L, 75L);
+  }
+
+  private long logIndex() {
+    return client.cluster().reports().stream()
+        .flatMap(report -> report.status().stream())
+        .mapToLong(MemberStatus::logIndex)
+        .max()
+        .orElseThrow();
   }
 
   @Test
