@@ -185,7 +185,7 @@ final class Causes {
       }
       for (Op op : acquires.getOrDefault(put.now().leaseId(), List.of())) {
         boolean itsKey = put.key().startsWith(((Request.Acquire) op.request()).lock() + "/");
-        if (!op.isOk() && itsKey && change.events().size() == 1 && used.add(op)) {
+        if (!isAcquired(op) && itsKey && change.events().size() == 1 && used.add(op)) {
           return new ByOp(op);
         }
       }
@@ -217,8 +217,11 @@ final class Causes {
         var before = model.get(key);
         leaseIds.add(before == null ? 0 : before.leaseId());
       }
-      Op request = deleter(deleted, change, model);
       long leaseId = leaseIds.size() == 1 ? leaseIds.iterator().next() : 0;
+      Op request = deleter(deleted, change, model);
+      if (request == null && deleted.size() == 1) {
+        request = abandonedWait(deleted.iterator().next(), leaseId);
+      }
       if (leaseId != 0 && model.attachedTo(leaseId).equals(deleted)) {
         return request == null ? new ByLeaseEnd(leaseId) : new Ambiguous(leaseId);
       }
@@ -253,20 +256,24 @@ final class Causes {
           return op;
         }
       }
-      return abandonedWait(deleted);
+      return null;
     }
 
     /** The lock service deletes the key of a client that stopped waiting. */
-    private @Nullable Op abandonedWait(Set<String> deleted) {
-      String key = deleted.iterator().next();
-      for (List<Op> ofLease : deleted.size() == 1 ? acquires.values() : List.<List<Op>>of()) {
-        for (Op op : ofLease) {
-          if (!op.isOk() && key.startsWith(((Request.Acquire) op.request()).lock() + "/")) {
-            return op;
-          }
+    private @Nullable Op abandonedWait(String key, long leaseId) {
+      for (Op op : acquires.getOrDefault(leaseId, List.of())) {
+        boolean isSuperseded = new Answer.NotHeld("SUPERSEDED").equals(op.answer());
+        if (!isAcquired(op)
+            && !isSuperseded
+            && key.startsWith(((Request.Acquire) op.request()).lock() + "/")) {
+          return op;
         }
       }
       return null;
+    }
+
+    private static boolean isAcquired(Op op) {
+      return op.answer() instanceof Answer.Acquired;
     }
 
     private static boolean wouldDo(Op op, CanonicalLog.Change change, KeyModel model) {

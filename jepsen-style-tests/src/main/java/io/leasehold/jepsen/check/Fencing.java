@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * create revision of its lock key. That key is attached to the requested lease, so it is deleted
  * when the lease ends. A client that is granted the lock is first in the queue at that revision,
  * and its key still exists. A transaction guarded by a token takes effect only while that key
- * exists. A store that rejects tokens smaller than one it has seen never has to accept one.
+ * exists. A store that rejects tokens smaller than one it has seen never has to accept one. A
+ * request that is repeated after its release takes nothing and reports no loss.
  */
 final class Fencing implements Checker {
 
@@ -42,6 +43,7 @@ final class Fencing implements Checker {
     }
     findings.figure("locks taken", acquired.size());
     judgeUniqueness(acquired, findings);
+    judgeRepeats(evidence.history().ops(), findings);
     judgeStore(offered, findings);
     String incompleteness = evidence.log().incompleteness();
     if (!incompleteness.isEmpty()) {
@@ -68,6 +70,30 @@ final class Fencing implements Checker {
         findings.violated("two holders got the same token", other, op);
       }
     }
+  }
+
+  private static void judgeRepeats(List<Op> ops, Findings findings) {
+    Map<String, Op> releases = new HashMap<>();
+    for (Op op : ops) {
+      String key;
+      if (op.request() instanceof Request.Acquire acquire && acquire.attempt() != null) {
+        key = acquire.lockKey();
+      } else if (op.request() instanceof Request.Release release && release.attempt() != null) {
+        key = release.lockKey();
+      } else {
+        continue;
+      }
+      // Each key serves one acquisition, and one client sends its requests.
+      Op released = releases.get(key);
+      if (released == null && op.answer() instanceof Answer.Released) {
+        releases.put(key, op);
+      } else if (released != null && op.answer() instanceof Answer.Acquired) {
+        findings.violated("an attempt took a lock after its own release", released, op);
+      } else if (released != null && new Answer.NotHeld("LOST").equals(op.answer())) {
+        findings.violated("a lock that was released is reported as lost", released, op);
+      }
+    }
+    findings.figure("released through leasehold.v1", releases.size());
   }
 
   private static void judgeStore(List<FencedWrite> offered, Findings findings) {

@@ -39,6 +39,7 @@ final class LeaseLives {
         collected.life(granted.leaseId()).granted(op, granted.ttlSeconds());
       }
     }
+    collected.readGrantsWithLocks(history);
     for (Op op : history.ops()) {
       collected.read(op);
     }
@@ -59,7 +60,33 @@ final class LeaseLives {
     return lives.computeIfAbsent(leaseId, LeaseLife::new);
   }
 
+  /** The TTL of a lease that came with a lock counts from the first attempt. */
+  private void readGrantsWithLocks(History history) {
+    Map<Long, Op> firstAttempts = new HashMap<>();
+    for (Op op : history.ops()) {
+      Request.Attempt attempt =
+          op.request() instanceof Request.Acquire acquire ? acquire.attempt() : null;
+      if (attempt == null || attempt.ownLeaseId() == 0) {
+        continue;
+      }
+      Op first = firstAttempts.computeIfAbsent(attempt.ownLeaseId(), id -> op);
+      LeaseLife life = life(attempt.ownLeaseId());
+      if (op.answer() instanceof Answer.Acquired && life.grant() == null) {
+        life.granted(op.withInvokedNanos(first.invokedNanos()), attempt.ttlSeconds());
+      }
+    }
+  }
+
   private void read(Op op) {
+    Request.Attempt attempt =
+        op.request() instanceof Request.Release release ? release.attempt() : null;
+    if (attempt != null && attempt.ownLeaseId() != 0) {
+      LeaseLife life = life(attempt.ownLeaseId());
+      life.revokeTried(op);
+      if (op.answer() instanceof Answer.Released) {
+        sawDead(life, op);
+      }
+    }
     if (op.request() instanceof Request.OnLease about && about.leaseId() != 0) {
       readAnswerAboutLease(op, life(about.leaseId()));
     }

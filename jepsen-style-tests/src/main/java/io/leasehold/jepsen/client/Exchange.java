@@ -1,5 +1,6 @@
 package io.leasehold.jepsen.client;
 
+import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
@@ -18,6 +19,10 @@ import io.leasehold.api.etcdserverpb.LeaseRevokeRequest;
 import io.leasehold.api.etcdserverpb.LeaseStatus;
 import io.leasehold.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.leasehold.api.etcdserverpb.ResponseHeader;
+import io.leasehold.api.v1.AcquireRequest;
+import io.leasehold.api.v1.LockStatus;
+import io.leasehold.api.v1.LocksGrpc;
+import io.leasehold.api.v1.ReleaseRequest;
 import io.leasehold.api.v3lockpb.LockGrpc;
 import io.leasehold.api.v3lockpb.LockRequest;
 import io.leasehold.api.v3lockpb.UnlockRequest;
@@ -69,11 +74,7 @@ final class Exchange {
               CompactionRequest.newBuilder().setRevision(compact.revision()).build());
       return new Answered(new Answer.Compacted(), answer.getHeader());
     } else if (request instanceof Request.Release release) {
-      var answer =
-          ask(
-              LockGrpc.getUnlockMethod(),
-              UnlockRequest.newBuilder().setKey(RequestMessages.bytes(release.lockKey())).build());
-      return new Answered(new Answer.Released(), answer.getHeader());
+      return release(release);
     }
     throw new IllegalArgumentException("no way to ask for " + request);
   }
@@ -116,9 +117,54 @@ final class Exchange {
               answer.getKeysList().stream().map(key -> key.toStringUtf8()).toList()),
           answer.getHeader());
     } else if (request instanceof Request.Acquire acquire) {
-      return acquire(acquire);
+      Request.Attempt attempt = acquire.attempt();
+      return attempt == null ? acquire(acquire) : acquire(acquire, attempt);
     }
     throw new IllegalArgumentException("no way to ask for " + request);
+  }
+
+  private Answered release(Request.Release release) {
+    ByteString key = RequestMessages.bytes(release.lockKey());
+    Request.Attempt attempt = release.attempt();
+    if (attempt == null) {
+      var answer = ask(LockGrpc.getUnlockMethod(), UnlockRequest.newBuilder().setKey(key).build());
+      return new Answered(new Answer.Released(), answer.getHeader());
+    }
+    return answered(
+        ask(
+            LocksGrpc.getReleaseMethod(),
+            ReleaseRequest.newBuilder()
+                .setKey(key)
+                .setToken(release.token())
+                .setAttempt(attempt.number())
+                .build()));
+  }
+
+  private Answered acquire(Request.Acquire acquire, Request.Attempt attempt) {
+    return answered(
+        ask(
+            LocksGrpc.getAcquireMethod(),
+            AcquireRequest.newBuilder()
+                .setName(RequestMessages.bytes(acquire.lock()))
+                .setLease(acquire.leaseId())
+                .setTtl(attempt.ttlSeconds())
+                .setWaitMillis(attempt.waitMillis())
+                .setAttempt(attempt.number())
+                .build()));
+  }
+
+  private static Answered answered(LockStatus status) {
+    Answer answer =
+        switch (status.getState()) {
+          case HELD ->
+              new Answer.Acquired(
+                  status.getKey().toStringUtf8(),
+                  status.getToken(),
+                  status.getHeader().getRevision());
+          case RELEASED -> new Answer.Released();
+          default -> new Answer.NotHeld(status.getState().name());
+        };
+    return new Answered(answer, status.getHeader());
   }
 
   /**

@@ -97,4 +97,11 @@ public sealed interface Answer {
 
   /** The lock was released. */
   record Released() implements Answer {}
+
+  /**
+   * The request neither acquired nor released the lock.
+   *
+   * @param state why, as {@code leasehold.v1.Locks} names it
+   */
+  record NotHeld(String state) implements Answer {}
 }

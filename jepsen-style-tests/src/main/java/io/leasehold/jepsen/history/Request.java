@@ -2,6 +2,7 @@ package io.leasehold.jepsen.history;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Represents a client request in the history. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")
@@ -144,8 +145,32 @@ public sealed interface Request {
   record Compact(long revision) implements Request {}
 
   /** Waits for a lock and acquires it; the key is attached to the lease. */
-  record Acquire(String lock, long leaseId) implements OnLease {}
+  record Acquire(String lock, long leaseId, @Nullable Attempt attempt) implements OnLease {
+    /** With etcd's calls. */
+    public Acquire(String lock, long leaseId) {
+      this(lock, leaseId, null);
+    }
+
+    public String lockKey() {
+      return lock + "/" + Long.toHexString(leaseId);
+    }
+  }
 
   /** Releases a lock by deleting its key. */
-  record Release(String lock, String lockKey, long token) implements Request {}
+  record Release(String lock, String lockKey, long token, @Nullable Attempt attempt)
+      implements Request {
+    /** With etcd's calls. */
+    public Release(String lock, String lockKey, long token) {
+      this(lock, lockKey, token, null);
+    }
+  }
+
+  /**
+   * Marks a request to {@code leasehold.v1.Locks}, which may be repeated.
+   *
+   * @param ownLeaseId the lease that comes and ends with the lock; 0 for a lock of a session
+   * @param ttlSeconds of that lease
+   * @param waitMillis the longest wait; -1 for no limit
+   */
+  record Attempt(long number, long ownLeaseId, long ttlSeconds, long waitMillis) {}
 }

@@ -3,7 +3,6 @@ package io.leasehold.jepsen.workload;
 import io.leasehold.jepsen.client.LeaseKeeper;
 import io.leasehold.jepsen.history.Answer;
 import io.leasehold.jepsen.history.Request;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -14,9 +13,6 @@ import java.util.Map;
 final class LockFenced implements Workload {
   private static final int CLIENTS = 8;
   private static final int LOCKS = 3;
-  private static final int TTL_SECONDS = 4;
-  private static final Duration RENEWAL_INTERVAL = Duration.ofMillis(1200);
-  private static final Duration WAIT_MAX = Duration.ofSeconds(10);
   private static final long STOP_MILLIS = 5500;
 
   @Override
@@ -31,28 +27,19 @@ final class LockFenced implements Workload {
     }
   }
 
-  /** Takes the lock with a new lease, writes under it, and releases it. */
+  /** Takes the lock with a new lease and any of the calls, writes under it, and releases it. */
   static void turn(WorkloadClient client, LeaseKeeper keeper, FencedStore store, String lock)
       throws InterruptedException {
-    Long lease = client.grant(TTL_SECONDS);
-    if (lease == null) {
-      client.sleep(100);
-      return;
-    }
-    keeper.keep(lease, TTL_SECONDS, RENEWAL_INTERVAL, RENEWAL_INTERVAL);
-
-    Answer.Acquired acquired =
-        client.call(new Request.Acquire(lock, lease), WAIT_MAX).answered(Answer.Acquired.class);
+    LockTurn turn = new LockTurn(client, keeper, lock);
+    Answer.Acquired acquired = turn.acquire();
     if (acquired != null) {
       if (client.chance(0.15)) {
-        keeper.forget(lease);
+        turn.stopRenewing();
         client.sleep(STOP_MILLIS);
       }
       write(client, lock, acquired, store);
-      client.call(new Request.Release(lock, acquired.lockKey(), acquired.token()));
     }
-    keeper.forget(lease);
-    client.call(new Request.Revoke(lease));
+    turn.end(acquired);
   }
 
   private static void write(

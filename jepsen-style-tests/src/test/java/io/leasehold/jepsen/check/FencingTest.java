@@ -10,6 +10,7 @@ import io.leasehold.jepsen.history.Entry.FencedWrite;
 import io.leasehold.jepsen.history.Op;
 import io.leasehold.jepsen.history.Request;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class FencingTest {
@@ -98,6 +99,25 @@ class FencingTest {
         .watched(1, 5, puts("l/1", "", 2, 2, 1, 1))
         .watched(1, 10, deletes("l/1", 3))
         .isRefused(checker, "whose key was seen to be gone before");
+  }
+
+  @Test
+  void aRequestRepeatedAfterItsReleaseTakesNothingAndReportsNoLoss() {
+    Request.Attempt attempt = new Request.Attempt(1, 0, 0, -1);
+    Request acquire = new Request.Acquire("l", 1, attempt);
+    Request release = new Request.Release("l", "l/1", 2, attempt);
+    Supplier<HistoryBuilder> released =
+        () -> twoHolders().ok(release, new Answer.Released(), 4, 20, 25);
+
+    released.get().ok(acquire, new Answer.NotHeld("SUPERSEDED"), 4, 40, 50).isFine(checker);
+    released
+        .get()
+        .ok(acquire, new Answer.Acquired("l/1", 5, 5), 5, 40, 50)
+        .isRefused(checker, "took a lock after its own release");
+    released
+        .get()
+        .ok(release, new Answer.NotHeld("LOST"), 4, 40, 50)
+        .isRefused(checker, "is reported as lost");
   }
 
   @Test

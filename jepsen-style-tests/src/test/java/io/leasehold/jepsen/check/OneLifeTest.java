@@ -58,6 +58,20 @@ class OneLifeTest {
   }
 
   @Test
+  void aLeaseThatCameWithALockEndsWithItsRelease() {
+    Request.Attempt attempt = new Request.Attempt(1, 1, 4, -1);
+    HistoryBuilder released =
+        new HistoryBuilder()
+            .unknown(new Request.Acquire("l", 1, attempt), 0, 10)
+            .renewed(1, 4, 11, 12)
+            .ok(new Request.Acquire("l", 1, attempt), new Answer.Acquired("l/1", 2, 2), 2, 20, 30)
+            .ok(new Request.Release("l", "l/1", 2, attempt), new Answer.Released(), 3, 40, 50);
+
+    released.isFine(checker);
+    released.left(1, 3, 4, 60, 70).isRefused(checker, "lease 1 was gone, and alive afterwards");
+  }
+
+  @Test
   void aRenewalIsNotAcknowledgedAfterTheRevokeWas() {
     leaseOf(4).revoked(1, 20, 30).renewed(1, 4, 31, 40).isRefused(checker, "lease 1");
   }
