@@ -1,14 +1,17 @@
 package io.leasehold.bench.etcd;
 
 import com.google.protobuf.ByteString;
-import io.leasehold.api.v3lockpb.LockRequest;
-import io.leasehold.api.v3lockpb.LockResponse;
-import io.leasehold.api.v3lockpb.UnlockRequest;
 import io.leasehold.bench.load.Lane;
 import io.leasehold.bench.wire.ReconnectingLink;
+import java.util.function.LongConsumer;
 
-/** Generates benchmark load by acquiring and releasing a lock repeatedly, using one lease. */
-public final class LockLane extends Lane {
+/** Generates benchmark load by acquiring and releasing a lock repeatedly. */
+public abstract class LockLane extends Lane {
+  /** In place of a session's lease: each acquisition has a lease of its own. */
+  public static final long OWN_LEASE = 0;
+
+  static final long OWN_LEASE_TTL_SECONDS = 60;
+
   /** How long it took to get the lock, in nanoseconds. */
   public static final String LOCK = "lock";
 
@@ -18,35 +21,37 @@ public final class LockLane extends Lane {
   /** Time from a holder's release request until the next client holds the lock. */
   public static final String HAND_OVER = "handOver";
 
-  private final ReconnectingLink link;
   private final Contention contention;
-  private final byte[] lockRequest;
 
-  /** State shared by the clients that contend for one lock. Thread-safe. */
+  /** Names a lock, and holds the state that its clients share. Thread-safe. */
   public static final class Contention {
+    final ByteString name;
     private volatile long releasedNanos;
     private volatile boolean wasReleased;
+
+    public Contention(String name) {
+      this.name = ByteString.copyFromUtf8(name);
+    }
   }
 
-  public LockLane(ReconnectingLink link, ByteString name, long leaseId, Contention contention) {
+  LockLane(ReconnectingLink link, Contention contention) {
     super(link.eventLoop());
-    this.link = link;
     this.contention = contention;
-    this.lockRequest =
-        LockRequest.newBuilder().setName(name).setLease(leaseId).build().toByteArray();
   }
+
+  /** Acquires the lock and calls back with the time, unless the operation fails. */
+  abstract void acquire(LongConsumer held);
+
+  /** Releases the lock and calls back with the time, unless the operation fails. */
+  abstract void release(LongConsumer released);
 
   @Override
-  protected boolean begin(long nowNanos) {
-    call(
-        link,
-        EtcdMethods.LOCK,
-        lockRequest,
-        (answer, atNanos) -> locked(answer, nowNanos, atNanos));
+  protected final boolean begin(long nowNanos) {
+    acquire(atNanos -> locked(nowNanos, atNanos));
     return true;
   }
 
-  private void locked(byte[] answer, long askedNanos, long nowNanos) {
+  private void locked(long askedNanos, long nowNanos) {
     record(LOCK, nowNanos - askedNanos);
     // A client that requested the lock before the release was a waiter.
     if (contention.wasReleased && contention.releasedNanos - askedNanos > 0) {
@@ -54,12 +59,8 @@ public final class LockLane extends Lane {
     }
     contention.releasedNanos = nowNanos;
     contention.wasReleased = true;
-    ByteString key = EtcdMethods.parse(LockResponse.parser(), answer).getKey();
-    call(
-        link,
-        EtcdMethods.UNLOCK,
-        UnlockRequest.newBuilder().setKey(key).build().toByteArray(),
-        (any, atNanos) -> {
+    release(
+        atNanos -> {
           record(UNLOCK, atNanos - nowNanos);
           done(atNanos);
         });

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Samples the CPU time of the generator, of each server, and of the whole machine.
@@ -13,6 +14,7 @@ import java.util.Map;
  * @param generatorSeconds of this process
  * @param serverPids the servers' processes, by name
  * @param serverSeconds by name; a server that does not run has 0
+ * @param compilerSeconds of the threads of the servers' JIT compilers that are running now
  * @param busySeconds of all processors of the machine, used by any process
  * @param totalSeconds of all processors, used or not
  */
@@ -20,6 +22,7 @@ public record CpuTimes(
     double generatorSeconds,
     Map<String, Long> serverPids,
     Map<String, Double> serverSeconds,
+    double compilerSeconds,
     double busySeconds,
     double totalSeconds) {
   /** The kernel's tick unit in these files is the same on every platform that Java supports. */
@@ -46,7 +49,12 @@ public record CpuTimes(
       idle += i == IDLE || i == IO_WAIT ? seconds : 0;
     }
     return new CpuTimes(
-        ofProcess(ProcessHandle.current().pid()), serverPids, servers, total - idle, total);
+        ofProcess(ProcessHandle.current().pid()),
+        serverPids,
+        servers,
+        serverPids.values().stream().mapToDouble(CpuTimes::ofCompilers).sum(),
+        total - idle,
+        total);
   }
 
   private static String machineLine() {
@@ -58,7 +66,22 @@ public record CpuTimes(
   }
 
   private static double ofProcess(long pid) {
-    String line = ProcessInfo.read(pid, "stat");
+    return seconds(ProcessInfo.read(pid, "stat"));
+  }
+
+  private static double ofCompilers(long pid) {
+    try (Stream<Path> threads = Files.list(PROC.resolve(pid + "/task"))) {
+      return threads
+          .map(thread -> ProcessInfo.read(pid, "task/" + thread.getFileName() + "/stat"))
+          .filter(line -> line.contains(" CompilerThre"))
+          .mapToDouble(CpuTimes::seconds)
+          .sum();
+    } catch (IOException | UncheckedIOException e) {
+      return 0; // the process has ended
+    }
+  }
+
+  private static double seconds(String line) {
     if (line.isEmpty()) {
       return 0;
     }
@@ -81,6 +104,10 @@ public record CpuTimes(
     // An exited process's CPU time is unknown and would be attributed to unrelated processes.
     boolean isKnown = serverPids.equals(before.serverPids);
     double share = total <= 0 ? 0 : Math.max(0, foreign / total);
-    return new CpuUse(generator, servers, isKnown ? share : Double.NaN);
+    return new CpuUse(
+        generator,
+        servers,
+        Math.max(0, compilerSeconds - before.compilerSeconds),
+        isKnown ? share : Double.NaN);
   }
 }

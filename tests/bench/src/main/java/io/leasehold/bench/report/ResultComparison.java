@@ -1,14 +1,16 @@
 package io.leasehold.bench.report;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
 /**
- * Compares the results of two programs that ran alternately, showing how much better the first is
- * on each figure. Compares pairwise, since only consecutive runs share the same conditions.
+ * Compares the results of two programs that ran in turn or together, showing how much better the
+ * first is on each figure. Compares pairwise, since only consecutive runs share the same
+ * conditions.
  */
 public final class ResultComparison {
   private final String first;
@@ -40,10 +42,12 @@ public final class ResultComparison {
   public record Row(
       String scenario,
       String figure,
-      double firstMedian,
-      double secondMedian,
+      List<Double> firsts,
+      List<Double> seconds,
       List<Double> ratios) {
     public Row {
+      firsts = List.copyOf(firsts);
+      seconds = List.copyOf(seconds);
       ratios = List.copyOf(ratios);
     }
 
@@ -80,7 +84,7 @@ public final class ResultComparison {
               ? our.get(i) / their.get(i)
               : their.get(i) / our.get(i));
     }
-    return new Row(ours.get(0).scenario(), figure.name(), median(our), median(their), ratios);
+    return new Row(ours.get(0).scenario(), figure.name(), our, their, ratios);
   }
 
   private static List<Double> values(Figure figure, List<Measurement> measured) {
@@ -119,12 +123,23 @@ public final class ResultComparison {
       table.row(
           "",
           row.figure(),
-          Table.number(row.firstMedian()),
-          Table.number(row.secondMedian()),
+          withRange(row.firsts()),
+          withRange(row.seconds()),
           ratio(row.medianRatio()),
           pairs.toString());
     }
     return table.toString();
+  }
+
+  private static String withRange(List<Double> values) {
+    String median = Table.number(median(values));
+    return values.size() == 1
+        ? median
+        : "%s (%s to %s)"
+            .formatted(
+                median,
+                Table.number(Collections.min(values)),
+                Table.number(Collections.max(values)));
   }
 
   /** Describes the measurement setup, which is the same in all rounds. */
@@ -133,6 +148,6 @@ public final class ResultComparison {
   }
 
   private static String ratio(double ratio) {
-    return Double.isNaN(ratio) ? "-" : String.format(Locale.ROOT, "%.2fx", ratio);
+    return !Double.isFinite(ratio) ? "-" : String.format(Locale.ROOT, "%.2fx", ratio);
   }
 }

@@ -112,6 +112,22 @@ public record ScenarioResult(
     return new ScenarioResult(scenario, warmUpSeconds, seconds, all, errors, firstError, cpu);
   }
 
+  /**
+   * Returns a copy that divides the servers' CPU time for an operation into the JIT compiler's
+   * part, what they spend without load, and the rest.
+   *
+   * @param idle measured without load, for {@code idleSeconds}
+   */
+  public ScenarioResult withIdleCost(CpuUse idle, double idleSeconds) {
+    double microsEach = MICROS_IN_SECOND / value("operations");
+    double idleCores = (idle.serversSeconds() - idle.compilerSeconds()) / idleSeconds;
+    double workSeconds = cpu.serversSeconds() - cpu.compilerSeconds() - idleCores * seconds;
+    return with(
+        Figure.lower("workMicrosEach", workSeconds * microsEach),
+        Figure.lower("idleMicrosEach", idleCores * seconds * microsEach),
+        Figure.lower("compilerMicrosEach", cpu.compilerSeconds() * microsEach));
+  }
+
   public long errorCount() {
     return errors.values().stream().mapToLong(Long::longValue).sum();
   }

@@ -2,6 +2,7 @@ package io.leasehold.bench.run;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.leasehold.bench.clients.HeldLocksBench;
 import io.leasehold.bench.clients.KeptLeasesBench;
 import io.leasehold.bench.clients.LocksBench;
 import io.leasehold.bench.cluster.BenchCluster;
@@ -20,6 +21,11 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Phaser;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +40,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "bench",
     description = "Puts load on Leasehold or etcd and prints throughput, latency and CPU time.",
-    subcommands = {LocksBench.class, KeptLeasesBench.class, HelpCommand.class})
+    subcommands = {
+      LocksBench.class,
+      HeldLocksBench.class,
+      KeptLeasesBench.class,
+      HelpCommand.class
+    })
 public final class BenchCommands {
   private static final int COMPARE_ROUNDS = 2;
 
@@ -153,7 +164,7 @@ public final class BenchCommands {
     }
   }
 
-  @Command(description = "measure Leasehold and another server in turn, and compare them")
+  @Command(description = "measure Leasehold and another server, and compare them")
   int compare(
       @Mixin RunOptions options,
       @Option(
@@ -161,8 +172,10 @@ public final class BenchCommands {
               paramLabel = "etcd|former",
               defaultValue = "etcd",
               description = "former: the release that tools/former-release has built; default etcd")
-          BenchTarget second)
-      throws InterruptedException {
+          BenchTarget second,
+      @Option(names = "--together", description = "load both at the same time, at --rate")
+          boolean isTogether)
+      throws InterruptedException, ExecutionException {
     List<Scenario> scenarios = options.scenarios(Scenarios.simple());
     int rounds = requireNonNullElse(options.rounds, COMPARE_ROUNDS);
     BenchTarget first = BenchTarget.LEASEHOLD;
@@ -170,6 +183,65 @@ public final class BenchCommands {
       throw new BenchException("--against: choose etcd or former");
     }
     ResultComparison comparison = new ResultComparison(first.label(), second.label());
+    int failures =
+        isTogether
+            ? runTogether(options, scenarios, rounds, second, comparison)
+            : runInTurn(options, scenarios, rounds, second, comparison);
+    out.println();
+    out.print(comparison);
+    return failures == 0 ? 0 : 1;
+  }
+
+  /** Keeps both clusters through all rounds. Returns how many scenarios failed. */
+  private int runTogether(
+      RunOptions options,
+      List<Scenario> scenarios,
+      int rounds,
+      BenchTarget second,
+      ResultComparison comparison)
+      throws InterruptedException, ExecutionException {
+    if (options.load.ratePerSecond == null) {
+      throw new BenchException("--together: give a --rate that both clusters can take");
+    }
+    for (Scenario scenario : scenarios) {
+      if (scenario.isFresh() || scenario.isLeaseholdOnly()) {
+        throw new BenchException(
+            "--together: " + scenario.name() + " cannot share its time with another cluster");
+      }
+    }
+    BenchTarget first = BenchTarget.LEASEHOLD;
+    ExecutorService other = Executors.newSingleThreadExecutor();
+    try (Runner ours = new Runner(options, first, null, progress.of(first.label()), out);
+        Runner theirs = new Runner(options, second, null, progress.of(second.label()), out)) {
+      for (int round = 1; round <= rounds; round++) {
+        for (Scenario scenario : scenarios) {
+          int now = round;
+          Phaser together = new Phaser(2);
+          Future<?> done =
+              other.submit(
+                  () -> {
+                    theirs.run(scenario, now, comparison::addSecond, together);
+                    return null;
+                  });
+          ours.run(scenario, now, comparison::addFirst, together);
+          done.get();
+        }
+      }
+      return ours.failures() + theirs.failures();
+    } finally {
+      other.shutdownNow();
+    }
+  }
+
+  /** Starts new members for each turn. Returns how many scenarios failed. */
+  private int runInTurn(
+      RunOptions options,
+      List<Scenario> scenarios,
+      int rounds,
+      BenchTarget second,
+      ResultComparison comparison)
+      throws InterruptedException {
+    BenchTarget first = BenchTarget.LEASEHOLD;
     int failures = 0;
     for (int round = 1; round <= rounds; round++) {
       for (BenchTarget target : List.of(first, second)) {
@@ -182,8 +254,6 @@ public final class BenchCommands {
         }
       }
     }
-    out.println();
-    out.print(comparison);
-    return failures == 0 ? 0 : 1;
+    return failures;
   }
 }

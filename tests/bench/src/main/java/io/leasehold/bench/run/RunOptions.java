@@ -62,6 +62,7 @@ final class RunOptions {
     requireRange("--threads", threads, 1, 64);
     requireRange("--seconds", load.seconds, 1, 100_000);
     requireRange("--warm-up", load.warmUpSeconds, 0, 100_000);
+    requireRange("--first-warm-up", load.firstWarmUpSeconds, 0, 100_000);
     requireRange("--leases", load.leases, 1, 16_000_000);
     requireRange("--rate", load.ratePerSecond, 1, 100_000_000);
     if (access() != SecurityMode.OPEN && !endpoints.isEmpty()) {

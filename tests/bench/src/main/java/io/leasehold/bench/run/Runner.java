@@ -17,13 +17,14 @@ import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.Phaser;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs scenarios sequentially, reusing the cluster unless one needs a fresh one. Reports a failed
- * scenario and continues. Main thread only.
+ * scenario and continues. One thread at a time.
  */
 final class Runner implements AutoCloseable {
   private final RunOptions options;
@@ -65,11 +66,16 @@ final class Runner implements AutoCloseable {
         out.println(scenario.name() + ": " + target.label() + " has nothing like it; left out");
         continue;
       }
-      run(scenario, round, results);
+      run(scenario, round, results, null);
     }
   }
 
-  private void run(Scenario scenario, int round, Consumer<Measurement> results)
+  /**
+   * Runs one scenario.
+   *
+   * @param together shared with a runner that loads another cluster at the same time
+   */
+  void run(Scenario scenario, int round, Consumer<Measurement> results, @Nullable Phaser together)
       throws InterruptedException {
     if (scenario.isFresh()) {
       closeCluster();
@@ -79,7 +85,8 @@ final class Runner implements AutoCloseable {
     boolean isFirst = cluster == null;
     try {
       BenchCluster current = cluster(scenario, here);
-      try (Bench bench = new Bench(scenario, current, loops, options.load, isFirst, here)) {
+      try (Bench bench =
+          new Bench(scenario, current, loops, options.load, isFirst, here, together)) {
         ScenarioResult result = scenario.body().run(bench);
         here.clear();
         Measurement measured = new Measurement(setup(current, isFirst, round), result);
@@ -95,6 +102,10 @@ final class Runner implements AutoCloseable {
       out.println(scenario.name() + " failed: " + e.getMessage());
       if (!(e instanceof BenchException)) {
         e.printStackTrace(out);
+      }
+    } finally {
+      if (together != null) {
+        together.arriveAndDeregister();
       }
     }
     if (isSpent && external == null) {

@@ -27,6 +27,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Phaser;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -35,10 +36,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a running scenario its cluster, connections, leases and measurement helpers. Main thread
- * only.
+ * Gives a running scenario its cluster, connections, leases and measurement helpers. Confined to
+ * the scenario's thread.
  */
 public final class Bench implements AutoCloseable {
   /** Time for JIT compilation of new code paths; etcd gets the same time. */
@@ -48,6 +50,7 @@ public final class Bench implements AutoCloseable {
   private static final int FIRST_WARM_UP_SECONDS = 30;
 
   private static final int SECONDS = 10;
+  private static final Duration IDLE = Duration.ofSeconds(3);
   private static final int CONNECT_SECONDS_MAX = 10;
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
   private static final long SAY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -71,11 +74,13 @@ public final class Bench implements AutoCloseable {
   private final LoadOptions options;
   private final boolean isFirst;
   private final BenchProgress progress;
+  private final @Nullable Phaser together;
   private final List<ReconnectingLink> links = new ArrayList<>();
   private int nextLoop;
 
   /**
    * @param isFirst whether the members have just started
+   * @param together shared with a bench that measures another cluster at the same time
    */
   public Bench(
       Scenario scenario,
@@ -83,7 +88,9 @@ public final class Bench implements AutoCloseable {
       LoadEventLoops loops,
       LoadOptions options,
       boolean isFirst,
-      BenchProgress progress) {
+      BenchProgress progress,
+      @Nullable Phaser together) {
+    this.together = together;
     this.scenario = scenario;
     this.cluster = cluster;
     this.loops = loops;
@@ -109,7 +116,9 @@ public final class Bench implements AutoCloseable {
   }
 
   int warmUpSeconds() {
-    return warmUpSeconds(isFirst ? FIRST_WARM_UP_SECONDS : WARM_UP_SECONDS);
+    return isFirst
+        ? requireNonNullElse(options.firstWarmUpSeconds, warmUpSeconds(FIRST_WARM_UP_SECONDS))
+        : warmUpSeconds(WARM_UP_SECONDS);
   }
 
   int warmUpSeconds(int byDefault) {
@@ -253,15 +262,37 @@ public final class Bench implements AutoCloseable {
 
   ScenarioResult measure(Collection<? extends Lane> lanes, int warmUpSeconds, int seconds)
       throws InterruptedException {
+    awaitOtherCluster();
+    ScenarioResult result;
     try (Load load = Load.start(lanes, requireNonNullElse(options.ratePerSecond, 0))) {
       boolean isLeft = load.run(Duration.ofSeconds(warmUpSeconds), progress.about("warming up"));
       if (!isLeft) {
         throw new BenchException("nothing left to measure after the warm-up: ask for more leases");
       }
-      load.cut();
+      BenchMember leader = cluster.leader();
+      long indexBefore = leader.status().getRaftIndex();
       CpuTimes before = cpuTimes();
+      load.cut();
       IntervalStats account = run(load, seconds, "measuring");
-      return ScenarioResult.of(scenario(), warmUpSeconds, account, cpuSince(before));
+      CpuUse cpu = cpuSince(before);
+      double entries = (double) leader.status().getRaftIndex() - indexBefore;
+      result =
+          ScenarioResult.of(scenario(), warmUpSeconds, account, cpu)
+              .with(Figure.fact("entriesEach", entries / account.operations()));
+    }
+    if (together == null) {
+      return result;
+    }
+    awaitOtherCluster();
+    CpuTimes before = cpuTimes();
+    long beginNanos = System.nanoTime();
+    boolean unused = await("measuring the idle cost", IDLE, () -> false);
+    return result.withIdleCost(cpuSince(before), (System.nanoTime() - beginNanos) / 1e9);
+  }
+
+  private void awaitOtherCluster() throws InterruptedException {
+    if (together != null) {
+      together.awaitAdvanceInterruptibly(together.arrive());
     }
   }
 
@@ -280,6 +311,7 @@ public final class Bench implements AutoCloseable {
       load.run(max, progress.about("warming up"));
     }
     double warmUpSeconds = (System.nanoTime() - beginNanos) / 1e9;
+    awaitOtherCluster();
     CpuTimes before = cpuTimes();
     try (Load load = Load.start(lanes.apply(rest), requireNonNullElse(options.ratePerSecond, 0))) {
       load.run(max, progress.about("measuring"));

@@ -11,6 +11,9 @@ public final class LoadOptions {
   @Option(names = "--warm-up", paramLabel = "N", description = "seconds of the same load before")
   public @Nullable Integer warmUpSeconds;
 
+  @Option(names = "--first-warm-up", paramLabel = "N", description = "the same, on new members")
+  public @Nullable Integer firstWarmUpSeconds;
+
   @Option(names = "--leases", paramLabel = "N", description = "to work with")
   public @Nullable Integer leases;
 

@@ -31,7 +31,7 @@ final class ResultComparisonTest {
     ResultComparison.Row row = comparison.rows().get(0);
     assertThat(row.ratios()).containsExactly(2.0, 10.0);
     assertThat(row.medianRatio()).isEqualTo(6);
-    assertThat(row.firstMedian()).isEqualTo(55);
+    assertThat(comparison.toString()).contains("55.0 (10.0 to 100)");
   }
 
   @Test
@@ -78,6 +78,6 @@ final class ResultComparisonTest {
                 Figure.fact("operations", 7)),
             Map.of(),
             "",
-            new CpuUse(0, Map.of(), 0)));
+            new CpuUse(0, Map.of(), 0, 0)));
   }
 }

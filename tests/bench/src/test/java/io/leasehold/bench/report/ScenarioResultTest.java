@@ -22,7 +22,7 @@ final class ScenarioResultTest {
                 Figure.lower("p99Millis", Double.NaN)),
             Map.of("UNAVAILABLE", 3L),
             "UNAVAILABLE: disconnected",
-            new CpuUse(1.5, Map.of("n1", 2.25), 0.125));
+            new CpuUse(1.5, Map.of("n1", 2.25), 0, 0.125));
     assertThat(result.json(Map.of("target", "etcd")))
         .isEqualTo(
             "{\"target\":\"etcd\",\"scenario\":\"renew-leader\",\"warmUpSeconds\":5,"
@@ -30,6 +30,20 @@ final class ScenarioResultTest {
                 + "\"p99Millis\":null},\"errors\":{\"UNAVAILABLE\":3},"
                 + "\"firstError\":\"UNAVAILABLE: disconnected\",\"generatorCpuSeconds\":1.5,"
                 + "\"serverCpuSeconds\":{\"n1\":2.25},\"foreignCpuShare\":0.125}");
+  }
+
+  @Test
+  void idleCostAndCompilerAreShownApartFromTheWork() {
+    List<Figure> figures = List.of(Figure.fact("operations", 1_000_000));
+    CpuUse loaded = new CpuUse(0, Map.of("n1", 10.0), 3, 0);
+    CpuUse idle = new CpuUse(0, Map.of("n1", 2.0), 1, 0);
+
+    ScenarioResult result =
+        new ScenarioResult("made-up", 1, 8, figures, Map.of(), "", loaded).withIdleCost(idle, 4);
+
+    assertThat(result.value("compilerMicrosEach")).isEqualTo(3);
+    assertThat(result.value("idleMicrosEach")).isEqualTo(2);
+    assertThat(result.value("workMicrosEach")).isEqualTo(5);
   }
 
   @Test
@@ -84,6 +98,6 @@ final class ScenarioResultTest {
 
   private static ScenarioResult made(Figure... figures) {
     return new ScenarioResult(
-        "made-up", 1, 2, List.of(figures), Map.of(), "", new CpuUse(0, Map.of(), 0));
+        "made-up", 1, 2, List.of(figures), Map.of(), "", new CpuUse(0, Map.of(), 0, 0));
   }
 }

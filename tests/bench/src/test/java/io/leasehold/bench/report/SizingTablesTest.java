@@ -15,7 +15,7 @@ final class SizingTablesTest {
         new MeasurementSetup(
             Instant.EPOCH, "leasehold", "1", 3, "open", "25", MeasurementSetup.Start.COLD, 1),
         ScenarioResult.of(
-            scenario, 0, 1, List.of(figures), new IntervalStats(), new CpuUse(0, Map.of(), 0)));
+            scenario, 0, 1, List.of(figures), new IntervalStats(), new CpuUse(0, Map.of(), 0, 0)));
   }
 
   @Test

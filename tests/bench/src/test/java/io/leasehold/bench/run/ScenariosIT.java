@@ -1,6 +1,7 @@
 package io.leasehold.bench.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -41,6 +42,7 @@ final class ScenariosIT {
     Path file = temp.resolve("results.json");
     measure(
         "run grant-64 renew-leader renew-batch-leader time-to-live revoke-1-keys lock-1"
+            + " acquire-1 acquire-256 recipe-contended"
             + " put-guarded json-put-64 json-range-64 put-to-event"
             + " --members 1 --seconds 1 --warm-up 0 --leases 500 --json "
             + file);
@@ -53,6 +55,9 @@ final class ScenariosIT {
             "time-to-live",
             "revoke-1-keys",
             "lock-1",
+            "acquire-1",
+            "acquire-256",
+            "recipe-contended",
             "put-guarded",
             "json-put-64",
             "json-range-64",
@@ -100,6 +105,22 @@ final class ScenariosIT {
       assertThat(results).containsOnlyKeys("renew-leader", "json-put-64", "json-range-64");
       results.values().forEach(result -> assertMeasuredOver("mutual TLS", result));
     }
+  }
+
+  @Test
+  @Timeout(240)
+  @Tag("long")
+  void twoClustersTakeOneRateAtTheSameTime() {
+    assumeThat(Server.present()).contains(Server.ETCD);
+
+    int exitCode =
+        run(
+            "compare acquire-1 --together --rate 20 --members 1 --seconds 2 --warm-up 1 --rounds 1");
+
+    assertThat(exitCode).as(printed.toString(StandardCharsets.UTF_8)).isZero();
+    assertThat(printedLines().stream().filter(line -> line.startsWith("{")))
+        .hasSize(2)
+        .allSatisfy(line -> assertThat(line).contains("workMicrosEach", "\"errors\":{}"));
   }
 
   @Test
