@@ -15,9 +15,6 @@ import io.leasehold.api.etcdserverpb.TxnRequest;
 import io.leasehold.api.etcdserverpb.WatchCreateRequest;
 import io.leasehold.api.etcdserverpb.WatchGrpc;
 import io.leasehold.api.etcdserverpb.WatchRequest;
-import io.leasehold.api.v3lockpb.LockGrpc;
-import io.leasehold.api.v3lockpb.LockRequest;
-import io.leasehold.api.v3lockpb.UnlockRequest;
 import io.leasehold.cli.wire.HttpPage;
 import io.leasehold.cli.wire.WireException;
 import io.leasehold.launch.ClusterApi;
@@ -123,26 +120,25 @@ public final class TrainingWorkload {
         member
             .client()
             .open(member.endpoint(), WatchGrpc.getWatchMethod(), new ClientCall.Listener<>() {});
-    try {
+    try (TrainingLocks locks = new TrainingLocks(member, lock)) {
       watch.request(Integer.MAX_VALUE);
       watch.sendMessage(
           WatchRequest.newBuilder()
               .setCreateRequest(WatchCreateRequest.newBuilder().setKey(key))
               .build());
       while (System.nanoTime() - endNanos < 0) {
-        useLease(member, key, lock);
+        useLease(member, key, locks);
       }
     } finally {
       watch.cancel("finished", null);
     }
   }
 
-  private static void useLease(MemberClient member, ByteString key, ByteString lock) {
+  private static void useLease(MemberClient member, ByteString key, TrainingLocks locks)
+      throws InterruptedException {
     long leaseId = member.grant(TTL_SECONDS);
     write(member, key, leaseId);
-    LockRequest request = LockRequest.newBuilder().setName(lock).setLease(leaseId).build();
-    ByteString held = member.call(LockGrpc.getLockMethod(), request).getKey();
-    member.call(LockGrpc.getUnlockMethod(), UnlockRequest.newBuilder().setKey(held).build());
+    locks.takeEachWay(leaseId);
     for (int i = 0; i < RENEWALS; i++) {
       if (member.renew(leaseId) != TTL_SECONDS) {
         throw new LaunchException("a lease that was granted cannot be renewed");
