@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,5 +51,10 @@ final class BugBankIT {
     hunt.hunt(bug, BugHunt.spec(bug), home.resolve("run"));
 
     assertThat(hunt.isOk()).as(hunt.table()).isTrue();
+  }
+
+  @Test
+  void aHandOverOutOfTurnIsCaught() throws IOException {
+    membersWithABugAreCaught("hand-over-out-of-turn");
   }
 }

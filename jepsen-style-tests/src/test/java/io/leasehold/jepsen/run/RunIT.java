@@ -48,7 +48,9 @@ final class RunIT {
   void fencingTokensHoldWhileMembersArePaused() throws IOException {
     RunResult result = execute("lock-fenced", "pause");
     assertNothingUnsafe(result);
-    assertThat(result.verdicts().of(Property.FENCING).ruling()).isEqualTo(Ruling.OK);
+    Verdict fencing = result.verdicts().of(Property.FENCING);
+    assertThat(fencing.ruling()).isEqualTo(Ruling.OK);
+    assertThat(fencing.figure("released through leasehold.v1")).isPositive();
   }
 
   @Test
