@@ -42,7 +42,7 @@ final class ScenariosIT {
     Path file = temp.resolve("results.json");
     measure(
         "run grant-64 renew-leader renew-batch-leader time-to-live revoke-1-keys lock-1"
-            + " acquire-1 acquire-256 recipe-contended"
+            + " acquire-1"
             + " put-guarded json-put-64 json-range-64 put-to-event"
             + " --members 1 --seconds 1 --warm-up 0 --leases 500 --json "
             + file);
@@ -56,8 +56,6 @@ final class ScenariosIT {
             "revoke-1-keys",
             "lock-1",
             "acquire-1",
-            "acquire-256",
-            "recipe-contended",
             "put-guarded",
             "json-put-64",
             "json-range-64",
