@@ -1,5 +1,6 @@
 package io.leasehold.raft.storage.keys;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.core.command.ClusterVersion;
@@ -20,6 +21,7 @@ import io.leasehold.raft.storage.Stores;
 import io.leasehold.raft.storage.db.Database;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -102,7 +104,7 @@ class ApplyCacheTest {
     Reads reads =
         reads(
             () -> {
-              assertThat(get(KEY).value()).isEqualTo(VALUE);
+              assertThat(requireNonNull(get(KEY)).value()).isEqualTo(VALUE);
               apply(put(KEY, VALUE, LEASE));
               apply(revoke());
             });
@@ -117,7 +119,7 @@ class ApplyCacheTest {
     apply(put(KEY, large, 0));
 
     assertThat(reads(() -> apply(put(KEY, large, 0)))).isEqualTo(new Reads(0, 0));
-    assertThat(reads(() -> assertThat(get(KEY).value()).isEqualTo(large)))
+    assertThat(reads(() -> assertThat(requireNonNull(get(KEY)).value()).isEqualTo(large)))
         .isEqualTo(new Reads(0, 1));
   }
 
@@ -143,7 +145,7 @@ class ApplyCacheTest {
     Stores.commit(store);
   }
 
-  private VersionedKeyValue get(ByteArray key) {
+  private @Nullable VersionedKeyValue get(ByteArray key) {
     return store.keys().pending().get(key, machine.revision());
   }
 
