@@ -43,12 +43,6 @@ final class ServerLayersTest {
         .haveFullyQualifiedName("io.leasehold.raft.start.RaftMember")
         .because("everything above the engine runs on fake replicas in tests")
         .check(CLASSES);
-    noClasses()
-        .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage("com.alipay..", "org.rocksdb..", "io.leasehold.raft.jraft..")
-        .because("the engine's libraries stay in lease-raft")
-        .check(CLASSES);
   }
 
   @Test

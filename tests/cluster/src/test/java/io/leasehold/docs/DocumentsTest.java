@@ -27,7 +27,8 @@ final class DocumentsTest {
   private static final Pattern CLASS = Pattern.compile("`([A-Z][A-Za-z]+)(?:\\.([a-z]\\w*))?`");
 
   /** Protobuf's classes, which no page names and which take long to read. */
-  private static final Pattern GENERATED = Pattern.compile(".*/io/leasehold/(api|raft/proto)/.*");
+  private static final Pattern GENERATED =
+      Pattern.compile(".*/io/leasehold/(api|raft/proto|client/shaded)/.*");
 
   @Test
   void everyClassAndMethodThatTheDocumentsNameExists() throws IOException {

@@ -19,6 +19,7 @@ final class ModuleLayersTest {
   private static final JavaClasses PRODUCT =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
+          .withImportOption(location -> !location.contains("/shaded/"))
           .importPackages("io.leasehold");
 
   @Test

@@ -1,2 +1,0 @@
-/** Tests the testkit's cluster as its users would use it. */
-package io.leasehold.testkit;
