@@ -709,6 +709,102 @@
 
   <profiles>
     <profile>
+      <!-- A module with src/main/dist is a program: the scripts run its jars in target/dist/lib. -->
+      <id>program</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/main/dist</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- Removes Leasehold jars of other versions, which would otherwise be on the class path too. -->
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>other-versions</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}/dist/lib</directory>
+                      <includes>
+                        <include>lease-*.jar</include>
+                        <include>jraft-core-*.jar</include>
+                      </includes>
+                      <excludes>
+                        <exclude>lease-*-${project.version}.jar</exclude>
+                      </excludes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>dist</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>copy-dependencies</goal>
+                </goals>
+                <configuration>
+                  <includeScope>runtime</includeScope>
+                  <!-- Already shaded into lease-raft's jar. -->
+                  <excludeArtifactIds>jraft-core</excludeArtifactIds>
+                  <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- Lists the jars in dist/lib that belong to this build. Packages are built from this list. -->
+                <id>class-path</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <includeScope>runtime</includeScope>
+                  <!-- Already shaded into lease-raft's jar. -->
+                  <excludeArtifactIds>jraft-core</excludeArtifactIds>
+                  <prefix>lib</prefix>
+                  <pathSeparator>:</pathSeparator>
+                  <fileSeparator>/</fileSeparator>
+                  <outputFile>${project.build.directory}/dist/class-path</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>dist</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>copy-resources</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/dist</outputDirectory>
+                  <resources>
+                    <resource>
+                      <directory>src/main/dist</directory>
+                    </resource>
+                  </resources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Needed only by this build, not by the published artifacts. See tools/stand-in-poms/README.md. -->
       <id>stand-in-poms</id>
       <activation>

@@ -66,34 +66,6 @@
     </resources>
     <plugins>
       <plugin>
-        <!-- Jars of another version of ours would be on the class path, too. -->
-        <artifactId>maven-clean-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>other-versions</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${project.build.directory}/dist/lib</directory>
-                  <includes>
-                    <include>lease-*.jar</include>
-                    <include>jraft-core-*.jar</include>
-                  </includes>
-                  <excludes>
-                    <exclude>lease-*-${project.version}.jar</exclude>
-                  </excludes>
-                </fileset>
-              </filesets>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
@@ -103,62 +75,6 @@
             </manifest>
           </archive>
         </configuration>
-      </plugin>
-      <plugin>
-        <!-- What ./leasectl runs. -->
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>dist</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <!-- Part of lease-raft's jar. -->
-              <excludeArtifactIds>jraft-core</excludeArtifactIds>
-              <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- Which of the jars there belong to this build: what packages are made of. -->
-            <id>class-path</id>
-            <phase>package</phase>
-            <goals>
-              <goal>build-classpath</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <!-- Part of lease-raft's jar. -->
-              <excludeArtifactIds>jraft-core</excludeArtifactIds>
-              <prefix>lib</prefix>
-              <pathSeparator>:</pathSeparator>
-              <fileSeparator>/</fileSeparator>
-              <outputFile>${project.build.directory}/dist/class-path</outputFile>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-resources-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>dist</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-resources</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/dist</outputDirectory>
-              <resources>
-                <resource>
-                  <directory>src/main/dist</directory>
-                </resource>
-              </resources>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>de.thetaphi</groupId>

@@ -5,17 +5,14 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.leasehold</groupId>
-    <artifactId>leasehold</artifactId>
+    <artifactId>beside-grpc</artifactId>
     <version>0.3.0</version>
-    <relativePath>../../../../pom.xml</relativePath>
   </parent>
   <artifactId>beside-newer-grpc</artifactId>
   <description>The client in a project that has the newest gRPC and protobuf there are, on a Netty newer than gRPC's own</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- Also under -P long, which asks for tagged tests elsewhere. -->
-    <it.groups/>
     <netty.version>4.2.17.Final</netty.version>
   </properties>
 
@@ -30,78 +27,4 @@
       </dependency>
     </dependencies>
   </dependencyManagement>
-
-  <dependencies>
-    <dependency>
-      <groupId>io.leasehold</groupId>
-      <artifactId>lease-client</artifactId>
-      <scope>test</scope>
-      <!-- In the jar; the build would add them again. -->
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- So that the distribution is built before it is run. -->
-    <dependency>
-      <groupId>io.leasehold</groupId>
-      <artifactId>lease-launcher</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.leasehold</groupId>
-      <artifactId>lease-server</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-protobuf</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-stub</artifactId>
-      <scope>test</scope>
-    </dependency>
-  </dependencies>
-
-  <build>
-    <testSourceDirectory>../src</testSourceDirectory>
-    <plugins>
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <beside.jars>grpc-api-${grpc.version}.jar,protobuf-java-${protobuf.version}.jar,netty-transport-${netty.version}.jar</beside.jars>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

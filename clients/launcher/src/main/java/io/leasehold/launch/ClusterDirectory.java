@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -76,10 +77,13 @@ final class ClusterDirectory {
     }
   }
 
-  /** Returns the lines of a file; none if it is missing. */
+  /**
+   * Returns the lines of a file, of a long one those of its last megabyte; none if it is missing.
+   */
   List<String> read(String name) throws IOException {
-    try {
-      return new String(Files.readAllBytes(path.resolve(name)), UTF_8).lines().toList();
+    try (InputStream in = Files.newInputStream(path.resolve(name))) {
+      in.skipNBytes(Math.max(0, Files.size(path.resolve(name)) - (1 << 20)));
+      return new String(in.readAllBytes(), UTF_8).lines().toList();
     } catch (NoSuchFileException e) {
       return List.of();
     }

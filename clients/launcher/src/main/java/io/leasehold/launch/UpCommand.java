@@ -170,6 +170,9 @@ final class UpCommand {
       StringBuilder lines = new StringBuilder(exitedMembers());
       processes.stop(cluster.numbers(), stopped -> lines.append(stopped).append('\n'));
       throw e.followedBy(lines.toString());
+    } catch (IOException | RuntimeException e) {
+      processes.stop(cluster.numbers(), stopped -> {});
+      throw e;
     }
     script.err().print(exitedMembers());
     for (int number : cluster.numbers()) {

@@ -159,10 +159,10 @@ final class InvariantChecker {
     Life life = lives.get(id);
     double least = promisedNanos * (1 - rho) - World.MILLI;
     if (!life.revokeAsked && leftMillis * World.MILLI < least) {
-      fail("P6", "lease %d has %.3f s, was told to have %d ms", id, least / 1e9, leftMillis);
+      fail("TTL", "lease %d has %.3f s, was told to have %d ms", id, least / 1e9, leftMillis);
     }
     if (leftMillis * World.MILLI > life.ttlNanos) {
-      fail("P6", "lease %d was told to have %d ms, more than its TTL", id, leftMillis);
+      fail("TTL", "lease %d was told to have %d ms, more than its TTL", id, leftMillis);
     }
   }
 

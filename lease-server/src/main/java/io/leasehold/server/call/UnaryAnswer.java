@@ -30,6 +30,7 @@ public class UnaryAnswer<T> {
 
   /**
    * Answers that the request, the caller's permissions or the current state do not allow the call.
+   * Metrics count it apart from a failure.
    */
   public void refuse(EtcdError error) {
     sendError(error.status());

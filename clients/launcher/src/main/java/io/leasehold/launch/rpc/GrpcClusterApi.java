@@ -33,21 +33,23 @@ public final class GrpcClusterApi implements ClusterApi {
 
   @Override
   public void awaitCaughtUp(Cluster cluster, String name) {
-    try (Members members = new Members(cluster)) {
-      long startNanos = System.nanoTime();
-      Optional<StatusResponse> status =
-          members.awaitCaughtUp(members.named(name), START_SECONDS_MAX);
-      if (status.isEmpty()) {
-        System.out.printf(
-            "%s runs, and waits for a leader: that takes a majority of the %s members; start another with %s%n",
-            name, cluster.members().size(), cluster.suggest().apply("restart N"));
-        return;
-      }
-      long index = status.get().getRaftAppliedIndex();
-      double seconds = (System.nanoTime() - startNanos) / 1e9;
-      System.out.printf(
-          Locale.ROOT, "%s runs, applied index %d, after %.1f s%n", name, index, seconds);
-    }
+    connect(
+        cluster,
+        members -> {
+          long startNanos = System.nanoTime();
+          Optional<StatusResponse> status =
+              members.awaitCaughtUp(members.named(name), START_SECONDS_MAX);
+          if (status.isEmpty()) {
+            System.out.printf(
+                "%s runs, and waits for a leader: that takes a majority of the %s members; start another with %s%n",
+                name, cluster.members().size(), cluster.suggest().apply("restart N"));
+            return;
+          }
+          long index = status.get().getRaftAppliedIndex();
+          double seconds = (System.nanoTime() - startNanos) / 1e9;
+          System.out.printf(
+              Locale.ROOT, "%s runs, applied index %d, after %.1f s%n", name, index, seconds);
+        });
   }
 
   @Override
@@ -69,9 +71,9 @@ public final class GrpcClusterApi implements ClusterApi {
 
   @Override
   public String leader(Cluster cluster) {
-    try (Members members = new Members(cluster)) {
-      return members.currentLeader().name();
-    }
+    StringBuilder name = new StringBuilder();
+    connect(cluster, members -> name.append(members.currentLeader().name()));
+    return name.toString();
   }
 
   @Override

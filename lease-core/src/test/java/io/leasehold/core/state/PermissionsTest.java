@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests that permissions are enforced when a client's command is applied, however it arrived. */
-final class RightsTest {
+final class PermissionsTest {
 
   private final MemoryStore store = new MemoryStore();
   private final LeaseStateMachine machine = machine(store);
