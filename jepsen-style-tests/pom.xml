@@ -109,6 +109,15 @@
       <artifactId>record-builder-core</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- Needed at run time, to compile the product's sources with a bug. -->
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+    </dependency>
     <!-- The pages of a run. -->
     <dependency>
       <groupId>org.freemarker</groupId>

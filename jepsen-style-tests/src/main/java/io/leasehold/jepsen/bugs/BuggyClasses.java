@@ -87,7 +87,8 @@ public final class BuggyClasses {
             "-d",
             classes.toString(),
             "-cp",
-            libraries(),
+            // This program's class path adds the annotations, which members do without.
+            libraries() + File.pathSeparator + System.getProperty("java.class.path"),
             "--release",
             RELEASE,
             "-proc:none",
