@@ -19,6 +19,7 @@ final class ProcessClusterIT {
   @TempDir private Path home;
 
   @Test
+  @Tag("long")
   void aKilledLeaderIsReplacedAndComesBack() throws IOException {
     try (FaultCluster cluster = open()) {
       cluster.start();

@@ -54,7 +54,7 @@ final class JraftContractTest {
   @Test
   void entryAppendedBeforeAStepDownHasAnUnknownOutcome() {
     NodeInternals internals = new NodeInternals(node);
-    cluster.followers().forEach(cluster::stop);
+    cluster.followers().forEach(name -> cluster.link(name).stall());
     long before = internals.lastIndex();
     CompletableFuture<ProposalResult> result = cluster.propose(leader, COMMAND);
     await("the entry is appended").until(() -> internals.lastIndex() > before);

@@ -32,6 +32,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -152,6 +153,7 @@ final class HistoriesIT {
   }
 
   @Test
+  @Tag("long")
   void endpointsOfTwoClustersTakeNoLockAndAreReported() {
     try (LoopbackCluster own = cluster("own");
         LoopbackCluster other = cluster("other")) {
