@@ -176,7 +176,7 @@ final class ClientServices implements ClientPort.Services {
             threads.watchDispatch,
             threads.watchReads);
     LockTable locks = replica.state().locks();
-    this.lockClaims = new LockClaims(locks.queues(), locks::wasReleased);
+    this.lockClaims = new LockClaims(locks.queues(), locks::wasReleased, locks::attemptOf);
     this.quota =
         new SpaceQuota(
             memberId,
@@ -311,7 +311,9 @@ final class ClientServices implements ClientPort.Services {
             replica.state(),
             quota,
             new LockProposer.Limits(config.minTtl(), config.requestBytesMax()),
-            environment.random());
+            environment.random(),
+            auth.access(),
+            keyReads);
     return List.of(
         new KvService(
             replica.state(),

@@ -170,6 +170,11 @@ public final class KeySpace {
     return own.leaseId() == 0 ? 0 : store.attachment(own.leaseId(), own.key()).attempt();
   }
 
+  /** Visits the keys that are attached to a lease. */
+  public void forEachAttachment(long leaseId, KeyView.Visitor<Attachment> visitor) {
+    store.pending().forEachAttachment(leaseId, visitor);
+  }
+
   /** Records a later attempt for the key of a lock, without a new revision. */
   public void touch(VersionedKeyValue own, long byAttempt) {
     Attachment known = store.attachment(own.leaseId(), own.key());

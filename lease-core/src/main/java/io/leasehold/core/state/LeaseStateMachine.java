@@ -117,7 +117,8 @@ public final class LeaseStateMachine {
       var unused =
           LeaseStateMachine.this.revoke(
               0,
-              new Command.Revoke(LeaseIds.of(leaseId), RevokeCause.REQUESTED, Command.NOT_FENCED));
+              new Command.Revoke(LeaseIds.of(leaseId), RevokeCause.REQUESTED, Command.NOT_FENCED),
+              true);
     }
   }
 
@@ -237,7 +238,7 @@ public final class LeaseStateMachine {
     if (command instanceof Command.Grant grant) {
       return grant(grant, logged.client());
     } else if (command instanceof Command.Revoke revoke) {
-      return revoke(entryTerm, revoke);
+      return revoke(entryTerm, revoke, false);
     } else if (command instanceof Command.Checkpoint checkpoint) {
       return checkpoint(entryTerm, checkpoint);
     } else if (command instanceof Command.RegisterMember register) {
@@ -367,7 +368,7 @@ public final class LeaseStateMachine {
     lease.endGrant();
   }
 
-  private Outcome revoke(long entryTerm, Command.Revoke revoke) {
+  private Outcome revoke(long entryTerm, Command.Revoke revoke, boolean isRelease) {
     if (isFencedOff(revoke.fenceTerm(), entryTerm)) {
       return new Outcome.Fenced(revoke.fenceTerm(), entryTerm);
     }
@@ -389,6 +390,9 @@ public final class LeaseStateMachine {
         hash -= RecordHash.of(lease);
         store.deleteLease(lease.id());
         access.ended(lease);
+        if (!isRelease && lease.holder().isForOneLock()) {
+          releases.ended(lease.id());
+        }
         if (lease.mayHaveKeys()) {
           keys.leaseEnded(lease.id()); // a disk look-up, which most leases can skip
         }

@@ -71,7 +71,8 @@ public final class LockTable {
       return repeat(acquire, own);
     } else if (acquire.token() != 0) {
       return decided(LockState.LOST, acquire.token(), acquire.attempt());
-    } else if (acquire.grant() != null && released.token() != 0) {
+    } else if (acquire.grant() != null
+        && (released.token() != 0 || releases.hasEnded(acquire.leaseId()))) {
       // Its lease has ended, and must not live again.
       return decided(LockState.SUPERSEDED, 0, acquire.attempt());
     }
@@ -139,36 +140,72 @@ public final class LockTable {
   Outcome release(Command.Release release) {
     VersionedKeyValue found = queues().find(release.key(), 0);
     ReleaseRecord released = releases.of(release.key());
-    long token = release.token();
     long latest = found == null ? 0 : keys.attemptOf(found);
-    LockState state;
+    long token = release.token();
     // Without a token, a key of etcd's recipe cannot be told from a later acquisition.
-    if (found != null && (token == 0 ? latest != 0 : token == found.createRevision())) {
-      token = found.createRevision();
-      if (release.attempt() != 0 && release.attempt() < latest) {
-        return decided(LockState.SUPERSEDED, token, release.attempt());
-      }
-      TxnOp delete = new TxnOp.DeleteRange(KeyBounds.single(release.key()), false);
-      if (keys.transact(Transaction.of(delete)) instanceof TxnOutcome.Refused refused) {
-        return refused(refused.why());
-      }
-      releases.replace(released, token, Math.max(latest, release.attempt()));
-      state = LockState.RELEASED;
-    } else {
+    if (found == null || (token == 0 ? latest == 0 : token != found.createRevision())) {
       boolean isRepeated =
           token != 0
               ? token == released.token()
               : released.token() != 0 && release.attempt() <= released.attempt();
-      state = isRepeated ? LockState.RELEASED : LockState.LOST;
       if (release.attempt() > released.attempt()) {
         releases.replace(released, released.token(), release.attempt());
       }
+      if (found == null && endsLease(release, otherKeys(release))) {
+        ownLeases.revoke(release.endedLeaseId());
+      }
+      return decided(isRepeated ? LockState.RELEASED : LockState.LOST, token, release.attempt());
     }
-    if (isForOneLock(release.endedLeaseId())
-        && (found == null || token == found.createRevision())) {
+    token = found.createRevision();
+    if (release.attempt() != 0 && release.attempt() < latest) {
+      return decided(LockState.SUPERSEDED, token, release.attempt());
+    }
+    OtherKeys others = otherKeys(release);
+    boolean endsLease = endsLease(release, others);
+    // A key that is deleted by itself shows as released, but a lease's keys go together (rule S7).
+    if (!endsLease || others == OtherKeys.NONE || found.leaseId() != release.endedLeaseId()) {
+      TxnOp delete = new TxnOp.DeleteRange(KeyBounds.single(release.key()), false);
+      if (keys.transact(Transaction.of(delete)) instanceof TxnOutcome.Refused refused) {
+        return refused(refused.why());
+      }
+    }
+    releases.replace(released, token, Math.max(latest, release.attempt()));
+    if (endsLease) {
       ownLeases.revoke(release.endedLeaseId());
     }
-    return decided(state, token, release.attempt());
+    return decided(LockState.RELEASED, token, release.attempt());
+  }
+
+  /** Lists what is attached to the lease of a release, beside the released key. */
+  private enum OtherKeys {
+    NONE,
+    PLAIN,
+    LOCK
+  }
+
+  private OtherKeys otherKeys(Command.Release release) {
+    OtherKeys[] found = {OtherKeys.NONE};
+    if (isForOneLock(release.endedLeaseId())) {
+      keys.forEachAttachment(
+          release.endedLeaseId(),
+          attachment -> {
+            if (!attachment.key().equals(release.key())) {
+              found[0] = attachment.attempt() == 0 ? OtherKeys.PLAIN : OtherKeys.LOCK;
+            }
+            return found[0] != OtherKeys.LOCK;
+          });
+    }
+    return found[0];
+  }
+
+  /** A lease whose lock has another key is not this release's to end. */
+  private boolean endsLease(Command.Release release, OtherKeys others) {
+    return others != OtherKeys.LOCK && isForOneLock(release.endedLeaseId());
+  }
+
+  /** Returns the latest attempt that created or touched the key of a lock; 0 for none. */
+  public long attemptOf(VersionedKeyValue own) {
+    return keys.attemptOf(own);
   }
 
   private boolean isForOneLock(long leaseId) {

@@ -59,6 +59,19 @@ final class RecentReleases {
     return known != null ? known : new ReleaseRecord(keyHash, 0, 0, 0);
   }
 
+  /** Records that a lease which came with a lock has ended without a release. */
+  void ended(long leaseId) {
+    replace(ofLease(leaseId), 1, 0);
+  }
+
+  boolean hasEnded(long leaseId) {
+    return ofLease(leaseId).token() != 0;
+  }
+
+  private ReleaseRecord ofLease(long leaseId) {
+    return of(ByteArray.wrap(ByteBuffer.allocate(Long.BYTES).putLong(leaseId).array()));
+  }
+
   /** Replaces what {@link #of} returned. */
   void replace(ReleaseRecord former, long token, long attempt) {
     if (former.sequence() != 0) {

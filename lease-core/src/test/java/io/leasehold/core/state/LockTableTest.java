@@ -152,6 +152,34 @@ class LockTableTest {
   }
 
   @Test
+  void lateAcquireRevivesNoLeaseThatHasExpired() {
+    acquire(LOCK, 10, 2);
+    revoke(10);
+    assertThat(acquire(LOCK, 10, 1).state()).isEqualTo(SUPERSEDED);
+    assertThat(machine.leases().get(10)).isNull();
+  }
+
+  @Test
+  void releaseOfAnotherNameDoesNotEndTheLeaseOfALock() {
+    acquire(rule("b", Mode.EXCLUSIVE, 1), 10, 1);
+    assertThat(release(10, 0, 2)).isEqualTo(LOST);
+    assertThat(machine.leases().get(10)).isNotNull();
+  }
+
+  @Test
+  void releaseDeletesAllKeysOfItsLeaseAtOneRevision() {
+    long token = acquire(LOCK, 10, 1).token();
+    machine.apply(
+        1,
+        new Command.Transact(
+            Transaction.of(
+                new TxnOp.Put(ByteArray.utf8("k"), ByteArray.EMPTY, 10, false, false, false))));
+    assertThat(List.of(release(10, token, 1), release(10, token, 1))).containsOnly(RELEASED);
+    assertThat(machine.revision()).isEqualTo(token + 2);
+    assertThat(machine.leases().get(10)).isNull();
+  }
+
+  @Test
   void leaseOfOneLockTakesNoOther() {
     acquire(LOCK, 10, 1);
     Command other =

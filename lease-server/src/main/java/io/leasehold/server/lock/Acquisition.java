@@ -189,7 +189,7 @@ final class Acquisition {
       for (ByteArray prefix : command.rule().rivals()) {
         Status refusal = keys.readRefusal(KeyBounds.prefix(prefix));
         if (refusal != null) {
-          fail(token, refusal);
+          failWaiting(refusal);
           return;
         }
       }
@@ -214,7 +214,23 @@ final class Acquisition {
     @Override
     void overflowed() {
       finish();
-      fail(token, EtcdError.QUEUE_TOO_LONG.status());
+      failWaiting(EtcdError.QUEUE_TOO_LONG.status());
+    }
+
+    /**
+     * A client that does not number its attempts cannot release a key that it was never told of.
+     */
+    private void failWaiting(Status why) {
+      fail(token, why);
+      if (command.attempt() == 0) {
+        context
+            .proposer()
+            .release(
+                caller,
+                new Command.Release(key, token, lock.attempt(), 0),
+                left -> {},
+                error -> {});
+      }
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,7 @@ public final class LockClaims implements KeyListener {
 
   private final HotQueues queues;
   private final BiPredicate<ByteArray, Long> wasReleased;
+  private final ToLongFunction<VersionedKeyValue> attemptOf;
 
   /** The first of each key's claims. */
   @GuardedBy("this")
@@ -58,8 +60,13 @@ public final class LockClaims implements KeyListener {
 
   /**
    * @param wasReleased whether a release has deleted the key with a token
+   * @param attemptOf the latest attempt that has touched a key
    */
-  public LockClaims(HotQueues queues, BiPredicate<ByteArray, Long> wasReleased) {
+  public LockClaims(
+      HotQueues queues,
+      BiPredicate<ByteArray, Long> wasReleased,
+      ToLongFunction<VersionedKeyValue> attemptOf) {
+    this.attemptOf = attemptOf;
     this.queues = queues;
     this.wasReleased = wasReleased;
   }
@@ -112,7 +119,7 @@ public final class LockClaims implements KeyListener {
       claim.gone(wasReleased.test(claim.key, claim.token));
       return false;
     } else if (queues.admits(rule, claim.token)) {
-      claim.admitted(own, queues.revision());
+      admit(claim, own);
       return false;
     }
     for (Claim other : claimsOf(claim.key)) {
@@ -273,6 +280,18 @@ public final class LockClaims implements KeyListener {
     decideChanged();
   }
 
+  /**
+   * The time limit of a later attempt may delete the key at any moment, so only that attempt gets
+   * the lock.
+   */
+  private void admit(Claim claim, VersionedKeyValue own) {
+    if (claim.attempt() != 0 && attemptOf.applyAsLong(own) > claim.attempt()) {
+      claim.superseded();
+    } else {
+      claim.admitted(own, queues.revision());
+    }
+  }
+
   private void end(Claim claim) {
     if (remove(claim)) {
       claim.gone(wasReleased.test(claim.key, claim.token));
@@ -297,7 +316,7 @@ public final class LockClaims implements KeyListener {
       if (own == null) {
         end(first);
       } else if (remove(first)) {
-        first.admitted(own, queues.revision());
+        admit(first, own);
       }
     }
   }

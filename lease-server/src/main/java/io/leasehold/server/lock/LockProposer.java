@@ -4,19 +4,25 @@ import io.grpc.Status;
 import io.leasehold.api.v1.AcquireRequest;
 import io.leasehold.api.v1.LockStatus;
 import io.leasehold.api.v1.ReleaseRequest;
+import io.leasehold.core.auth.RequiredPermission;
+import io.leasehold.core.auth.User;
 import io.leasehold.core.command.ClusterVersion;
 import io.leasehold.core.command.Command;
 import io.leasehold.core.command.Description;
 import io.leasehold.core.command.Outcome;
+import io.leasehold.core.key.KeyReadTransaction;
 import io.leasehold.core.lease.Lease;
 import io.leasehold.core.lease.TtlBounds;
 import io.leasehold.core.time.RandomSource;
 import io.leasehold.raft.ReplicatedState;
+import io.leasehold.server.auth.AccessChecker;
 import io.leasehold.server.auth.Caller;
 import io.leasehold.server.call.EtcdError;
+import io.leasehold.server.keys.KeyReads;
 import io.leasehold.server.quota.SpaceQuota;
 import io.leasehold.server.route.Reply;
 import io.leasehold.server.route.RequestRouter;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -29,6 +35,8 @@ public final class LockProposer {
   private final SpaceQuota quota;
   private final Limits limits;
   private final RandomSource random;
+  private final AccessChecker access;
+  private final KeyReads reads;
 
   /** Holds the member's limits on a request. */
   public record Limits(TtlBounds ttl, int requestBytesMax) {}
@@ -38,7 +46,11 @@ public final class LockProposer {
       ReplicatedState state,
       SpaceQuota quota,
       Limits limits,
-      RandomSource random) {
+      RandomSource random,
+      AccessChecker access,
+      KeyReads reads) {
+    this.access = access;
+    this.reads = reads;
     this.router = router;
     this.state = state;
     this.quota = quota;
@@ -153,21 +165,59 @@ public final class LockProposer {
       Consumer<Outcome.LockDecided> decided,
       Consumer<EtcdError> failed) {
     long leaseId = LockMessages.leaseOf(release.key());
+    Command ending =
+        new Command.Release(release.key(), release.token(), release.attempt(), leaseId);
+    Runnable withLease =
+        () -> ifMayEnd(caller, leaseId, () -> propose(caller, ending, decided, failed), failed);
+    // An acquire in doubt may grant the lease just before the release is applied.
+    Consumer<Outcome.LockDecided> checked =
+        lock -> {
+          if (lock.state() == Outcome.LockState.RELEASED && isForOneLock(leaseId)) {
+            withLease.run();
+          } else {
+            decided.accept(lock);
+          }
+        };
     Runnable proposing =
         () -> {
-          Lease lease = leaseId == 0 ? null : state.leases().get(leaseId);
-          long ended = lease != null && lease.holder().isForOneLock() ? leaseId : 0;
-          propose(
-              caller,
-              new Command.Release(release.key(), release.token(), release.attempt(), ended),
-              decided,
-              failed);
+          if (isForOneLock(leaseId)) {
+            withLease.run();
+          } else {
+            propose(caller, release, checked, failed);
+          }
         };
     if (leaseId == 0 || state.leases().get(leaseId) != null) {
       proposing.run();
     } else {
       router.readBarrier(proposing, failure -> failed.accept(EtcdError.of(failure)));
     }
+  }
+
+  private boolean isForOneLock(long leaseId) {
+    Lease lease = leaseId == 0 ? null : state.leases().get(leaseId);
+    return lease != null && lease.holder().isForOneLock();
+  }
+
+  /** The log would refuse another user too, but only after it has delayed the lease's renewals. */
+  private void ifMayEnd(Caller caller, long leaseId, Runnable allowed, Consumer<EtcdError> failed) {
+    Lease lease = state.leases().get(leaseId);
+    User user = caller.userIn(access.auth());
+    if (!access.isOn() || lease == null || (user != null && user.id() == lease.owner())) {
+      allowed.run();
+      return;
+    }
+    Consumer<KeyReadTransaction> check =
+        view -> {
+          EtcdError refusal =
+              access.refusal(caller, List.of(new RequiredPermission.RevokeLease(leaseId)), view);
+          if (refusal == null) {
+            allowed.run();
+          } else {
+            failed.accept(refusal);
+          }
+        };
+    router.readBarrier(
+        () -> reads.read(true, check, failed), failure -> failed.accept(EtcdError.of(failure)));
   }
 
   /** Returns the TTL of a lease in seconds; 0 if it is gone. */

@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -133,41 +134,65 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
     LockAnswer first = new FirstAnswer(answer, request.hasAcquire() ? "Acquire" : "Release");
     if (request.hasAcquire()) {
       Command.Acquire command = context.proposer().check(request.getAcquire(), holder, first);
-      if (command != null && admits(first, "Acquire", () -> CommandPermissions.of(command))) {
-        new Acquisition(
-                context, caller, command, request.getAcquire().getWaitMillis(), first, answer)
-            .begin();
+      if (command != null) {
+        long waitMillis = request.getAcquire().getWaitMillis();
+        authorize(
+            first,
+            "Acquire",
+            () -> CommandPermissions.of(command),
+            new Acquisition(context, caller, command, waitMillis, first, answer)::begin);
       }
     } else if (!request.hasRelease()) {
       first.fail(
           LockStatus.newBuilder(),
           EtcdError.BAD_LOCK_REQUEST.because("it is empty, or of an unknown kind"));
-    } else if (admits(
-        first,
-        "Release",
-        () -> KeyRequestPermissions.readAndWrite(request.getRelease().getKey()))) {
+    } else {
       ReleaseRequest release = request.getRelease();
       if (claims.get(KeyMessages.bytes(release.getKey())) instanceof Held held
-          && held.token == release.getToken()
-          && (release.getAttempt() == 0 || release.getAttempt() >= held.attempt)) {
-        drop(held);
+          && held.token == release.getToken()) {
+        held.isReleasing = true;
       }
-      context.proposer().release(caller, release, first);
+      authorize(
+          first,
+          "Release",
+          () -> KeyRequestPermissions.readAndWrite(release.getKey()),
+          () -> context.proposer().release(caller, release, first));
     }
   }
 
-  /** Does what the interceptor does for a unary call. The log checks the permissions. */
-  private boolean admits(
-      LockAnswer answer, String request, Supplier<List<RequiredPermission>> needs) {
+  /** Does what the interceptor does for a unary call. */
+  private void authorize(
+      LockAnswer answer,
+      String request,
+      Supplier<List<RequiredPermission>> needs,
+      Runnable allowed) {
     WatchAccess permissions = context.permissions();
     AuthState auth = permissions.access().auth();
     if (auth.mode() == AuthMode.REPORT_ONLY) {
       permissions.reporter().consider(caller, request, needs.get());
-    } else if (auth.mode() == AuthMode.ON && !permissions.rates().request(auth, caller.user())) {
-      answer.fail(LockStatus.newBuilder(), EtcdError.REQUEST_LIMIT.status());
-      return false;
     }
-    return true;
+    if (auth.mode() == AuthMode.ON && !permissions.rates().request(auth, caller.user())) {
+      answer.fail(LockStatus.newBuilder(), EtcdError.REQUEST_LIMIT.status());
+    } else if (auth.mode() != AuthMode.ON
+        || permissions.access().refusal(caller, needs.get()) == null) {
+      allowed.run();
+    } else {
+      // This member may lack a permission that was just granted.
+      var unused =
+          context
+              .keysOf()
+              .apply(caller)
+              .read(
+                  view ->
+                      Optional.ofNullable(permissions.access().refusal(caller, needs.get()))
+                          .map(EtcdError::status))
+              .exceptionally(
+                  failure -> Optional.of(PendingCall.statusOf(PendingCall.cause(failure))))
+              .thenAccept(
+                  refusal ->
+                      refusal.ifPresentOrElse(
+                          why -> answer.fail(LockStatus.newBuilder(), why), allowed));
+    }
   }
 
   /** Follows the locks of a Follow stream, and sends its first response. */
@@ -306,10 +331,13 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
 
     private void follow(FollowedLock lock, List<Held> followed) {
       Held held = new Held(KeyMessages.bytes(lock.getKey()), lock.getToken(), id, 0);
+      Claim former = claims.get(held.key);
       if (lock.getKey().isEmpty() || lock.getToken() <= 0) {
         fail(
             held.status(),
             EtcdError.BAD_LOCK_REQUEST.because("a followed lock needs its key and its token"));
+      } else if (former != null && (former.token > held.token || !(former instanceof Held))) {
+        send(held.status().setState(LockStatus.State.SUPERSEDED), 0);
       } else if (context.claims().follow(held)) {
         track(held);
         followed.add(held);
@@ -382,6 +410,9 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
     private final long id;
     private final long attempt;
 
+    /** Whether the answer to a release on this stream will tell the client. */
+    volatile boolean isReleasing;
+
     Held(ByteArray key, long token, long id, long attempt) {
       super(key, token);
       this.id = id;
@@ -416,7 +447,9 @@ final class LockStream implements StreamObserver<LockRequests>, OpenStreams.Open
     @Override
     void gone(boolean isReleased) {
       claims.remove(key, this);
-      report(isReleased ? LockStatus.State.RELEASED : LockStatus.State.LOST);
+      if (!isReleased || !isReleasing) {
+        report(isReleased ? LockStatus.State.RELEASED : LockStatus.State.LOST);
+      }
     }
 
     private void report(LockStatus.State state) {

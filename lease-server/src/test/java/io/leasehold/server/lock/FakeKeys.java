@@ -33,7 +33,8 @@ public final class FakeKeys implements KeyAccess, KeyListener {
   private final MemoryKeyStore store = new MemoryKeyStore();
   private final Set<Long> leases = new HashSet<>();
   private final KeySpace space = new KeySpace(store, leases::contains, this);
-  private final LockClaims claims = new LockClaims(space.queues(), (key, token) -> false);
+  private final LockClaims claims =
+      new LockClaims(space.queues(), (key, token) -> false, space::attemptOf);
   private final ArrayDeque<Runnable> queue = new ArrayDeque<>();
   private final List<Runnable> parked = new ArrayList<>();
   private final List<Watch> watches = new ArrayList<>();

@@ -129,6 +129,18 @@ class LocksServiceTest {
   }
 
   @Test
+  void handOverGoesOnlyToTheLatestAttempt() {
+    LockStatus held = locks("n1").acquire(own(1).build());
+    Stream earlier = new Stream("n1");
+    Stream later = new Stream("n2");
+    earlier.acquire(own(2), State.QUEUED);
+    later.acquire(own(2).setAttempt(2), State.QUEUED);
+    locks("n1").release(release(held));
+    earlier.expect(State.SUPERSEDED);
+    later.expect(State.HELD);
+  }
+
+  @Test
   void cancelledCallGivesUpItsPlaceOnlyIfItCannotBeRepeated() {
     locks("n1").acquire(own(1).build());
     LocksGrpc.LocksFutureStub calls = LocksGrpc.newFutureStub(cluster.channel("n1"));
