@@ -5,9 +5,7 @@ import io.leasehold.raft.EngineMetric;
 import io.leasehold.raft.ReplicaMaintenance;
 import io.leasehold.raft.ReplicaMaintenance.LogPosition;
 import io.leasehold.raft.directory.ClusterIdentity;
-import io.leasehold.raft.directory.DataDirectory;
 import io.leasehold.raft.jraft.apply.LeaseStateMachineAdapter;
-import io.leasehold.raft.jraft.apply.LocalState;
 import io.leasehold.raft.jraft.health.EngineHealth;
 import io.leasehold.raft.jraft.lead.LeadershipTracker;
 import io.leasehold.raft.jraft.node.NodeInternals;
@@ -20,24 +18,22 @@ import org.jspecify.annotations.Nullable;
 /** Implements {@link ReplicaMaintenance} with JRaft's node and the store. */
 record JraftMaintenance(
     RaftNode node,
-    LocalState local,
-    LeaseStateMachineAdapter stateMachine,
+    JraftState state,
     LeadershipTracker leadership,
     EngineHealth health,
     SnapshotTrigger snapshotTrigger,
     ProposalBatcher proposals,
-    DataDirectory directory,
     ClusterIdentity cluster)
     implements ReplicaMaintenance {
   @Override
   public void defragment() {
-    local.store().defragment(directory.space().freeBytes());
+    state.local().store().defragment(state.directory().space().freeBytes());
   }
 
   @Override
   public StateCopy copyState() {
     long clusterId = ClusterIdentity.ofNew(cluster.token(), cluster.raftAddresses()).id();
-    return local.store().copy(clusterId, directory.space().freeBytes());
+    return state.local().store().copy(clusterId, state.directory().space().freeBytes());
   }
 
   @Override
@@ -57,7 +53,7 @@ record JraftMaintenance(
 
   @Override
   public Status status() {
-    LeaseStateMachineAdapter.Applied applied = stateMachine.applied();
+    LeaseStateMachineAdapter.Applied applied = state.stateMachine().applied();
     return new Status(
         Math.max(leadership.leadership().term(), applied.term()),
         Math.max(node.index(NodeInternals::lastIndex), applied.index()),
@@ -66,12 +62,12 @@ record JraftMaintenance(
         snapshotTrigger.index(),
         applied.stateHash(),
         applied.revision(),
-        local.store().sizeBytes());
+        state.local().store().sizeBytes());
   }
 
   @Override
   public LogPosition lastEntry() {
-    LeaseStateMachineAdapter.Applied applied = stateMachine.applied();
+    LeaseStateMachineAdapter.Applied applied = state.stateMachine().applied();
     LogPosition last = node.lastEntry();
     return last.term() == 0 || last.index() <= applied.index()
         ? new LogPosition(applied.term(), applied.index())
@@ -84,11 +80,11 @@ record JraftMaintenance(
       case PROPOSALS_QUEUED -> proposals.queued();
       case PROPOSAL_ENTRIES_IN_FLIGHT -> proposals.inFlight();
       case LOG_WRITE_MICROS -> node.logWriteMicros();
-      case DISK_FREE_BYTES -> directory.space().freeBytes();
-      case SNAPSHOTS_SAVED -> local.snapshots().saved();
-      case SNAPSHOTS_LOADED -> local.snapshots().loaded();
+      case DISK_FREE_BYTES -> state.directory().space().freeBytes();
+      case SNAPSHOTS_SAVED -> state.local().snapshots().saved();
+      case SNAPSHOTS_LOADED -> state.local().snapshots().loaded();
       case SNAPSHOT_FILES_DAMAGED -> node.damagedSnapshotFiles();
-      default -> local.store().metric(metric);
+      default -> state.local().store().metric(metric);
     };
   }
 }

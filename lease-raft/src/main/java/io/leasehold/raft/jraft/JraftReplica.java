@@ -264,16 +264,7 @@ public final class JraftReplica implements Replica, ReplicatedLog {
     ClusterIdentity cluster = roster.own().cluster();
     this.state = new JraftState(local, stateMachine, directory, cluster.formerClusterId());
     this.maintenance =
-        new JraftMaintenance(
-            node,
-            local,
-            stateMachine,
-            leadership,
-            health,
-            snapshotTrigger,
-            proposals,
-            directory,
-            cluster);
+        new JraftMaintenance(node, state, leadership, health, snapshotTrigger, proposals, cluster);
   }
 
   @Override

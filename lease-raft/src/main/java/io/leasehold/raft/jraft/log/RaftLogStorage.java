@@ -194,7 +194,7 @@ public class RaftLogStorage extends RocksDBLogStorage {
     try {
       return (RocksDB) FieldUtils.readField(this, "db", true);
     } catch (IllegalAccessException e) {
-      throw new IllegalStateException("JRaft's log storage hides its database", e);
+      throw new IllegalStateException("cannot read the field db of JRaft's log storage", e);
     }
   }
 
