@@ -38,7 +38,10 @@ public final class Session implements AutoCloseable {
   private final List<LeaseListener> listeners = new CopyOnWriteArrayList<>();
   private final LockTable locks = new LockTable(this);
   private final QueueKeys queueKeys;
+
+  @SuppressWarnings("UnnecessaryLambda") // It is removed by its identity.
   private final Runnable historyListener = () -> queueKeys().historyChanged();
+
   private final AtomicLong holds = new AtomicLong();
   private final RefusalLog refusals = new RefusalLog("a lease to a session that has none");
   private final RunningWork work = new RunningWork();

@@ -1,6 +1,6 @@
 package io.leasehold.client;
 
-import io.leasehold.client.internal.LockService.Key;
+import io.leasehold.client.internal.LockService;
 import io.leasehold.client.internal.LockService.Mode;
 import java.util.List;
 import java.util.Optional;
@@ -58,9 +58,9 @@ record WaitQueue(Bytes name, Mode mode, Bytes own, List<Bytes> rivals, int permi
   }
 
   /** Returns the key of a lease's entry; {@code number} is 0 where a lease has only one. */
-  Key key(long leaseId, long number) {
+  LockService.Key key(long leaseId, long number) {
     Bytes last = Bytes.of(Long.toHexString(leaseId) + (number == 0 ? "" : "-" + number));
-    return new Key(name, mode, permits, leaseId, number, own.plus(last));
+    return new LockService.Key(name, mode, permits, leaseId, number, own.plus(last));
   }
 
   /**

@@ -37,10 +37,6 @@ final class SharedHoldsTest {
     return Session.open(cluster, TTL, OnLoss.STAY_LOST);
   }
 
-  private void awaitQueue(String prefix, int size) {
-    cluster.awaitThat("all are in the queue", () -> cluster.queue(prefix).size() == size);
-  }
-
   private void awaitWaiters(int count) {
     cluster.awaitThat("all wait", () -> cluster.waiterCount() == count);
   }

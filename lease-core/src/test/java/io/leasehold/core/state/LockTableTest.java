@@ -237,10 +237,10 @@ class LockTableTest {
   }
 
   private static Command randomCommand(Random random, int step) {
-    Mode mode = Mode.values()[random.nextInt(4)];
+    Mode mode = List.of(Mode.EXCLUSIVE, Mode.READ, Mode.WRITE, Mode.PERMIT).get(random.nextInt(4));
     QueueRule rule =
         rule(List.of("a", "a/b", "c").get(random.nextInt(3)), mode, mode == Mode.PERMIT ? 2 : 1);
-    long lease = 1 + random.nextInt(12);
+    long lease = 1L + random.nextInt(12);
     ByteArray key = rule.key(lease, 0);
     KeyBounds queue = KeyBounds.prefix(rule.rivals().get(0));
     TxnOp put =

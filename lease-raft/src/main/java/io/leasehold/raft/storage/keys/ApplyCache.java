@@ -145,7 +145,7 @@ public final class ApplyCache {
         : OVERHEAD_BYTES + attachment.key().length() + attachment.value().length();
   }
 
-  private interface Sized {
+  interface Sized {
     int bytes();
   }
 

@@ -10,7 +10,6 @@ import io.leasehold.api.v1.ReleaseRequest;
 import io.leasehold.client.Bytes;
 import io.leasehold.client.LeaseholdException;
 import io.leasehold.client.internal.LockService;
-import io.leasehold.client.internal.LockService.Key;
 import io.leasehold.client.internal.LockService.Outcome;
 import io.leasehold.client.internal.LockService.Position;
 import io.leasehold.client.internal.LockService.Request;
@@ -85,7 +84,7 @@ final class LockTicket extends LockCall implements LockService.Ticket {
 
   @Override
   LockRequest.Builder next(long number, long nowNanos) {
-    Key key = request.key();
+    LockService.Key key = request.key();
     if (isHeld) {
       return LockRequest.newBuilder()
           .setFollow(FollowedLock.newBuilder().setKey(stored(key.bytes())).setToken(token));
